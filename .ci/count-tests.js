@@ -23,6 +23,7 @@ for (const { name, status, message, assertionResults } of testResults) {
 }
 if (passed === 0) failures.push('no test passed: the suite did not run');
 // An unhandled rejection belongs to no test, and is missing from the report.
-if (failures.length === 0 && exitStatus !== '0') failures.push(`vitest exited with ${exitStatus}, although no test failed`);
+if (failures.length === 0 && exitStatus !== '0')
+  failures.push(`vitest exited with ${exitStatus}, although no test failed`);
 for (const failure of failures) console.log(`FAIL  ${failure}`);
 writeFileSync(counts, `${passed} ${failures.length}\n`);

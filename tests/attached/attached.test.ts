@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { program } from '../integration/harness-program.ts';
+import { program } from '../integration/temp-project.ts';
 import { RunningStore } from './running-store.ts';
 
 let running: RunningStore;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { whyNoNamespaces } from '../../src/environments/local/namespace-network.ts';
-import { Workplace } from '../integration/harness-program.ts';
+import { TempProject } from '../integration/temp-project.ts';
 import { root } from '../layers/program.ts';
 
 /** Connects from the peer 127.0.0.2, and runs a shell command with the peer's end as file descriptor 3. */
@@ -21,7 +21,7 @@ const withConnection = `
  * Runs a command in which `$cut` is the script. A fake `ping` makes the peer send data while the script is watching.
  */
 async function run(command: string, tools: { readonly [name: string]: string } = {}) {
-  using place = new Workplace();
+  using place = new TempProject();
   for (const [name, body] of Object.entries({ ping: 'echo data >&3', ...tools }))
     writeFileSync(place.path(name), `#!/bin/sh\nPATH=\${PATH#*:}\n${body}\n`, { mode: 0o755 });
   const env = { PATH: `${place.folder}:${process.env['PATH']}`, cut: join(root, 'examples/faults/drop-packets.sh') };

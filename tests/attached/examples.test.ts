@@ -3,14 +3,14 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import { Workplace } from '../integration/harness-program.ts';
+import { TempProject } from '../integration/temp-project.ts';
 import { root } from '../layers/program.ts';
 
 const nodes = ['kv-0.kv:8081', 'kv-1.kv:8082', 'kv-2.kv:8083'] as const;
 
 /** Calls a script with a mock tool. `answers` contains the branches of a shell `case` over the tool's arguments. */
 async function call(tool: 'docker' | 'kubectl' | 'ssh', answers: string, ...testArgs: readonly string[]) {
-  using place = new Workplace();
+  using place = new TempProject();
   const log = place.path('calls');
   writeFileSync(log, '');
   writeFileSync(place.path(tool), `#!/bin/sh\necho $* >>${log}\ncase "$*" in ${answers} esac\n`, { mode: 0o755 });

@@ -5,7 +5,7 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { poll } from '../../src/environments/real/timeouts.ts';
-import { Workplace } from '../integration/harness-program.ts';
+import { TempProject } from '../integration/temp-project.ts';
 
 const server = `
 import { createServer } from 'node:http';
@@ -61,7 +61,7 @@ async function eventually(isTrue: () => boolean): Promise<void> {
 const names = ['one', 'two', 'three'] as const;
 
 export class RunningStore implements AsyncDisposable {
-  readonly place: Workplace = new Workplace();
+  readonly place: TempProject = new TempProject();
   #ports: readonly string[] = [];
 
   static async start(): Promise<RunningStore> {

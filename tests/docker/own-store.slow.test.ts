@@ -1,12 +1,12 @@
 /** Tests a user-defined store in containers. It does not run as root, and its command changes after a restart. */
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { Workplace } from '../integration/harness-program.ts';
+import { TempProject } from '../integration/temp-project.ts';
 import { engine } from './engine.ts';
 
 describe.skipIf(engine === null)('a store in containers', () => {
   it('can write to its folder without being root, and gets a new command for each incarnation', async () => {
-    using project = new Workplace();
+    using project = new TempProject();
     await project.harness('init');
     const edit = (file: string, from: string, to: string): void => {
       const text = readFileSync(project.path(file), 'utf8');
@@ -36,7 +36,7 @@ describe.skipIf(engine === null)('a store in containers', () => {
     }
   });
   it('supports delays and rate limits, although it has no peer port and does not respond to probes', async () => {
-    using project = new Workplace();
+    using project = new TempProject();
     await project.harness('init');
     const run = 'test --env docker --nemesis packets --time-limit 8 --nemesis-interval 2 --seed 1';
     const { code, out } = await project.harness(...run.split(' '));

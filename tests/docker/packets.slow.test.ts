@@ -7,7 +7,7 @@ import { openDocker } from '../../src/environments/docker/docker.ts';
 import type { Environment } from '../../src/environments/environment.ts';
 import type { Fault, PacketInterference } from '../../src/environments/faults.ts';
 import { failed, ok, type TestCluster, clusterFixture } from '../contract/test-cluster.ts';
-import { Workplace } from '../integration/harness-program.ts';
+import { TempProject } from '../integration/temp-project.ts';
 import { ledgerNode } from '../local/programs.ts';
 import { engine } from './engine.ts';
 
@@ -16,9 +16,9 @@ const [n1, n2, n3] = nodeNames(3) as [NodeId, NodeId, NodeId];
 const environment = (
   engine === null ? null : await openDocker(engine, ledgerNode, { tryPackets: true })
 ) as Environment;
-let project: Workplace;
+let project: TempProject;
 beforeAll(() => {
-  project = new Workplace();
+  project = new TempProject();
 });
 afterAll(() => project[Symbol.dispose]());
 

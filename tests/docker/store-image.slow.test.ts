@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Engine } from '../../src/environments/docker/engine.ts';
 import { ensureImage } from '../../src/environments/docker/images/build.ts';
 import { ensureImages } from '../../src/environments/docker/images/images.ts';
-import { type Ended, Workplace } from '../integration/harness-program.ts';
+import { type CommandResult, TempProject } from '../integration/temp-project.ts';
 import { engine as possibleEngine } from './engine.ts';
 
 const engine = possibleEngine as Engine;
@@ -50,7 +50,7 @@ describe.skipIf(possibleEngine === null)('a store whose /data belongs to user 99
   });
   afterAll(() => engine.docker.getImage(image).remove());
 
-  function run(project: Workplace, start: 'directly' | 'entrypoint', more: object = {}): Promise<Ended> {
+  function run(project: TempProject, start: 'directly' | 'entrypoint', more: object = {}): Promise<CommandResult> {
     const store = `import { defineStore } from 'harness-ts';
       const ask = async (url) => (await fetch(url)).json();
       export default defineStore({
@@ -70,7 +70,7 @@ describe.skipIf(possibleEngine === null)('a store whose /data belongs to user 99
     ['0', 'directly'],
     ['999', 'entrypoint'],
   ] as const)("runs as user %s, writes to its folders and sees the image's files", async (user, start) => {
-    using project = new Workplace();
+    using project = new TempProject();
     const { out } = await run(project, start, { user });
     expect(out).toMatch(/operations +[\d,]+: [1-9][\d,]* ok/);
     const log = readFileSync(project.path('store/latest/nodes/n1/node.log'), 'utf8');
@@ -78,7 +78,7 @@ describe.skipIf(possibleEngine === null)('a store whose /data belongs to user 99
   });
 
   test('is refused with advice if its entry point runs as root and changes its user', async () => {
-    using project = new Workplace();
+    using project = new TempProject();
     const { code, err } = await run(project, 'entrypoint');
     expect({ code, err }).toEqual({ code: 254, err: expect.stringMatching(/EPERM.*as in user: 'redis'\.$/s) });
   });

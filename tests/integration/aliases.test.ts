@@ -5,14 +5,17 @@ import { catalogue } from '../../src/cli/catalogue.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { storedOptions } from '../../src/core/aliases.ts';
 import { expand, resolve } from '../../src/harness/plan/expand.ts';
-import { Workplace } from './harness-program.ts';
+import { TempProject } from './temp-project.ts';
 
 const environment = { ...simulation(), reason: '' };
 
 test('--set and --network accept the old names', () => {
   const plan = (set: string, network: string) =>
-    expand({ system: 'two-phase-commit', workload: 'counter', set: [set], weather: network, seed: 1 }, environment, catalogue)
-      .plan;
+    expand(
+      { system: 'two-phase-commit', workload: 'counter', set: [set], weather: network, seed: 1 },
+      environment,
+      catalogue,
+    ).plan;
   expect(plan('patience=300,system.mostOpen=9,most=2', 'slowest=80,old=0.1,oldest=9')).toEqual(
     plan('timeout=300,maxOpen=9,max-increment=2', 'slow-max=80,late-duplicate=0.1,late-duplicate-max=9'),
   );
@@ -28,10 +31,10 @@ test.each([
 });
 
 test('test.json and results.json keep the original option names for programs that read them', async () => {
-  using place = new Workplace();
-  await place.inProcess(...'test --env sim --system quorum --time-limit 1 --set timeout=300'.split(' '));
+  using project = new TempProject();
+  await project.inProcess(...'test --env sim --system quorum --time-limit 1 --set timeout=300'.split(' '));
   for (const file of ['test.json', 'results.json'])
-    expect(JSON.parse(readFileSync(place.path('store/latest', file), 'utf8'))).toMatchObject({
+    expect(JSON.parse(readFileSync(project.path('store/latest', file), 'utf8'))).toMatchObject({
       plan: { systemOptions: { patience: 300 }, workloadOptions: { 'hot-key-share': 0 } },
     });
 });

@@ -4,17 +4,17 @@ import { gzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { formatNames } from 'knossos-ts';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Ended, Workplace, program } from './harness-program.ts';
+import { type CommandResult, TempProject, program } from './temp-project.ts';
 
-let place: Workplace;
-beforeAll(() => void (place = new Workplace()));
-afterAll(() => place[Symbol.dispose]());
+let project: TempProject;
+beforeAll(() => void (project = new TempProject()));
+afterAll(() => project[Symbol.dispose]());
 
 /** Writes the history file and analyzes it. The project folder appears as F in errors. */
-async function analyze(name: string, text: string, ...words: readonly string[]): Promise<Ended> {
-  writeFileSync(place.path(name), text);
-  const result = await place.inProcess('analyze', place.path(name), ...words);
-  return { ...result, err: result.err.replaceAll(place.folder, 'F') };
+async function analyze(name: string, text: string, ...words: readonly string[]): Promise<CommandResult> {
+  writeFileSync(project.path(name), text);
+  const result = await project.inProcess('analyze', project.path(name), ...words);
+  return { ...result, err: result.err.replaceAll(project.folder, 'F') };
 }
 
 const kv = [
@@ -24,7 +24,7 @@ const kv = [
   '{:process 1, :type :ok, :f :get, :key "0", :value ""}',
 ].join('\n');
 
-it('detects Porcupine\'s format', async () => {
+it("detects Porcupine's format", async () => {
   const { code, out } = await analyze('c1.txt', kv, '--model', 'append-string');
   expect(out).toMatch(/^linearizable as append-string: false \(0 of 1 key passed; violated on key 0\)\n/);
   expect(out).toContain('├ append "x" ┤\n');
@@ -48,7 +48,7 @@ it('sorts events by time if the lines are out of order and have no index', async
   }
 });
 
-it('reads Elle\'s JSON, with multi-key transactions', async () => {
+it("reads Elle's JSON, with multi-key transactions", async () => {
   const json = `[{"index":0,"process":0,"type":"invoke","f":"txn","value":[["append",1,5],["r",2,null]]},
 {"index":1,"process":0,"type":"ok","f":"txn","value":[["append",1,5],["r",2,[]]]},
 {"index":2,"process":1,"type":"invoke","value":[["r",1,null]]},
@@ -120,24 +120,24 @@ describe('reads the history', () => {
     ['a pipe', 'cat kv.edn | analyze /dev/stdin'],
     ['process substitution', 'analyze <(cat kv.edn)'],
   ])('from %s', async (_, command) => {
-    writeFileSync(place.path('kv.edn'), kv);
+    writeFileSync(project.path('kv.edn'), kv);
     const start = `analyze() { "${process.execPath}" "${program}" analyze "$@" --model append-string; }; ${command}`;
-    const { exitCode, stdout, stderr } = await execa('bash', ['-c', start], { cwd: place.folder, reject: false });
+    const { exitCode, stdout, stderr } = await execa('bash', ['-c', start], { cwd: project.folder, reject: false });
     expect([exitCode, stdout.split('\n')[0], stderr]).toEqual([1, verdict, '']);
   });
 
   it('from a compressed file in a Jepsen run folder', async () => {
-    mkdirSync(place.path('jepsen'));
-    writeFileSync(place.path('jepsen', 'history.edn.gz'), gzipSync(kv));
-    const { code, out } = await place.inProcess('analyze', 'jepsen', '--model', 'append-string');
+    mkdirSync(project.path('jepsen'));
+    writeFileSync(project.path('jepsen', 'history.edn.gz'), gzipSync(kv));
+    const { code, out } = await project.inProcess('analyze', 'jepsen', '--model', 'append-string');
     expect([code, out.split('\n')[0]]).toEqual([1, verdict]);
   });
 
   it('or suggests a subfolder if the folder has none', async () => {
-    mkdirSync(place.path('store', 'latest'), { recursive: true });
-    const { code, err } = await place.inProcess('analyze', place.path('store'));
+    mkdirSync(project.path('store', 'latest'), { recursive: true });
+    const { code, err } = await project.inProcess('analyze', project.path('store'));
     expect(code).toBe(254);
-    expect(err.replaceAll(place.folder, 'F')).toBe(
+    expect(err.replaceAll(project.folder, 'F')).toBe(
       'F/store: expected a history, found a folder without history.edn, history.jsonl or history.txt; specify F/store/latest.',
     );
   });

@@ -1,23 +1,23 @@
 /** Tests `harness analyze` on intact and damaged run folders. */
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Workplace } from './harness-program.ts';
+import { TempProject } from './temp-project.ts';
 
-let place: Workplace;
+let project: TempProject;
 beforeAll(async () => {
-  place = new Workplace();
-  const run = (flags: string) => place.inProcess(...`test --system raft --env sim --seed 1 ${flags}`.split(' '));
+  project = new TempProject();
+  const run = (flags: string) => project.inProcess(...`test --system raft --env sim --seed 1 ${flags}`.split(' '));
   const good = await run('--node-count 3 --time-limit 3 --rate 20 --store good');
   const bad = await run('--bug stale-read --nemesis partition --time-limit 10 --store bad');
   if (good.code !== 0 || bad.code !== 1) throw new Error(`Unexpected results during setup:\n${good.out}\n${bad.out}`);
 });
-afterAll(() => place[Symbol.dispose]());
+afterAll(() => project[Symbol.dispose]());
 
 let copies = 0;
 /** Copies the run into a new folder and changes its history. */
 function damaged(store: 'good' | 'bad', change: (history: string) => string): string {
-  const copy = place.path(`copy/run${++copies}`);
-  cpSync(place.path(store, 'latest/'), copy, { recursive: true, dereference: true });
+  const copy = project.path(`copy/run${++copies}`);
+  cpSync(project.path(store, 'latest/'), copy, { recursive: true, dereference: true });
   const path = `${copy}/history.jsonl`;
   writeFileSync(path, change(readFileSync(path, 'utf8')));
   return copy;
@@ -28,10 +28,10 @@ const torn = (history: string): string => history.slice(0, -20);
 
 describe('analyze', () => {
   it('reproduces the verdict and exit code of the run', async () => {
-    const good = await place.inProcess('analyze', '--store', 'good');
+    const good = await project.inProcess('analyze', '--store', 'good');
     expect(good.out).toContain('✓ Raft passed: the history is linearizable.');
     expect(good.code).toBe(0);
-    const bad = await place.inProcess('analyze', 'bad/latest');
+    const bad = await project.inProcess('analyze', 'bad/latest');
     expect(bad.out).toContain('✗ Raft with the bug stale-read violated linearizability.');
     expect(bad.code).toBe(1);
   });
@@ -40,33 +40,33 @@ describe('analyze', () => {
     const copy = damaged('good', (history) => history);
     rmSync(`${copy}/history.edn`);
     mkdirSync(`${copy}/history.edn`);
-    const { code, out, err } = await place.inProcess('analyze', copy);
+    const { code, out, err } = await project.inProcess('analyze', copy);
     expect(err).toMatch(/^Warning: history\.edn could not be written: /);
     expect(out).toContain('✓ Raft passed: the history is linearizable.');
     expect(code).toBe(0);
   });
 
   it('is inconclusive for an empty history, and supports --json', async () => {
-    const empty = place.path('empty.jsonl');
+    const empty = project.path('empty.jsonl');
     writeFileSync(empty, '');
-    const { code, out } = await place.inProcess('analyze', empty);
+    const { code, out } = await project.inProcess('analyze', empty);
     expect(out).toContain('nothing was checked: the history has no operations');
     expect(code).toBe(2);
-    const json = await place.inProcess('analyze', `${place.path('good/latest')}/history.jsonl`, '--json');
+    const json = await project.inProcess('analyze', `${project.path('good/latest')}/history.jsonl`, '--json');
     expect(JSON.parse(json.out)).toMatchObject({ verdict: { valid: true } });
     expect(json.code).toBe(0);
   });
 
   it('ignores a torn last line with a warning, and is inconclusive because that line was the end mark', async () => {
-    const { code, out, err } = await place.inProcess('analyze', damaged('good', torn));
+    const { code, out, err } = await project.inProcess('analyze', damaged('good', torn));
     expect(err).toMatchInlineSnapshot(`"Warning: the last line of the history is incomplete and was ignored."`);
     expect(out).toContain('The run was cut short: its history has no end mark. Run it again.');
     expect(code).toBe(2);
   });
 
   it('never passes a history without an end mark, but still reports a violation', async () => {
-    expect((await place.inProcess('analyze', damaged('good', withoutEnd))).code).toBe(2);
-    expect((await place.inProcess('analyze', damaged('bad', withoutEnd))).code).toBe(1);
+    expect((await project.inProcess('analyze', damaged('good', withoutEnd))).code).toBe(2);
+    expect((await project.inProcess('analyze', damaged('bad', withoutEnd))).code).toBe(1);
   });
 
   it('rejects any other malformed line, and reports its number', async () => {
@@ -76,7 +76,7 @@ describe('analyze', () => {
       return lines.join('\n');
     };
     const half = damaged('good', lineTen('{"index":9,"ti'));
-    expect(await place.inProcess('analyze', half)).toEqual({
+    expect(await project.inProcess('analyze', half)).toEqual({
       code: 254,
       out: '',
       err: `${half}/history.jsonl: Line 10: expected a JSON object, found "{\\"index\\":9,\\"ti".`,
@@ -85,24 +85,24 @@ describe('analyze', () => {
       'good',
       lineTen('{"index":9,"time":1,"process":-3,"type":"ok","f":"read","key":"k","value":1}'),
     );
-    expect((await place.inProcess('analyze', other)).err).toBe(
+    expect((await project.inProcess('analyze', other)).err).toBe(
       `${other}/history.jsonl: Line 10: expected "process" to be a non-negative integer or "nemesis", found "-3".`,
     );
     const ghost = damaged(
       'good',
       lineTen('{"index":9,"time":1,"process":99,"type":"ok","f":"read","key":"k","value":1}'),
     );
-    const { code, err } = await place.inProcess('analyze', ghost);
+    const { code, err } = await project.inProcess('analyze', ghost);
     expect(err).toMatch(/history\.jsonl: Event 9: process 99 completes read without having invoked it \(line 10\)\.$/);
     expect(code).toBe(254);
   });
 
   it('checks a history file on its own, in JSON Lines or EDN', async () => {
     for (const file of ['history.jsonl', 'history.edn']) {
-      const good = await place.inProcess('analyze', `good/latest/${file}`);
+      const good = await project.inProcess('analyze', `good/latest/${file}`);
       expect(good.out).toMatch(/^linearizable as cas-register: true \(/);
       expect(good.code).toBe(0);
-      const bad = await place.inProcess('analyze', `bad/latest/${file}`);
+      const bad = await project.inProcess('analyze', `bad/latest/${file}`);
       expect(bad.out).toMatch(/^linearizable as cas-register: false \(/);
       expect(bad.code).toBe(1);
     }

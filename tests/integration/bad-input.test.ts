@@ -4,13 +4,13 @@ import { catalogue } from '../../src/cli/catalogue.ts';
 import { reporters } from '../../src/cli/reporters.ts';
 import { stores } from '../../stores/index.ts';
 import { workloads } from '../../workloads/index.ts';
-import { Workplace, program } from './harness-program.ts';
+import { TempProject, program } from './temp-project.ts';
 import { execa } from 'execa';
 
-const place = new Workplace();
-afterAll(() => place[Symbol.dispose]());
+const project = new TempProject();
+afterAll(() => project[Symbol.dispose]());
 
-const harness = (...words: readonly string[]) => place.inProcess(...words);
+const harness = (...words: readonly string[]) => project.inProcess(...words);
 
 const explore = (words: string): readonly string[] => ['explore', '--system', 'raft', ...words.split(' ')];
 const test = (words: string): readonly string[] => ['test', '--env', 'sim', ...words.split(' ')];
@@ -244,7 +244,7 @@ describe('a results folder that cannot be created', () => {
     const words = [program, 'test', '--env', 'sim', '--system', 'raft', '--seed', '1', '--store', '/proc/store'];
     // SIGKILL, in case the process hangs and handles no signals.
     const { exitCode, stderr } = await execa(process.execPath, words, {
-      cwd: place.folder,
+      cwd: project.folder,
       reject: false,
       timeout: 280_000,
       killSignal: 'SIGKILL',
@@ -257,7 +257,7 @@ describe('a results folder that cannot be created', () => {
 describe('a closed output pipe', () => {
   it('affects neither the run nor its exit code', async () => {
     const pipe = `"${process.execPath}" "${program}" test --env sim --system raft --node-count 3 --time-limit 3 --rate 20 --seed 1 | head -n 1; echo "\${PIPESTATUS[0]}"`;
-    const { stdout, stderr } = await execa('bash', ['-c', pipe], { cwd: place.folder });
+    const { stdout, stderr } = await execa('bash', ['-c', pipe], { cwd: project.folder });
     expect(stdout.split('\n').at(-1)).toBe('0');
     expect(stderr).toBe('');
   });
@@ -265,14 +265,14 @@ describe('a closed output pipe', () => {
 
 describe('help', () => {
   it('has examples and exits 0, and bin/harness propagates exit codes', async () => {
-    expect(await place.harness('test', '--system', 'rfat')).toMatchInlineSnapshot(`
+    expect(await project.harness('test', '--system', 'rfat')).toMatchInlineSnapshot(`
       {
         "code": 254,
         "err": "Unknown system "rfat". Did you mean raft? Known: craq, etcd, galera, nats, postgres, quorum, raft, redis, two-phase-commit, zookeeper.",
         "out": "",
       }
     `);
-    const { code, out } = await place.harness('test', '--help');
+    const { code, out } = await project.harness('test', '--help');
     expect(out).toContain('harness test --system raft --nemesis partition\n');
     expect(out).toContain('--nemesis-interval');
     expect(code).toBe(0);

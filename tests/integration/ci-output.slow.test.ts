@@ -3,16 +3,16 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { parseWorkflowCommands } from '../../reports/testing/github-runner.ts';
 import type { CommandRecord } from '../../src/report/run-summary.ts';
-import { Workplace } from './harness-program.ts';
+import { TempProject } from './temp-project.ts';
 
 const words =
   'matrix --system raft,quorum --nemesis partition --env sim --seeds 1 --seed 1 --time-limit 10 --bug raft:stale-read';
 const sentence = /^While n1 \(primary\) was cut off .* that 7 was written\.$/;
 
 /** Runs the matrix. Returns its output, its JUnit file and the sentence that describes the failure. */
-async function runMatrix(place: Workplace) {
-  const { code, out } = await place.harness(...words.split(' '), '--reporter', 'junit,json');
-  const file = (name: string): string => readFileSync(place.path('store', name), 'utf8');
+async function runMatrix(project: TempProject) {
+  const { code, out } = await project.harness(...words.split(' '), '--reporter', 'junit,json');
+  const file = (name: string): string => readFileSync(project.path('store', name), 'utf8');
   const record = JSON.parse(file('record.json')) as CommandRecord;
   const [failed] = record.rows.filter(({ exitCode }) => exitCode === 1);
   expect(failed?.sentence).toMatch(sentence);
@@ -20,8 +20,8 @@ async function runMatrix(place: Workplace) {
 }
 
 test('a plain log has five lines per failure and one per pass, and the JUnit file has the same message', async () => {
-  using place = new Workplace({ CI: 'true' });
-  const { code, out, message, junit } = await runMatrix(place);
+  using project = new TempProject({ CI: 'true' });
+  const { code, out, message, junit } = await runMatrix(project);
   expect(code).toBe(1);
   const lines = out.split('\n');
   const first = lines.findIndex((line) => line.startsWith('✗'));
@@ -40,17 +40,17 @@ test('a plain log has five lines per failure and one per pass, and the JUnit fil
 });
 
 test('on GitHub, the annotation, the job summary and the JUnit file have the same message', async () => {
-  using place = new Workplace({ GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: 'summary.md' });
-  const { code, out, message, junit } = await runMatrix(place);
+  using project = new TempProject({ GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: 'summary.md' });
+  const { code, out, message, junit } = await runMatrix(project);
   expect(code).toBe(1);
   const errors = parseWorkflowCommands(out).filter(({ command }) => command === 'error');
   expect(errors.map(({ data }) => data.split('\n')[0])).toEqual([`${message} (first of 4 failures)`]);
-  for (const text of [readFileSync(place.path('summary.md'), 'utf8'), junit]) expect(text).toContain(message);
+  for (const text of [readFileSync(project.path('summary.md'), 'utf8'), junit]) expect(text).toContain(message);
 });
 
 test('on GitHub, messages cannot inject workflow commands', async () => {
-  using place = new Workplace({ GITHUB_ACTIONS: 'true' });
-  const { code, err } = await place.harness('test', '--system', 'a\n::error::b\n##[error]c');
+  using project = new TempProject({ GITHUB_ACTIONS: 'true' });
+  const { code, err } = await project.harness('test', '--system', 'a\n::error::b\n##[error]c');
   expect(code).toBe(254);
   expect(err).toMatch(/^Unknown system "a\n/);
   expect(parseWorkflowCommands(err)).toEqual([]);

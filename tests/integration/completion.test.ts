@@ -1,7 +1,7 @@
 /** Tests the script from `harness completion` in bash. */
 import { execa } from 'execa';
 import { beforeAll, expect, it } from 'vitest';
-import { program } from './harness-program.ts';
+import { program } from './temp-project.ts';
 
 let script: string;
 beforeAll(async () => {

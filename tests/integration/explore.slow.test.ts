@@ -1,16 +1,16 @@
 /** End-to-end tests of `harness explore` and `harness bugs`. */
 import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Workplace } from './harness-program.ts';
+import { TempProject } from './temp-project.ts';
 
-let place: Workplace;
+let project: TempProject;
 beforeAll(() => {
-  place = new Workplace();
+  project = new TempProject();
 });
-afterAll(() => place[Symbol.dispose]());
+afterAll(() => project[Symbol.dispose]());
 
 const explore = (...words: readonly string[]) =>
-  place.harness('explore', '--system', 'raft', ...words.flatMap((word) => word.split(' ')));
+  project.harness('explore', '--system', 'raft', ...words.flatMap((word) => word.split(' ')));
 
 interface Failure {
   readonly seed: number;
@@ -35,7 +35,7 @@ describe('harness explore', () => {
     expect(out).toMatch(/ {2}speed {7}[\d.]+ seeds\/s, [\d,]+ events\/s, /);
     expect(code).toBe(0);
     // No seed failed, so no run is saved.
-    expect(readdirSync(place.path('store')).toSorted()).toEqual(['index.html', 'records']);
+    expect(readdirSync(project.path('store')).toSorted()).toEqual(['index.html', 'records']);
   });
 
   it('stops at the first failing seed, saves its run, and reports a command that repeats it exactly', async () => {
@@ -50,12 +50,12 @@ describe('harness explore', () => {
     const [failure] = report.failures;
     expect(report.outcome.kind).toBe('violated');
     expect(report.last).toBe(failure?.seed);
-    expect(readdirSync(place.path('one/raft-register-partition'))).toContain('latest');
+    expect(readdirSync(project.path('one/raft-register-partition'))).toContain('latest');
     const command = failure?.command ?? '';
     expect(command).toMatch(
       /^\S*harness test --system raft --bug stale-read .*--quorum-churn \d+.* --env sim --seed \d+$/,
     );
-    const again = await place.harness(...command.split(' ').slice(1), '--store', 'two', '--json');
+    const again = await project.harness(...command.split(' ').slice(1), '--store', 'two', '--json');
     expect(again.code).toBe(1);
     expect((JSON.parse(again.out) as Failure).trace).toEqual(failure?.trace);
     // Exploring only that seed gives the same run, because the options depend only on the seed.
@@ -74,7 +74,9 @@ describe('harness explore', () => {
 
   it('refuses an unwritable results folder before running any seed', async () => {
     for (const store of ['/dev/null', '/dev/full/x', '/dev/full']) {
-      const { code, out, err } = await place.inProcess(...`explore --system raft --bug no-fsync --seeds 6 --seed 77 --store ${store}`.split(' '));
+      const { code, out, err } = await project.inProcess(
+        ...`explore --system raft --bug no-fsync --seeds 6 --seed 77 --store ${store}`.split(' '),
+      );
       expect(err).toMatch(/^Cannot write to \/dev\/.* is not a folder\. Choose another folder with --store\.$/);
       expect(out).toBe('');
       expect(code).toBe(254);
@@ -100,7 +102,7 @@ describe('harness explore', () => {
   });
 });
 
-const bugs = (...words: readonly string[]) => place.harness('bugs', ...words.flatMap((word) => word.split(' ')));
+const bugs = (...words: readonly string[]) => project.harness('bugs', ...words.flatMap((word) => word.split(' ')));
 const short = '--bug stale-read --campaigns 2 --control-runs 10 --seed 1';
 
 interface Json {
@@ -120,7 +122,7 @@ describe('harness bugs', () => {
     expect(err).toMatch(/campaign 2 of 2: no false positives in \d+ control runs/);
     expect(out).toContain('Every bug was found in every campaign, with no false positives.');
     expect(code).toBe(0);
-    const record = readFileSync(place.path('record.md'), 'utf8');
+    const record = readFileSync(project.path('record.md'), 'utf8');
     expect(record).toMatch(
       /\| raft {3}\| `stale-read` \| 2 of 2 \| violation +\| [\d.]+ +\| [\d.]+ +\| 2 of 2, [\d.]+ s +\| 0 in \d+ runs +\|/,
     );
@@ -142,7 +144,7 @@ describe('harness bugs', () => {
 
   it('is inconclusive if interrupted, even if every campaign so far found its bug', async () => {
     const words = 'bugs --bug stale-read --campaigns 1 --control-runs 100000 --seed 1 --store half';
-    const { code, out } = await place.interrupted('found by seed', ...words.split(' '));
+    const { code, out } = await project.interrupted('found by seed', ...words.split(' '));
     expect(out).toContain('raft stale-read: control runs finished in only 0 of 1 campaigns.');
     expect(out).not.toContain('with no false positives');
     expect(code).toBe(2);
@@ -155,7 +157,7 @@ describe('harness bugs', () => {
     expect(standing).toMatchObject({ bug: 'lease-ignores-drift', found: 1, accused: [], complaint: null });
     expect(code).toBe(0);
     // The printed command reproduces the failure.
-    const again = await place.harness(...(standing?.finds[0]?.command ?? '').split(' ').slice(1), '--store', 'again');
+    const again = await project.harness(...(standing?.finds[0]?.command ?? '').split(' ').slice(1), '--store', 'again');
     expect(again.code).toBe(1);
   });
 
@@ -164,20 +166,20 @@ describe('harness bugs', () => {
     expect(err).toMatch(/campaign 1 of 2: NOT FOUND in [\d,]+ runs?/);
     expect(out).toContain('raft stale-read: not found in 2 of 2 campaigns.');
     expect(code).toBe(1);
-    expect(existsSync(place.path('docs'))).toBe(false);
+    expect(existsSync(project.path('docs'))).toBe(false);
   });
 
   it('does not update the track record with partial results, and discards results from different code', async () => {
-    mkdirSync(place.path('docs/generated'), { recursive: true });
-    writeFileSync(place.path('docs/generated/track-record.md'), 'precious');
+    mkdirSync(project.path('docs/generated'), { recursive: true });
+    writeFileSync(project.path('docs/generated/track-record.md'), 'precious');
     const words = '--bug no-fsync --campaigns 1 --control-runs 2 --seed 1 --store part';
     const { err } = await bugs(words);
     expect(err).toContain(
       'docs/generated/track-record.md was not updated for raft. An update needs all bugs of the system, 5 campaigns of 120 s each',
     );
-    expect(readFileSync(place.path('docs/generated/track-record.md'), 'utf8')).toBe('precious');
+    expect(readFileSync(project.path('docs/generated/track-record.md'), 'utf8')).toBe('precious');
 
-    const path = place.path('part/bugs/scoreboard.json');
+    const path = project.path('part/bugs/scoreboard.json');
     const board = readFileSync(path, 'utf8').replace(/"code": "\w+"/, '"code": "0123456789abcdef"');
     writeFileSync(path, board);
     const again = await bugs(words);
@@ -190,7 +192,7 @@ describe('harness bugs', () => {
 
   it('rejects bad output paths and seeds before running any campaign', async () => {
     const refused = async (words: string): Promise<string> => {
-      const { code, out, err } = await place.inProcess(...`bugs --bug no-fsync --campaigns 1 ${words}`.split(' '));
+      const { code, out, err } = await project.inProcess(...`bugs --bug no-fsync --campaigns 1 ${words}`.split(' '));
       expect([code, out]).toEqual([254, '']);
       return err;
     };

@@ -1,6 +1,6 @@
 /** A quick end-to-end test of `harness explore`. explore.slow.test.ts covers the rest. */
 import { expect, it } from 'vitest';
-import { Workplace } from './harness-program.ts';
+import { TempProject } from './temp-project.ts';
 
 /** Masks the text that depends on the clock, the program's path, or the details of the run. */
 const mask = (output: string): string =>
@@ -12,9 +12,9 @@ const mask = (output: string): string =>
     .replace(/Ran \d+ of 60 seeds in .*1 violated/, 'Ran N of 60 seeds in DURATION: 1 violated');
 
 it('prints the verdict once, then the cause and a replay command that reproduces the failure', async () => {
-  using place = new Workplace();
+  using project = new TempProject();
   const words = 'explore --system raft --bug stale-read --nemesis partition --seeds 60 --seed 1 --reporter console';
-  const { code, out } = await place.harness(...words.split(' '));
+  const { code, out } = await project.harness(...words.split(' '));
   expect(mask(out)).toMatchInlineSnapshot(`
     "Exploring raft in simulation: 60 seeds, starting at 1.
 
@@ -26,7 +26,7 @@ it('prints the verdict once, then the cause and a replay command that reproduces
     Ran N of 60 seeds in DURATION: 1 violated. Add --verbose for statistics."
   `);
   expect(code).toBe(1);
-  const replayed = await place.harness('replay', /harness replay (\S+)/.exec(out)?.[1] ?? '');
+  const replayed = await project.harness('replay', /harness replay (\S+)/.exec(out)?.[1] ?? '');
   expect(replayed.out).toMatch(/the same [\d,]+ events/);
   expect(replayed.code).toBe(1);
 });

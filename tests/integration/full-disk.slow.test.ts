@@ -3,21 +3,21 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, test } from 'vitest';
-import { Workplace, program } from './harness-program.ts';
+import { TempProject, program } from './temp-project.ts';
 import { SmallDisk, whyNoSmallDisk } from './small-disk.ts';
 
 const whyNot = whyNoSmallDisk();
-let place: Workplace;
+let project: TempProject;
 beforeAll(() => {
-  place = new Workplace();
+  project = new TempProject();
 });
-afterAll(() => place[Symbol.dispose]());
+afterAll(() => project[Symbol.dispose]());
 beforeEach(({ skip }) => skip(whyNot !== null, whyNot ?? ''));
 
 const noSpace = (path: string): string =>
   `No space left on ${path}. Free some space, or choose another folder with --store DIR.`;
 const simulated = (store: string, ...more: readonly string[]) =>
-  place.inProcess(
+  project.inProcess(
     'test',
     '--system',
     'raft',
@@ -50,7 +50,7 @@ describe('a full results folder', () => {
     ]);
     expect(out).toMatch(/✓ linearizable {2}holds \(claimed\)/);
     expect(code).toBe(2);
-    const again = await place.harness('analyze', join(disk.path, 'latest'));
+    const again = await project.harness('analyze', join(disk.path, 'latest'));
     expect(again.out).toContain('The run was cut short: its history has no end mark.');
     expect(again.code).toBe(2);
   });
@@ -77,7 +77,7 @@ describe('a full results folder', () => {
     expect(out).toContain('All 2 seeds passed.');
     expect(code).toBe(2);
     const words = 'matrix --env sim --system raft --nemesis kill --seeds 2 --seed 1 --time-limit 4 --reporter junit';
-    const matrix = await place.harness(...words.split(' '), '--store', disk.path);
+    const matrix = await project.harness(...words.split(' '), '--store', disk.path);
     expect(matrix.out).toMatch(/^1 cell: 1 passed, 0 failed, 0 undecided\.$/m);
     expect(matrix.err).toContain('The run of raft × kill could not be saved: ');
     expect(matrix.err).toContain('The junit file could not be saved: ');
@@ -103,7 +103,7 @@ test('deleting runs on a read-only file system reports a single error', async ()
   await simulated(disk.path);
   disk.makeReadOnly();
   const words = ['clean', '--runs', '--older-than', '0s', '--include-newest', '--store', disk.path];
-  expect(await place.harness(...words)).toEqual({
+  expect(await project.harness(...words)).toEqual({
     code: 254,
     out: '',
     err: `Cannot write to ${disk.path}: ${disk.path} is on a read-only file system. Choose another folder with --store.`,

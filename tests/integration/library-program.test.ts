@@ -6,23 +6,23 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { busyHistory } from '../../knossos-ts/src/testing/busy-history.ts';
 import { eventsOf } from '../../knossos-ts/src/testing/events-of.ts';
 import { root } from '../layers/program.ts';
-import { Workplace } from './harness-program.ts';
+import { TempProject } from './temp-project.ts';
 
 const program = join(root, 'knossos-ts/bin/knossos-ts');
 
-let place: Workplace;
+let project: TempProject;
 beforeAll(() => {
-  place = new Workplace();
+  project = new TempProject();
 });
-afterAll(() => place[Symbol.dispose]());
+afterAll(() => project[Symbol.dispose]());
 
 const run = async (words: readonly string[], node: readonly string[] = [], input = '') =>
   execa(process.execPath, [...node, program, ...words], {
-    cwd: place.folder,
+    cwd: project.folder,
     reject: false,
     timeout: 280_000,
     input,
-    env: { TMPDIR: place.folder },
+    env: { TMPDIR: project.folder },
   });
 
 const line = (index: number, process: number, type: string, f: string, key: number, value: unknown): string =>
@@ -51,9 +51,9 @@ it('propagates exit codes, and prints no stack trace', async () => {
 });
 
 it('tolerates a closed output pipe', async () => {
-  writeFileSync(place.path('stale.jsonl'), stale);
+  writeFileSync(project.path('stale.jsonl'), stale);
   const pipe = `"${process.execPath}" "${program}" check stale.jsonl -m register | head -n 1; echo "\${PIPESTATUS[0]}"`;
-  const { stdout, stderr } = await execa('bash', ['-c', pipe], { cwd: place.folder });
+  const { stdout, stderr } = await execa('bash', ['-c', pipe], { cwd: project.folder });
   expect(stdout.split('\n').at(-1)).toBe('1');
   expect(stderr).toBe('');
 });
@@ -61,17 +61,14 @@ it('tolerates a closed output pipe', async () => {
 it.each([
   ['the library', `"${program}" check good.jsonl -m register`, 'knossos-ts'],
   ['the harness', `"${join(root, 'bin/harness')}" list`, 'harness'],
-])(
-  '%s exits with 255, not 1, if its output cannot be written',
-  async (_, words, who) => {
-    writeFileSync(place.path('good.jsonl'), stale.slice(0, stale.indexOf('{"index":2')));
-    const command = `"${process.execPath}" ${words} > /dev/full`;
-    const { exitCode, stderr } = await execa('bash', ['-c', command], { cwd: place.folder, reject: false });
-    expect(exitCode).toBe(255);
-    expect(stderr).toContain(`${who} itself failed: ENOSPC: no space left on device, write`);
-    expect(stderr).not.toContain('    at ');
-  },
-);
+])('%s exits with 255, not 1, if its output cannot be written', async (_, words, who) => {
+  writeFileSync(project.path('good.jsonl'), stale.slice(0, stale.indexOf('{"index":2')));
+  const command = `"${process.execPath}" ${words} > /dev/full`;
+  const { exitCode, stderr } = await execa('bash', ['-c', command], { cwd: project.folder, reject: false });
+  expect(exitCode).toBe(255);
+  expect(stderr).toContain(`${who} itself failed: ENOSPC: no space left on device, write`);
+  expect(stderr).not.toContain('    at ');
+});
 
 it.each([program, join(root, 'bin/harness')])('%s searches large histories in threads', async (path) => {
   const load = { operations: 1_000, clients: 12, info: 0.1, values: 20 };
@@ -79,11 +76,11 @@ it.each([program, join(root, 'bin/harness')])('%s searches large histories in th
     busyHistory({ ...load, key, seed: key }).map((one) => ({ ...one, process: one.process + key * 1e5 })),
   ).flat();
   const events = eventsOf(operations).map((event) => `${JSON.stringify(event)}\n`);
-  writeFileSync(place.path('busy.jsonl'), events.join(''));
+  writeFileSync(project.path('busy.jsonl'), events.join(''));
 
   const endWithThread = 'data:text/javascript,process.on("worker", () => process.exit(77))';
   const words = ['--import', endWithThread, path, 'check', 'busy.jsonl', '--model', 'cas-register'];
-  const { exitCode } = await execa(process.execPath, words, { cwd: place.folder, reject: false });
+  const { exitCode } = await execa(process.execPath, words, { cwd: project.folder, reject: false });
 
   expect(exitCode).toBe(77);
 });
@@ -113,7 +110,7 @@ function writeLarge(path: string, operations: number, keys: number): void {
 }
 
 it('checks a file that is larger than its heap, and leaves no temporary files', async () => {
-  const path = place.path('large.jsonl');
+  const path = project.path('large.jsonl');
   writeLarge(path, 100_000, 100);
   expect(statSync(path).size).toBeGreaterThan(48 * 2 ** 20);
 
@@ -126,17 +123,17 @@ it('checks a file that is larger than its heap, and leaves no temporary files', 
   expect(stdout).toMatch(/^linearizable as cas-register: false \(99 of 100 keys passed; violated on key 7\)\n/);
   expect(stdout).toMatch(/100,000 operations \(jsonl\) read in .* and checked in \d+ parts in /);
   expect(exitCode).toBe(1);
-  expect(readdirSync(place.folder).filter((name) => name.startsWith('knossos-'))).toEqual([]);
+  expect(readdirSync(project.folder).filter((name) => name.startsWith('knossos-'))).toEqual([]);
 });
 
 it('reports a partial result when interrupted, and removes its temporary files', async () => {
-  const path = place.path('large.jsonl');
+  const path = project.path('large.jsonl');
   const running = execa(
     process.execPath,
     ['--max-old-space-size=32', program, 'check', path, '--model', 'cas-register'],
-    { cwd: place.folder, reject: false, timeout: 280_000, env: { TMPDIR: place.folder } },
+    { cwd: project.folder, reject: false, timeout: 280_000, env: { TMPDIR: project.folder } },
   );
-  const hasTempFiles = (): boolean => readdirSync(place.folder).some((name) => name.startsWith('knossos-'));
+  const hasTempFiles = (): boolean => readdirSync(project.folder).some((name) => name.startsWith('knossos-'));
   await expect.poll(hasTempFiles, { interval: 10 }).toBe(true);
 
   running.kill('SIGINT');

@@ -3,13 +3,13 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Workplace } from './harness-program.ts';
+import { TempProject } from './temp-project.ts';
 
-let place: Workplace;
+let project: TempProject;
 beforeAll(() => {
-  place = new Workplace();
+  project = new TempProject();
 });
-afterAll(() => place[Symbol.dispose]());
+afterAll(() => project[Symbol.dispose]());
 
 const program = fileURLToPath(new URL('../../bin/harness', import.meta.url));
 const words = [
@@ -36,12 +36,12 @@ interface Results {
 }
 
 const readResults = (store: string): Results =>
-  JSON.parse(readFileSync(place.path(store, 'latest/results.json'), 'utf8')) as Results;
+  JSON.parse(readFileSync(project.path(store, 'latest/results.json'), 'utf8')) as Results;
 
 describe('a run on local processes', () => {
   it('of Raft with local reads is sequential but not linearizable, and its nodes converge', async () => {
     const more = ['--set', 'reads=local', '--workload', 'converge', '--nemesis', 'partition', '--time-limit', '10'];
-    const { code, out } = await place.harness(...words, ...more, '--store', 'stale');
+    const { code, out } = await project.harness(...words, ...more, '--store', 'stale');
     expect(out).toContain('✓ Raft passed: the history satisfies sequential consistency.');
     expect(out).toMatch(/✗ linearizable +does not hold \(not claimed\)/);
     expect(out).toMatch(/✓ eventual .*3 nodes converged on 10 keys/);
@@ -49,7 +49,7 @@ describe('a run on local processes', () => {
   });
 
   it('of correct Raft under partitions passes, and all faults are confirmed and healed', async () => {
-    const { code, out } = await place.harness(
+    const { code, out } = await project.harness(
       ...words,
       '--nemesis',
       'partition',
@@ -72,7 +72,7 @@ describe('a run on local processes', () => {
       process.execPath,
       [program, ...words, '--nemesis', 'pause', '--time-limit', '60', '--store', 'stop'],
       {
-        cwd: place.folder,
+        cwd: project.folder,
         reject: false,
         timeout: 280_000,
         env: { NO_COLOR: '1' },
@@ -80,7 +80,7 @@ describe('a run on local processes', () => {
     );
     const hasFault = (): boolean => {
       try {
-        return readFileSync(place.path('stop/latest/history.jsonl'), 'utf8').includes('"mark":"begun"');
+        return readFileSync(project.path('stop/latest/history.jsonl'), 'utf8').includes('"mark":"begun"');
       } catch {
         return false;
       }
@@ -98,14 +98,14 @@ describe('a run on local processes', () => {
 
   it('leaves a history that can be analyzed when it is killed', async () => {
     const running = execa(process.execPath, [program, ...words, '--time-limit', '60', '--store', 'killed'], {
-      cwd: place.folder,
+      cwd: project.folder,
       reject: false,
       timeout: 280_000,
       env: { NO_COLOR: '1' },
     });
     const history = (): string => {
       try {
-        return readFileSync(place.path('killed/latest/history.jsonl'), 'utf8');
+        return readFileSync(project.path('killed/latest/history.jsonl'), 'utf8');
       } catch {
         return '';
       }
@@ -113,7 +113,7 @@ describe('a run on local processes', () => {
     await expect.poll(() => history().split('\n').length).toBeGreaterThan(100);
     running.kill('SIGKILL');
     await running;
-    const { code, out } = await place.harness('analyze', 'killed/latest');
+    const { code, out } = await project.harness('analyze', 'killed/latest');
     expect(out).toContain('The run was cut short: its history has no end mark. Run it again.');
     expect(out).toMatch(/models {6}✓ linearizable/);
     expect(code).toBe(2);

@@ -2,13 +2,13 @@
 import { mkdirSync } from 'node:fs';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Workplace, program } from './harness-program.ts';
+import { TempProject, program } from './temp-project.ts';
 
-let place: Workplace;
+let project: TempProject;
 beforeAll(() => {
-  place = new Workplace();
+  project = new TempProject();
 });
-afterAll(() => place[Symbol.dispose]());
+afterAll(() => project[Symbol.dispose]());
 
 interface Limits {
   readonly openFiles?: number;
@@ -21,7 +21,7 @@ async function runWithLimits({ openFiles, temporary }: Limits, ...words: readonl
     'sh',
     ['-c', `${limit}exec "$0" "$@"`, process.execPath, program, ...words],
     {
-      cwd: place.folder,
+      cwd: project.folder,
       reject: false,
       timeout: 280_000,
       env: { NO_COLOR: '1', ...(temporary === undefined ? {} : { TMPDIR: temporary }) },
@@ -46,14 +46,14 @@ test('too few open files for the links between many nodes', async () => {
 });
 
 test('a temporary folder that does not exist', async () => {
-  const temporary = place.path('missing');
+  const temporary = project.path('missing');
   expect(await runWithLimits({ temporary }, ...local)).toBe(
     `The temporary folder ${temporary} does not exist. Create it, or set TMPDIR to another folder.`,
   );
 });
 
 test('a temporary folder whose path is too long for sockets', async () => {
-  const temporary = place.path('x'.repeat(100));
+  const temporary = project.path('x'.repeat(100));
   mkdirSync(temporary);
   expect(await runWithLimits({ temporary }, ...local)).toMatch(/Set TMPDIR to a folder with a shorter path\.$/);
 });

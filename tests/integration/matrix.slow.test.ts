@@ -5,20 +5,20 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runFolders } from '../../src/harness/results/run-folders.ts';
 import type { CommandRecord } from '../../src/report/run-summary.ts';
-import { Workplace, program } from './harness-program.ts';
+import { TempProject, program } from './temp-project.ts';
 
-let place: Workplace;
+let project: TempProject;
 beforeAll(() => {
-  place = new Workplace();
+  project = new TempProject();
 });
-afterAll(() => place[Symbol.dispose]());
+afterAll(() => project[Symbol.dispose]());
 
 const words = (text: string): readonly string[] => ['matrix', '--env', 'sim', '--seed', '1', ...text.split(' ')];
-const matrix = (text: string) => place.inProcess(...words(text));
+const matrix = (text: string) => project.inProcess(...words(text));
 
 const readRecord = (store: string): CommandRecord => {
-  const [name = ''] = readdirSync(place.path(store, 'records'));
-  return JSON.parse(readFileSync(place.path(store, 'records', name), 'utf8')) as CommandRecord;
+  const [name = ''] = readdirSync(project.path(store, 'records'));
+  return JSON.parse(readFileSync(project.path(store, 'records', name), 'utf8')) as CommandRecord;
 };
 const titles = ({ rows }: Pick<CommandRecord, 'rows'>): readonly string[] => rows.map(({ title }) => title);
 
@@ -43,7 +43,7 @@ describe('a matrix', () => {
     const [red] = record.rows;
     // The progress log, the table and the record contain the same sentence, and the printed command reproduces it.
     expect(out.replaceAll(/\n +/g, ' ').split(red?.sentence ?? 'nothing')).toHaveLength(3);
-    const again = await place.harness(...(red?.repeat ?? '').split(' ').slice(1), '--store', 'again');
+    const again = await project.harness(...(red?.repeat ?? '').split(' ').slice(1), '--store', 'again');
     expect(again.out).toContain(red?.sentence);
     expect(again.code).toBe(1);
   });
@@ -79,7 +79,7 @@ describe('a matrix', () => {
   });
 
   it('uses the matrix and the plugins from the configuration', async () => {
-    using own = new Workplace();
+    using own = new TempProject();
     const file = own.path('harness.config.mjs');
     const nemesis = `{ name: 'nap', summary: 'Pauses n1.', needs: ['pause'], variants: [{ name: 'n1', summary: 'n1.',
       minimumNodes: 1, plan: ({ nodes: [one] }) => ({ fault: { kind: 'pause', nodes: [one] }, targets: one, nodes: [one] }) }] }`;
@@ -103,39 +103,39 @@ const three = '--system raft --nemesis kill,pause,partition --seeds 30 --time-li
 describe('an interrupted matrix', () => {
   it('prints its table, and resumes with the remaining cells', async () => {
     const store = ['--store', 'night'];
-    const first = await place.interrupted('✓', ...words(`${three} --reporter brief`), ...store);
+    const first = await project.interrupted('✓', ...words(`${three} --reporter brief`), ...store);
     expect(first.code).toBe(2);
     expect(first.out).toMatch(/^3 cells: 1 passed, 0 failed, 0 undecided, 2 not run\.$/m);
     expect(first.out).toMatch(/^ {4}The matrix was interrupted\.\n {4}\S*harness matrix --resume --store night$/m);
     // The interrupted cell leaves no run folder.
-    expect(runFolders(place.path('night'))).toHaveLength(1);
-    const other = await place.harness('matrix', '--resume', '--seeds', '2', ...store);
+    expect(runFolders(project.path('night'))).toHaveLength(1);
+    const other = await project.harness('matrix', '--resume', '--seeds', '2', ...store);
     expect([other.code, other.err]).toEqual([254, expect.stringContaining('has --seeds 30, not --seeds 2.')]);
-    const second = await place.harness('matrix', '--resume', ...store);
+    const second = await project.harness('matrix', '--resume', ...store);
     expect(second.out.split('\n').at(-1)).toBe('3 cells: 3 passed, 0 failed, 0 undecided.');
     expect(second.code).toBe(0);
     expect(titles(readRecord('night'))).toEqual(['raft × kill', 'raft × pause', 'raft × partition']);
-    const third = await place.harness('matrix', '--resume', ...store);
+    const third = await project.harness('matrix', '--resume', ...store);
     expect(third.code).toBe(254);
   });
 
   it('loses at most one cell if it is killed', async () => {
     const running = execa(process.execPath, [program, ...words(`${three} --store dead`)], {
-      cwd: place.folder,
+      cwd: project.folder,
       reject: false,
       timeout: 280_000,
     });
     await expect
-      .poll(() => readdirSync(place.folder).includes('dead') && readdirSync(place.path('dead')))
+      .poll(() => readdirSync(project.folder).includes('dead') && readdirSync(project.path('dead')))
       .toContain('records');
     running.kill('SIGKILL');
     await running;
     const before = readRecord('dead');
     expect(before.rows.length).toBeGreaterThan(0);
-    const { code } = await place.harness('matrix', '--resume', '--store', 'dead');
+    const { code } = await project.harness('matrix', '--resume', '--store', 'dead');
     expect(code).toBe(0);
     expect(readRecord('dead').rows.slice(0, before.rows.length)).toEqual(before.rows);
     expect(titles(readRecord('dead'))).toHaveLength(3);
-    expect(readdirSync(join(place.folder, 'dead', 'records'))).toHaveLength(1);
+    expect(readdirSync(join(project.folder, 'dead', 'records'))).toHaveLength(1);
   });
 });

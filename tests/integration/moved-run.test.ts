@@ -1,16 +1,17 @@
 /** Tests analyzing and replaying a run that uses custom plugins after its folder was moved. */
 import { cpSync, mkdirSync, readFileSync, realpathSync, renameSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { Workplace } from './harness-program.ts';
+import { TempProject } from './temp-project.ts';
 
 const config = `export default { nemeses: [{ name: 'own', summary: 'Kills n1.', needs: ['kill'], variants: [{
   name: 'first', summary: 'n1.', minimumNodes: 1,
   plan: () => ({ fault: { kind: 'kill', nodes: ['n1'] }, targets: 'n1', nodes: ['n1'] }) }] }] };`;
-const test = 'test --env sim --system raft --node-count 3 --nemesis own --time-limit 5 --rate 20 --seed 1 --config ci/own.mjs';
+const test =
+  'test --env sim --system raft --node-count 3 --nemesis own --time-limit 5 --rate 20 --seed 1 --config ci/own.mjs';
 
 it('a run finds its configuration relative to itself, in the current folder, or through --config', async () => {
-  using project = new Workplace();
-  using elsewhere = new Workplace();
+  using project = new TempProject();
+  using elsewhere = new TempProject();
   mkdirSync(project.path('ci'));
   writeFileSync(project.path('ci/own.mjs'), config);
   expect((await project.inProcess(...test.split(' '))).code).toBe(0);

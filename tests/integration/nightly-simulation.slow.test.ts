@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readRecordsIn } from '../../src/harness/results/records.ts';
 import { systems } from '../../systems/index.ts';
-import { Workplace } from './harness-program.ts';
+import { TempProject } from './temp-project.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
@@ -41,19 +41,19 @@ test('every system is simulated', () => {
 });
 
 test('the nightly shards run each seed once, and are merged', async () => {
-  using place = new Workplace();
-  symlinkSync(join(root, 'bin'), place.path('bin'));
-  mkdirSync(place.path('shards'));
+  using project = new TempProject();
+  symlinkSync(join(root, 'bin'), project.path('bin'));
+  mkdirSync(project.path('shards'));
   for (const shard of simulation.strategy?.matrix.shard ?? []) {
-    await runJob(simulation, place.folder, {
+    await runJob(simulation, project.folder, {
       'matrix.system': 'quorum',
       'matrix.shard': String(shard),
       'github.run_number': '7',
     });
-    cpSync(place.path('store'), place.path('shards', `simulated-quorum-${shard}`), { recursive: true });
-    rmSync(place.path('store'), { recursive: true });
+    cpSync(project.path('store'), project.path('shards', `simulated-quorum-${shard}`), { recursive: true });
+    rmSync(project.path('store'), { recursive: true });
   }
-  expect(await runJob(merge, place.folder, {})).toMatch(/^✓ quorum × all .*, 6 seeds, /m);
-  const [record] = readRecordsIn(place.path('history'));
+  expect(await runJob(merge, project.folder, {})).toMatch(/^✓ quorum × all .*, 6 seeds, /m);
+  const [record] = readRecordsIn(project.path('history'));
   expect(record?.rows.map(({ seeds }) => seeds)).toEqual([{ first: 7_000_000, count: 6, failed: 0 }]);
 });

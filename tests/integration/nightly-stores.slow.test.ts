@@ -4,16 +4,16 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { cases } from '../../bench/stores/cases.ts';
-import { Workplace } from './harness-program.ts';
+import { TempProject } from './temp-project.ts';
 
 const program = join(import.meta.dirname, '../../dist/bench/stores/main.js');
 
 /** Runs the job without an engine and with only Node on the PATH, so that power faults are unavailable too. */
 async function job(store: string) {
-  using place = new Workplace();
-  symlinkSync(process.execPath, place.path('node'));
-  const env = { PATH: place.folder, DOCKER_HOST: `unix://${place.path('missing.sock')}` };
-  const words = [program, '--store', store, '--results', place.path('results.jsonl')];
+  using project = new TempProject();
+  symlinkSync(process.execPath, project.path('node'));
+  const env = { PATH: project.folder, DOCKER_HOST: `unix://${project.path('missing.sock')}` };
+  const words = [program, '--store', store, '--results', project.path('results.jsonl')];
   const { exitCode, stdout } = await execa(process.execPath, words, { env, reject: false });
   return { exitCode, end: stdout.split('\n').slice(-2) };
 }

@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { stores } from '../../stores/index.ts';
 import { systems } from '../../systems/index.ts';
-import { Workplace } from './harness-program.ts';
+import { TempProject } from './temp-project.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
@@ -68,7 +68,9 @@ test('the script prints its usage, and fails if nothing was run', () => {
     /FAIL {2}abacus: harness matrix ended without a result: exit 254\nabacus: 0 passed, 1 failed, 0 not supported here$/,
   );
   // An unwritable results folder counts as a failure, not as an unsupported nemesis.
-  expect(runWithStore('/dev/null/store', 'quorum', 'kill').stdout).toMatch(/quorum: 0 passed, 1 failed, 0 not supported here$/);
+  expect(runWithStore('/dev/null/store', 'quorum', 'kill').stdout).toMatch(
+    /quorum: 0 passed, 1 failed, 0 not supported here$/,
+  );
 });
 
 describe('the script', () => {
@@ -78,16 +80,16 @@ describe('the script', () => {
     records: { readonly matrix: object; readonly explore?: object },
     env: { readonly [name: string]: string } = {},
   ) {
-    using place = new Workplace();
-    cpSync(join(root, '.ci/nightly'), place.path('.ci/nightly'));
-    mkdirSync(place.path('bin'));
+    using project = new TempProject();
+    cpSync(join(root, '.ci/nightly'), project.path('.ci/nightly'));
+    mkdirSync(project.path('bin'));
     for (const [command, record] of Object.entries(records))
-      writeFileSync(place.path(`${command}.json`), JSON.stringify(record));
+      writeFileSync(project.path(`${command}.json`), JSON.stringify(record));
     const program =
       '#!/bin/sh\necho "calls: $*"\nfor word; do :; done\ncp "$1.json" "${word#json=}"\n' +
       '[ "$1" != matrix ] || exit "${MATRIX_EXIT:-0}"\n';
-    writeFileSync(place.path('bin/harness'), program, { mode: 0o755 });
-    const { exitCode, stdout } = execaSync(place.path('.ci/nightly'), words, { reject: false, env });
+    writeFileSync(project.path('bin/harness'), program, { mode: 0o755 });
+    const { exitCode, stdout } = execaSync(project.path('.ci/nightly'), words, { reject: false, env });
     return { exitCode, calls: stdout.match(/(?<=^calls: ).*(?= --reporter)/gm), total: stdout.split('\n').at(-1) };
   }
 

@@ -2,21 +2,21 @@
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { root } from '../layers/program.ts';
-import { Workplace } from './harness-program.ts';
+import { TempProject } from './temp-project.ts';
 
 it('a configuration and the packages that it imports share one copy of harness', async () => {
-  using place = new Workplace();
-  mkdirSync(place.path('node_modules/theirs'), { recursive: true });
-  symlinkSync(root, place.path('node_modules/harness-ts'));
-  writeFileSync(place.path('node_modules/theirs/package.json'), '{ "type": "module", "exports": "./index.js" }');
+  using project = new TempProject();
+  mkdirSync(project.path('node_modules/theirs'), { recursive: true });
+  symlinkSync(root, project.path('node_modules/harness-ts'));
+  writeFileSync(project.path('node_modules/theirs/package.json'), '{ "type": "module", "exports": "./index.js" }');
   const parts =
     "import { Refused, defineConfig } from 'harness-ts';\nimport { HistoryError } from 'harness-ts/knossos';\n";
-  writeFileSync(place.path('node_modules/theirs/index.js'), `${parts}export { HistoryError, Refused };`);
+  writeFileSync(project.path('node_modules/theirs/index.js'), `${parts}export { HistoryError, Refused };`);
   writeFileSync(
-    place.path('harness.config.ts'),
+    project.path('harness.config.ts'),
     `${parts}import * as theirs from 'theirs';
     if (theirs.Refused !== Refused || theirs.HistoryError !== HistoryError) throw new Error('two copies');
     export default defineConfig({});`,
   );
-  expect(await place.harness('list', 'none')).toMatchObject({ code: 0, err: '' });
+  expect(await project.harness('list', 'none')).toMatchObject({ code: 0, err: '' });
 });

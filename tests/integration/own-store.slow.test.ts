@@ -3,67 +3,72 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import type { RunReport } from '../../src/report/run-report.ts';
 import type { CommandRecord, RunSummary } from '../../src/report/run-summary.ts';
-import { Workplace } from './harness-program.ts';
+import { TempProject } from './temp-project.ts';
 
 /** Replaces text in a file of the example. Fails if the text is missing. */
-function edit(place: Workplace, file: string, ...changes: readonly (readonly [from: string, to: string])[]): void {
-  let text = readFileSync(place.path(file), 'utf8');
+function edit(project: TempProject, file: string, ...changes: readonly (readonly [from: string, to: string])[]): void {
+  let text = readFileSync(project.path(file), 'utf8');
   for (const [from, to] of changes) {
     expect(text).toContain(from);
     text = text.replace(from, to);
   }
-  writeFileSync(place.path(file), text);
+  writeFileSync(project.path(file), text);
 }
 
 const run = ['test', '--env', 'local', '--time-limit', '3', '--seed', '1'];
 
 it('harness init creates a store that passes, and never overwrites it', async () => {
-  using place = new Workplace();
-  const written = await place.harness('init');
+  using project = new TempProject();
+  const written = await project.harness('init');
   expect([written.code, written.out]).toEqual([0, expect.stringContaining('harness.config.mjs')]);
-  const { code, out } = await place.harness(...run);
+  const { code, out } = await project.harness(...run);
   expect([code, out]).toEqual([0, expect.stringContaining('✓ Mystore passed: the history is linearizable.')]);
-  const listed = await place.harness('list', 'mystore');
+  const listed = await project.harness('list', 'mystore');
   expect([listed.code, listed.out]).toEqual([0, expect.stringMatching(/^mystore \(system\)\n/)]);
-  const again = await place.harness('init');
+  const again = await project.harness('init');
   expect([again.code, again.err]).toEqual([254, expect.stringMatching(/^harness\.config\.mjs already exists/)]);
 });
 
 it('finds stale local reads, even if the client throws outside of a call and leaks a timer', async () => {
-  using place = new Workplace();
-  await place.harness('init');
-  edit(place, 'store.mjs', ['if (me !== first)', 'if (me !== first && request.method === "PUT")']);
-  edit(place, 'harness.config.mjs', [
+  using project = new TempProject();
+  await project.harness('init');
+  edit(project, 'store.mjs', ['if (me !== first)', 'if (me !== first && request.method === "PUT")']);
+  edit(project, 'harness.config.mjs', [
     'client: ({ url }) => ({',
     'client: ({ url }) => (setInterval(() => {}, 1000), setTimeout(() => { throw new Error("stray"); }, 500), {',
   ]);
-  const { code, out } = await place.harness(...run);
+  const { code, out } = await project.harness(...run);
   expect([code, out]).toEqual([1, expect.stringContaining('✗ Mystore violated linearizability.')]);
 });
 
 it('a matrix reports the same command as harness test, without default options', async () => {
-  using place = new Workplace({ CI: 'true' });
-  await place.harness('init');
-  const { code } = await place.harness('matrix', ...run.slice(1), '--nemesis', 'none', '--reporter', 'json');
+  using project = new TempProject({ CI: 'true' });
+  await project.harness('init');
+  const { code } = await project.harness('matrix', ...run.slice(1), '--nemesis', 'none', '--reporter', 'json');
   expect(code).toBe(0);
-  const record = JSON.parse(readFileSync(place.path('store', 'record.json'), 'utf8')) as CommandRecord;
+  const record = JSON.parse(readFileSync(project.path('store', 'record.json'), 'utf8')) as CommandRecord;
   const [{ folder, repeat, plan, set } = {}] = record.rows as readonly Partial<RunSummary>[];
-  const report = JSON.parse(readFileSync(place.path('store', folder ?? '', 'results.json'), 'utf8')) as RunReport;
+  const report = JSON.parse(readFileSync(project.path('store', folder ?? '', 'results.json'), 'utf8')) as RunReport;
   expect([repeat, set]).toEqual([report.command, '']);
   expect(plan).toBe('--system mystore --node-count 3 --time-limit 3 --env local');
 });
 
 it('harness init keeps an existing store.mjs', async () => {
-  using place = new Workplace();
-  writeFileSync(place.path('store.mjs'), '// mine');
-  const { code, out } = await place.harness('init');
+  using project = new TempProject();
+  writeFileSync(project.path('store.mjs'), '// mine');
+  const { code, out } = await project.harness('init');
   expect([code, out]).toEqual([0, expect.stringContaining('Your store.mjs was not changed')]);
-  expect(readFileSync(place.path('store.mjs'), 'utf8')).toBe('// mine');
-  expect(readFileSync(place.path('harness.config.mjs'), 'utf8')).toContain('defineStore');
+  expect(readFileSync(project.path('store.mjs'), 'utf8')).toBe('// mine');
+  expect(readFileSync(project.path('harness.config.mjs'), 'utf8')).toContain('defineStore');
 });
 
 const mistakes: readonly (readonly [what: string, from: string, to: string, message: RegExp])[] = [
-  ['a misspelled field', 'promise:', 'promis:', /^Unknown field of the store mystore "promis"\. Did you mean promise\?/],
+  [
+    'a misspelled field',
+    'promise:',
+    'promis:',
+    /^Unknown field of the store mystore "promis"\. Did you mean promise\?/,
+  ],
   ['a misspelled default', "'time-limit'", "'time-limt'", /^Unknown flag in the defaults .* Did you mean time-limit\?/],
   [
     'a default that is too long',
@@ -77,30 +82,25 @@ const mistakes: readonly (readonly [what: string, from: string, to: string, mess
     "order: ['n1'], setup: async () => { throw new Error('no table'); }, promise:",
     /^The store's setup function failed: no table\.$/,
   ],
-  [
-    'an unknown node in the start order',
-    'promise:',
-    "order: ['n9'], promise:",
-    /^Unknown node in startFirst "n9"\./,
-  ],
+  ['an unknown node in the start order', 'promise:', "order: ['n9'], promise:", /^Unknown node in startFirst "n9"\./],
   ['a command that does not exist', "['node'", "['nodee'", /nodee/],
   ['a program that listens elsewhere', 'me.client, all', "'127.0.0.1:1', all", /did not start[^]*take clients at 127/],
 ];
 
 it.each(mistakes)('%s is reported without a stack trace', async (_what, from, to, message) => {
-  using place = new Workplace();
-  await place.inProcess('init');
-  edit(place, 'harness.config.mjs', [from, to], ["name: 'mystore',", "name: 'mystore', startWithin: 2,"]);
-  const { code, err } = await place.harness(...run);
+  using project = new TempProject();
+  await project.inProcess('init');
+  edit(project, 'harness.config.mjs', [from, to], ["name: 'mystore',", "name: 'mystore', startWithin: 2,"]);
+  const { code, err } = await project.harness(...run);
   expect(err).toMatch(message);
   expect(code).toBe(254);
   expect(err).not.toMatch(/\n {4}at /);
 });
 
 it('harness list reports an invalid configuration, and still lists the built-in parts', async () => {
-  using place = new Workplace();
-  writeFileSync(place.path('harness.config.mjs'), 'export default { sytems: [] };');
-  const { code, out, err } = await place.harness('list', 'raft');
+  using project = new TempProject();
+  writeFileSync(project.path('harness.config.mjs'), 'export default { sytems: [] };');
+  const { code, out, err } = await project.harness('list', 'raft');
   expect([code, out]).toEqual([0, expect.stringContaining('raft')]);
   expect(err).toMatch(/^Unknown field of the configuration "sytems"\. Did you mean systems\?/);
 });
@@ -108,11 +108,11 @@ it('harness list reports an invalid configuration, and still lists the built-in 
 it.each(['no environment', 'local', 'docker'])(
   'a user-defined protocol runs only in simulation, and is rejected with %s',
   async (name) => {
-    using place = new Workplace();
+    using project = new TempProject();
     const system = `{ kind: 'protocol', name: 'lonely', claims: () => [], options: [], bugs: [], operations: ['read'] }`;
-    writeFileSync(place.path('harness.config.mjs'), `export default { systems: [${system}] };`);
+    writeFileSync(project.path('harness.config.mjs'), `export default { systems: [${system}] };`);
     const environment = name === 'no environment' ? [] : ['--env', name];
-    const { code, out, err } = await place.harness('test', '--system', 'lonely', ...environment);
+    const { code, out, err } = await project.harness('test', '--system', 'lonely', ...environment);
     const message = 'lonely runs only in simulation, because it is a protocol from your configuration. Use --env sim.';
     expect({ code, out, err }).toEqual({ code: 254, out: '', err: message });
   },

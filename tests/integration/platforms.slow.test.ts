@@ -6,22 +6,22 @@ import { hostname } from 'node:os';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { type Owner, currentOwner } from '../../src/environments/docker/leftovers.ts';
-import { Workplace } from './harness-program.ts';
+import { TempProject } from './temp-project.ts';
 
 const preload = `--import ${new URL('../fixtures/other-system.js', import.meta.url).href}`;
 const compiled = (path: string): string => new URL(`../../dist/src/environments/${path}`, import.meta.url).href;
 
 describe('a second harness', () => {
-  let place: Workplace;
+  let project: TempProject;
   beforeEach(() => {
-    place = new Workplace();
-    mkdirSync(place.path('bin'));
+    project = new TempProject();
+    mkdirSync(project.path('bin'));
     program('sysctl', 'case $2 in kern.bootsessionuuid) echo "$BOOT" ;; *) echo "{ sec = 1, usec = $$ }" ;; esac');
   });
-  afterEach(() => place[Symbol.dispose]());
+  afterEach(() => project[Symbol.dispose]());
 
   const program = (name: string, script: string): void =>
-    writeFileSync(place.path('bin', name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+    writeFileSync(project.path('bin', name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
 
   /** Evaluates the expression in a new process on the imitated platform. */
   async function on<T>(system: string, expression: string, variables: object = {}): Promise<T> {
@@ -29,7 +29,7 @@ describe('a second harness', () => {
       import { fateOf, ownOwner } from '${compiled('docker/labels.js')}';
       import { identify, pidScope } from '${compiled('real/process-table.js')}';
       console.log(JSON.stringify(${expression}));`;
-    const PATH = `${place.path('bin')}:${process.env['PATH']}`;
+    const PATH = `${project.path('bin')}:${process.env['PATH']}`;
     const env = { NODE_OPTIONS: preload, OTHER_SYSTEM: system, PATH, BOOT: 'first', ...variables };
     return JSON.parse((await execa(process.execPath, ['--input-type=module', '-e', script], { env })).stdout) as T;
   }
@@ -61,16 +61,19 @@ describe('a second harness', () => {
     expect(await fateOn('darwin', { ...(await ownerOnMac()), scope })).toBe('unknown');
   });
 
-  test.each(['does not consider a run dead if %s fails in either harness', 'sysctl'])('takes no run for dead if %s fails, for itself or for the first one', async (name) => {
-    workingPs();
-    const known = await ownerOnMac();
-    program(name, '[ -n "$WORKS" ] || exit 1; echo "S Sun Sep  9 01:46:40 2001"');
-    const unknown = await ownerOnMac();
-    expect([await fateOn('darwin', known), await fateOn('darwin', unknown, { WORKS: 'yes' })]).toEqual([
-      'unknown',
-      'unknown',
-    ]);
-  });
+  test.each(['does not consider a run dead if %s fails in either harness', 'sysctl'])(
+    'takes no run for dead if %s fails, for itself or for the first one',
+    async (name) => {
+      workingPs();
+      const known = await ownerOnMac();
+      program(name, '[ -n "$WORKS" ] || exit 1; echo "S Sun Sep  9 01:46:40 2001"');
+      const unknown = await ownerOnMac();
+      expect([await fateOn('darwin', known), await fateOn('darwin', unknown, { WORKS: 'yes' })]).toEqual([
+        'unknown',
+        'unknown',
+      ]);
+    },
+  );
 
   test('does not consider a run dead if /proc hides it', async () => {
     expect(await fateOn('hidepid', currentOwner())).toBe('unknown');
@@ -81,29 +84,29 @@ describe('the command line', () => {
   const simulated = 'test --env sim --system raft --node-count 3 --time-limit 2 --rate 20'.split(' ');
 
   test('runs without permission for symbolic links, and finds the latest run', async () => {
-    using place = new Workplace({ NODE_OPTIONS: preload, OTHER_SYSTEM: 'no-symlinks' });
-    mkdirSync(place.path('store', 'older'), { recursive: true });
-    symlinkSync('older', place.path('store', 'latest'));
-    expect(await place.harness(...simulated, '--seed', '7')).toMatchObject({ code: 0, err: '' });
-    expect(readdirSync(place.path('store'))).not.toContain('latest');
-    expect(await place.harness('analyze')).toMatchObject({ code: 0, out: expect.stringContaining('--seed 7') });
-    expect(await place.harness('replay')).toMatchObject({ code: 0, out: expect.stringMatching(/steps +the same/) });
+    using project = new TempProject({ NODE_OPTIONS: preload, OTHER_SYSTEM: 'no-symlinks' });
+    mkdirSync(project.path('store', 'older'), { recursive: true });
+    symlinkSync('older', project.path('store', 'latest'));
+    expect(await project.harness(...simulated, '--seed', '7')).toMatchObject({ code: 0, err: '' });
+    expect(readdirSync(project.path('store'))).not.toContain('latest');
+    expect(await project.harness('analyze')).toMatchObject({ code: 0, out: expect.stringContaining('--seed 7') });
+    expect(await project.harness('replay')).toMatchObject({ code: 0, out: expect.stringMatching(/steps +the same/) });
   });
 
   test('on Windows names the supported platforms, checks a history, and starts no nodes', async () => {
-    using place = new Workplace({ NODE_OPTIONS: preload, OTHER_SYSTEM: 'win32' });
+    using project = new TempProject({ NODE_OPTIONS: preload, OTHER_SYSTEM: 'win32' });
     const note = 'harness supports Linux, macOS and WSL2. On Windows, run it inside WSL2.';
     const write = (type: string): string => JSON.stringify({ process: 0, type, f: 'write', value: 1 });
     const read = (type: string): string => JSON.stringify({ process: 1, type, f: 'read', value: 1 });
     writeFileSync(
-      place.path('history.jsonl'),
+      project.path('history.jsonl'),
       [write('invoke'), write('ok'), read('invoke'), read('ok'), ''].join('\n'),
     );
-    expect(await place.harness('check', 'history.jsonl')).toMatchObject({
+    expect(await project.harness('check', 'history.jsonl')).toMatchObject({
       code: 0,
       err: expect.stringContaining(note),
     });
-    expect(await place.harness('test', '--system', 'raft')).toEqual({
+    expect(await project.harness('test', '--system', 'raft')).toEqual({
       code: 254,
       out: '',
       err: `${note}\nNodes cannot be started on Windows. Use WSL2, or --env sim.`,

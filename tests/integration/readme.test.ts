@@ -3,15 +3,15 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { root } from '../layers/program.ts';
-import { Workplace } from './harness-program.ts';
+import { TempProject } from './temp-project.ts';
 
 const readme = readFileSync(join(root, 'README.md'), 'utf8');
 
 it('the README shows what its first run prints, shortened at the dots', async () => {
   const words = /^ {4}\.\/bin\/harness (.* --env sim .*)$/m.exec(readme)?.[1]?.split(' ') ?? [];
   const shown = /^```text\n(.*?)^```$/ms.exec(readme)?.[1] ?? '';
-  using place = new Workplace();
-  const { code, out } = await place.harness(...words);
+  using project = new TempProject();
+  const { code, out } = await project.harness(...words);
   expect(code).toBe(1);
   const pieces = shown.split(/^ *\.\.\.\n/m).map((piece) => piece.trimEnd());
   expect(pieces.length).toBeGreaterThan(2);

@@ -3,45 +3,47 @@ import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { Workplace } from './harness-program.ts';
+import { TempProject } from './temp-project.ts';
 
 const short = '--env sim --system raft --node-count 3 --time-limit 4 --rate 20';
 
 it('a run with fault bursts replays exactly, and its schedule works with another seed', async () => {
-  using place = new Workplace();
-  const first = await place.inProcess(
+  using project = new TempProject();
+  const first = await project.inProcess(
     'test',
     ...`${short} --nemesis kill,partition --fault-bursts 0.5 --seed 3`.split(' '),
   );
   const events = /trace {7}([\d,]+) events/.exec(first.out)?.[1];
-  const again = await place.inProcess('replay');
+  const again = await project.inProcess('replay');
   expect(again.out).toContain(`steps       the same ${events} events as before`);
   expect(again.code).toBe(first.code);
 
-  const folder = join(place.folder, 'store/raft-register-kill+partition');
+  const folder = join(project.folder, 'store/raft-register-kill+partition');
   const [run = ''] = readdirSync(folder);
   const schedule = join(folder, run, 'schedule.json');
   const readFaults = (file: string): readonly unknown[] =>
     (JSON.parse(readFileSync(file, 'utf8')) as { faults: { fault: unknown; begunAt: number }[] }).faults.map(
       ({ fault, begunAt }) => [fault, begunAt],
     );
-  const other = await place.inProcess('test', ...`${short} --seed 4 --schedule ${schedule}`.split(' '));
+  const other = await project.inProcess('test', ...`${short} --seed 4 --schedule ${schedule}`.split(' '));
   expect(other.out).toContain(`--schedule ${schedule}`);
   const otherRun = /report {6}(\S+)\/index\.html/.exec(other.out)?.[1] ?? '';
-  expect(readFaults(join(place.folder, otherRun, 'schedule.json'))).toEqual(readFaults(schedule));
+  expect(readFaults(join(project.folder, otherRun, 'schedule.json'))).toEqual(readFaults(schedule));
 });
 
 it('an invalid schedule is rejected', async () => {
-  using place = new Workplace();
-  const file = join(place.folder, 'faults.json');
+  using project = new TempProject();
+  const file = join(project.folder, 'faults.json');
   const reject = async (content: string): Promise<string> => {
     writeFileSync(file, content);
-    const { code, err } = await place.inProcess('test', ...`${short} --schedule faults.json`.split(' '));
+    const { code, err } = await project.inProcess('test', ...`${short} --schedule faults.json`.split(' '));
     expect(code).toBe(254);
     return err;
   };
   expect(await reject('{')).toMatch(/^Cannot read the schedule faults\.json: .* Example: /);
-  expect(await reject('{"faults": []}')).toMatch(/^faults\.json is not a schedule: faults: expected at least one fault/);
+  expect(await reject('{"faults": []}')).toMatch(
+    /^faults\.json is not a schedule: faults: expected at least one fault/,
+  );
   const kill = (node: string): string =>
     `{"faults": [{"fault": {"kind": "kill", "nodes": ["${node}"]}, "begunAt": 1000000000}]}`;
   expect(await reject(kill('n9'))).toMatchInlineSnapshot(
@@ -50,23 +52,23 @@ it('an invalid schedule is rejected', async () => {
 });
 
 it('a run with quorum churn and replayed messages ends after its last move, and replays exactly', async () => {
-  using place = new Workplace();
+  using project = new TempProject();
   const words = '--time-limit 1000 --fault-bursts 1 --quorum-churn 8 --network replay=0.9,replay-max-age=9000';
   const system = '--env sim --system raft --node-count 3 --nemesis kill,partition,packets,membership --seed 3';
-  const first = await place.inProcess('test', ...`${system} ${words}`.split(' '));
+  const first = await project.inProcess('test', ...`${system} ${words}`.split(' '));
   const { command, durations, trace } = JSON.parse(
-    readFileSync(join(place.folder, 'store/latest/results.json'), 'utf8'),
+    readFileSync(join(project.folder, 'store/latest/results.json'), 'utf8'),
   ) as RunReport;
   expect(first.code).toBe(0);
   expect(command).toContain(words);
   expect(durations.run).toBeLessThan(100);
-  const again = await place.inProcess('replay');
+  const again = await project.inProcess('replay');
   expect(again.out).toContain(`steps       the same ${trace?.events.toLocaleString('en')} events as before`);
 });
 
 it('--quorum-churn without --fault-bursts is rejected', async () => {
-  using place = new Workplace();
-  const { code, err } = await place.inProcess('test', ...`${short} --nemesis kill --quorum-churn 8`.split(' '));
+  using project = new TempProject();
+  const { code, err } = await project.inProcess('test', ...`${short} --nemesis kill --quorum-churn 8`.split(' '));
   expect([code, err]).toMatchInlineSnapshot(`
     [
       254,
@@ -76,16 +78,16 @@ it('--quorum-churn without --fault-bursts is rejected', async () => {
 });
 
 it('a replay omits the nemesis variants that the system does not support', async () => {
-  using place = new Workplace();
+  using project = new TempProject();
   const words =
     '--env sim --system craq --node-count 3 --nemesis membership --time-limit 8 --nemesis-interval 0.5 --rate 20';
-  await place.inProcess('test', ...`${words} --seed 4`.split(' '));
-  expect((await place.inProcess('replay')).out).toMatch(/steps {7}the same [\d,]+ events as before/);
+  await project.inProcess('test', ...`${words} --seed 4`.split(' '));
+  expect((await project.inProcess('replay')).out).toMatch(/steps {7}the same [\d,]+ events as before/);
 });
 
 it('a run reports if its time limit cut quorum churn short', async () => {
-  using place = new Workplace();
-  const { out } = await place.inProcess(
+  using project = new TempProject();
+  const { out } = await project.inProcess(
     'test',
     ...`${short} --nemesis partition --fault-bursts 1 --quorum-churn 900 --seed 1`.split(' '),
   );
@@ -93,19 +95,19 @@ it('a run reports if its time limit cut quorum churn short', async () => {
 });
 
 it('a run is inconclusive if no write succeeded during quorum churn', async () => {
-  using place = new Workplace();
+  using project = new TempProject();
   const words =
     '--env sim --system two-phase-commit --nemesis partition --node-count 3 --fault-bursts 1 --quorum-churn 1 --seed 1';
-  const { code, out } = await place.inProcess('test', ...words.split(' '));
+  const { code, out } = await project.inProcess('test', ...words.split(' '));
   expect(code).toBe(2);
   expect(out).toContain('No write succeeded during the shifts. Raise --quorum-churn, or check the node logs.');
 });
 
 it('a replay of the latest run is compared with that run, not with itself', async () => {
-  using place = new Workplace();
-  await place.inProcess('test', ...`${short} --rate 10 --seed 1`.split(' '));
-  const results = place.path('store/latest/results.json');
+  using project = new TempProject();
+  await project.inProcess('test', ...`${short} --seed 1`.split(' '));
+  const results = project.path('store/latest/results.json');
   const report = JSON.parse(readFileSync(results, 'utf8')) as RunReport;
   writeFileSync(results, JSON.stringify({ ...report, trace: { events: 1, hash: 'other' } }));
-  expect((await place.inProcess('replay')).out).toContain('DIFFERENT from the original run (1 events, hash other)');
+  expect((await project.inProcess('replay')).out).toContain('DIFFERENT from the original run (1 events, hash other)');
 });

@@ -1,13 +1,13 @@
 /** Merging shards gives the same result as running on one machine. */
 import { readdirSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type Ended, Workplace } from './harness-program.ts';
+import { type CommandResult, TempProject } from './temp-project.ts';
 
-let place: Workplace;
+let project: TempProject;
 beforeAll(() => {
-  place = new Workplace();
+  project = new TempProject();
 });
-afterAll(() => place[Symbol.dispose]());
+afterAll(() => project[Symbol.dispose]());
 
 const times = /"(?:seconds|id|startedAt|folder)": .*/g;
 /** Removes the output that varies between runs: times, speed, and timestamps in folder names. */
@@ -20,12 +20,12 @@ const maskTimes = (text: string): string =>
 /** Runs a command both unsharded and in shards, and merges the shards. */
 async function both(name: string, command: string, count: number, ...more: readonly string[]) {
   const words = [...command.split(' '), '--seed', '1'];
-  const whole = await place.harness(...words, '--store', `${name}-whole`, ...more);
+  const whole = await project.harness(...words, '--store', `${name}-whole`, ...more);
   const stores = Array.from({ length: count }, (_, index) => `${name}-${index + 1}`);
-  const shards: Ended[] = [];
+  const shards: CommandResult[] = [];
   for (const [index, store] of stores.entries())
-    shards.push(await place.harness(...words, '--shard', `${index + 1}/${count}`, '--store', store));
-  const joined = await place.inProcess('merge', ...stores.toReversed(), '--store', `${name}-all`, ...more);
+    shards.push(await project.harness(...words, '--shard', `${index + 1}/${count}`, '--store', store));
+  const joined = await project.inProcess('merge', ...stores.toReversed(), '--store', `${name}-all`, ...more);
   return { whole, shards, joined };
 }
 
@@ -48,14 +48,14 @@ it('a matrix with a planted bug in one cell', async () => {
   expect([whole.code, joined.code]).toEqual([1, 1]);
   // Only the shard with the bug fails.
   expect(shards.map((shard) => shard.code)).toEqual([1, 0]);
-  const half = await place.inProcess('merge', 'matrix-2', '--store', 'night');
+  const half = await project.inProcess('merge', 'matrix-2', '--store', 'night');
   expect(half.err).toContain('Missing: shard 1 of 2 (matrix).');
   expect(half.out).toMatch(/^6 cells: 2 passed, 0 failed, 0 undecided, 4 not run\.$/m);
   expect(half.code).toBe(2);
-  const text = await place.inProcess('merge', 'matrix-1', 'matrix-2', '--store', 'night');
+  const text = await project.inProcess('merge', 'matrix-1', 'matrix-2', '--store', 'night');
   expect(text.out.split('\n').at(-1)).toBe('6 cells: 4 passed, 1 failed, 0 undecided, 1 skipped.');
   // The complete record replaces the partial one.
-  expect(readdirSync(place.path('night/records'))).toHaveLength(1);
+  expect(readdirSync(project.path('night/records'))).toHaveLength(1);
 });
 
 it.each([
@@ -71,23 +71,23 @@ it.each([
     'Cannot split 3 seeds into 4 shards. Use at most 3 shards.',
   ],
 ])('refuses %j', async (words, message) => {
-  const { code, out, err } = await place.inProcess(...words);
+  const { code, out, err } = await project.inProcess(...words);
   expect(err).toContain(message);
   expect([code, out]).toEqual([254, '']);
 });
 
 it('--fail-on-skip fails a matrix with a skipped cell, whether the shards or merge get the flag', async () => {
   const command = 'matrix --env sim --system quorum --nemesis kill,membership --seeds 1 --seed 1 --shard 1/1';
-  const run = (text: string) => place.inProcess(...text.split(' '));
-  const ended = [
+  const run = (text: string) => project.inProcess(...text.split(' '));
+  const result = [
     await run(`${command} --store lenient`),
     await run(`${command} --store strict --fail-on-skip`),
     await run('merge lenient --store lenient-all'),
     await run('merge lenient --store lenient-strict --fail-on-skip'),
     await run('merge strict --store strict-all'),
   ];
-  expect(ended.map(({ code }) => code)).toEqual([0, 2, 0, 2, 2]);
-  const explained = ended.map(({ out }) => out.includes('--fail-on-skip was given, and the matrix skipped 1 cell.'));
+  expect(result.map(({ code }) => code)).toEqual([0, 2, 0, 2, 2]);
+  const explained = result.map(({ out }) => out.includes('--fail-on-skip was given, and the matrix skipped 1 cell.'));
   expect(explained).toMatchInlineSnapshot(`
     [
       false,

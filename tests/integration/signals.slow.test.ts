@@ -1,19 +1,19 @@
 /** Tests runs that receive signals from a terminal or another process. */
 import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { Workplace } from './harness-program.ts';
-import { hasServed, readHistory, isAlive, runAndSignal } from './signalled.ts';
+import { TempProject } from './temp-project.ts';
+import { hasServed, readHistory, isAlive, runAndSignal } from './signaled-run.ts';
 
-let place: Workplace;
+let project: TempProject;
 beforeEach(() => {
-  place = new Workplace();
+  project = new TempProject();
 });
-afterEach(() => place[Symbol.dispose]());
+afterEach(() => project[Symbol.dispose]());
 
 test('a closed terminal, which sends SIGHUP twice, stops the run, and the partial history is checked', async () => {
   const { code, out, left } = await runAndSignal(
-    place,
-    () => hasServed(place),
+    project,
+    () => hasServed(project),
     ({ harness }) => {
       process.kill(harness, 'SIGHUP');
       setTimeout(() => process.kill(harness, 'SIGHUP'), 20);
@@ -26,8 +26,8 @@ test('a closed terminal, which sends SIGHUP twice, stops the run, and the partia
 
 test('Ctrl-C to the process group does not kill the nodes, even if the supervisor got SIGTERM first', async () => {
   const { code, out, left } = await runAndSignal(
-    place,
-    () => hasServed(place),
+    project,
+    () => hasServed(project),
     ({ harness, supervisors }) => {
       for (const pid of supervisors) process.kill(pid, 'SIGTERM');
       process.kill(-harness, 'SIGINT');
@@ -41,7 +41,7 @@ test('Ctrl-C to the process group does not kill the nodes, even if the superviso
 
 test('a node that is killed externally during setup is reported, and the run is inconclusive', async () => {
   const { code, out, left } = await runAndSignal(
-    place,
+    project,
     ({ nodes }) => nodes.length > 0,
     ({ nodes }) => process.kill(nodes[0] as number, 'SIGKILL'),
   );
@@ -52,15 +52,15 @@ test('a node that is killed externally during setup is reported, and the run is 
 });
 
 test('a signal while the history is checked does not change the verdict', async () => {
-  const hasEnded = (): boolean => readHistory(place).includes('"phase":"end"');
+  const hasEnded = (): boolean => readHistory(project).includes('"phase":"end"');
   const { code, out, left } = await runAndSignal(
-    place,
+    project,
     hasEnded,
     ({ harness }) => isAlive(harness) && process.kill(harness, 'SIGTERM'),
     2,
   );
   expect(out).toMatch(/✓ linearizable +holds \(claimed\)/);
-  const results = JSON.parse(readFileSync(place.path('store/latest/results.json'), 'utf8')) as object;
+  const results = JSON.parse(readFileSync(project.path('store/latest/results.json'), 'utf8')) as object;
   expect(results).toMatchObject({ outcome: { exitCode: code } });
   expect(out).not.toContain('The harness received');
   expect(left).toEqual([]);

@@ -1,18 +1,18 @@
 /** Tests a run that is terminated by a service manager. signals.slow.test.ts covers other signals. */
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { Workplace } from './harness-program.ts';
-import { hasServed, runAndSignal } from './signalled.ts';
+import { TempProject } from './temp-project.ts';
+import { hasServed, runAndSignal } from './signaled-run.ts';
 
-let place: Workplace;
+let project: TempProject;
 beforeEach(() => {
-  place = new Workplace();
+  project = new TempProject();
 });
-afterEach(() => place[Symbol.dispose]());
+afterEach(() => project[Symbol.dispose]());
 
 test('SIGTERM to all processes of a run is inconclusive, and the partial history is checked', async () => {
   const { code, out, err, left } = await runAndSignal(
-    place,
-    () => hasServed(place),
+    project,
+    () => hasServed(project),
     ({ harness, nodes, supervisors }) => {
       for (const pid of [...nodes, ...supervisors, harness]) process.kill(pid, 'SIGTERM');
     },

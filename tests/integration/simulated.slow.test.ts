@@ -1,16 +1,17 @@
 /** Tests that need several simulated runs or many seeds. */
 import { readFileSync, readdirSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Workplace } from './harness-program.ts';
+import { TempProject } from './temp-project.ts';
 
-let place: Workplace;
+let project: TempProject;
 beforeAll(() => {
-  place = new Workplace();
+  project = new TempProject();
 });
-afterAll(() => place[Symbol.dispose]());
+afterAll(() => project[Symbol.dispose]());
 
-const simulated = (...more: readonly string[]) => place.inProcess('test', '--system', 'raft', '--env', 'sim', ...more);
-const history = (store: string): string => readFileSync(place.path(store, 'latest/history.jsonl'), 'utf8');
+const simulated = (...more: readonly string[]) =>
+  project.inProcess('test', '--system', 'raft', '--env', 'sim', ...more);
+const history = (store: string): string => readFileSync(project.path(store, 'latest/history.jsonl'), 'utf8');
 const parseTraceHash = (out: string): string => /trace\s+.*hash (\w{16})/.exec(out)?.[1] ?? out;
 
 describe('the simulated network', () => {
@@ -57,7 +58,7 @@ describe('a simulated run', () => {
     const agreed = /✓ eventual .*5 nodes converged on 10 keys within [\d,]+ ms of healing; 0 acknowledged/;
     expect(out).toMatch(agreed);
     expect(code).toBe(0);
-    const again = await place.inProcess('analyze', place.path('agreed', 'latest'));
+    const again = await project.inProcess('analyze', project.path('agreed', 'latest'));
     expect(again.out).toMatch(agreed);
     expect(again.out.match(agreed)?.[0]).toBe(out.match(agreed)?.[0]);
   });
@@ -109,6 +110,6 @@ describe('a simulated run', () => {
     expect(out).toMatch(/ {2}speed {7}[\d.]+ seeds\/s, [\d,]+ events\/s, /);
     expect(out).toContain('saved       seed 3: many/raft-register-kill/');
     expect(code).toBe(0);
-    expect(readdirSync(place.path('many/raft-register-kill'))).toHaveLength(2);
+    expect(readdirSync(project.path('many/raft-register-kill'))).toHaveLength(2);
   });
 });

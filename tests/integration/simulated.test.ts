@@ -1,15 +1,16 @@
 /** End-to-end tests in simulation, from arguments to exit code. simulated.slow.test.ts has more. */
 import { readFileSync, readdirSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { Workplace } from './harness-program.ts';
+import { TempProject } from './temp-project.ts';
 
-let place: Workplace;
+let project: TempProject;
 beforeAll(() => {
-  place = new Workplace();
+  project = new TempProject();
 });
-afterAll(() => place[Symbol.dispose]());
+afterAll(() => project[Symbol.dispose]());
 
-const simulated = (...more: readonly string[]) => place.inProcess('test', '--system', 'raft', '--env', 'sim', ...more);
+const simulated = (...more: readonly string[]) =>
+  project.inProcess('test', '--system', 'raft', '--env', 'sim', ...more);
 
 describe('a simulated run', () => {
   it('of correct Raft exits 0, and prints the environment and the command to repeat it', async () => {
@@ -19,7 +20,7 @@ describe('a simulated run', () => {
     expect(out).toContain('✓ Raft passed: the history is linearizable.');
     expect(out).toContain('harness test --system raft --nemesis partition,kill,pause --rate 20 --env sim --seed 1');
     expect(code).toBe(0);
-    expect(readdirSync(place.path('store/latest/')).toSorted()).toEqual([
+    expect(readdirSync(project.path('store/latest/')).toSorted()).toEqual([
       'harness.log',
       'history.edn',
       'history.jsonl',
@@ -41,13 +42,13 @@ describe('a simulated run', () => {
   });
 
   it('skips the plots if the drawing library cannot be loaded', async () => {
-    vi.stubEnv('NAPI_RS_NATIVE_LIBRARY_PATH', place.path('nothing.node'));
+    vi.stubEnv('NAPI_RS_NATIVE_LIBRARY_PATH', project.path('nothing.node'));
     const words = 'test --system raft --env sim --time-limit 3 --rate 20 --store undrawn --seed 1';
-    const { code, out } = await place.harness(...words.split(' '));
+    const { code, out } = await project.harness(...words.split(' '));
     vi.unstubAllEnvs();
     expect(out).toContain('\nSkipped the PNG plots, because the drawing library failed to load: ');
     expect(code).toBe(0);
-    expect(readdirSync(place.path('undrawn/latest/')).filter((name) => name.endsWith('.png'))).toEqual([]);
+    expect(readdirSync(project.path('undrawn/latest/')).filter((name) => name.endsWith('.png'))).toEqual([]);
   });
 
   it('prints only its results with --json', async () => {
@@ -58,6 +59,6 @@ describe('a simulated run', () => {
     };
     expect(report.plan.seed).toBe(1);
     expect(code).toBe(report.outcome.exitCode);
-    expect(`${out}\n`).toBe(readFileSync(place.path('json/latest/results.json'), 'utf8'));
+    expect(`${out}\n`).toBe(readFileSync(project.path('json/latest/results.json'), 'utf8'));
   });
 });

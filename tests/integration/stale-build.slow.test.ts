@@ -104,7 +104,7 @@ it('builds only once when several commands start together, including knossos-ts'
   expect(runs.map(([, , error]) => error).filter((error) => error !== '')).toEqual([building]);
 });
 
-it('stops with the compiler\'s error message', async () => {
+it("stops with the compiler's error message", async () => {
   write('src/word.ts', 'export const word: string = 1;\n');
   const message = "src/word.ts(1,14): error TS2322: Type 'number' is not assignable to type 'string'.";
   const refusal = [254, '', `${building}\nThe sources do not compile.\n${message}`];

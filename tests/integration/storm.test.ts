@@ -6,7 +6,7 @@ import { expand } from '../../src/harness/plan/expand.ts';
 import { defaultCheckLimits } from '../../src/harness/judge/model-reports.ts';
 import { run } from '../../src/harness/run.ts';
 
-test('a message storm is a finding, and the run\'s operations are still reported', async () => {
+test("a message storm is a finding, and the run's operations are still reported", async () => {
   const environment = simulation({ stormLimit: 5000 });
   const choice = { name: 'sim', reason: '', faults: environment.faults } as const;
   const planned = expand({ system: 'raft', nemesis: 'none', rate: 1000, seed: 1 }, choice, catalogue);

@@ -1,15 +1,15 @@
 /** End-to-end tests of transactions: passing runs, violations, analysis, and unsupported systems. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { Workplace } from './harness-program.ts';
+import { TempProject } from './temp-project.ts';
 
-let place: Workplace;
-beforeAll(() => void (place = new Workplace()));
-afterAll(() => place[Symbol.dispose]());
+let project: TempProject;
+beforeAll(() => void (project = new TempProject()));
+afterAll(() => project[Symbol.dispose]());
 
 const bank = ['--env', 'sim', '--system', 'two-phase-commit', '--workload', 'txn-bank', '--seed', '1'];
 
 it('two-phase-commit is strict serializable, and the total balance is reported', async () => {
-  const { code, out } = await place.inProcess('test', ...bank, '--nemesis', 'partition,kill', '--time-limit', '10');
+  const { code, out } = await project.inProcess('test', ...bank, '--nemesis', 'partition,kill', '--time-limit', '10');
 
   expect(out).toContain('✓ Two-phase-commit passed: the history is strict serializable.');
   expect(out).toMatch(/The total balance was 500 in all [\d,]+ reads of all accounts\./u);
@@ -29,8 +29,8 @@ it('a partially applied transaction is found, and analyze reports the same incid
     '--store',
     'bad',
   ];
-  const run = await place.harness('test', ...bank, ...words);
-  const again = await place.inProcess('analyze', '--store', 'bad');
+  const run = await project.harness('test', ...bank, ...words);
+  const again = await project.inProcess('analyze', '--store', 'bad');
   const parseIncident = (out: string): string => /^ +incident +(.*)/mu.exec(out)?.[1] ?? 'nothing';
 
   expect(run.out).toContain('✗ Two-phase-commit with the bug vote-not-logged violated strict serializability.');
@@ -45,7 +45,7 @@ it('a workload is rejected if the system does not support its operations', async
       ['quorum', 'txn-bank'],
       ['raft', 'insert'],
     ].map(async ([system = '', workload = '']) =>
-      place.harness('test', '--system', system, '--workload', workload, '--env', 'sim'),
+      project.harness('test', '--system', system, '--workload', workload, '--env', 'sim'),
     ),
   );
 
@@ -64,7 +64,7 @@ it('a workload is rejected if the system does not support its operations', async
 });
 
 it('harness list shows the models that each workload can check', async () => {
-  const details = async (name: string): Promise<string> => (await place.inProcess('list', name)).out;
+  const details = async (name: string): Promise<string> => (await project.inProcess('list', name)).out;
 
   expect(await details('insert')).toContain('Can check: linearizable\n');
   expect(await details('txn-bank')).toContain('Can check: strict-serializable, session-serializable, serializable\n');

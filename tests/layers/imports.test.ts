@@ -256,7 +256,9 @@ describe('the checker', () => {
   );
 
   it('has a failing case for every layer', () => {
-    const refused = new Set(canaries.filter(([, , expected]) => expected !== null).map(([path]) => findLayer(path)?.path));
+    const refused = new Set(
+      canaries.filter(([, , expected]) => expected !== null).map(([path]) => findLayer(path)?.path),
+    );
     const untested = layers.map(({ path }) => path).filter((path) => !refused.has(path));
     expect(untested).toEqual([]);
   });

@@ -96,7 +96,11 @@ describe('npm run lint', () => {
       rules: [rule],
     }));
     const tests = impure.map(([code], index) => ({ path: `systems/x/file-${index}.test.ts`, code, rules: [] }));
-    const everyLayer = pureLayers.map((layer) => ({ path: `${layer}/x.ts`, code: impure[0]?.[0] ?? '', rules: [globalsRule] }));
+    const everyLayer = pureLayers.map((layer) => ({
+      path: `${layer}/x.ts`,
+      code: impure[0]?.[0] ?? '',
+      rules: [globalsRule],
+    }));
     const all = [...production, ...everyLayer];
     const reported = await lint(Object.fromEntries([...all, ...tests].map(({ path, code }) => [path, code])));
     const wanted = Object.fromEntries(all.map(({ path, rules }) => [path, rules]));

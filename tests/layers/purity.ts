@@ -75,7 +75,9 @@ function mayBeGlobal(name: Identifier, declared: ReadonlySet<string>): boolean {
   const { text, parent } = name;
   if (forbidden.has(text)) return true;
   if (!isNameOfParent(name)) return text in globalThis || !declared.has(text);
-  return isPropertyAccessExpression(parent) && isIdentifier(parent.expression) && mayBeGlobal(parent.expression, declared);
+  return (
+    isPropertyAccessExpression(parent) && isIdentifier(parent.expression) && mayBeGlobal(parent.expression, declared)
+  );
 }
 
 /** `declaredIn` lists the files that declare the name. It is empty for `globalThis` and for type keywords. */

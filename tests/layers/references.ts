@@ -34,7 +34,8 @@ export function findReferences({ path, tree }: Source): readonly Reference[] {
   const visit = (node: Node): void => {
     const reference = parseReference(node);
     if (reference !== null)
-      for (const specifier of reference.specifiers) found.push({ from: path, line: lineNumberAt(tree, node.getStart(tree)), kind: reference.kind, specifier });
+      for (const specifier of reference.specifiers)
+        found.push({ from: path, line: lineNumberAt(tree, node.getStart(tree)), kind: reference.kind, specifier });
     // Skip the import.meta inside a URL. That is its only allowed use, because other uses cannot be traced to a file.
     if (reference?.kind !== 'url') node.forEachChild(visit);
   };

@@ -52,8 +52,8 @@ export const layers: readonly Layer[] = [
   { path: real, allowed: ['src/core', 'src/protocol', 'src/runtimes', 'src/environments'], external: true },
   ...implementations.map((path) => ({
     path,
-    may: ['src/core', 'src/protocol', 'src/runtimes', 'src/environments', real],
-    outside: true,
+    allowed: ['src/core', 'src/protocol', 'src/runtimes', 'src/environments', real],
+    external: true,
   })),
   { path: 'src/nemesis', allowed: ['src/core', 'src/environments/faults.ts'], external: false },
   { path: 'src/report', allowed: ['src/core', 'knossos-ts'], external: true },
@@ -66,7 +66,12 @@ export const layers: readonly Layer[] = [
   },
   { path: 'systems', allowed: ['src/core', 'src/protocol', 'knossos-ts'], external: false },
   { path: 'stores', allowed: ['src/core', 'src/protocol', 'src/stores'], external: true },
-  { path: 'workloads', allowed: ['src/core', 'src/generators', 'knossos-ts'], types: ['src/protocol'], external: false },
+  {
+    path: 'workloads',
+    allowed: ['src/core', 'src/generators', 'knossos-ts'],
+    types: ['src/protocol'],
+    external: false,
+  },
   { path: 'nemeses', allowed: ['src/core', 'src/nemesis'], external: false },
   { path: 'reports', allowed: ['src/core', 'src/report', 'knossos-ts'], external: true },
   {
@@ -96,7 +101,11 @@ export const layers: readonly Layer[] = [
     allowed: [...engine, 'src/harness', 'src/environments', ...implementations, 'src/cli', ...runnable],
     external: true,
   },
-  { path: cliFile('node'), allowed: ['src/core', 'src/protocol', 'src/runtimes/real', 'systems/index.ts'], external: true },
+  {
+    path: cliFile('node'),
+    allowed: ['src/core', 'src/protocol', 'src/runtimes/real', 'systems/index.ts'],
+    external: true,
+  },
   {
     path: 'src/stores',
     allowed: ['src/core', 'src/protocol', 'src/generators', 'src/nemesis', 'src/report', 'src/runtimes', 'knossos-ts'],
@@ -126,7 +135,8 @@ export function checkReference(reference: Reference): string | null {
   if (kind === 'meta') return isTest(from) ? null : "import.meta is for new URL('./file.js', import.meta.url) only";
   if (specifier === null) return `the specifier must be a literal (${kind})`;
   if (specifier.startsWith('.')) return checkFileReference(layer, reference, resolveTarget(from, specifier));
-  if (specifier === 'knossos-ts') return layer.allowed.includes(specifier) ? null : `${layer.path} may not import knossos-ts`;
+  if (specifier === 'knossos-ts')
+    return layer.allowed.includes(specifier) ? null : `${layer.path} may not import knossos-ts`;
   if (isTest(from)) return null;
   if (testLibraries.includes(specifier)) return `${specifier} is for tests`;
   if (layer.packages?.includes(specifier) === true) return null;

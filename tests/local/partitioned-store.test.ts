@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { expect, test } from 'vitest';
 import { whyNoNamespaces } from '../../src/environments/local/namespace-network.ts';
-import { Workplace } from '../integration/harness-program.ts';
+import { TempProject } from '../integration/temp-project.ts';
 
 /** The first node holds the data, and the others forward requests to it. */
 const server = `
@@ -42,7 +42,7 @@ export default defineStore({
 const networks = (): readonly string[] => Object.keys(networkInterfaces()).filter((name) => name.startsWith('hns'));
 
 test('partitions of local processes are confirmed, or the run is rejected up front with the prerequisites', async () => {
-  using project = new Workplace();
+  using project = new TempProject();
   writeFileSync(project.path('server.mjs'), server);
   writeFileSync(project.path('store.mjs'), store);
   const before = networks();

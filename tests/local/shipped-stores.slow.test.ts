@@ -9,7 +9,7 @@ import { describe, expect, test, vi } from 'vitest';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { stores } from '../../stores/index.ts';
 import { listeningSockets } from '../fixtures/listening-sockets.ts';
-import { Workplace, program } from '../integration/harness-program.ts';
+import { TempProject, program } from '../integration/temp-project.ts';
 import { root } from '../layers/program.ts';
 
 const unshare = ['--net', ...(process.getuid?.() === 0 ? [] : ['--user', '--map-current-user', '--keep-caps'])];
@@ -17,7 +17,7 @@ const unshare = ['--net', ...(process.getuid?.() === 0 ? [] : ['--user', '--map-
 const proxy = 'http://127.0.0.1:1';
 
 /** Runs a short test, sampling the listening sockets while the nodes are up. */
-async function observedRun(project: Workplace, ...flags: readonly string[]) {
+async function observedRun(project: TempProject, ...flags: readonly string[]) {
   // PostgreSQL and MariaDB switch to their own users.
   chmodSync(project.folder, 0o755);
   const harness = [process.execPath, program, 'test', '--env', 'local', '--time-limit', '1', ...flags];
@@ -59,19 +59,19 @@ describe
   .concurrent('listens on its own address, ignores the proxy and has a version:', () => {
     // The second node of Galera opens the ports for state transfers.
     test.each(Object.keys(stores))('%s', async (name) => {
-      using project = new Workplace();
+      using project = new TempProject();
       const nodes = name === 'nats' ? '3' : '2';
       expect(await observedRun(project, '--system', name, '--node-count', nodes)).toMatchObject(expected);
     });
 
     test('examples/etcd.mjs', async () => {
-      using project = new Workplace();
+      using project = new TempProject();
       copyFileSync(join(root, 'examples/etcd.mjs'), project.path('etcd.mjs'));
       expect(await observedRun(project, '--system', './etcd.mjs', '--node-count', '1')).toMatchObject(expected);
     });
 
     test('the store created by harness init, whose version appears in every report', async () => {
-      using project = new Workplace();
+      using project = new TempProject();
       await project.harness('init');
       const { output, ...run } = await observedRun(project, '--node-count', '1', '--reporter', 'console,junit,json');
       expect(run).toEqual({ hosts: ['127.0.0.1'], version: '1.0.0' });

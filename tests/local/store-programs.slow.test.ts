@@ -18,7 +18,7 @@ import { password } from '../../stores/password.ts';
 import { postgres } from '../../stores/postgres/postgres.ts';
 import { redis } from '../../stores/redis/redis.ts';
 import { zookeeper } from '../../stores/zookeeper/zookeeper.ts';
-import { Workplace } from '../integration/harness-program.ts';
+import { TempProject } from '../integration/temp-project.ts';
 import { ledgerNode } from './programs.ts';
 
 const [n1] = nodeNames(1) as [NodeId];
@@ -33,13 +33,13 @@ const defaultOptions = ({ options }: ServiceSystem) => ({
   values: Object.fromEntries(options.map(({ name, fallback }) => [name, fallback])),
 });
 
-const deploy = (system: ServiceSystem, project: Workplace) =>
+const deploy = (system: ServiceSystem, project: TempProject) =>
   local(ledgerNode).deploy(
     { system, options: defaultOptions(system), bug: null, nodes: [n1], seed: 1, directory: project.folder },
     new AbortController().signal,
   );
 
-function start(project: Workplace, programs: NodeCommand) {
+function start(project: TempProject, programs: NodeCommand) {
   const incarnation = new ProcessLauncher({
     launch: () => ({ command: nodeCommand('mykv', programs), directory: project.folder }),
     folder: project.folder,
@@ -51,14 +51,14 @@ function start(project: Workplace, programs: NodeCommand) {
 }
 
 /** A program that writes its pid to a file and keeps running. */
-const sleeper = (project: Workplace, name: string) => [
+const sleeper = (project: TempProject, name: string) => [
   'sh',
   '-c',
   'echo $$ >"$0" && exec sleep 600',
   project.path(name),
 ];
 
-async function readPid(project: Workplace, name: string): Promise<number> {
+async function readPid(project: TempProject, name: string): Promise<number> {
   const read = (): number => Number(readFileSync(project.path(name), 'utf8'));
   await expect.poll(read).toBeGreaterThan(1);
   return read();
@@ -66,7 +66,7 @@ async function readPid(project: Workplace, name: string): Promise<number> {
 
 describe('a node with several programs', () => {
   test('has all of them paused, resumed and killed', async () => {
-    using project = new Workplace();
+    using project = new TempProject();
     using node = start(project, { one: sleeper(project, 'one'), two: sleeper(project, "it's two") });
     const pids = [await readPid(project, 'one'), await readPid(project, "it's two")];
     expect(await node.incarnation.stop(60_000)).toBe('is stopped (state T)');
@@ -78,14 +78,14 @@ describe('a node with several programs', () => {
   });
 
   test.each([0, 3])('exits when one of them exits with status %i, and logs which one', async (code) => {
-    using project = new Workplace();
+    using project = new TempProject();
     using node = start(project, { one: sleeper(project, 'one'), two: ['sh', '-c', `exit ${code}`] });
     expect(await node.incarnation.exited).toEqual({ code, how: `exited with code ${code}` });
     expect(readFileSync(project.path('node.log'), 'utf8')).toBe(`Error: the program two exited with status ${code}.\n`);
   });
 
   test.each(['SIGKILL', 'SIGTERM'])('is not blamed if another process sends %s to one of them', async (signal) => {
-    using project = new Workplace();
+    using project = new TempProject();
     using node = start(project, { one: sleeper(project, 'one'), two: sleeper(project, 'two') });
     const other = await readPid(project, 'one');
     process.kill(await readPid(project, 'two'), signal);
@@ -96,7 +96,7 @@ describe('a node with several programs', () => {
 });
 
 test('Redis is refused without redis-sentinel', async () => {
-  using project = new Workplace();
+  using project = new TempProject();
   for (const name of ['sh', 'redis-server']) symlinkSync((await findProgram(name)) ?? name, project.path(name));
   vi.stubEnv('PATH', project.folder);
   await expect(deploy(redis, project).finally(() => vi.unstubAllEnvs())).rejects.toThrow(
@@ -108,7 +108,7 @@ test.each([
   { system: redis, refusal: /Connection is closed/ },
   { system: postgres, refusal: /password/ },
 ])('$system.name refuses a client without the password', async ({ system, refusal }) => {
-  using project = new Workplace();
+  using project = new TempProject();
   chmodSync(project.folder, 0o755);
   using connect = vi.spyOn(system, 'connect');
   await using cluster = await deploy(system, project);
@@ -121,7 +121,7 @@ test.each([
 });
 
 test('other users cannot read the password of Redis in its files', async () => {
-  using project = new Workplace();
+  using project = new TempProject();
   await using cluster = await deploy(redis, project);
   expect(cluster.findings()).toEqual([]);
   const modes = readdirSync(project.folder, { recursive: true, withFileTypes: true })
@@ -133,7 +133,7 @@ test('other users cannot read the password of Redis in its files', async () => {
 });
 
 /** Runs a node's command against stub programs that echo their arguments, and returns the output. */
-async function runWithStubs(system: ServiceSystem, project: Workplace, env: Record<string, string>): Promise<string> {
+async function runWithStubs(system: ServiceSystem, project: TempProject, env: Record<string, string>): Promise<string> {
   chmodSync(project.folder, 0o755);
   const directory = project.path('node');
   const address = (): string => '127.0.0.1:1';
@@ -158,19 +158,19 @@ const echo = '#!/bin/sh\necho "$0 $*"\n';
 
 describe("an installation on the PATH is preferred to Debian's:", () => {
   test('PostgreSQL', async () => {
-    using project = new Workplace();
+    using project = new TempProject();
     for (const name of ['postgres', 'initdb']) write(project.path('bin', name), `${echo}exit 1`);
     expect(await runWithStubs(postgres, project, {})).toContain(project.path('bin/initdb --pgdata'));
   });
 
   test('ZooKeeper', async () => {
-    using project = new Workplace();
+    using project = new TempProject();
     for (const path of ['bin/zkServer.sh', 'bin/java', 'lib/zookeeper-9.jar']) write(project.path(path), echo);
     expect(await runWithStubs(zookeeper, project, { JAVA_HOME: '' })).toContain(`-cp ${project.folder}/bin/../lib/* `);
   });
 
   test('MariaDB, with the Galera library beside it', async () => {
-    using project = new Workplace();
+    using project = new TempProject();
     const paths = ['bin/mariadbd', 'bin/mariadb-install-db', 'lib64/galera-4/libgalera_smm.so'];
     for (const path of paths) write(project.path(path), echo);
     expect(await runWithStubs(galera, project, {})).toContain(`--wsrep-provider=${project.path(paths[2] ?? '')} `);

@@ -1,7 +1,7 @@
 /** Tests transactions on a user-defined store whose definition claims an isolation level. */
 import { writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Workplace } from '../integration/harness-program.ts';
+import { TempProject } from '../integration/temp-project.ts';
 
 /**
  * The first node holds the data, and the others forward requests to it. A transaction works on a snapshot and aborts if
@@ -57,9 +57,9 @@ export default defineStore({
 `;
 const storeClaiming = (claim: string): string => store.replace('PROMISE', `'${claim}'`);
 
-let project: Workplace;
+let project: TempProject;
 beforeAll(() => {
-  project = new Workplace();
+  project = new TempProject();
   writeFileSync(project.path('server.mjs'), server);
   writeFileSync(project.path('store.mjs'), storeClaiming('serializable'));
 });

@@ -18,7 +18,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Incident } from '../../../src/report/incident.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
 import { systems } from '../../../systems/index.ts';
-import { Workplace } from '../../integration/harness-program.ts';
+import { TempProject } from '../../integration/temp-project.ts';
 import { Browser, executable } from '../chromium.ts';
 import { coveredMarks, measureDepths, overlappingLabels, screens } from '../incident-checks.ts';
 
@@ -43,7 +43,7 @@ interface Found {
   readonly page: string;
 }
 
-async function find(project: Workplace, { system, bug, nemesis, workload }: Planted): Promise<Found> {
+async function find(project: TempProject, { system, bug, nemesis, workload }: Planted): Promise<Found> {
   const wanted = ['--system', system, '--bug', bug, '--nemesis', nemesis, '--workload', workload];
   const { code, out, err } = await project.harness('explore', ...wanted, '--seed', '1', '--seeds', '2000');
   expect([code, err, out]).toEqual([1, expect.anything(), expect.anything()]);
@@ -91,7 +91,7 @@ export function testPagesOf(system: keyof typeof systems): void {
     });
 
     test.each(bugsOf(system))('$bug', async (bug) => {
-      using project = new Workplace();
+      using project = new TempProject();
       const { run, events, page: url } = await find(project, bug);
       const [incident] = run.incidents ?? [];
       if (incident === undefined) throw new Error('The report has no incident.');

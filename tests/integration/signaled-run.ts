@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
 import { execa } from 'execa';
 import { expect } from 'vitest';
-import { type Ended, type Workplace, program } from './harness-program.ts';
+import { type CommandResult, type TempProject, program } from './temp-project.ts';
 
 export interface Processes {
   readonly harness: number;
@@ -32,33 +32,34 @@ export const isAlive = (pid: number): boolean => {
 };
 
 /** Returns the history that the latest run has written so far. */
-export function readHistory(place: Workplace): string {
+export function readHistory(project: TempProject): string {
   try {
-    return readFileSync(place.path('store/latest/history.jsonl'), 'utf8');
+    return readFileSync(project.path('store/latest/history.jsonl'), 'utf8');
   } catch {
     return '';
   }
 }
 
-export const hasServed = (place: Workplace): boolean => (readHistory(place).match(/"type":"ok"/g)?.length ?? 0) > 20;
+export const hasServed = (project: TempProject): boolean =>
+  (readHistory(project).match(/"type":"ok"/g)?.length ?? 0) > 20;
 
-interface SignaledResult extends Ended {
+interface SignaledResult extends CommandResult {
   /** The processes and temporary files that the run left behind. */
   readonly left: readonly (number | string)[];
 }
 
 /** Runs Raft on three local processes until `when` returns true, and then calls `act`. */
 export async function runAndSignal(
-  place: Workplace,
+  project: TempProject,
   when: (processes: Processes) => boolean,
   act: (processes: Processes) => unknown,
   seconds = 100,
 ): Promise<SignaledResult> {
   const words = `test --system raft --env local --node-count 3 --time-limit ${seconds} --seed 1`.split(' ');
-  const env = { NO_COLOR: '1', TMPDIR: place.folder };
+  const env = { NO_COLOR: '1', TMPDIR: project.folder };
   // Give it its own process group, as a shell does.
   const running = execa(process.execPath, [program, ...words], {
-    cwd: place.folder,
+    cwd: project.folder,
     reject: false,
     env,
     detached: true,
@@ -70,7 +71,7 @@ export async function runAndSignal(
   const { exitCode, stdout, stderr } = await running;
   const left = [
     ...[...processes.nodes, ...processes.supervisors].filter(isAlive),
-    ...readdirSync(place.folder).filter((name) => name.startsWith('harness-run')),
+    ...readdirSync(project.folder).filter((name) => name.startsWith('harness-run')),
   ];
   return { code: exitCode ?? -1, out: stdout, err: stderr, left };
 }

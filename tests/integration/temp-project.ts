@@ -8,13 +8,13 @@ import { execa } from 'execa';
 export const program: string = fileURLToPath(new URL('../../bin/harness', import.meta.url));
 const compiledMain = new URL('../../dist/program/main.js', import.meta.url).href;
 
-export interface Ended {
+export interface CommandResult {
   readonly code: number;
   readonly out: string;
   readonly err: string;
 }
 
-export class Workplace implements Disposable {
+export class TempProject implements Disposable {
   readonly folder: string = mkdtempSync(join(tmpdir(), 'harness-cli-'));
   readonly #variables: { readonly [name: string]: string };
 
@@ -24,7 +24,7 @@ export class Workplace implements Disposable {
   }
 
   /** Runs the CLI in a child process. */
-  async harness(...words: readonly string[]): Promise<Ended> {
+  async harness(...words: readonly string[]): Promise<CommandResult> {
     const { exitCode, stdout, stderr } = await execa(process.execPath, [program, ...words], {
       cwd: this.folder,
       reject: false,
@@ -35,7 +35,7 @@ export class Workplace implements Disposable {
   }
 
   /** Runs the CLI in a child process, and sends SIGINT, as Ctrl-C does, once `marker` appears in its output. */
-  async interrupted(marker: string, ...words: readonly string[]): Promise<Ended> {
+  async interrupted(marker: string, ...words: readonly string[]): Promise<CommandResult> {
     const options = { cwd: this.folder, reject: false, timeout: 280_000, env: this.#variables } as const;
     const running = execa(process.execPath, [program, ...words], options);
     let output = '';
@@ -54,7 +54,7 @@ export class Workplace implements Disposable {
    * Runs the CLI in this process, which avoids the startup and JIT warm-up of a child process. It changes the working
    * directory, so calls must not overlap. It ignores the constructor's `variables`.
    */
-  async inProcess(...words: readonly string[]): Promise<Ended> {
+  async inProcess(...words: readonly string[]): Promise<CommandResult> {
     const { main } = (await import(compiledMain)) as typeof import('../../src/main.ts');
     const result = { out: [] as string[], err: [] as string[] };
     const terminal = {
