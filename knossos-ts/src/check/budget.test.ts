@@ -99,7 +99,7 @@ test('a partially read history is undecided, even if the part read has a violati
 
   const { verdict, summary, keys } = checkSync([...events, ...more], { model, budget: { milliseconds: 0 } });
 
-  expect(summary).toMatchInlineSnapshot(`"undecided: stopped while the history was read, after 2,000 events"`);
+  expect(summary).toMatchInlineSnapshot(`"undecided: stopped while reading the history, after 2,000 events"`);
   expect(verdict).toEqual({ valid: 'unknown', reason: 'time', detail: summary });
   expect(keys.map((one) => [one.key, one.operations, one.verdict.valid])).toEqual([['17', 1_000, 'unknown']]);
 });

@@ -565,7 +565,7 @@ test('a read that shows an element of a set twice is always a violation', () => 
     ]),
   ).toMatchInlineSnapshot(`
     {
-      "message": "Process 2 read [5, 6, 5] on key 17, which shows 5 more than once; a set holds each element once.",
+      "message": "Process 2 read [5, 6, 5] on key 17, which contains 5 more than once; a set holds each element once.",
       "valid": false,
     }
   `);

@@ -119,7 +119,7 @@ test('the text output names the anomaly below the sentence', () => {
   const analysis = checkSync(writeSkew('append', []).events, { model: 'list-append' });
 
   expect(analysisText(analysis, { model: 'list-append' }).split('\n')[2]).toMatchInlineSnapshot(
-    `"Anomaly: G2-item, which rules out serializable. --models all shows the levels that hold."`,
+    `"Anomaly: G2-item, which rules out serializable. Use --models all to see which levels hold."`,
   );
 });
 

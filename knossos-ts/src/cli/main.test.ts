@@ -201,7 +201,7 @@ describe('options', () => {
       '{:process 0 :type :ok :f :read :value [1 2]}',
     ].join('\n');
     expect((await run(['check', '-', '-m', 'register'], pairs)).out).toContain('1 of 1 key passed');
-    expect((await run(['check', '-', '-m', 'register', '--no-independent'], pairs)).out).toContain('true (proven)');
+    expect((await run(['check', '-', '-m', 'register', '--no-independent'], pairs)).out).toContain('true (passed)');
   });
 });
 

@@ -4,10 +4,9 @@
  */
 import type { Operation } from '../../history/operation.ts';
 import type { EventColumns } from '../../intake/event-columns.ts';
-import { missing } from '../graph/dependency-graph.ts';
+import { Dependency, missing, never } from '../graph/dependency-graph.ts';
 import { Outcome, type TransactionColumns } from './transaction-columns.ts';
 import type { TransactionReader } from './transaction-reader.ts';
-import { Dependency, never } from '../graph/dependency-graph.ts';
 
 /** The event positions of each transaction's invocation and return. `returned` is -1 if it never returned. */
 export interface Positions {

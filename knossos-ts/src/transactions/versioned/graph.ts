@@ -1,9 +1,7 @@
 /** The dependency graph of transactions over versioned registers. */
 import { buildSuccessors, type Successors } from '../graph/components.ts';
-import type { DependencyGraph } from '../graph/dependency-graph.ts';
+import { Dependency, missing, never, type DependencyGraph } from '../graph/dependency-graph.ts';
 import { countInvokedBy } from '../isolation/known-history.ts';
-import { missing } from '../graph/dependency-graph.ts';
-import { Dependency, never } from '../graph/dependency-graph.ts';
 import type { Sources, Version } from './sources.ts';
 
 /** Stores the data dependencies as explicit edges. `over` holds indices into `versions`. */

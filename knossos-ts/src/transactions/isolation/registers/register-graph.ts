@@ -1,7 +1,5 @@
 /** The dependency graph of register transactions under a candidate version order, which can be changed in place. */
-import type { DependencyGraph } from '../../graph/dependency-graph.ts';
-import { missing } from '../../graph/dependency-graph.ts';
-import { Dependency } from '../../graph/dependency-graph.ts';
+import { Dependency, missing, type DependencyGraph } from '../../graph/dependency-graph.ts';
 import type { WriteOrder } from './register-guess.ts';
 import { initialValue, nothing, type RegisterSources } from './register-sources.ts';
 
