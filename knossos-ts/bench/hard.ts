@@ -1,6 +1,6 @@
 /**
- * `node dist/knossos-ts/bench/hard.js [cell...]`: checks histories that are hard for the search, each with ten seconds
- * and one thread. docs/general-engine.md lists the results.
+ * `node dist/knossos-ts/bench/hard.js [cell...]`: checks histories that are hard for the search, each on one thread
+ * with a limit of ten seconds.
  */
 import { check, type HistoryEvent, type DataTypeName } from '../src/index.ts';
 import { busyQueue, type QueueLoad } from '../src/testing/busy-queue.ts';

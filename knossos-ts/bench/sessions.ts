@@ -1,4 +1,4 @@
-/** Measures how long the isolation levels of register transactions without real time take. Prints the table of sessions.md. */
+/** Measures the time to decide the isolation levels of register transactions without real time. */
 import { seeded } from '../src/testing/seeded.ts';
 import { checkTransactions } from '../src/transactions/check-transactions.ts';
 import {

@@ -1,7 +1,7 @@
 /**
  * The consistency models and their implications, as data. They form a partial order: causal memory and causal
  * convergence are incomparable, and causal consistency does not imply PRAM (Bouajjani et al. 2017, section 3). The
- * models are explained in docs/causal.md, docs/sessions.md and docs/sequential.md of this library.
+ * models are explained in docs/consistency.md of this library.
  */
 export type ConsistencyModel =
   | 'linearizable'

@@ -5,6 +5,9 @@
  * only if this order is acyclic and no write precedes a read of the initial value. The two models differ only in the
  * base order. CM uses the causal order, and PRAM uses all session orders plus the reads of this process.
  *
+ * No edges from a read to a later overwrite are needed. The reads of one process are totally ordered, so every write
+ * that need not precede a read can be placed after it.
+ *
  * Clocks are stored only for the operations of this process. There are few edges, because most writes that precede a
  * read already precede its source. When an edge gives an earlier read a new predecessor, that read's clock is updated
  * and the read is checked again, until a fixed point is reached. The edges that follow from the causal order alone are

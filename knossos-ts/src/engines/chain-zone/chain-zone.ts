@@ -4,8 +4,11 @@
  * Golab, "Linearizability of registers with read-modify-write" (2018). Unique values connect every operation to the one
  * that produced its value. A blind write, its reads, the cas from its value, the reads of the new value and so on
  * therefore form a block, and no other operation can come in between. It remains to order whole blocks: one must
- * precede another if one of its operations returned before one of the other's was called, and any contradiction already
- * shows between two blocks.
+ * precede another if one of its operations returned before one of the other's was called.
+ *
+ * Checking pairs of blocks is enough. Let f be a block's earliest return and s its latest call, so that A must precede
+ * B if and only if f(A) < s(B). In any cycle, let A be the block with the smallest f, P its predecessor, and Q the
+ * predecessor of P. Then f(A) <= f(Q) < s(P), so A must also precede P, and these two blocks already conflict.
  *
  * If some values are not unique, removing them and everything derived from them keeps a legal history legal. The rest
  * can therefore refute the history, but not prove it legal. The same holds for operations that only observed that some

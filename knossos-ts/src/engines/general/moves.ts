@@ -1,6 +1,27 @@
 /**
  * The transitions between the configurations of a search. Each move reads `from` and writes `to`. Both are allocated
- * once, so moves do not allocate. The pruning rules (R1 and so on) are justified in docs/general-engine.md.
+ * once, so moves do not allocate.
+ *
+ * Every move is a step of a legal order, so the search cannot invent an order. The pruning rules cannot lose one
+ * either: for every legal order, some configuration at each event can continue as that order does.
+ *
+ * - R1, eager reads. A read-only operation is linearized as soon as the state allows. It changes no state, and moving
+ *   it earlier within its interval respects real time.
+ * - R2, lazy mutators. A mutator is linearized only when a return requires it, after any sequence of other pending
+ *   mutators. Every legal order can be cut into such sequences at its returning operations.
+ * - R3, classes. Indeterminate operations never return, so those with the same effect are interchangeable once they are
+ *   invoked. The search only counts them.
+ * - R4, dominance. A configuration is dropped if another has all of its continuations (see configurations.ts).
+ * - R5, no useless indeterminate operations. If mutators overwrite, an indeterminate operation is dropped when nothing
+ *   depends on its state before the next mutator, which has the same effect without it. An operation that freed others
+ *   (R6) is kept.
+ * - R6, hiding. A pending total operation may have taken effect unobserved directly before a blind one. After a blind
+ *   operation, all such operations are therefore free: they may still be linearized, but need not be. When a free
+ *   operation returns, the search tries both.
+ * - R7, symmetry. Of two pending operations with the same effect, the first to return is linearized first. They can be
+ *   swapped in any legal order, because each is pending at both positions.
+ * - R8, unread states. An operation that leads to a state that no read can observe is delayed until it returns or a
+ *   blind operation hides it. This is safe because the mutators around it are legal in every state.
  */
 import type { DataType } from '../../data-types/data-type.ts';
 import { busy, Configurations, hiding, noStep, type Candidate, type Meter } from './configurations.ts';

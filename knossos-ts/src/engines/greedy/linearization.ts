@@ -1,6 +1,6 @@
 /**
  * The linearization under construction: the operations ordered so far, and the pending ones. An undo log supports
- * backtracking without copying. It uses the pruning rules of the general search (docs/general-engine.md): a read is
+ * backtracking without copying. It uses the pruning rules of the general search (../general/moves.ts): a read is
  * linearized as early as possible (R1), equivalent indeterminate operations are only counted (R3), and a write may be
  * hidden by the next write (R6).
  */

@@ -1,6 +1,7 @@
 /**
  * Checks transactions over versioned registers for the three forms of serializability. Every write names the version
- * that it overwrites, so the version order is known and a cycle search is exact (Adya 1999; Elle, VLDB 2020).
+ * that it overwrites, so the version order is known and a cycle search is exact (Adya 1999; Elle, VLDB 2020): the edges
+ * place each transaction between the version that it read and the next version, so every topological order is legal.
  *
  * The cycle search and the wording of cycles are shared with the isolation checkers. Only the inference of dependencies
  * is specific to this folder: versioned transactions compare version numbers, can be rejected with the current
