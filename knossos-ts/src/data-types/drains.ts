@@ -23,7 +23,7 @@ export function drained({ type, output, ...rest }: Operation): readonly Value[] 
 export function withoutDrains(operations: readonly Operation[], initially: number): readonly Operation[] {
   if (!operations.some(({ f }) => f === 'drain')) return operations;
   const bound = operations.filter(({ type }) => type !== 'fail');
-  // A drain with an unknown outcome may have taken every value that no other operation took.
+  // An indeterminate drain may have taken every value that no other operation took.
   const taken = bound.reduce((sum, one) => sum + (drained(one)?.length ?? Number(hasValue(one))), 0);
   const left = Math.max(initially + bound.filter(({ f }) => f === 'enqueue').length - taken, 0);
   const split = operations.flatMap((operation): readonly Operation[] => {
@@ -98,18 +98,18 @@ export function withDrainOrder<S>(
   return {
     name,
     init: { contents: queue.init, progress: new Map() },
-    step: ({ contents, progress: places }, operation) => {
+    step: ({ contents, progress }, operation) => {
       const turn = drainStep(operation);
       const next = queue.step(contents, operation);
       if (next instanceof Rejection) return next;
-      if (turn === undefined) return { contents: next, progress: places };
-      if ((places.get(turn.drain) ?? -1) > turn.place) {
+      if (turn === undefined) return { contents: next, progress };
+      if ((progress.get(turn.drain) ?? -1) > turn.place) {
         return new Rejection(() => 'the same drain has already taken a later value here');
       }
-      return { contents: next, progress: new Map(places).set(turn.drain, turn.place) };
+      return { contents: next, progress: new Map(progress).set(turn.drain, turn.place) };
     },
-    key: ({ contents, progress: places }) =>
-      `${queue.key(contents)} ${[...places].toSorted(([one], [other]) => one - other).join(' ')}`,
+    key: ({ contents, progress }) =>
+      `${queue.key(contents)} ${[...progress].toSorted(([one], [other]) => one - other).join(' ')}`,
     readOnly: (operation) => drainStep(operation) === undefined && (queue.readOnly?.(operation) ?? false),
     total: ({ f }) => f === 'enqueue',
     describe: ({ contents }) => queue.describe(contents),

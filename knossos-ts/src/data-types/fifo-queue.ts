@@ -1,6 +1,6 @@
 /**
  * A first-in-first-out queue with `enqueue` and `dequeue`. A dequeue that returns null found the queue empty, which is
- * an observation; null cannot be enqueued. A dequeue with an unknown outcome takes the first value.
+ * an observation; null cannot be enqueued. An indeterminate dequeue takes the first value.
  */
 import { reportsNoEffect } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';
@@ -127,7 +127,7 @@ function step(contents: Contents, operation: Operation): Contents | Rejection {
     if (first === undefined) return contents;
     return new Rejection(() => `the queue holds ${showContents(contents)} here, and the dequeue found it empty`);
   }
-  // With an unknown outcome it takes the first value, if there is one.
+  // An indeterminate dequeue takes the first value, if there is one.
   if (operation.type !== 'ok') return contents.slice(1);
   if (first !== undefined && sameValue(first, operation.output)) return contents.slice(1);
   return new Rejection(() =>

@@ -1,5 +1,5 @@
 /**
- * A queue whose dequeue returns any of its values. A dequeue with an unknown outcome may have taken any of them, so the
+ * A queue whose dequeue returns any of its values. An indeterminate dequeue may have taken any of them, so the
  * state is the set of all possible contents (the subset construction of Rabin & Scott 1959). Without such dequeues the
  * set has one element.
  */
@@ -42,7 +42,7 @@ export const unorderedQueue = (initial: Value): DataType<Possibilities> => ({
   words: queueWords,
 });
 
-/** Dequeues with an unknown outcome matter only if some dequeue found the queue empty. */
+/** Indeterminate dequeues matter only if some dequeue found the queue empty. */
 function relevant(operations: readonly Operation[]): readonly Operation[] {
   const some = withoutUntaken(operations);
   if (some.some(foundEmpty)) return some;

@@ -106,7 +106,7 @@ test.each([
   [
     'decreasing indices',
     lines(completion.replace('{', '{:index 5, '), completion.replace('{', '{:index 4, ')),
-    'Line 2: the index of process 0 goes back',
+    'Line 2: the index of process 0 decreases',
   ],
 ])('a file with %s is rejected', (_, text, message) => {
   expect(() => [...readHistory(text.match(/[^]{1,5000}/g) ?? [])]).toThrow(message);

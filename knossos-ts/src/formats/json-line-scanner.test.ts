@@ -46,7 +46,7 @@ test('an unusual line falls back to the general reader', () => {
   expect(scanned(line)).toBeUndefined();
 });
 
-test('whole numbers are exact', () => {
+test('integers are exact', () => {
   const line = formatJsonLine(event).replace('"value":17', '"value":9007199254740993');
 
   expect(scanned(line)).toEqual({ ...event, value: 9007199254740993n });

@@ -108,7 +108,7 @@ function findValueEnd(bytes: Buffer, from: number): number {
   }
 }
 
-export interface Middle {
+interface Middle {
   readonly type: EventType;
   readonly f: string;
 }

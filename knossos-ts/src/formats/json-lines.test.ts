@@ -81,7 +81,7 @@ test.each(malformed)('%j is an error with its line number', (line, message) => {
   expect(() => parseJsonLines(text + line)).toThrow(new HistoryError(message, { line: 5 }));
 });
 
-test('whole numbers of any size are exact, and floating-point numbers stay floating-point', () => {
+test('integers of any size are exact, and floating-point numbers stay floating-point', () => {
   const line = (value: string): string =>
     `{"index":0,"time":1763665445123456789,"process":0,"type":"invoke","f":"write","key":"k","value":${value}}\n`;
   const read = (value: string): unknown => parseJsonLines(line(value)).events[0]?.value;

@@ -25,7 +25,7 @@ test.each([
   ['a table', table],
   ['semicolons and CR LF', `\uFEFFsep=;\r\n${table.replaceAll(',', ';').replaceAll('\n', '\r\n')}`],
   ['tabs and upper case', table.replaceAll(',', '\t').toUpperCase().replaceAll('X', 'x')],
-  ['quotes, spaces and no last line end', table.replaceAll(/\w+/g, ' "$&" ').trimEnd()],
+  ['quotes, spaces and no final newline', table.replaceAll(/\w+/g, ' "$&" ').trimEnd()],
   ['a title and empty rows', `Run of Monday\n,,,,,,\n${table},,,,,,\n\n`],
   ['a repeated header', lines(header, '2,read,x,1,50,60,ok', header, '1,write,x,1,10,20,ok')],
   ['a status named result', table.replace('status', 'result')],
