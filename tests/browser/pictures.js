@@ -91,7 +91,7 @@ async function takePage(report, path, theme) {
 async function takeParts(report, path) {
   const page = await open(report, 'light');
   // The sticky top bar would cover part of the screenshot.
-  await page.addStyleTag({ content: 'header { display: none }' }).catch(() => {});
+  await setStyle(page, 'header', 'display: none');
   await page
     .locator('#incidents article')
     .first()
@@ -117,16 +117,25 @@ async function takeSummary(report, path) {
     '#incidents article > :not([data-case])',
     '[data-case] > :not(figure)',
   ];
-  const content = `
-    ${hidden.join(', ')} { display: none !important }
-    main { max-width: none !important; padding: 16px 24px 24px !important }
-    .verdict, #incidents, h1 { margin: 0 !important; padding: 0 !important }
-    h1, .lede { max-width: none !important }
-    .lede { margin: 6px 0 16px !important; font-size: 15px !important }`;
-  await page.addStyleTag({ content });
+  await setStyle(page, hidden.join(', '), 'display: none');
+  await setStyle(page, 'main', 'max-width: none; padding: 16px 24px 24px');
+  await setStyle(page, '.verdict, #incidents, h1', 'max-width: none; margin: 0; padding: 0');
+  await setStyle(page, '.lede', 'max-width: none; margin: 0 0 16px; font-size: 15px');
   // The timeline is redrawn for the new width.
   await page.setViewportSize({ width: 1400, height: 900 });
-  await page.waitForFunction('document.querySelector("[data-drawing] svg").viewBox.baseVal.width > 1200');
+  await page.evaluate('new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))');
   await page.locator('main').screenshot({ path });
   await page.close();
+}
+
+/**
+ * Sets the inline style of all matching elements. The report's content security policy does not allow style tags.
+ * @param {import('playwright-core').Page} page
+ * @param {string} selector
+ * @param {string} style
+ */
+async function setStyle(page, selector, style) {
+  await page.locator(selector).evaluateAll((elements, text) => {
+    for (const element of elements) Object.assign(element.style, { cssText: text });
+  }, style);
 }

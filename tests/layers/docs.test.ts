@@ -59,7 +59,7 @@ describe('every page', () => {
 
   it('links to pages and headings that exist', () => {
     expect(pages.flatMap((page) => brokenLinks(page, read(page)))).toEqual([]);
-    expect(brokenLinks('docs/tutorial.md', '[a](no.md) [b](#nowhere) [c](exploring.md#determinism)')).toEqual([
+    expect(brokenLinks('docs/tutorial.md', '[a](no.md) [b](#nowhere) [c](simulation.md#exploring)')).toEqual([
       'docs/tutorial.md: no.md',
       'docs/tutorial.md: #nowhere',
     ]);
@@ -80,9 +80,48 @@ describe('every page', () => {
   });
 });
 
+describe('the installed package', () => {
+  it('contains the target of every link in its pages', () => {
+    const packed = pages.filter(isPacked);
+    expect(packed).toEqual(expect.arrayContaining(['README.md', 'docs/generated/reference.md']));
+    expect(packed.flatMap((page) => unpackedLinks(page, read(page)))).toEqual([]);
+  });
+
+  it('lacks the sources, the excluded builds and the docs of the library', () => {
+    const text =
+      '[a](../src/index.ts) [b](../dist/bench/main.js) [c](../knossos-ts/README.md) [d](../examples/ci) [e](#e)';
+    expect(unpackedLinks('docs/ci.md', text)).toEqual([
+      'docs/ci.md: ../src/index.ts',
+      'docs/ci.md: ../dist/bench/main.js',
+      'docs/ci.md: ../knossos-ts/README.md',
+    ]);
+  });
+});
+
+/** Whether `npm pack` includes the path, according to `files` in package.json. npm always adds three more files. */
+function isPacked(path: string): boolean {
+  const { files } = JSON.parse(read('package.json')) as { readonly files: readonly string[] };
+  const matches = (glob: string): boolean => {
+    const pattern = glob
+      .replaceAll('.', '\\.')
+      .replaceAll('*', '[^/]*')
+      .replaceAll(/\{(.*?)\}/g, (_match, names: string) => `(${names.replaceAll(',', '|')})`);
+    return new RegExp(`^${pattern}(/|$)`).test(path);
+  };
+  const isExcluded = files.some((glob) => glob.startsWith('!') && matches(glob.slice(1)));
+  return !isExcluded && ['README.md', 'LICENSE', 'package.json', ...files].some(matches);
+}
+
+const relativeLinks = (text: string): readonly string[] =>
+  [...text.matchAll(/\]\((?!https?:)([^)]+)\)/g)].map((match) => match[1] ?? '');
+
+const unpackedLinks = (page: string, text: string): readonly string[] =>
+  relativeLinks(text)
+    .filter((link) => !link.startsWith('#') && !isPacked(join(dirname(page), link.replace(/#.*/, ''))))
+    .map((link) => `${page}: ${link}`);
+
 function brokenLinks(page: string, text: string): readonly string[] {
-  const links = [...text.matchAll(/\]\((?!https?:)([^)]+)\)/g)].map((match) => match[1] ?? '');
-  return links
+  return relativeLinks(text)
     .filter((link) => {
       const [path = '', heading] = link.split('#');
       const target = path === '' ? page : normalize(join(dirname(page), path));
