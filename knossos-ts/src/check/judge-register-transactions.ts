@@ -87,8 +87,8 @@ export function* judgeRegisterTransactions(
   const some = smallestContradiction(tried, tried.contradiction, strictestRules(tried.known));
   const operationsAt = (all: readonly number[]): readonly Operation[] => all.map((one) => operations[one] as Operation);
   const contradiction = operationsAt(some ?? tried.contradiction);
-  const until = some === undefined ? operations : operationsAt([...some, ...firstReaders(tried.sources, some)]);
-  return new RegisterViolation(dataType, { key, operations }, { operations: contradiction, until });
+  const completedBy = some === undefined ? operations : operationsAt([...some, ...firstReaders(tried.sources, some)]);
+  return new RegisterViolation(dataType, { key, operations }, { operations: contradiction, completedBy });
 }
 
 /**
@@ -107,7 +107,7 @@ export interface Contradiction {
   /** Operations that have no legal order. */
   readonly operations: readonly Operation[];
   /** The violation is complete once these operations have returned. */
-  readonly until: readonly Operation[];
+  readonly completedBy: readonly Operation[];
 }
 
 export class RegisterViolation implements Violation {
@@ -126,7 +126,9 @@ export class RegisterViolation implements Violation {
 
   *search(): Generator<void> {
     const { key, operations } = this.#part;
-    const last = yield* firstImpossible(this.#dataType, operations, { to: lastToReturn(this.#contradiction.until) });
+    const last = yield* firstImpossible(this.#dataType, operations, {
+      to: lastToReturn(this.#contradiction.completedBy),
+    });
     if (last !== undefined) this.#found = yield* explainFirst(this.#dataType, key, operations, last);
   }
 
@@ -271,13 +273,13 @@ function* explainProof(input: RegisterInput, { keys, last }: Proof): Generator<v
 function extractProof({ registers, columns }: RegisterInput, tried: RegisterOrders): Proof {
   const { returned } = columns;
   const { outcome, firstPart, key } = registers.columns;
-  const lastToReturn = (all: readonly number[]): number =>
+  const findLast = (all: readonly number[]): number =>
     all
       .filter((one) => outcome.cells[one] === Outcome.ok)
       .reduce((last, one) => (returned[one]! > returned[last]! ? one : last));
   const { findings } = tried.sources;
   if (findings.all.length > 0) {
-    const ends = findings.all.map(({ transactions }) => lastToReturn(transactions));
+    const ends = findings.all.map(({ transactions }) => findLast(transactions));
     const first = ends.reduce((best, one, index) => (returned[one]! < returned[ends[best]!]! ? index : best), 0);
     const { transactions } = findings.all[first]!;
     return { transactions, last: ends[first]!, keys: new Set([findings.all[first]!.key]) };
@@ -287,7 +289,7 @@ function extractProof({ registers, columns }: RegisterInput, tried: RegisterOrde
   const keys = new Set<number>();
   for (const one of transactions)
     for (let part = firstPart.cells[one]!; part < registers.columns.endOf(one); part++) keys.add(key.cells[part]!);
-  return { transactions, last: lastToReturn([...transactions, ...firstReaders(tried.sources, transactions)]), keys };
+  return { transactions, last: findLast([...transactions, ...firstReaders(tried.sources, transactions)]), keys };
 }
 
 const nameKeys = ({ registers }: RegisterInput, keys: ReadonlySet<number>): Value => {

@@ -85,7 +85,7 @@ const operationsPerMessage = 4_000;
  * A worker thread and the keys assigned to it. Histories are sent in small chunks, because copying a long history at
  * once would block the event loop.
  */
-export class PoolWorker {
+class PoolWorker {
   readonly #worker: Worker;
   readonly #nextBatch: () => readonly NumberedHistory[] | undefined;
   readonly #verdicts: (Verdict | undefined)[];

@@ -313,7 +313,7 @@ export class Router {
 }
 
 /** Reads a history into transaction columns if it starts with a transaction, and into simpler columns otherwise. */
-export class TransactionIntake<
+class TransactionIntake<
   Single extends OperationReader,
   Transactions extends TransactionReader,
 > implements OperationReader {

@@ -113,7 +113,7 @@ export class TransactionColumns {
 }
 
 /** Encodes values as 32-bit codes, and decodes them again. */
-export class ValueDictionary {
+class ValueDictionary {
   readonly #codes = new ValueCodes();
   /** The value of each code, except for integers that are their own code. */
   readonly #values = new Map<number, Value>();

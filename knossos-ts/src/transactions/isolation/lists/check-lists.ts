@@ -68,10 +68,10 @@ export function judgeLists(
 }
 
 export const isolationAnalysis = (history: ListHistory, { levels, proofs }: JudgedLists): IsolationAnalysis =>
-  withLevels(levels, verified(history, proofs));
+  withLevels(levels, verifyProofs(history, proofs));
 
 /** Verifies proofs, and returns them as anomalies in the same order. */
-export function verified({ lists, operation }: ListHistory, proofs: readonly Proof[]): readonly IsolationAnomaly[] {
+export function verifyProofs({ lists, operation }: ListHistory, proofs: readonly Proof[]): readonly IsolationAnomaly[] {
   if (proofs.length === 0) return [];
   const shown = proofs.flatMap(({ transactions }) => transactions);
   const related = new Set([...lists.columns.touching(shown.flatMap((one) => lists.columns.keysOf(one))), ...shown]);
@@ -224,7 +224,7 @@ export class OffenderSearch {
     const last = this.#prefixes.ends[this.#last]!;
     const isShown = proof.transactions.includes(last);
     const shown = isShown ? proof : { ...proof, transactions: [last, ...proof.transactions] };
-    const [found] = verified(this.#prefixes.history, [shown]);
+    const [found] = verifyProofs(this.#prefixes.history, [shown]);
     return {
       ...found!,
       impossible: this.#prefixes.history.operation(last).id,

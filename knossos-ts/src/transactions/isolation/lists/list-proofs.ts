@@ -113,7 +113,7 @@ export interface Reason {
 }
 
 /** Describes dependency edges in terms of reads and appends that can be looked up in the history. */
-export class ListSteps {
+class ListSteps {
   readonly #lists: ListTransactions;
   readonly #found: ListVersions;
   readonly #operation: (transaction: number) => Operation;

@@ -209,7 +209,7 @@ class Numbering {
  * Matches each element of each key's longest read to its append, and detects anomalies in those lists. An indeterminate
  * append counts as committed if it was read.
  */
-export class ListOrder {
+class ListOrder {
   /** The total number of parts in all transactions. */
   readonly parts: number;
   readonly happened: Uint8Array;

@@ -172,7 +172,7 @@ const mildness = (cycle: RegisterCycle): number => severities.indexOf(classifyCy
  * is known to overwrite a value if that is the initial value, or if its writer precedes the write. If no cycle is
  * certain, each order of two writers may have its own cycle, as in a read skew.
  */
-export class RegisterCycles {
+class RegisterCycles {
   readonly #sources: RegisterSources;
   readonly #orders: readonly Precedence[];
   readonly #operation: (transaction: number) => Operation;

@@ -82,7 +82,7 @@ const identifyWrite = ({ f, key, value = null }: Micro): readonly ValueKey[] =>
   f === 'r' ? [] : [valueKey([key, value])];
 
 /** Applies the parts to the state. Returns false if a read does not match. */
-export const applyParts = (parts: readonly Micro[], state: Map<ValueKey, Value>, initial: Value): boolean =>
+const applyParts = (parts: readonly Micro[], state: Map<ValueKey, Value>, initial: Value): boolean =>
   parts.every(({ f, key, value }) => {
     const name = valueKey(key);
     if (f === 'r')
