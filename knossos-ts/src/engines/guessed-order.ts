@@ -9,23 +9,23 @@ const maxOperations = 200_000;
 const workPerStep = 10;
 
 /**
- * Returns the guessed order if it is legal. `operations` must not contain `fail` operations, and `outlook` must have
+ * Returns the guessed order if it is legal. `operations` must not contain `fail` operations, and `lookahead` must have
  * been built from them. Yields the amount of work done after each step.
  */
 export function* tryGuessedOrder(
   dataType: DataType<unknown>,
   operations: readonly Operation[],
-  outlook?: Lookahead<unknown>,
+  lookahead?: Lookahead<unknown>,
 ): Generator<number, readonly Operation[] | undefined> {
   if (operations.length > maxOperations) return undefined;
   const order = dataType.guess?.(operations);
   if (order === undefined || !respectsRealTime(operations, order)) return undefined;
   let state = dataType.init;
   for (const operation of order) {
-    const next = outlook?.after?.(state, operation) ?? dataType.step(state, operation);
+    const next = lookahead?.after?.(state, operation) ?? dataType.step(state, operation);
     if (next instanceof Rejection) return undefined;
     // Only unobserved effects lead to several possible states.
-    state = operation.type === 'info' ? (outlook?.simplest?.(next) ?? next) : next;
+    state = operation.type === 'info' ? (lookahead?.simplest?.(next) ?? next) : next;
     yield workPerStep;
   }
   return order;

@@ -59,7 +59,7 @@ class LazySearch implements Search {
 /** Builds the plan and tries the data type's guess. Yields the amount of work done after each step. */
 function* prepare(history: readonly Operation[], dataType: DataType<unknown>): Generator<number, Search> {
   const plan = yield* buildPlan(history, dataType);
-  const order = yield* tryGuessedOrder(dataType, plan.operations, plan.outlook);
+  const order = yield* tryGuessedOrder(dataType, plan.operations, plan.lookahead);
   return order === undefined ? new PortfolioSearch(dataType, plan) : new CompletedSearch(order, plan.returns.length);
 }
 

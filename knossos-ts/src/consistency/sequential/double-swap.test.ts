@@ -7,14 +7,14 @@ function sequential(...lines: string[]) {
   if (verdict?.valid !== false) return verdict;
   const { sentence, operations, impossible, verified } = verdict.counterexample;
   const offender = operations.find(({ id }) => id === impossible);
-  return { sentence, accused: `${offender?.process} ${offender?.f}`, verified, impliedBy: verdict.impliedBy };
+  return { sentence, offender: `${offender?.process} ${offender?.f}`, verified, impliedBy: verdict.impliedBy };
 }
 
 test('blames two cas operations on one value instead of a later read that violates a weaker model', () => {
   expect(sequential('w x 1; c x 1 2; r x 3; r x 2', '; c x 1 3')).toEqual({
     sentence:
       'Two cas operations both replaced 1 on key x, although the register held that value only once: process 0 wrote 2, and process 1 wrote 3.',
-    accused: '1 cas',
+    offender: '1 cas',
     verified: true,
     impliedBy: undefined,
   });
@@ -30,7 +30,7 @@ test('only one cas can replace the initial value of a key', () => {
 
 test('an earlier violation takes precedence', () => {
   expect(sequential('w y 1; r y 0; w x 1; c x 1 2', '; ; ; c x 1 3')).toMatchObject({
-    accused: '0 read',
+    offender: '0 read',
     impliedBy: 'read-your-writes',
   });
 });
@@ -47,6 +47,6 @@ test('a stale read of a value derived by cas is explained in terms of that read'
   expect(sequential('w x 1; w x 5; w y 7', '; c x 1 2; c x 2 3; r y 7; r x 3')).toMatchObject({
     sentence:
       "Process 1 read 3 from key x, although the read came after process 0's write of 5 to x (via process 0's write of 7 to y, then process 1's read of 7 from y), and the value derives through cas operations alone from process 0's write of 1 to x, which is older.",
-    accused: '1 read',
+    offender: '1 read',
   });
 });

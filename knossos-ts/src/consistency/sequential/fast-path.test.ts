@@ -58,7 +58,7 @@ test('an order proves the weaker models, whose verdicts name sequential consiste
 });
 
 test('gives up without progress and leaves the history to the later stages', () => {
-  // Given a history with so many unknown outcomes that most choices are wrong.
+  // Given a history with so many indeterminate operations that most choices are wrong.
   const shape = { ...load, clients: 20, keys: 100, info: 0.1, operations: 5_000, seed: 1, violation: undefined };
   const history = laggingStore(shape);
 

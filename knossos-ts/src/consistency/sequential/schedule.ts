@@ -33,20 +33,20 @@ export function schedule(
   isLate: () => boolean,
   shouldGiveUp: (conflicts: number, furthest: number) => boolean = () => false,
 ): Scheduled {
-  const progress = new PartialOrder(index, successors);
+  const partial = new PartialOrder(index, successors);
   let conflicts: Conflicts | undefined;
   let furthest = 0;
   const levels: Level[] = [];
   for (let conflictCount = 1; ; conflictCount++) {
-    const state = progress.advance(isLate);
-    if (state === 'done') return { kind: 'order', order: progress.trail };
-    furthest = Math.max(furthest, progress.count);
+    const state = partial.advance(isLate);
+    if (state === 'done') return { kind: 'order', order: partial.trail };
+    furthest = Math.max(furthest, partial.count);
     if (state === 'late' || isLate() || shouldGiveUp(conflictCount, furthest))
-      return { kind: 'stopped', taken: progress.count };
+      return { kind: 'stopped', taken: partial.count };
     conflicts ??= new Conflicts(index, successors);
-    const { resolutions, assumptions } = conflicts.analyze(progress);
+    const { resolutions, assumptions } = conflicts.analyze(partial);
     levels.push({ resolutions: resolutions.toReversed(), blamed: new Set(assumptions) });
-    if (!tryNext(progress, levels)) return { kind: 'none' };
+    if (!tryNext(partial, levels)) return { kind: 'none' };
   }
 }
 
@@ -54,12 +54,12 @@ export function schedule(
  * Backjumps to the latest relevant conflict that has an untried resolution, and assumes it. Returns false if there is
  * none.
  */
-function tryNext(progress: PartialOrder, levels: Level[]): boolean {
+function tryNext(partial: PartialOrder, levels: Level[]): boolean {
   for (let level = levels.at(-1); level !== undefined; level = levels.at(-1)) {
-    progress.retract(levels.length - 1);
+    partial.retract(levels.length - 1);
     const resolution = level.resolutions.pop();
     if (resolution !== undefined) {
-      progress.assume(resolution);
+      partial.assume(resolution);
       return true;
     }
     levels.pop();
@@ -117,9 +117,9 @@ export class Conflicts {
   }
 
   /** Analyzes a partial order that cannot be extended. */
-  analyze(progress: PartialOrder): Conflict {
-    const cycle = this.#cycle(progress);
-    const { rank } = progress;
+  analyze(partial: PartialOrder): Conflict {
+    const cycle = this.#cycle(partial);
+    const { rank } = partial;
     const distance = ({ from, to }: Precedence): number => Math.abs((rank[from] as number) - (rank[to] as number));
     return {
       resolutions: cycle
@@ -130,14 +130,14 @@ export class Conflicts {
   }
 
   /** Picks an operation on a cycle and returns the cycle through it that involves the fewest choices. */
-  #cycle(progress: PartialOrder): readonly Blocker[] {
-    const end = this.#onCycle(progress);
+  #cycle(partial: PartialOrder): readonly Blocker[] {
+    const end = this.#onCycle(partial);
     const parents = new Map<number, { readonly blocked: number; readonly blocker: Blocker }>();
     let layer = [end];
     for (;;) {
       const next: number[] = [];
       for (let blocked = layer.pop(); blocked !== undefined; blocked = layer.pop()) {
-        for (const blocker of this.#blockers(progress, blocked)) {
+        for (const blocker of this.#blockers(partial, blocked)) {
           if (parents.has(blocker.by)) continue;
           parents.set(blocker.by, { blocked, blocker });
           if (blocker.by === end) return traceCycle(parents, end);
@@ -151,49 +151,49 @@ export class Conflicts {
   }
 
   /** Finds an operation on a cycle by following blockers until one repeats. */
-  #onCycle(progress: PartialOrder): number {
+  #onCycle(partial: PartialOrder): number {
     const seen = new Set<number>();
     let at = 0;
-    while (progress.isTaken(at)) at++;
+    while (partial.isTaken(at)) at++;
     while (!seen.has(at)) {
       seen.add(at);
-      at = this.#blockers(progress, at).next().value!.by;
+      at = this.#blockers(partial, at).next().value!.by;
     }
     return at;
   }
 
-  *#blockers(progress: PartialOrder, blocked: number): Generator<Blocker, undefined> {
+  *#blockers(partial: PartialOrder, blocked: number): Generator<Blocker, undefined> {
     const { start, list } = this.#before;
     let isBlocked = false;
     for (let slot = start[blocked] as number; slot < (start[blocked + 1] as number); slot++) {
       const by = list[slot] as number;
-      if (progress.isTaken(by)) continue;
+      if (partial.isTaken(by)) continue;
       isBlocked = true;
       yield { by };
     }
-    for (const [assumption, { from, to }] of progress.assumed.entries()) {
-      if (to !== blocked || progress.isTaken(from)) continue;
+    for (const [assumption, { from, to }] of partial.assumed.entries()) {
+      if (to !== blocked || partial.isTaken(from)) continue;
       isBlocked = true;
       yield { by: from, assumption };
     }
-    if (this.#index.writes[blocked] === 1 && !isBlocked) yield* this.#readersBefore(progress, blocked);
+    if (this.#index.writes[blocked] === 1 && !isBlocked) yield* this.#readersBefore(partial, blocked);
   }
 
   /**
    * Yields the remaining readers of the key's current value. They block the write because of a choice, unless the
    * current value had to precede the write.
    */
-  *#readersBefore(progress: PartialOrder, blocked: number): Generator<Blocker, undefined> {
+  *#readersBefore(partial: PartialOrder, blocked: number): Generator<Blocker, undefined> {
     const { key, source, operations } = this.#index;
     const of = key[blocked] as number;
-    const current = progress.current[of] as number;
+    const current = partial.current[of] as number;
     const { start, list } = this.#readers;
     const group = current < 0 ? operations.length + of : current;
     const first = source[blocked] === nothing ? this.#firstOfChain(current) : initially;
     const choice = first === initially ? {} : { resolution: { from: blocked, to: first } };
     for (let slot = start[group] as number; slot < (start[group + 1] as number); slot++) {
       const by = list[slot] as number;
-      if (by !== blocked && !progress.isTaken(by)) yield { by, ...choice };
+      if (by !== blocked && !partial.isTaken(by)) yield { by, ...choice };
     }
   }
 

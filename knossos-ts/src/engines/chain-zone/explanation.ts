@@ -158,13 +158,13 @@ function hasNoOtherWriters(slice: RegisterSlice, { indices, end }: ProofLocation
     const isOpen = kind[at] !== Kind.dropped && (returned[at] as number) > end;
     return isOpen && attemptOf(operationAt(slice, at)).attempted !== undefined;
   };
-  const count = (at: number, by: number): void => {
+  const tally = (at: number, by: number): void => {
     const code = produced[at] as number;
     const writers = code === noValue ? none : seen.get(code);
     if (writers !== none && mayWrite(at)) seen.set(code, writers + by);
   };
-  for (let at = from; at < to && (called[at] as number) <= end; at++) count(at, 1);
-  for (const at of indices) if ((called[at] as number) <= end) count(at, -1);
+  for (let at = from; at < to && (called[at] as number) <= end; at++) tally(at, 1);
+  for (const at of indices) if ((called[at] as number) <= end) tally(at, -1);
   return values.every((value) => seen.get(value) === 0);
 }
 

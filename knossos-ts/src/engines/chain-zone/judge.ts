@@ -29,7 +29,7 @@ export class RegisterJudge {
       yield;
     }
     if (log.hasForeign) return { kind: 'undecided' };
-    const { violation: violation, isComplete } = yield* this.#zone.judge();
+    const { violation, isComplete } = yield* this.#zone.judge();
     if (violation !== undefined) return new FirstViolation(slice, this.#zone, this.#greedy, violation);
     if (isComplete) return { kind: 'legal', witness: () => this.#witness(slice, []) };
     if (this.#zone.ambiguity !== undefined) return { kind: 'undecided' };

@@ -153,7 +153,7 @@ export class Moves {
     return true;
   }
 
-  /** Whether nothing reads the state of `to` (see `Outlook.isUnread`). */
+  /** Whether nothing reads the state of `to` (see `Lookahead.isUnread`). */
   get isUnread(): boolean {
     return this.states.isUnread(this.#to.state);
   }

@@ -11,7 +11,7 @@ export interface Plan {
   /** Excludes `fail` operations and read-only `info` operations, which impose no constraint. */
   readonly operations: readonly Operation[];
   /** Lookahead pruning, based on what the operations reveal about the possible states. */
-  readonly outlook: Lookahead<unknown> | undefined;
+  readonly lookahead: Lookahead<unknown> | undefined;
   readonly readOnly: Uint8Array;
   /**
    * The effect of each operation. Operations share an effect if they behave the same in every state, or if no operation
@@ -73,9 +73,9 @@ export function* buildPlan(history: readonly Operation[], dataType: DataType<unk
   const returns = ends.subarray(0, ok);
   sort(returns, returned);
   yield work;
-  const outlook = dataType.outlook?.(operations);
+  const lookahead = dataType.outlook?.(operations);
   yield work;
-  const { effectOf, effects } = effectsOf(operations, dataType, outlook);
+  const { effectOf, effects } = effectsOf(operations, dataType, lookahead);
   yield work;
   const { classOf, classes } = classify(operations, calls, effectOf);
   const callsBefore = mergeCalls(calls, called, returns, returned);
@@ -91,7 +91,7 @@ export function* buildPlan(history: readonly Operation[], dataType: DataType<unk
   }
   return {
     operations,
-    outlook,
+    lookahead,
     readOnly,
     effectOf,
     effects,
@@ -111,14 +111,14 @@ export function* buildPlan(history: readonly Operation[], dataType: DataType<unk
 function effectsOf(
   operations: readonly Operation[],
   dataType: DataType<unknown>,
-  outlook: Lookahead<unknown> | undefined,
+  lookahead: Lookahead<unknown> | undefined,
 ): { readonly effectOf: Int32Array; readonly effects: Operation[] } {
   const effectOf = new Int32Array(operations.length);
   const effects: Operation[] = [];
   const numbers = new Map<string | number, number>();
   for (let index = 0; index < operations.length; index++) {
     const operation = operations[index] as Operation;
-    const name = outlook?.alike?.(operation) ?? dataType.effect?.(operation) ?? defaultEffectKey(operation);
+    const name = lookahead?.alike?.(operation) ?? dataType.effect?.(operation) ?? defaultEffectKey(operation);
     let effect = numbers.get(name);
     if (effect === undefined) {
       effect = effects.push(operation) - 1;

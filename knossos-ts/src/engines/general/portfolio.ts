@@ -39,8 +39,8 @@ export class PortfolioSearch implements Search {
   constructor(dataType: DataType<unknown>, plan: Plan) {
     this.#dataType = dataType;
     this.#plan = plan;
-    this.#usesLookahead = plan.outlook?.isViable !== undefined;
-    this.#states = new States(dataType, plan.effects, plan.outlook);
+    this.#usesLookahead = plan.lookahead?.isViable !== undefined;
+    this.#states = new States(dataType, plan.effects, plan.lookahead);
     this.#used = new UsedClasses(plan.classes.length);
     this.#depth = new DepthFirst(this.#moves());
     this.#left = Math.max(initialBudget.atLeast, plan.returns.length * initialBudget.perReturn);

@@ -12,7 +12,7 @@ export class States {
   readonly #dataType: DataType<unknown>;
   /** A representative operation for each effect. */
   readonly #examples: readonly Operation[];
-  readonly #outlook: Lookahead<unknown> | undefined;
+  readonly #lookahead: Lookahead<unknown> | undefined;
   /** The meter that is charged for calls to the data type. The caller sets it. */
   meter: Meter = { work: 0 };
   readonly #states: unknown[] = [];
@@ -25,10 +25,10 @@ export class States {
   readonly initial: number;
 
   /**
-   * With lookahead (`outlook`), states that cannot lead to a legal order are pruned, and equivalent states are merged.
+   * With `lookahead`, states that cannot lead to a legal order are pruned, and equivalent states are merged.
    */
-  constructor(dataType: DataType<unknown>, examples: readonly Operation[], outlook?: Lookahead<unknown>) {
-    this.#outlook = outlook;
+  constructor(dataType: DataType<unknown>, examples: readonly Operation[], lookahead?: Lookahead<unknown>) {
+    this.#lookahead = lookahead;
     this.#dataType = dataType;
     this.#examples = examples;
     this.#left = new Int32Array(examples.length).fill(-1);
@@ -47,7 +47,7 @@ export class States {
     // Larger states cost more.
     this.meter.work += this.#sizes[state] as number;
     const [before, operation] = [this.#states[state], this.#examples[effect] as Operation];
-    const next = this.#outlook?.after?.(before, operation) ?? this.#dataType.step(before, operation);
+    const next = this.#lookahead?.after?.(before, operation) ?? this.#dataType.step(before, operation);
     const number = next instanceof Rejection ? -1 : this.#viableNumber(next);
     this.#after.set(state, effect, number);
     return number;
@@ -59,7 +59,7 @@ export class States {
 
   /** Whether no operation reads this state, or any state that follows it before the next blind operation. */
   isUnread(state: number): boolean {
-    return this.#outlook?.isUnread?.(this.#states[state]) === true;
+    return this.#lookahead?.isUnread?.(this.#states[state]) === true;
   }
 
   /** Whether the effect may directly follow the mutator. True if the data type does not define this. */
@@ -82,8 +82,8 @@ export class States {
     const key = this.#dataType.key(state);
     const known = this.#numbers.get(key);
     if (known !== undefined) return known;
-    if (this.#outlook?.isViable?.(state) === false) return -1;
-    return this.#number(this.#outlook?.simplest?.(state) ?? state);
+    if (this.#lookahead?.isViable?.(state) === false) return -1;
+    return this.#number(this.#lookahead?.simplest?.(state) ?? state);
   }
 
   #number(state: unknown): number {

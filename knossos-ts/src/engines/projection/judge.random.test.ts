@@ -25,7 +25,7 @@ test.each(['key-value', 'list-append'] as const)(
   },
 );
 
-/** Transactions with an unknown outcome that stay in progress, followed by reads of one process. */
+/** Builds a history of indeterminate transactions, followed by reads from one process. */
 function afterTimeouts(
   count: number,
   write: (number: number) => Value,
