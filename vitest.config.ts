@@ -53,7 +53,7 @@ export default defineConfig(({ mode }) => {
     test: {
       globalSetup: 'scripts/build/for-tests.js',
       projects: [
-        project('knossos-ts', 'knossos-ts', { ...shared, setupFiles: 'knossos-ts/src/testing/processor-time.ts' }),
+        project('knossos-ts', 'knossos-ts', { ...shared, setupFiles: 'knossos-ts/src/testing/cpu-time.ts' }),
         project('unit', '{src,systems,workloads,nemeses,reports}', shared),
         project('whole', 'tests', { exclude: ['tests/{docker,browser}/**'], ...programs, ...(slow ? {} : shared) }),
         project('pages', 'tests/browser', programs),

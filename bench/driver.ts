@@ -2,19 +2,17 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { nemeses } from '../nemeses/index.ts';
 import type { NodeId } from '../src/core/ids.ts';
 import type { Cluster } from '../src/environments/environment.ts';
 import { drive } from '../src/harness/drive/driver.ts';
 import { expand } from '../src/harness/plan/expand.ts';
-import { Journal, fileSink } from '../src/harness/results/journal.ts';
 import type { Test } from '../src/harness/plan/plan.ts';
+import { Journal, fileSink } from '../src/harness/results/journal.ts';
 import type { System } from '../src/protocol/system.ts';
-import { nemeses } from '../nemeses/index.ts';
 import { workloads } from '../workloads/index.ts';
-import { InstantCluster } from './instant-cluster.ts';
-import { instantStore, instantStoreCluster } from './instant-store.ts';
-import { instantSystem } from './instant-system.ts';
 import { type Figure, measure } from './figure.ts';
+import { InstantCluster, instantStore, instantStoreCluster, instantSystem } from './instant-cluster.ts';
 
 const secondsOfLoad = 5;
 

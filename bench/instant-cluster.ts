@@ -1,10 +1,14 @@
-/** A real-time cluster whose nodes reply instantly, so that only harness is measured. */
+/** Real-time clusters and systems that reply instantly, so that only harness is measured. */
 import type { NodeId } from '../src/core/ids.ts';
 import type { Json } from '../src/core/json.ts';
-import { instant } from '../src/core/time.ts';
+import { instant, type Now } from '../src/core/time.ts';
+import { AttachedCluster } from '../src/environments/attached/attached-cluster.ts';
 import type { ClientReceiver, Cluster, World } from '../src/environments/environment.ts';
 import type { Faults } from '../src/environments/faults.ts';
+import type { ClientContext, ClientEffects, ClientInput, ClientMachine } from '../src/protocol/client.ts';
+import type { AnyProtocolSystem, ServiceSystem } from '../src/protocol/system.ts';
 import type { RequestBody, ResponseBody } from '../src/protocol/wire.ts';
+import { defineStore } from '../src/stores/define-store.ts';
 
 interface Request {
   readonly receiver: ClientReceiver;
@@ -75,4 +79,69 @@ export class InstantCluster implements Cluster {
     this.#state.set(name, to);
     return { type: 'ok', value: type === 'write' ? to : { swapped: true } };
   }
+}
+
+/** A client that forwards calls and replies unchanged. */
+class DirectClient implements ClientMachine {
+  readonly #context: ClientContext;
+  #attempt = 0;
+
+  constructor(context: ClientContext) {
+    this.#context = context;
+  }
+
+  step(_now: Now, input: ClientInput, effects: ClientEffects): void {
+    if (input.kind === 'invoke') {
+      const { f, key, value } = input.call;
+      effects.setTimer('operation', this.#context.operationTimeout);
+      effects.request(++this.#attempt, this.#context.home, { type: f, key, value });
+    } else if (input.kind === 'reply') {
+      effects.clearTimer('operation');
+      effects.complete({ type: 'ok', value: input.body['value'] as Json }, this.#context.home);
+    }
+  }
+}
+
+/** Never deployed: the instant cluster replaces its nodes. */
+export const instantSystem: AnyProtocolSystem = {
+  kind: 'protocol',
+  name: 'instant',
+  summary: 'Replies instantly.',
+  protocol: {
+    name: 'instant',
+    start: () => {
+      throw new Error('The instant system is not deployed.');
+    },
+  },
+  client: (context) => new DirectClient(context),
+  claims: () => [],
+  options: [],
+  bugs: [],
+  operations: ['read', 'write', 'cas'],
+};
+
+const values = new Map<string, Json>();
+
+/**
+ * An in-memory store with a plain async client that replies instantly. It is driven by the same code as a real cluster.
+ */
+export const instantStore: ServiceSystem = defineStore({
+  name: 'instant',
+  ports: { client: 1 },
+  command: () => ['never-started'],
+  client: () => ({
+    read: async (key) => values.get(key) ?? null,
+    write: async (key, value) => void values.set(key, value),
+    cas: async (key, from, to) => (values.get(key) ?? null) === from && values.set(key, to) === values,
+  }),
+  promise: 'linearizable',
+});
+
+/** Nothing listens at the address, and the client never connects to it. */
+export async function instantStoreCluster(nodes: readonly NodeId[]): Promise<Cluster> {
+  const deployment = { system: instantStore, options: { bug: null, values: {} }, bug: null, nodes, seed: 1 };
+  const addresses = nodes.map(() => ({ host: '127.0.0.1', port: 1, text: '127.0.0.1:1' }));
+  const cluster = new AttachedCluster({ ...deployment, directory: null }, instantStore, addresses, null, new Set());
+  await cluster.start(new AbortController().signal);
+  return cluster;
 }

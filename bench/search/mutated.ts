@@ -50,7 +50,6 @@ export async function bundleMutated({ root, source, output }: Program, edits: re
 function applyEdit(code: string, { file, from, to }: Edit): string {
   const parts = code.split(from);
   if (parts.length === 2) return parts.join(to);
-
   throw new Error(
     `A mutation expects this text exactly once in ${file}, but it occurs ${parts.length - 1} times:\n${from}`,
   );

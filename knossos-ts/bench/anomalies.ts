@@ -1,14 +1,17 @@
-/** A few transactions over lists for each anomaly, on keys of their own. */
+/** A minimal list-append history for each anomaly, on keys that no other transaction uses. */
 import type { Value } from '../src/index.ts';
 
 export type Part = readonly [f: 'r' | 'append' | 'w', key: number, value: Value];
 
 export interface Planted {
-  /** What the check must call it. */
+  /** The name that the checker must report. */
   readonly name: string;
-  /** The length of its shortest cycle; 0 if it needs none. */
+  /** The length of the anomaly's shortest cycle, or 0 if it involves no cycle. */
   readonly cycle: number;
-  /** With what they read. They run at the same time, unless the name is about time. The first one fails in G1a. */
+  /**
+   * The transactions, including their read results. They run concurrently, except in `-realtime` anomalies. In G1a, the
+   * first one fails.
+   */
   readonly transactions: readonly (readonly Part[])[];
 }
 
@@ -21,7 +24,7 @@ const planted = (name: string, cycle: number, ...transactions: Planted['transact
   transactions,
 });
 
-/** The key that a transaction must touch to tie them to the others. */
+/** The key that connects these transactions to the rest of the history. */
 export const plantedKey: number = x;
 
 export const anomalies: readonly Planted[] = [

@@ -6,12 +6,12 @@ export interface Cell {
   readonly name: string;
   readonly summary: string;
   /**
-   * An array, or a stream of events that are not kept. Making a stream is part of each run, so its cost is also
-   * measured separately.
+   * Creates the history as an array or as a stream. A stream is generated again in each run, so that cost is measured
+   * separately.
    */
   readonly make: () => Iterable<HistoryEvent>;
   readonly valid: boolean;
-  /** Maximum time in seconds. Default: no target, the cell is only for comparison. */
+  /** The target time in seconds. Cells without a target are only for comparison. */
   readonly target?: number;
   /**
    * Reduces the number of runs and raises the heap limit, since as an array the history exceeds Node's default heap.

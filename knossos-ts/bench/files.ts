@@ -14,7 +14,7 @@ import { writeLargeFile } from './large-file.ts';
 import { plantedAfter, transactions, type Shape } from './transactions.ts';
 
 const program = fileURLToPath(new URL('../../../knossos-ts/bin/knossos-ts', import.meta.url));
-const yardstick = fileURLToPath(new URL('parse-lines.js', import.meta.url));
+const baseline = fileURLToPath(new URL('parse-lines.js', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'knossos-files-'));
 const file = join(folder, 'history.jsonl');
 const million = 1_000_000;
@@ -24,14 +24,14 @@ const meter = `process.on('exit', () => {
   console.error('used', maxRSS, userCPUTime + systemCPUTime);
 });`;
 
-function measured(...words: readonly string[]): { seconds: number; mebibytes: number; stdout: string } {
+function measure(...args: readonly string[]): { seconds: number; mebibytes: number; stdout: string } {
   const flags = ['--import', `data:text/javascript,${encodeURIComponent(meter)}`];
-  const { stdout, stderr } = spawnSync(process.execPath, [...flags, ...words], {
+  const { stdout, stderr } = spawnSync(process.execPath, [...flags, ...args], {
     encoding: 'utf8',
     maxBuffer: 2 ** 28,
   });
   const [, kilobytes, microseconds] = /^used (\d+) (\d+)$/m.exec(stderr) ?? [];
-  if (kilobytes === undefined) throw new Error(`${words.join(' ')} failed: ${stderr}`);
+  if (kilobytes === undefined) throw new Error(`${args.join(' ')} failed: ${stderr}`);
   return { seconds: Number(microseconds) / 1e6, mebibytes: Number(kilobytes) / 1024, stdout };
 }
 
@@ -40,7 +40,7 @@ interface Row {
   /** `all`: `--models all`, which finds the isolation levels. */
   readonly model: DataTypeName | 'all';
   readonly runs: number;
-  /** The file to check, if it is not the one with the JSON lines. */
+  /** The file to check. Default: the JSON lines file. */
   readonly path?: string;
   readonly planted?: Planted;
 }
@@ -48,11 +48,11 @@ interface Row {
 function printRow({ title, model, runs, path = file, planted }: Row): void {
   const pairs = Array.from({ length: runs }, () => {
     const flag = model === 'all' ? '--models' : '--model';
-    const ours = measured(program, 'check', path, flag, model, '--output', 'json', '--time-limit', '600');
+    const ours = measure(program, 'check', path, flag, model, '--output', 'json', '--time-limit', '600');
     const found = JSON.parse(ours.stdout) as FileAnalysis & { readonly holds?: readonly string[] };
     if (model !== 'all') mustBeRight(found, planted);
     else if (found.holds?.[0] !== 'linearizable') throw new Error('Expected a valid history.');
-    return { ...ours, parse: measured(yardstick, file).seconds };
+    return { ...ours, parse: measure(baseline, file).seconds };
   });
   const median = (of: (pair: (typeof pairs)[number]) => number): number =>
     pairs.map(of).toSorted((one, other) => one - other)[runs >> 1] ?? 0;
@@ -101,8 +101,8 @@ function printSizes(shape: Shape): void {
   }
 }
 
-const usual = { mostParts: 4, keysAtOnce: 10, writesPerKey: 32 };
-const paper = { mostParts: 5, keysAtOnce: 100, writesPerKey: 100 };
+const defaultShape = { maxParts: 4, keysAtOnce: 10, writesPerKey: 32 };
+const ellePaperShape = { maxParts: 5, keysAtOnce: 100, writesPerKey: 100 };
 
 const tables: { readonly [name: string]: () => void } = {
   operations() {
@@ -118,12 +118,12 @@ const tables: { readonly [name: string]: () => void } = {
   },
   transactions() {
     for (const write of ['append', 'w'] as const) {
-      printSizes({ ...usual, write });
+      printSizes({ ...defaultShape, write });
       printRow({ title: 'the same, `--models all`', model: 'all', runs: 5 });
     }
   },
   anomalies() {
-    writeEvents(transactions({ ...usual, write: 'append' }, million));
+    writeEvents(transactions({ ...defaultShape, write: 'append' }, million));
     const { size } = statSync(file);
     for (const planted of anomalies) {
       truncateSync(file, size);
@@ -132,7 +132,7 @@ const tables: { readonly [name: string]: () => void } = {
     }
   },
   elle() {
-    for (const write of ['append', 'w'] as const) printSizes({ ...paper, write });
+    for (const write of ['append', 'w'] as const) printSizes({ ...ellePaperShape, write });
   },
 };
 

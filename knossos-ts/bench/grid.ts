@@ -45,7 +45,7 @@ function* cells(): Generator<GridCell> {
 }
 
 /** 20% cas, 30% writes and 50% reads, as in the other benchmarks. */
-function historyOf({ operations, clients, keys, info, isValid, values }: GridCell): HistoryEvent[] {
+function generateHistory({ operations, clients, keys, info, isValid, values }: GridCell): HistoryEvent[] {
   const shape = { operations, clients, keys, info, cas: 0.2, writes: 0.3, seed: 1 };
   if (values === undefined) return isValid ? busyHistory(shape) : withStaleRead(busyHistory(shape));
   const events = busyHistory({ ...shape, values });
@@ -53,8 +53,9 @@ function historyOf({ operations, clients, keys, info, isValid, values }: GridCel
 }
 
 /**
- * Changes the result of the last read. With few values the history often stays legal, because some client is always
- * about to write any of them. In that case the read returns a value that was never written, and cells.tsv says so.
+ * Changes the result of the last read to make the history illegal. With few values, every value may be legal, because
+ * some client is always about to write it. The read then returns a value that was never written, and cells.tsv notes
+ * this.
  */
 function withWrongRead(events: readonly HistoryEvent[], values: number): HistoryEvent[] {
   const last = events.findLastIndex(({ type, f, value }) => type === 'ok' && f === 'read' && value !== null);
@@ -67,17 +68,17 @@ function withWrongRead(events: readonly HistoryEvent[], values: number): History
   return seeing(values);
 }
 
-/** Writes the histories of the cells whose names begin with `prefix`. */
+/** Writes the histories of the cells whose names start with `prefix`. */
 function make(folder: string, prefix: string): void {
   mkdirSync(folder, { recursive: true });
   const lines: string[] = [];
   for (const cell of cells()) {
     if (!cell.name.startsWith(prefix)) continue;
-    const events = historyOf(cell);
+    const events = generateHistory(cell);
     writeFileSync(join(folder, `${cell.name}.jsonl`), events.map((event) => `${formatJsonLine(event)}\n`).join(''));
     const isUnwritten =
       cell.values !== undefined && events.some(({ type, value }) => type === 'ok' && value === cell.values);
-    lines.push([cell.name, cell.isValid, isUnwritten ? 'a value that nobody wrote' : ''].join('\t'));
+    lines.push([cell.name, cell.isValid, isUnwritten ? 'reads a value that was never written' : ''].join('\t'));
   }
   writeFileSync(join(folder, `cells${prefix === '' ? '' : `-${prefix}`}.tsv`), `${lines.join('\n')}\n`);
 }
@@ -86,33 +87,33 @@ function make(folder: string, prefix: string): void {
 interface Run {
   readonly cpu: number;
   readonly clock: number;
-  /** Processor time of all repetitions. */
+  /** CPU time of all repetitions. */
   readonly total: number;
 }
 
-/** Time until the just-in-time compiler has warmed up, in seconds. */
+/** The time allowed for the JIT compiler to warm up. */
 const warmUpSeconds = 2;
 const slowSeconds = 10;
-/** Short work is repeated for this long, and the mean is taken. */
-const leastSeconds = 0.05;
+/** Short work is repeated for at least this long, and the mean is taken. */
+const minSeconds = 0.05;
 
 /** The verdict and the engines that decided it. */
 type Result = readonly [valid: string, engines: string];
 
 /** Warms up, then returns the medians of 5 runs, or of fewer if a run takes long. */
-async function medianOf(
+async function measureMedian(
   work: () => Result | Promise<Result>,
 ): Promise<Pick<Run, 'cpu' | 'clock'> & { readonly result: Result }> {
   let result: Result = ['', ''];
   const timed = async (): Promise<Run> => {
-    const begun = performance.now();
+    const start = performance.now();
     const cpu = process.cpuUsage();
     for (let times = 1; ; times++) {
       result = await work();
       const used = process.cpuUsage(cpu);
       const seconds = (used.user + used.system) / 1e6;
-      if (seconds >= leastSeconds)
-        return { cpu: seconds / times, clock: (performance.now() - begun) / 1e3 / times, total: seconds };
+      if (seconds >= minSeconds)
+        return { cpu: seconds / times, clock: (performance.now() - start) / 1e3 / times, total: seconds };
     }
   };
   let last = await timed();
@@ -139,18 +140,17 @@ function decide(events: readonly HistoryEvent[]): Result {
 }
 
 /**
- * Prints the verdict, processor and wall-clock time in seconds (median of 5 warm runs; 3 if a run takes more than a
- * second, 1 if more than ten), memory in MiB, the engines, and the processor time in seconds without the explanation of
- * a violation.
+ * Prints the verdict, the CPU and wall-clock time in seconds, the memory in MiB, the engines, and the CPU time without
+ * explaining a violation. Times are medians of 5 warm runs, 3 if a run takes over a second, and 1 if it takes over ten.
  */
 async function measure(path: string): Promise<void> {
   const { events } = parseJsonLines(readFileSync(path, 'utf8'));
-  const { cpu, clock, result } = await medianOf(async () => {
+  const { cpu, clock, result } = await measureMedian(async () => {
     const { verdict, keys } = await check(events, { model: 'cas-register', workers: 0 });
     return [String(verdict.valid), [...new Set(keys.map(({ engine }) => engine))].join('+')];
   });
   const memory = Math.round(process.resourceUsage().maxRSS / 1024);
-  const verdictOnly = result[0] === 'false' ? (await medianOf(() => decide(events))).cpu : cpu;
+  const verdictOnly = result[0] === 'false' ? (await measureMedian(() => decide(events))).cpu : cpu;
   const [valid, engines] = result;
   process.stdout.write(
     `${[valid, cpu.toFixed(5), clock.toFixed(5), memory, engines, verdictOnly.toFixed(5)].join('\t')}\n`,

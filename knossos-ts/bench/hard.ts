@@ -67,7 +67,5 @@ for (const { name, model, make } of cells.filter((cell) => cell.name.includes(pr
   const { verdict } = await check(events, { model, workers: 0, budget: { milliseconds: seconds * 1e3 } });
   const { user, system } = process.cpuUsage(cpu);
   const detail = verdict.valid === 'unknown' ? `, ${verdict.detail}` : '';
-  process.stdout.write(
-    `${name}: ${verdict.valid}, ${((user + system) / 1e6).toFixed(2)} s of processor time${detail}\n`,
-  );
+  process.stdout.write(`${name}: ${verdict.valid}, ${((user + system) / 1e6).toFixed(2)} s of CPU time${detail}\n`);
 }

@@ -5,15 +5,16 @@
  * mulberry32, so a seed gives the same history everywhere.
  */
 import type { HistoryEvent, Value } from '../src/index.ts';
+import { seeded } from '../src/testing/seeded.ts';
 
 export interface Shape {
   readonly operations: number;
   readonly clients: number;
   /** Number of registers that share the load; each operation uses a random one. Default 1. */
   readonly keys?: number;
-  /** Share of operations with an unknown outcome. Half of them take effect, some of them late. */
+  /** The fraction of operations with an indeterminate outcome. Half of them take effect, some of them late. */
   readonly info?: number;
-  /** Shares of writes and cas; the rest are reads. */
+  /** The fractions of writes and cas operations. The rest are reads. */
   readonly writes?: number;
   readonly cas?: number;
   /** Number of different values that are written. Default: each write writes a unique value. */
@@ -21,7 +22,7 @@ export interface Shape {
   readonly seed?: number;
 }
 
-interface Begun {
+interface PendingOperation {
   readonly f: 'read' | 'write' | 'cas';
   readonly key: number;
   readonly to: number;
@@ -41,14 +42,14 @@ export const busyHistory = (shape: Shape): HistoryEvent[] => [...busyEvents(shap
 /** The same history as a stream of events. */
 export function* busyEvents(shape: Shape): Generator<HistoryEvent> {
   const { operations, clients, keys = 1, info = 0, writes = 0.3, cas = 0.2, values, seed = 1 } = shape;
-  const random = mulberry32(seed);
+  const random = seeded(seed);
   const below = (limit: number): number => Math.floor(random() * limit);
   let index = 0;
   const state: Value[] = Array.from({ length: keys }, () => null);
   const processes = Array.from({ length: clients }, (_, client) => client);
-  const begun: (Begun | undefined)[] = Array.from({ length: clients });
+  const pending: (PendingOperation | undefined)[] = Array.from({ length: clients });
   const isDone = new Uint8Array(clients);
-  const late: Begun[] = [];
+  const late: PendingOperation[] = [];
   let written = 0;
   let invoked = 0;
   let busy = 0;
@@ -57,7 +58,7 @@ export function* busyEvents(shape: Shape): Generator<HistoryEvent> {
     const at = index++;
     return { index: at, time: at * tick, process, type, f, key: keys === 1 ? null : key, value };
   };
-  const begin = (): Begun => {
+  const drawOperation = (): PendingOperation => {
     const draw = random();
     const f = draw < writes ? 'write' : draw < writes + cas ? 'cas' : 'read';
     const key = below(keys);
@@ -66,7 +67,7 @@ export function* busyEvents(shape: Shape): Generator<HistoryEvent> {
     const from: Value = f !== 'cas' ? null : random() < 0.1 ? -1 : (state[key] ?? null);
     return { f, key, to, from, isInfo: random() < info, result: null };
   };
-  const happen = (one: Begun): void => {
+  const apply = (one: PendingOperation): void => {
     const current = state[one.key] ?? null;
     if (one.f === 'read') one.result = current;
     else if (one.f === 'write') state[one.key] = one.to;
@@ -78,12 +79,12 @@ export function* busyEvents(shape: Shape): Generator<HistoryEvent> {
 
   while (invoked < operations || busy > 0) {
     const client = below(clients);
-    const one = begun[client];
-    if (late.length > 0 && random() < 0.02) happen(late.splice(below(late.length), 1)[0] as Begun);
+    const one = pending[client];
+    if (late.length > 0 && random() < 0.02) apply(late.splice(below(late.length), 1)[0] as PendingOperation);
     if (one === undefined) {
       if (invoked === operations) continue;
-      const next = begin();
-      begun[client] = next;
+      const next = drawOperation();
+      pending[client] = next;
       isDone[client] = 0;
       invoked++;
       busy++;
@@ -91,13 +92,13 @@ export function* busyEvents(shape: Shape): Generator<HistoryEvent> {
       yield event(processes[client] as number, 'invoke', next.f, next.key, input);
     } else if (isDone[client] === 0) {
       isDone[client] = 1;
-      if (!one.isInfo) happen(one);
+      if (!one.isInfo) apply(one);
       else if (random() < 0.5) late.push(one);
     } else {
       const process = processes[client] as number;
       yield event(process, one.isInfo ? 'info' : 'ok', one.f, one.key, one.isInfo ? null : one.result);
       if (one.isInfo) processes[client] = process + clients;
-      begun[client] = undefined;
+      pending[client] = undefined;
       busy--;
     }
   }
@@ -116,13 +117,3 @@ export function withStaleRead(events: readonly HistoryEvent[]): HistoryEvent[] {
 }
 
 const same = (one: Value, other: Value): boolean => one === other;
-
-export function mulberry32(seed: number): () => number {
-  let state = seed | 0;
-  return () => {
-    state = (state + 0x6d2b79f5) | 0;
-    let mixed = Math.imul(state ^ (state >>> 15), 1 | state);
-    mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed;
-    return ((mixed ^ (mixed >>> 14)) >>> 0) / 4294967296;
-  };
-}

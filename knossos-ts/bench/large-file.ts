@@ -1,10 +1,10 @@
 /**
- * Writes a history of registers of any size, which is legal by construction and is not kept in memory: 100 clients, 5% of
- * writes and cas with an unknown outcome.
+ * Streams a register history of any size to a file. It is legal by construction: 100 clients, with an indeterminate
+ * outcome for 5% of the writes and cas operations.
  */
 import { closeSync, openSync, writeSync } from 'node:fs';
 
-interface Begun {
+interface PendingOperation {
   readonly f: 'read' | 'write' | 'cas';
   readonly key: number;
   readonly input: number | readonly [number | null, number] | null;
@@ -21,7 +21,7 @@ export function writeLargeFile(path: string, operations: number, keys: number): 
   const random = (): number => (draws = (draws * 1664525 + 1013904223) % 2 ** 32) / 2 ** 32;
   const state = new Map<number, number>();
   const processes = Array.from({ length: clients }, (_, client) => client);
-  const open: (Begun | undefined)[] = Array.from({ length: clients });
+  const open: (PendingOperation | undefined)[] = Array.from({ length: clients });
   const emit = (process: number, type: string, f: string, key: number, value: string): void => {
     page += `{"index":${index},"time":${index * 1_000},"process":${process},"type":"${type}","f":"${f}","key":${key},"value":${value}}\n`;
     index++;
@@ -35,11 +35,11 @@ export function writeLargeFile(path: string, operations: number, keys: number): 
     const one = open[client];
     if (one === undefined) {
       if (invoked === operations) continue;
-      const begun = begin(Math.floor(random() * keys));
-      open[client] = begun;
+      const operation = drawOperation(Math.floor(random() * keys));
+      open[client] = operation;
       [invoked, busy] = [invoked + 1, busy + 1];
-      emit(processes[client] ?? 0, 'invoke', begun.f, begun.key, JSON.stringify(begun.input));
-    } else if (!one.isDone) happen(one);
+      emit(processes[client] ?? 0, 'invoke', operation.f, operation.key, JSON.stringify(operation.input));
+    } else if (!one.isDone) apply(one);
     else {
       emit(processes[client] ?? 0, one.isInfo ? 'info' : 'ok', one.f, one.key, one.isInfo ? 'null' : one.result);
       if (one.isInfo) processes[client] = (processes[client] ?? 0) + clients;
@@ -50,7 +50,7 @@ export function writeLargeFile(path: string, operations: number, keys: number): 
   writeSync(file, page);
   closeSync(file);
 
-  function begin(key: number): Begun {
+  function drawOperation(key: number): PendingOperation {
     const draw = random();
     const f = draw < 0.5 ? 'read' : draw < 0.8 ? 'write' : 'cas';
     const from = state.get(key) ?? null;
@@ -58,7 +58,7 @@ export function writeLargeFile(path: string, operations: number, keys: number): 
     return { f, key, input, result: 'null', isDone: false, isInfo: f !== 'read' && random() < 0.05 };
   }
 
-  function happen(one: Begun): void {
+  function apply(one: PendingOperation): void {
     one.isDone = true;
     const current = state.get(one.key) ?? null;
     if (one.isInfo && random() < 0.5) return;

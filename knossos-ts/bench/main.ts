@@ -17,7 +17,7 @@ async function runHere(name: string | undefined): Promise<void> {
   const target = cell.target === undefined ? '' : `, target ${cell.target} s`;
   process.stdout.write(`${cell.name}: ${cell.summary}\n`);
   process.stdout.write(
-    `  ${operations} operations, check ${seconds(median)} s (${runs.map(seconds).join(' ')}), processor ${seconds(cpu)} s${target}\n`,
+    `  ${operations} operations, check ${seconds(median)} s (${runs.map(seconds).join(' ')}), CPU ${seconds(cpu)} s${target}\n`,
   );
   process.stdout.write(`  ${history} MiB with the history, peak ${peak} MiB\n`);
   if (sentence !== undefined) process.stdout.write(`  ${sentence}\n`);
@@ -28,13 +28,13 @@ async function runHere(name: string | undefined): Promise<void> {
  * measured.
  */
 function runInProcess({ name, isLarge = false }: Cell): void {
-  const begun = performance.now();
+  const start = performance.now();
   const heap = isLarge ? ['--max-old-space-size=12000'] : [];
   const { status } = spawnSync(process.execPath, [...heap, fileURLToPath(import.meta.url), '--here', name], {
     stdio: 'inherit',
   });
-  const seconds = ((performance.now() - begun) / 1e3).toFixed(1);
-  process.stdout.write(`  ${seconds} s for the whole process, including making the history and warming up\n`);
+  const seconds = ((performance.now() - start) / 1e3).toFixed(1);
+  process.stdout.write(`  ${seconds} s for the whole process, including generating the history and warming up\n`);
   if (status !== 0) process.exitCode = 1;
 }
 

@@ -8,8 +8,8 @@ export interface Measurement {
   readonly median: number;
   readonly runs: readonly number[];
   /**
-   * Median processor time in milliseconds, over all threads. If events are streamed, the time to make them is
-   * subtracted here and from the wall-clock times.
+   * Median CPU time in milliseconds, over all threads. If events are streamed, the time to generate them is subtracted
+   * here and from the wall-clock times.
    */
   readonly cpu: number;
   /** Memory in MiB: with the history alone, and at the peak of the check. */
@@ -27,11 +27,11 @@ interface Run {
 }
 
 async function timed(work: () => unknown): Promise<Run> {
-  const begun = performance.now();
+  const start = performance.now();
   const cpu = process.cpuUsage();
   await work();
   const used = process.cpuUsage(cpu);
-  return { clock: performance.now() - begun, cpu: (used.user + used.system) / 1e3 };
+  return { clock: performance.now() - start, cpu: (used.user + used.system) / 1e3 };
 }
 
 export async function measure(cell: Cell): Promise<Measurement> {
@@ -55,7 +55,7 @@ export async function measure(cell: Cell): Promise<Measurement> {
       const options = { model: 'cas-register', workers: 0, budget: { milliseconds: timeoutMs } } as const;
       const { verdict } = await check(kept ?? cell.make(), options);
       if (verdict.valid !== cell.valid)
-        throw new Error(`${cell.name} is ${verdict.valid}, and should be ${cell.valid}`);
+        throw new Error(`${cell.name}: expected the verdict ${cell.valid}, got ${verdict.valid}`);
       if (!verdict.valid) sentence = verdict.counterexample.sentence;
     });
     if (run >= 0) runs.push({ clock: all.clock - making.clock, cpu: all.cpu - making.cpu });

@@ -1,6 +1,6 @@
 /**
- * The yardstick of `files.ts`: calls `JSON.parse` for each line of a file, and does nothing else. With `readline` the
- * same takes a fifth longer.
+ * The baseline for `files.ts`: calls `JSON.parse` on each line of a file and does nothing else. Using `readline` would
+ * take 20% longer.
  */
 import { openSync, readSync } from 'node:fs';
 

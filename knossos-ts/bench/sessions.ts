@@ -2,21 +2,11 @@
 import { seeded } from '../src/testing/seeded.ts';
 import { checkTransactions } from '../src/transactions/check-transactions.ts';
 import {
+  defaultSessionShape,
   eventsOfSessions,
   runSessions,
   type SessionShape,
 } from '../src/transactions/isolation/testing/session-history.ts';
-
-const usual: SessionShape = {
-  transactions: 3_000,
-  sessions: 10,
-  keys: 400,
-  parts: 3,
-  writes: 0.4,
-  updates: 0,
-  skew: 1,
-  lag: 0,
-};
 
 const shapes: readonly (readonly [string, Partial<SessionShape>])[] = [
   ['10 sessions, 400 keys', {}],
@@ -32,7 +22,7 @@ const shapes: readonly (readonly [string, Partial<SessionShape>])[] = [
 
 console.log('| history | strongest level | undecided | CPU time |\n| --- | --- | --: | --: |');
 for (const [title, shape] of shapes) {
-  const events = eventsOfSessions(runSessions({ ...usual, ...shape }, seeded(1)));
+  const events = eventsOfSessions(runSessions({ ...defaultSessionShape, transactions: 3_000, ...shape }, seeded(1)));
   const before = process.cpuUsage();
   const { holds = [], undecided = [] } = checkTransactions(events).isolation ?? {};
   const seconds = (process.cpuUsage(before).user / 1e6).toFixed(1);

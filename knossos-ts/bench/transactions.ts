@@ -1,19 +1,19 @@
 /**
- * Makes histories of transactions. Clients run on a strictly serializable store, and write each key a fixed number of
- * times. 2% have an unknown outcome, and half of these happen.
+ * Generates transaction histories. Clients run against a strictly serializable store and write each key a fixed number
+ * of times. 2% of the transactions have an indeterminate outcome, and half of those take effect.
  */
 import type { HistoryEvent, Value } from '../src/index.ts';
+import { seeded } from '../src/testing/seeded.ts';
 import { plantedKey, type Part, type Planted } from './anomalies.ts';
-import { mulberry32 } from './histories.ts';
 
 export interface Shape {
   readonly write: 'append' | 'w';
-  readonly mostParts: number;
+  readonly maxParts: number;
   readonly keysAtOnce: number;
   readonly writesPerKey: number;
 }
 
-interface Begun {
+interface PendingTransaction {
   readonly parts: readonly Part[];
   readonly isInfo: boolean;
   result: readonly Part[] | undefined;
@@ -32,46 +32,46 @@ const eventAt = (index: number, process: number, type: HistoryEvent['type'], val
 });
 
 export function* transactions(
-  { write, mostParts, keysAtOnce, writesPerKey }: Shape,
+  { write, maxParts: mostParts, keysAtOnce, writesPerKey }: Shape,
   count: number,
 ): Generator<HistoryEvent> {
-  const random = mulberry32(1);
+  const random = seeded(1);
   const below = (limit: number): number => Math.floor(random() * limit);
   const keys = Array.from({ length: keysAtOnce }, (_, key) => key);
   const written = new Map<number, number>();
   const state = new Map<number, Value>();
   const processes = Array.from({ length: clients }, (_, client) => client);
-  const running: (Begun | undefined)[] = Array.from({ length: clients });
-  let [index, begun, busy, nextKey] = [0, 0, 0, keysAtOnce];
+  const running: (PendingTransaction | undefined)[] = Array.from({ length: clients });
+  let [index, invoked, busy, nextKey] = [0, 0, 0, keysAtOnce];
 
   const draw = (): Part => {
-    const place = below(keysAtOnce);
-    const key = keys[place] as number;
+    const slot = below(keysAtOnce);
+    const key = keys[slot] as number;
     if (random() < 0.5) return ['r', key, null];
     const value = (written.get(key) ?? 0) + 1;
     written.set(key, value);
-    if (value === writesPerKey) keys[place] = nextKey++;
+    if (value === writesPerKey) keys[slot] = nextKey++;
     return [write, key, value];
   };
-  const carryOut = ([f, key, value]: Part): Part => {
+  const execute = ([f, key, value]: Part): Part => {
     const current = state.get(key) ?? (write === 'append' ? [] : null);
     if (f === 'r') return [f, key, current];
     state.set(key, f === 'append' ? [...(current as readonly Value[]), value] : value);
     return [f, key, value];
   };
 
-  while (begun < count || busy > 0) {
+  while (invoked < count || busy > 0) {
     const client = below(clients);
     const process = processes[client] as number;
     const one = running[client];
     if (one === undefined) {
-      if (begun === count) continue;
+      if (invoked === count) continue;
       const parts = Array.from({ length: 1 + below(mostParts) }, draw);
       running[client] = { parts, isInfo: random() < info, result: undefined };
-      [begun, busy] = [begun + 1, busy + 1];
+      [invoked, busy] = [invoked + 1, busy + 1];
       yield eventAt(index++, process, 'invoke', parts);
     } else if (one.result === undefined) {
-      one.result = one.isInfo && random() < 0.5 ? one.parts : one.parts.map(carryOut);
+      one.result = one.isInfo && random() < 0.5 ? one.parts : one.parts.map(execute);
     } else {
       running[client] = undefined;
       busy--;
@@ -82,19 +82,19 @@ export function* transactions(
 }
 
 /**
- * The events of an anomaly after `count` transactions, where it is hardest to prove the first one. A transaction of
- * unknown outcome ties its keys to all others.
+ * Yields the events of an anomaly that follows `count` transactions, where it is hardest to show that it is the first
+ * violation. An indeterminate transaction connects its keys to all others.
  */
 export function* plantedAfter(count: number, { name, transactions: all }: Planted): Generator<HistoryEvent> {
   let index = 2 * count;
-  const call = (parts: readonly Part[], place: number): HistoryEvent =>
+  const call = (parts: readonly Part[], offset: number): HistoryEvent =>
     eventAt(
       index++,
-      count + place,
+      count + offset,
       'invoke',
       parts.map(([f, key, value]) => [f, key, f === 'r' ? null : value]),
     );
-  const isInTurn = name.endsWith('-realtime');
+  const isSequential = name.endsWith('-realtime');
   yield call(
     [
       ['append', 0, -1],
@@ -102,9 +102,9 @@ export function* plantedAfter(count: number, { name, transactions: all }: Plante
     ],
     all.length,
   );
-  if (!isInTurn) for (const [place, parts] of all.entries()) yield call(parts, place);
-  for (const [place, parts] of all.entries()) {
-    if (isInTurn) yield call(parts, place);
-    yield eventAt(index++, count + place, name === 'G1a' && place === 0 ? 'fail' : 'ok', parts);
+  if (!isSequential) for (const [offset, parts] of all.entries()) yield call(parts, offset);
+  for (const [offset, parts] of all.entries()) {
+    if (isSequential) yield call(parts, offset);
+    yield eventAt(index++, count + offset, name === 'G1a' && offset === 0 ? 'fail' : 'ok', parts);
   }
 }

@@ -4,10 +4,10 @@
  * engines. At the first difference it prints the seed that reproduces it and exits with 1.
  */
 import { seeded } from '../src/testing/seeded.ts';
-import { contests } from './contests.ts';
-import { requestOf } from './request.ts';
+import { targets } from './targets.ts';
+import { parseRequest } from './request.ts';
 
-const request = requestOf(process.argv.slice(2), Object.keys(contests), Date.now());
+const request = parseRequest(process.argv.slice(2), Object.keys(targets), Date.now());
 if ('text' in request) {
   (request.exitCode === 0 ? process.stdout : process.stderr).write(`${request.text}\n`);
   process.exit(request.exitCode);
@@ -15,23 +15,23 @@ if ('text' in request) {
 const { names, count, first } = request;
 
 for (const name of names) {
-  const contest = contests[name];
+  const target = targets[name];
   const outcomes = new Map<string, number>();
-  const begun = performance.now();
+  const start = performance.now();
   for (let seed = first; seed < first + count; seed++) {
     try {
-      for (const outcome of [contest?.(seeded(seed)) ?? ''].flat()) {
+      for (const outcome of [target?.(seeded(seed)) ?? ''].flat()) {
         outcomes.set(outcome, (outcomes.get(outcome) ?? 0) + 1);
       }
     } catch (error) {
-      const what = error instanceof Error ? error.message : String(error);
-      process.stderr.write(`${name}, --seed ${seed} --count 1: ${what}\n`);
+      const message = error instanceof Error ? error.message : String(error);
+      process.stderr.write(`${name}, --seed ${seed} --count 1: ${message}\n`);
       process.exit(1);
     }
   }
-  const seconds = ((performance.now() - begun) / 1e3).toFixed(0);
+  const seconds = ((performance.now() - start) / 1e3).toFixed(0);
   const counts = [...outcomes].map(([outcome, times]) => `${outcome} ${times}`).toSorted();
   process.stdout.write(
-    `${name}: ${count} histories from seed ${first} in ${seconds} s, no difference: ${counts.join(', ')}\n`,
+    `${name}: ${count} histories from seed ${first} in ${seconds} s, no mismatches: ${counts.join(', ')}\n`,
   );
 }

@@ -1,20 +1,20 @@
 import { expect, it } from 'vitest';
-import { requestOf } from './request.ts';
+import { parseRequest } from './request.ts';
 
 const known = ['models', 'models:unique', 'sets'];
-const asked = (...words: string[]) => requestOf(words, known, 7);
+const parse = (...args: string[]) => parseRequest(args, known, 7);
 
-it('runs all engines a million times without arguments, and else what was asked for', () => {
-  expect(asked()).toEqual({ names: known, count: 1_000_000, first: 7 });
-  expect(asked('--engine', 'models', '--count', '20', '--seed', '0')).toEqual({
+it('runs every engine a million times by default, and honors the flags', () => {
+  expect(parse()).toEqual({ names: known, count: 1_000_000, first: 7 });
+  expect(parse('--engine', 'models', '--count', '20', '--seed', '0')).toEqual({
     names: ['models', 'models:unique'],
     count: 20,
     first: 0,
   });
 });
 
-it('explains itself', () => {
-  expect(asked('--help')).toEqual({
+it('prints the usage for --help', () => {
+  expect(parse('--help')).toEqual({
     text: expect.stringMatching(/^npm run fuzz -- [^]*Engines: models, models:unique, sets$/) as string,
     exitCode: 0,
   });
@@ -23,9 +23,9 @@ it('explains itself', () => {
 it.each([
   [['--cuont', '3'], /^Unknown option '--cuont'/],
   [['--engine', 'x'], /^Unknown engine "x"\. Known: models, models:unique, sets\.$/],
-  [['--count', 'many'], /^--count must be a whole number from 1 on; got "many"\.$/],
+  [['--count', 'many'], /^--count must be a positive integer; got "many"\.$/],
   [['--count', '0'], /^--count must be/],
-  [['--seed', '1e3'], /^--seed must be a whole number; got "1e3"\.$/],
-])('refuses %j instead of testing nothing', (words, text) => {
-  expect(asked(...words)).toEqual({ text: expect.stringMatching(text) as string, exitCode: 254 });
+  [['--seed', '1e3'], /^--seed must be a non-negative integer; got "1e3"\.$/],
+])('rejects %j', (words, text) => {
+  expect(parse(...words)).toEqual({ text: expect.stringMatching(text) as string, exitCode: 254 });
 });

@@ -2,44 +2,44 @@
 import { parseArgs } from 'node:util';
 
 export interface FuzzRequest {
-  /** Names of the contests to run. */
+  /** The names of the fuzz targets to run. */
   readonly names: readonly string[];
-  /** Number of histories per contest. */
+  /** The number of histories per target. */
   readonly count: number;
   readonly first: number;
 }
 
 const usage = `npm run fuzz -- [--engine NAME] [--count N] [--seed N]
 
-  --engine  only engines whose names begin with NAME (default all)
+  --engine  only engines whose names start with NAME (default all)
   --count   number of histories per engine (default 1000000)
   --seed    the first seed (default: derived from the clock)`;
 
-const refused = (text: string) => ({ text, exitCode: 254 }) as const;
+const usageError = (text: string) => ({ text, exitCode: 254 }) as const;
 
-/** Returns a text if there is nothing to run: the help, or a usage error. */
-export function requestOf(
-  words: readonly string[],
+/** Parses the arguments. Returns the text to print instead if they ask for help or are invalid. */
+export function parseRequest(
+  args: readonly string[],
   known: readonly string[],
   now: number,
 ): FuzzRequest | { readonly text: string; readonly exitCode: 0 | 254 } {
-  const values = valuesOf(words);
-  if (typeof values === 'string') return refused(`${values}\n\n${usage}`);
+  const values = parseFlags(args);
+  if (typeof values === 'string') return usageError(`${values}\n\n${usage}`);
   if (values.help === true) return { text: `${usage}\n\nEngines: ${known.join(', ')}`, exitCode: 0 };
   const { engine = '', count = '1000000', seed = String(now % 2 ** 31) } = values;
   const names = known.filter((name) => name.startsWith(engine));
-  if (names.length === 0) return refused(`Unknown engine "${engine}". Known: ${known.join(', ')}.`);
+  if (names.length === 0) return usageError(`Unknown engine "${engine}". Known: ${known.join(', ')}.`);
   // A run without histories would always pass.
-  if (!/^[1-9]\d{0,14}$/.test(count)) return refused(`--count must be a whole number from 1 on; got "${count}".`);
-  if (!/^\d{1,15}$/.test(seed)) return refused(`--seed must be a whole number; got "${seed}".`);
+  if (!/^[1-9]\d{0,14}$/.test(count)) return usageError(`--count must be a positive integer; got "${count}".`);
+  if (!/^\d{1,15}$/.test(seed)) return usageError(`--seed must be a non-negative integer; got "${seed}".`);
   return { names, count: Number(count), first: Number(seed) };
 }
 
 /** Returns an error message if the arguments cannot be parsed. */
-function valuesOf(words: readonly string[]) {
+function parseFlags(args: readonly string[]) {
   try {
     return parseArgs({
-      args: [...words],
+      args: [...args],
       options: {
         count: { type: 'string' },
         engine: { type: 'string' },

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { busyHistory } from '../../knossos-ts/src/testing/busy-history.ts';
-import { eventsOf } from '../../knossos-ts/src/testing/events-of.ts';
+import { toEvents } from '../../knossos-ts/src/testing/to-events.ts';
 import { root } from '../layers/program.ts';
 import { TempProject } from './temp-project.ts';
 
@@ -75,7 +75,7 @@ it.each([program, join(root, 'bin/harness')])('%s searches large histories in th
   const operations = Array.from({ length: 25 }, (_, key) =>
     busyHistory({ ...load, key, seed: key }).map((one) => ({ ...one, process: one.process + key * 1e5 })),
   ).flat();
-  const events = eventsOf(operations).map((event) => `${JSON.stringify(event)}\n`);
+  const events = toEvents(operations).map((event) => `${JSON.stringify(event)}\n`);
   writeFileSync(project.path('busy.jsonl'), events.join(''));
 
   const endWithThread = 'data:text/javascript,process.on("worker", () => process.exit(77))';

@@ -11,7 +11,7 @@ export interface Lag {
   readonly operations: number;
   readonly clients: number;
   readonly keys: number;
-  /** Shares of all operations, from 0 to 1. */
+  /** The fractions of all operations that are cas, writes and indeterminate. */
   readonly cas: number;
   readonly writes: number;
   readonly info: number;
@@ -23,10 +23,14 @@ export interface Lag {
 }
 
 /**
- * `read goes back`: by five versions of the key; usually the client has seen the newer version only through other keys.
- * `two swaps from one value`: a cas succeeds from a value that another cas had already replaced.
- * `write is lost`: a write is acknowledged, but its client then reads the old value, and nobody ever sees the new one.
- * `reads cross`: two clients have just written, and each reads a state without the other's write.
+ * The violations that can be injected.
+ *
+ * - `read goes back`: a read goes back five versions. Usually the client has seen the newer version only through other
+ *   keys.
+ * - `two swaps from one value`: a cas succeeds from a value that another cas had already replaced.
+ * - `write is lost`: a write is acknowledged, but its client then reads the old value, and no client ever sees the new
+ *   one.
+ * - `reads cross`: two clients have just written, and each reads a state without the other's write.
  */
 export const violations = ['read goes back', 'two swaps from one value', 'write is lost', 'reads cross'] as const;
 export type Violation = (typeof violations)[number];
@@ -43,9 +47,9 @@ interface Event extends Omit<HistoryEvent, 'index'> {
 
 interface Client {
   process: number;
-  /** Position in the log up to which it has seen the entries. */
+  /** The log position up to which the client has seen all entries. */
   at: number;
-  /** Time at which its latest operation ended. */
+  /** The time at which the client's latest operation ended. */
   free: number;
 }
 
@@ -56,7 +60,7 @@ interface Step {
   readonly key: number;
   readonly input: Value;
   readonly output: Value;
-  readonly isUnsure: boolean;
+  readonly isIndeterminate: boolean;
 }
 
 export function laggingStore(lag: Lag): HistoryEvent[] {
@@ -70,11 +74,11 @@ class LaggingStore {
   readonly events: Event[] = [];
   readonly #lag: Lag;
   readonly #random: Random;
-  /** The versions of each key, each with the log position at which it began. */
+  /** The versions of each key, with the log position at which each was written. */
   readonly #versions: Version[][];
   #end = 0;
   readonly #clients: readonly Client[];
-  /** The remaining steps of the violation; undefined before it begins. */
+  /** The remaining steps of the violation. Undefined until it starts. */
   #violation: ((made: number) => Step)[] | undefined;
 
   constructor(lag: Lag) {
@@ -84,20 +88,21 @@ class LaggingStore {
     this.#clients = Array.from({ length: lag.clients }, (_, process) => ({ process, at: 0, free: 0 }));
   }
 
-  /** Operations take effect in the order in which they are made, each at a different time. */
+  /** Generates operation number `made`. Operations take effect in this order, each at a different time. */
   operate(made: number): void {
     const { clients, operations, violation } = this.#lag;
     const now = made * 1_000;
-    if (violation !== undefined && made > operations * 0.9) this.#violation ??= this.#violationOf(violation);
-    const { client, f, key, input, output, isUnsure } = this.#violation?.shift()?.(made) ?? this.#ordinary(made, now);
-    const begun = Math.max(client.free, now - this.#random() * clients * 300);
-    const ended = Math.max(begun, now) + this.#random() * clients * 300;
-    const place = { process: client.process, f, key };
-    this.events.push({ ...place, order: 2 * made, time: begun, type: 'invoke', value: input });
-    const type = isUnsure ? 'info' : 'ok';
-    this.events.push({ ...place, order: 2 * made + 1, time: ended, type, value: isUnsure ? null : output });
+    if (violation !== undefined && made > operations * 0.9) this.#violation ??= this.#planViolation(violation);
+    const { client, f, key, input, output, isIndeterminate } =
+      this.#violation?.shift()?.(made) ?? this.#ordinary(made, now);
+    const started = Math.max(client.free, now - this.#random() * clients * 300);
+    const ended = Math.max(started, now) + this.#random() * clients * 300;
+    const fields = { process: client.process, f, key };
+    this.events.push({ ...fields, order: 2 * made, time: started, type: 'invoke', value: input });
+    const type = isIndeterminate ? 'info' : 'ok';
+    this.events.push({ ...fields, order: 2 * made + 1, time: ended, type, value: isIndeterminate ? null : output });
     client.free = ended;
-    if (isUnsure) client.process += clients;
+    if (isIndeterminate) client.process += clients;
   }
 
   #ordinary(made: number, now: number): Step {
@@ -109,10 +114,10 @@ class LaggingStore {
     const f = draw < writes ? 'write' : draw < writes + cas ? 'cas' : 'read';
     if (f === 'read') {
       client.at = Math.max(client.at, this.#end - below(this.#random, this.#lag.behind));
-      return this.#reads(client, key, this.#placeAt(key, client.at));
+      return this.#reads(client, key, this.#versionIndexAt(key, client.at));
     }
-    const isUnsure = this.#random() < info / (writes + cas);
-    const isLost = isUnsure && this.#random() < 0.5;
+    const isIndeterminate = this.#random() < info / (writes + cas);
+    const isLost = isIndeterminate && this.#random() < 0.5;
     const current = this.#versions[key]!.at(-1)!.value;
     const from = this.#random() < 0.7 ? current : -1;
     if (!isLost) {
@@ -121,7 +126,7 @@ class LaggingStore {
     }
     const swapped = from === current ? { swapped: true } : { swapped: false, current };
     const [input, output]: [Value, Value] = f === 'write' ? [made, null] : [[from, made], swapped];
-    return { client, f, key, input, output, isUnsure };
+    return { client, f, key, input, output, isIndeterminate };
   }
 
   #append(client: Client, key: number, value: Value, isSwap: boolean): void {
@@ -129,12 +134,12 @@ class LaggingStore {
     this.#versions[key]!.push({ at: this.#end, value, isSwap });
   }
 
-  #placeAt(key: number, at: number): number {
+  #versionIndexAt(key: number, at: number): number {
     return this.#versions[key]!.findLastIndex((version) => version.at <= at);
   }
 
-  #reads(client: Client, key: number, place: number): Step {
-    return { client, f: 'read', key, input: null, output: this.#versions[key]![place]!.value, isUnsure: false };
+  #reads(client: Client, key: number, index: number): Step {
+    return { client, f: 'read', key, input: null, output: this.#versions[key]![index]!.value, isIndeterminate: false };
   }
 
   /** Reads the latest version of a key. */
@@ -143,15 +148,15 @@ class LaggingStore {
     return this.#reads(client, key, this.#versions[key]!.length - 1);
   }
 
-  #violationOf(violation: Violation): ((made: number) => Step)[] {
+  #planViolation(violation: Violation): ((made: number) => Step)[] {
     const [one, other] = [this.#clients[0]!, this.#clients[1]!];
     const [x, y] = [0, 1];
     const writes = (client: Client, key: number, value: number, isKept: boolean): Step => {
       if (isKept) this.#append(client, key, value, false);
-      return { client, f: 'write', key, input: value, output: null, isUnsure: false };
+      return { client, f: 'write', key, input: value, output: null, isIndeterminate: false };
     };
     const before = (key: number): number => this.#versions[key]!.length - 2;
-    if (violation === 'read goes back') return [() => this.#reads(one, x, this.#placeAt(x, one.at) - 5)];
+    if (violation === 'read goes back') return [() => this.#reads(one, x, this.#versionIndexAt(x, one.at) - 5)];
     if (violation === 'two swaps from one value') {
       return [(made) => this.#swapsAgain(one, made)];
     }
@@ -170,8 +175,8 @@ class LaggingStore {
 
   #swapsAgain(client: Client, made: number): Step {
     const key = this.#versions.findIndex((versions) => versions.some(({ isSwap }) => isSwap));
-    const place = this.#versions[key]!.findLastIndex(({ isSwap }) => isSwap) - 1;
-    const input = [this.#versions[key]![place]!.value, made];
-    return { client, f: 'cas', key, input, output: { swapped: true }, isUnsure: false };
+    const index = this.#versions[key]!.findLastIndex(({ isSwap }) => isSwap) - 1;
+    const input = [this.#versions[key]![index]!.value, made];
+    return { client, f: 'cas', key, input, output: { swapped: true }, isIndeterminate: false };
   }
 }

@@ -1,8 +1,8 @@
 /**
- * `node dist/knossos-ts/bench/consistency/main.js [cell]`: checks the consistency models on 100 thousand operations of
- * a store whose readers lag behind. Each shape has ten seeds, valid and with one violation. Each seed is checked once,
- * and the first of a cell also serves as warm-up. Prints wall-clock and processor times, and how often each answer
- * occurred.
+ * `node dist/knossos-ts/bench/consistency/main.js [cell]`: checks the consistency models on 100,000 operations of a
+ * store whose readers lag behind. Each shape is run with ten seeds, both valid and with one violation. Each seed is
+ * checked once, so the first seed of a cell includes the warm-up. Prints wall-clock and CPU times, and how often each
+ * verdict occurred.
  */
 import { checkSync } from '../../src/check-history.ts';
 import { stalenessOf } from '../../src/consistency/staleness/staleness.ts';
@@ -90,19 +90,17 @@ function measure(name: string, prepare: (seed: number) => () => string): void {
   const answers = new Map<string, number>();
   const times = seeds.map((seed) => {
     const run = prepare(seed);
-    const begun = performance.now();
+    const start = performance.now();
     const before = process.cpuUsage();
     const result = run();
     const { user, system } = process.cpuUsage(before);
     answers.set(result, (answers.get(result) ?? 0) + 1);
-    return { clock: performance.now() - begun, processor: (user + system) / 1e3 };
+    return { clock: performance.now() - start, cpu: (user + system) / 1e3 };
   });
-  const spread = (of: 'clock' | 'processor'): string => {
+  const spread = (of: 'clock' | 'cpu'): string => {
     const sorted = times.map((time) => time[of]).toSorted((one, other) => one - other);
     return `${of} ${[sorted[0], sorted[sorted.length >> 1], sorted.at(-1)].map((ms) => ((ms ?? 0) / 1e3).toFixed(2)).join(' / ')} s`;
   };
-  const counts = [...answers].map(([text, often]) => `${often} × ${text}`).toSorted();
-  process.stdout.write(
-    `${name}: ${spread('clock')}, ${spread('processor')} (least, median, most)\n  ${counts.join('; ')}\n`,
-  );
+  const counts = [...answers].map(([text, count]) => `${count} × ${text}`).toSorted();
+  process.stdout.write(`${name}: ${spread('clock')}, ${spread('cpu')} (min / median / max)\n  ${counts.join('; ')}\n`);
 }

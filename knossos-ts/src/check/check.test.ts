@@ -5,7 +5,7 @@ import type { HistoryEvent, Operation } from '../history/operation.ts';
 import type { TieRule } from '../intake/time-ties.ts';
 import { allPairs } from '../testing/all-pairs.ts';
 import { busyHistory } from '../testing/busy-history.ts';
-import { eventsOf } from '../testing/events-of.ts';
+import { toEvents } from '../testing/to-events.ts';
 import { Script } from '../testing/script.ts';
 import { check, checkSync, StreamCheck } from './check.ts';
 
@@ -128,7 +128,7 @@ test('a transaction joins its keys, even if it shares its time with another even
 });
 
 test('each key has its own verdict, and the worst one wins', () => {
-  const events = eventsOf(corrupt(manyKeys(20, 50), 7));
+  const events = toEvents(corrupt(manyKeys(20, 50), 7));
 
   const analysis = checkSync(events, { model });
 
@@ -197,7 +197,7 @@ test('the initial value can be set', () => {
 });
 
 test('worker threads return the same verdicts as the calling thread', async () => {
-  const events = eventsOf(corrupt(manyKeys(250, 100), 99));
+  const events = toEvents(corrupt(manyKeys(250, 100), 99));
 
   const threaded = await check(events, { model, workers: 2 });
   const inline = await check(events, { model, workers: 0 });
@@ -207,7 +207,7 @@ test('worker threads return the same verdicts as the calling thread', async () =
 });
 
 test('worker threads respect the budget and aborts, and keep the verdicts that they reached', async () => {
-  const easy = eventsOf(manyKeys(250, 100));
+  const easy = toEvents(manyKeys(250, 100));
   const hard = hardKey('hard').map((event) => ({
     ...event,
     index: event.index + easy.length,

@@ -5,8 +5,8 @@ import { partition } from '../data-types/parts.ts';
 import { hasLegalOrder } from '../explain/brute-force.ts';
 import { pairOperations } from '../history/pair-operations.ts';
 import { pending } from '../history/prefix.ts';
-import { eventsOf } from '../testing/events-of.ts';
-import { isFirst } from '../testing/first-violated.ts';
+import { toEvents } from '../testing/to-events.ts';
+import { isFirstViolation } from '../testing/legal-order.ts';
 import { randomHistory } from '../testing/random-history.ts';
 import { sampleSize } from '../testing/sample-size.ts';
 import { seeded } from '../testing/seeded.ts';
@@ -22,7 +22,7 @@ test.each(dataTypeNames)(
     let violated = 0;
     for (let run = 0; run < runs; run++) {
       const { initial, operations } = randomHistory(model, seeded(seed + run));
-      const events = eventsOf(operations);
+      const events = toEvents(operations);
       const dataType = dataTypes[model](initial);
       const parts = partition(dataType, pairOperations(events));
       const { keys } = checkSync(events, { model, initial, ties: 'ordered' });
@@ -31,7 +31,7 @@ test.each(dataTypeNames)(
         violated++;
         const { impossible, sentence } = verdict.counterexample;
         const { operations: history = [] } = parts[index] ?? {};
-        if (isFirst(dataType, history, impossible)) continue;
+        if (isFirstViolation(dataType, history, impossible)) continue;
         throw new Error(`Seed ${seed + run}: operation ${impossible} is not the first impossible one: ${sentence}`);
       }
     }
@@ -50,7 +50,8 @@ test.each(dataTypeNames)(
         let history = part.operations;
         for (const id of impossibleOperations(history, { model, initial, milliseconds: 60_000 })) {
           found++;
-          if (!isFirst(dataType, history, id)) throw new Error(`Seed ${seed + run}: operation ${id} is possible`);
+          if (!isFirstViolation(dataType, history, id))
+            throw new Error(`Seed ${seed + run}: operation ${id} is possible`);
           history = history.map((one) => (one.id === id ? pending(one) : one));
         }
         if (!hasLegalOrder(dataType, history)) throw new Error(`Seed ${seed + run}: some operations are missing`);

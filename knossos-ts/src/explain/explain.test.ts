@@ -3,7 +3,7 @@ import { checkSync } from '../check/check.ts';
 import { casRegister } from '../data-types/register.ts';
 import { Script } from '../testing/script.ts';
 import { busyHistory } from '../testing/busy-history.ts';
-import { eventsOf } from '../testing/events-of.ts';
+import { toEvents } from '../testing/to-events.ts';
 import type { Counterexample } from '../verdict.ts';
 import type { HistoryEvent } from '../history/operation.ts';
 import { hasLegalOrder } from './brute-force.ts';
@@ -174,7 +174,7 @@ test('a stale read among 400 operations is explained with three of them', () => 
   const late = reads[150];
 
   const counterexample = counterexampleOf(
-    eventsOf(history.map((one) => (one === late ? { ...one, output: old } : one))),
+    toEvents(history.map((one) => (one === late ? { ...one, output: old } : one))),
   );
 
   expect(counterexample.operations).toHaveLength(3);
@@ -194,7 +194,7 @@ test.each([
   const history = busyHistory({ operations, clients, info, values: 5, seed: operations });
   const values = [0, 1, 2, 3, 4];
   const late = history.findLastIndex(({ f, type, called }) => f === 'read' && type === 'ok' && called > 10);
-  const wrong = values.map((output) => eventsOf(history.map((one, at) => (at === late ? { ...one, output } : one))));
+  const wrong = values.map((output) => toEvents(history.map((one, at) => (at === late ? { ...one, output } : one))));
   const verdicts = wrong.map((events) => checkSync(events, { model: 'cas-register' }).verdict);
   const proofs = verdicts.flatMap((verdict) => (verdict.valid === false ? [verdict.counterexample] : []));
 

@@ -1,7 +1,7 @@
 /**
- * Creates a history that no engine decides quickly: concurrent cas between all pairs of some values, and two additional
- * ones from the same value. Every cas must happen once, but no walk through all of them exists (Euler's condition
- * fails), while every smaller part is legal.
+ * Creates a history that no engine decides quickly: concurrent cas operations between all pairs of `values` values,
+ * plus two more from the same value. Every cas must happen once, but there is no Eulerian path through them, while
+ * every smaller subset is legal.
  */
 import type { HistoryEvent } from '../history/operation.ts';
 import { Script } from './script.ts';

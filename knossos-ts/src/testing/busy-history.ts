@@ -8,7 +8,7 @@ import type { Operation, Value } from '../history/operation.ts';
 export interface Load {
   readonly operations: number;
   readonly clients: number;
-  /** Share of writes and cas with an unknown outcome. */
+  /** The fraction of writes and cas operations with an indeterminate outcome. */
   readonly info?: number;
   readonly key?: Value;
   /** Number of different values that are written. Default: each value is written once. */
@@ -37,9 +37,9 @@ export function busyHistory({ operations, clients, info = 0, key = 'k', values, 
   let state: Value = null;
   const done = drafts
     .toSorted((one, other) => one.at - other.at)
-    .map((draft, place) => {
+    .map((draft, index) => {
       const { f, happens, stray } = draft;
-      const number = values === undefined ? place : Math.floor(random() * values);
+      const number = values === undefined ? index : Math.floor(random() * values);
       const from: Value = stray ? -1 : state;
       const swaps: boolean = from === state;
       const before: Value = state;

@@ -9,13 +9,13 @@ import { below, type Random } from './seeded.ts';
 export interface QueueLoad {
   readonly operations: number;
   readonly clients: number;
-  /** Share of operations with an unknown outcome; half of them take effect. */
+  /** The fraction of operations with an indeterminate outcome. Half of them take effect. */
   readonly info: number;
-  /** Share of enqueues. Below one half, the queue is often found empty. */
+  /** The fraction of enqueues. Below one half, the queue is often empty. */
   readonly enqueues: number;
 }
 
-interface Begun {
+interface PendingOperation {
   readonly f: 'enqueue' | 'dequeue';
   readonly isInfo: boolean;
   value: Value;
@@ -25,7 +25,7 @@ interface Begun {
 export function busyQueue(random: Random, { operations, clients, info, enqueues }: QueueLoad): HistoryEvent[] {
   const queue: Value[] = [];
   const events: HistoryEvent[] = [];
-  const open: (Begun | undefined)[] = [];
+  const open: (PendingOperation | undefined)[] = [];
   const processes = Array.from({ length: clients }, (_, client) => client);
   let [invoked, written, busy] = [0, 0, 0];
   const emit = (client: number, type: HistoryEvent['type'], f: string, value: Value): void => {
@@ -34,22 +34,27 @@ export function busyQueue(random: Random, { operations, clients, info, enqueues 
   };
   while (invoked < operations || busy > 0) {
     const client = below(random, clients);
-    const one = open[client];
-    if (one === undefined) {
+    const pending = open[client];
+    if (pending === undefined) {
       if (invoked === operations) continue;
       const f = random() < enqueues ? 'enqueue' : 'dequeue';
       const next = { f, value: f === 'enqueue' ? ++written : null, isInfo: random() < info, isDone: false } as const;
       open[client] = { ...next };
       [invoked, busy] = [invoked + 1, busy + 1];
       emit(client, 'invoke', f, next.value);
-    } else if (!one.isDone) {
-      one.isDone = true;
-      if (one.isInfo && random() < 0.5) continue;
-      if (one.f === 'enqueue') queue.push(one.value);
-      else one.value = queue.shift() ?? null;
+    } else if (!pending.isDone) {
+      pending.isDone = true;
+      if (pending.isInfo && random() < 0.5) continue;
+      if (pending.f === 'enqueue') queue.push(pending.value);
+      else pending.value = queue.shift() ?? null;
     } else {
-      emit(client, one.isInfo ? 'info' : 'ok', one.f, one.isInfo || one.f === 'enqueue' ? null : one.value);
-      if (one.isInfo) processes[client] = (processes[client] as number) + clients;
+      emit(
+        client,
+        pending.isInfo ? 'info' : 'ok',
+        pending.f,
+        pending.isInfo || pending.f === 'enqueue' ? null : pending.value,
+      );
+      if (pending.isInfo) processes[client] = (processes[client] as number) + clients;
       open[client] = undefined;
       busy--;
     }

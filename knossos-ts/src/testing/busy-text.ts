@@ -1,6 +1,7 @@
 /**
- * Creates long legal histories of a simulated text: clients under constant load, 40% gets, and each text written once. At
- * each tick one random client takes its next step: it invokes an operation, the operation takes effect, or it returns.
+ * Creates long legal histories of a simulated string: clients under constant load, 40% gets, and a unique input for
+ * each write. At each tick, one random client takes its next step: it invokes an operation, the operation takes effect,
+ * or it returns.
  */
 import type { HistoryEvent } from '../history/operation.ts';
 import { below, type Random } from './seeded.ts';
@@ -8,22 +9,22 @@ import { below, type Random } from './seeded.ts';
 export interface TextLoad {
   readonly operations: number;
   readonly clients: number;
-  /** Share of puts and appends with an unknown outcome; half of them take effect. */
+  /** The fraction of puts and appends with an indeterminate outcome. Half of them take effect. */
   readonly info: number;
   readonly puts: number;
 }
 
-interface Begun {
+interface PendingOperation {
   readonly f: 'get' | 'put' | 'append';
   readonly input: string;
   readonly isInfo: boolean;
-  /** Undefined until the operation took effect. */
+  /** The string after the operation took effect. Undefined until then. */
   seen: string | undefined;
 }
 
 export function busyText(random: Random, { operations, clients, info, puts }: TextLoad): HistoryEvent[] {
   const events: HistoryEvent[] = [];
-  const open: (Begun | undefined)[] = [];
+  const open: (PendingOperation | undefined)[] = [];
   const processes = Array.from({ length: clients }, (_, client) => client);
   let [text, invoked, busy] = ['', 0, 0];
   const emit = (client: number, type: HistoryEvent['type'], f: string, value: string | null): void => {
@@ -32,20 +33,21 @@ export function busyText(random: Random, { operations, clients, info, puts }: Te
   };
   while (invoked < operations || busy > 0) {
     const client = below(random, clients);
-    const one = open[client];
-    if (one === undefined) {
+    const pending = open[client];
+    if (pending === undefined) {
       if (invoked === operations) continue;
       const draw = random();
       const f = draw < 0.4 ? 'get' : draw < 0.4 + puts ? 'put' : 'append';
       open[client] = { f, input: `${invoked} `, isInfo: f !== 'get' && random() < info, seen: undefined };
       emit(client, 'invoke', f, f === 'get' ? null : `${invoked} `);
       [invoked, busy] = [invoked + 1, busy + 1];
-    } else if (one.seen === undefined) {
-      if (one.f !== 'get' && !(one.isInfo && random() < 0.5)) text = one.f === 'put' ? one.input : text + one.input;
-      one.seen = text;
+    } else if (pending.seen === undefined) {
+      if (pending.f !== 'get' && !(pending.isInfo && random() < 0.5))
+        text = pending.f === 'put' ? pending.input : text + pending.input;
+      pending.seen = text;
     } else {
-      emit(client, one.isInfo ? 'info' : 'ok', one.f, one.f === 'get' ? one.seen : null);
-      if (one.isInfo) processes[client] = (processes[client] as number) + clients;
+      emit(client, pending.isInfo ? 'info' : 'ok', pending.f, pending.f === 'get' ? pending.seen : null);
+      if (pending.isInfo) processes[client] = (processes[client] as number) + clients;
       open[client] = undefined;
       busy--;
     }

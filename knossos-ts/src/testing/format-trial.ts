@@ -5,12 +5,12 @@ import { formatNames, formatHistory } from '../formats/catalogue.ts';
 import type { FormatName } from '../formats/format.ts';
 import { readHistory } from '../formats/read-history.ts';
 import type { HistoryEvent } from '../history/operation.ts';
-import { eventsOf } from './events-of.ts';
+import { toEvents } from './to-events.ts';
 import { must } from './legal-order.ts';
 import { randomHistory } from './random-history.ts';
 import { pick, type Random } from './seeded.ts';
 
-/** What the formats without times can represent. Plume has only transactions: see `tryUntimed`. */
+/** The events that each format without timestamps can represent. Plume has only transactions: see `tryUntimed`. */
 const representable: { readonly [name in FormatName]?: (event: HistoryEvent, dataType: DataTypeName) => boolean } = {
   plume: () => false,
   'porcupine-kv': (_, dataType) => dataType === 'append-string',
@@ -24,18 +24,21 @@ const representable: { readonly [name in FormatName]?: (event: HistoryEvent, dat
 export function tryFormats(random: Random): readonly string[] {
   const dataType = pick(random, dataTypeNames);
   const { initial, operations } = randomHistory(dataType, random);
-  const events = eventsOf(operations);
+  const events = toEvents(operations);
   return formatNames.flatMap((format) => {
-    const can = representable[format];
-    if (can !== undefined && !events.every((event) => can(event, dataType))) return [];
-    // These formats have no times, so the order of the text is the order in time.
-    const given = can === undefined ? events : events.map((event, index) => ({ ...event, time: index }));
+    const canRepresent = representable[format];
+    if (canRepresent !== undefined && !events.every((event) => canRepresent(event, dataType))) return [];
+    // These formats have no timestamps, so the line order determines the order in time.
+    const given = canRepresent === undefined ? events : events.map((event, index) => ({ ...event, time: index }));
     const before = checkSync(given, { model: dataType, initial }).verdict.valid;
     const text = `${[...formatHistory(given, format)].join('\n')}\n`;
     const independent = events.some(({ key }) => key !== null);
     const read = [...readHistory([text], { format, independent })];
     const after = checkSync(read, { model: dataType, initial }).verdict.valid;
-    must(after === before, () => `a ${dataType} is ${before}, and read back from ${format} ${after}:\n${text}`);
+    must(
+      after === before,
+      () => `the verdict of a ${dataType} history changed from ${before} to ${after} in ${format}:\n${text}`,
+    );
     return [`${format} ${before}`];
   });
 }

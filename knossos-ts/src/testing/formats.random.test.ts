@@ -1,4 +1,4 @@
-/** KNOSSOS_SEED reproduces a run. */
+/** Round-trips random histories through every format. KNOSSOS_SEED reproduces a run. */
 import { expect, test } from 'vitest';
 import { formatNames } from '../formats/catalogue.ts';
 import { tryFormats } from './format-trial.ts';
@@ -23,7 +23,7 @@ test(`${runs} histories keep their verdict in every format (seed ${first})`, () 
 test.each([
   ['records of operations and logs', tryRecords, ['table', 'porcupine', 'log', 'no times']],
   ['transactions without real time', tryUntimed, ['plume', 'edn', 'json']],
-] as const)(`%s get the verdict of brute force (seed ${first})`, (_, trial, notations) => {
+] as const)(`%s get the same verdict as from brute force (seed ${first})`, (_, trial, notations) => {
   const outcomes = new Set<string>();
   for (let seed = first; seed < first + runs; seed++) for (const outcome of trial(seeded(seed))) outcomes.add(outcome);
 

@@ -12,7 +12,7 @@ interface Draft {
   readonly a: number;
   readonly b: number;
   readonly type: Outcome;
-  /** The value, or null, that it reports if it lies. */
+  /** The value that the operation reports if `lies` is set. */
   readonly claim: Value;
   readonly claimsSwap: boolean;
   readonly lies: boolean;
@@ -63,26 +63,26 @@ function perform(drafts: readonly Draft[], unique: boolean): Operation[] {
   const made = new Map<Draft, Pick<Operation, 'input' | 'output'>>();
   for (const one of drafts.toSorted((x, y) => x.called + x.point * x.length - (y.called + y.point * y.length))) {
     const recalled: Value = past[Math.max(past.length - 2 - (one.a % 3), 0)] ?? null;
-    const from: Value = !unique ? named(one.a) : one.lies ? recalled : one.b === 0 ? one.a : state;
-    const to: Value = unique ? 10 + made.size : named(one.b);
+    const from: Value = !unique ? toValue(one.a) : one.lies ? recalled : one.b === 0 ? one.a : state;
+    const to: Value = unique ? 10 + made.size : toValue(one.b);
     const claim = one.b > 0 ? recalled : one.claim;
     const swaps: boolean = one.lies ? one.claimsSwap : state === from;
     made.set(one, {
       input: one.f === 'read' ? null : one.f === 'write' ? to : [from, to],
-      output: one.type === 'ok' ? outputOf(one, swaps, one.lies ? claim : state) : null,
+      output: one.type === 'ok' ? makeOutput(one, swaps, one.lies ? claim : state) : null,
     });
-    const takesPlace = one.type === 'ok' || (one.type === 'info' && one.happens);
-    if (takesPlace && (one.f === 'write' || (one.f === 'cas' && state === from))) past.push((state = to));
+    const takesEffect = one.type === 'ok' || (one.type === 'info' && one.happens);
+    if (takesEffect && (one.f === 'write' || (one.f === 'cas' && state === from))) past.push((state = to));
   }
   return drafts
     .toSorted((one, other) => one.called - other.called)
     .map((one, id) => operation(one, id, made.get(one) ?? { input: null, output: null }));
 }
 
-/** The initial value (null) is also written again. */
-const named = (number: number): Value => (number === 3 ? null : number);
+/** Maps 3 to null, so that the initial value is written again. */
+const toValue = (number: number): Value => (number === 3 ? null : number);
 
-function outputOf(one: Draft, swaps: boolean, seen: Value): Value {
+function makeOutput(one: Draft, swaps: boolean, seen: Value): Value {
   if (one.f !== 'cas') return one.f === 'read' ? seen : null;
   if (swaps) return { swapped: true };
   return one.showsCurrent ? { swapped: false, current: seen } : { swapped: false };

@@ -1,10 +1,11 @@
-/** Checks an order step by step, without any search. */
-import type { Operation } from '../history/operation.ts';
+/** Assertions for random tests: that a witness is a legal order, and that an operation is the first violation. */
 import { Rejection, type DataType } from '../data-types/data-type.ts';
+import { hasLegalOrder } from '../explain/brute-force.ts';
+import type { Operation } from '../history/operation.ts';
 
 /** Throws if `fact` is false. Random tests call it so often that the matchers of a test library would be too slow. */
-export function must(fact: boolean, what: () => string): void {
-  if (!fact) throw new Error(what());
+export function must(fact: boolean, message: () => string): void {
+  if (!fact) throw new Error(message());
 }
 
 /**
@@ -33,3 +34,35 @@ export function mustBeLegalOrder<S>(
     state = next;
   }
 }
+
+/**
+ * Whether the history up to the return of this operation is illegal, but becomes legal if the operation's result is
+ * ignored. If several operations return at the same position, they are ordered by invocation.
+ */
+export function isFirstViolation(
+  dataType: DataType<unknown>,
+  history: readonly Operation[],
+  impossible: number,
+): boolean {
+  const last = history.find(({ id }) => id === impossible);
+  if (last?.type !== 'ok') throw new Error(`operation ${impossible} is not in the history, or has no result`);
+  const isOpen = ({ id, returned }: Operation): boolean =>
+    returned > last.returned || (returned === last.returned && id > last.id);
+  const hasOrder = (open: (operation: Operation) => boolean): boolean =>
+    hasLegalOrder(
+      dataType,
+      history
+        .filter(({ called }) => called <= last.returned)
+        .map((one) =>
+          one.type === 'ok' && open(one) ? { ...one, type: 'info', output: null, returned: Infinity } : one,
+        ),
+    );
+  return !hasOrder(isOpen) && hasOrder((one) => one === last || isOpen(one));
+}
+
+export const mustBeFirstViolation = (
+  dataType: DataType<unknown>,
+  history: readonly Operation[],
+  impossible: number,
+): void =>
+  must(isFirstViolation(dataType, history, impossible), () => `operation ${impossible} is not the first violation`);

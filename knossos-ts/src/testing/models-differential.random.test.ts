@@ -1,18 +1,18 @@
 /** Compares every data type with brute force. KNOSSOS_SEED reproduces a run. */
 import { expect, test } from 'vitest';
-import { searchFor } from '../engines/search.ts';
-import { explainViolation } from '../explain/explain.ts';
-import { hasLegalOrder } from '../explain/brute-force.ts';
-import { findDirectViolation } from '../explain/direct/find-violation.ts';
-import type { Operation } from '../history/operation.ts';
+import { runToCompletion } from './run-to-completion.ts';
 import { dataTypeNames, dataTypes, type DataTypeName } from '../data-types/catalogue.ts';
 import type { DataType } from '../data-types/data-type.ts';
+import { searchFor } from '../engines/search.ts';
+import { hasLegalOrder } from '../explain/brute-force.ts';
+import { findDirectViolation } from '../explain/direct/find-violation.ts';
+import { explainViolation } from '../explain/explain.ts';
+import type { Operation } from '../history/operation.ts';
 import type { Counterexample } from '../verdict.ts';
-import { mustBeFirst } from './first-violated.ts';
-import { mustBeLegalOrder } from './legal-order.ts';
+import { mustBeFirstViolation, mustBeLegalOrder } from './legal-order.ts';
 import { randomHistory } from './random-history.ts';
-import { seeded } from './seeded.ts';
 import { isLargeSample, sampleSize } from './sample-size.ts';
+import { seeded } from './seeded.ts';
 
 const runs = sampleSize(200, 800, 10_000);
 const seed = Number(process.env['KNOSSOS_SEED'] ?? Date.now() % 2 ** 31);
@@ -29,18 +29,20 @@ test.each(dataTypeNames)(`%s: search and brute force agree on ${runs} small hist
     const result = search.advance(1_000_000);
     if (result?.legal !== legal) {
       throw new Error(
-        `Seed ${seed + run}: the search says ${result?.legal}, brute force ${legal}: ${JSON.stringify({ initial, operations })}`,
+        `Seed ${seed + run}: the search returned ${result?.legal}, but brute force returned ${legal}: ${JSON.stringify({ initial, operations })}`,
       );
     }
-    const flaw = findDirectViolation(dataType, operations);
+    const violation = findDirectViolation(dataType, operations);
     if (result.legal) {
       mustBeLegalOrder(dataType, operations, search.order() ?? []);
-      if (flaw !== undefined) throw new Error(`Seed ${seed + run}: explained a legal history: ${flaw.sentence}`);
+      if (violation !== undefined)
+        throw new Error(`Seed ${seed + run}: explained a legal history: ${violation.sentence}`);
     } else {
-      const bounds = flaw === undefined ? { from: search.reached?.next, to: result.at } : {};
-      const story = ended(explainViolation(dataType, 'k', operations, bounds));
-      mustBeProof(dataType, operations, story, seed + run);
-      const kind = flaw === undefined ? 'searched' : story.sentence.replaceAll(/\d+|\{[^}]*\}|"[^"]*"/g, '_');
+      const bounds = violation === undefined ? { from: search.reached?.next, to: result.at } : {};
+      const counterexample = runToCompletion(explainViolation(dataType, 'k', operations, bounds));
+      mustBeProof(dataType, operations, counterexample, seed + run);
+      const kind =
+        violation === undefined ? 'searched' : counterexample.sentence.replaceAll(/\d+|\{[^}]*\}|"[^"]*"/g, '_');
       explained.set(kind, (explained.get(kind) ?? 0) + 1);
     }
   }
@@ -59,29 +61,22 @@ const kinds: { readonly [name in DataTypeName]?: number } = {
   'append-string': 2,
 };
 
-function ended<T>(work: Generator<void, T>): T {
-  for (;;) {
-    const step = work.next();
-    if (step.done === true) return step.value;
-  }
-}
-
 function mustBeProof(
   dataType: DataType<unknown>,
   history: readonly Operation[],
-  story: Counterexample,
-  drawn: number,
+  counterexample: Counterexample,
+  historySeed: number,
 ): void {
   try {
-    mustBeFirst(dataType, history, story.impossible);
+    mustBeFirstViolation(dataType, history, counterexample.impossible);
   } catch (error) {
-    throw new Error(`Seed ${drawn}: ${JSON.stringify(story)}`, { cause: error });
+    throw new Error(`Seed ${historySeed}: ${JSON.stringify(counterexample)}`, { cause: error });
   }
   const fact =
-    story.verified &&
-    !hasLegalOrder(dataType, story.operations) &&
-    story.operations.every((operation) => history.includes(operation)) &&
-    story.operations.some(({ id }) => id === story.impossible) &&
-    story.order.every(({ operation }) => operation !== story.impossible);
-  if (!fact) throw new Error(`Seed ${drawn}: no proof: ${JSON.stringify(story)}`);
+    counterexample.verified &&
+    !hasLegalOrder(dataType, counterexample.operations) &&
+    counterexample.operations.every((operation) => history.includes(operation)) &&
+    counterexample.operations.some(({ id }) => id === counterexample.impossible) &&
+    counterexample.order.every(({ operation }) => operation !== counterexample.impossible);
+  if (!fact) throw new Error(`Seed ${historySeed}: invalid counterexample: ${JSON.stringify(counterexample)}`);
 }

@@ -6,7 +6,7 @@
 import type { Operation, Value } from '../history/operation.ts';
 import { dataTypes, type DataTypeName } from '../data-types/catalogue.ts';
 import { Rejection } from '../data-types/data-type.ts';
-import { repertoires, type Act } from './repertoires.ts';
+import { operationSources, type OperationTemplate } from './operation-sources.ts';
 import { below, pick, type Random } from './seeded.ts';
 
 export interface Drawn {
@@ -15,7 +15,7 @@ export interface Drawn {
 }
 
 interface Draft {
-  readonly act: Act;
+  readonly template: OperationTemplate;
   readonly type: Operation['type'];
   readonly happens: boolean;
   readonly lies: boolean;
@@ -26,7 +26,7 @@ interface Draft {
 
 /** Two to nine operations, ordered by invocation. */
 export function randomHistory(name: DataTypeName, random: Random): Drawn {
-  const { initial, acts } = repertoires[name](random);
+  const { initial, nextOperation } = operationSources[name](random);
   const [span, honesty] = [2 + below(random, 13), pick(random, [2, 4, 8, 30])];
   const [info, fail] = [pick(random, [0, 0.2, 0.4]), pick(random, [0, 0.05])];
   const drafts = Array.from({ length: 2 + below(random, 8) }, (): Draft => {
@@ -34,7 +34,7 @@ export function randomHistory(name: DataTypeName, random: Random): Drawn {
     const length = below(random, random() < 0.5 ? 3 : 9);
     const draw = random();
     return {
-      act: acts(),
+      template: nextOperation(),
       type: draw < info ? 'info' : draw < info + fail ? 'fail' : 'ok',
       happens: random() < 0.5,
       lies: below(random, honesty) === 0,
@@ -51,10 +51,10 @@ function perform(name: DataTypeName, initial: Value, drafts: readonly Draft[], r
   let state = dataType.init;
   const outputs = new Map<Draft, Value>();
   for (const draft of drafts.toSorted((one, other) => one.point - other.point)) {
-    const { act, type } = draft;
+    const { template: act, type } = draft;
     if (type === 'fail' || (type === 'info' && !draft.happens)) continue;
-    const said = shuffled(random, act.outputs);
-    const candidates = type === 'ok' ? said : [null];
+    const results = shuffled(random, act.outputs);
+    const candidates = type === 'ok' ? results : [null];
     for (const output of candidates) {
       const next = dataType.step(state, operation(draft, 0, output));
       if (next instanceof Rejection) continue;
@@ -76,7 +76,7 @@ function shuffled<T>(random: Random, items: readonly T[]): readonly T[] {
     .map(({ item }) => item);
 }
 
-const operation = ({ act, type, called, returned }: Draft, id: number, output: Value): Operation => ({
+const operation = ({ template: act, type, called, returned }: Draft, id: number, output: Value): Operation => ({
   id,
   process: id,
   f: act.f,

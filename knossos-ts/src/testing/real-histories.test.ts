@@ -23,7 +23,7 @@ const rows = existsSync(manifest)
       .slice(1)
   : [];
 if (rows.length === 0) {
-  console.log('Recorded histories are not tested: there is no ../shared/data/MANIFEST.tsv beside the project.');
+  console.log('Skipping recorded histories: ../shared/data/MANIFEST.tsv was not found next to the project.');
 }
 
 test.skipIf(rows.length === 0)('there are recorded histories of both verdicts', () => {

@@ -10,7 +10,7 @@ import type { HistoryEvent, Operation } from '../history/operation.ts';
 import { isolationLevels, levelAt, rankOf } from '../transactions/isolation/levels.ts';
 import { isAllowed } from '../transactions/isolation/testing/level-trial.ts';
 import { tinyHistory, type Shape, type TinyHistory } from '../transactions/isolation/testing/tiny-histories.ts';
-import { eventsOf } from './events-of.ts';
+import { toEvents } from './to-events.ts';
 import { must } from './legal-order.ts';
 import { randomHistory } from './random-history.ts';
 import { pick, type Random } from './seeded.ts';
@@ -21,30 +21,33 @@ const shuffled = <T>(random: Random, items: readonly T[]): T[] =>
     .toSorted((one, other) => one.rank - other.rank)
     .map(({ item }) => item);
 
-/** Tests one history of a register in each notation. Returns the notations with the verdict. */
+/** Tests one register history in each notation. Returns a label with the notation and the verdict for each. */
 export function tryRecords(random: Random): readonly string[] {
   const { initial, operations } = randomHistory('cas-register', random);
   const legal = hasLegalOrder(dataTypes['cas-register'](initial), operations);
   // Calls come before returns with the same position, so that the lines give the same order as the times.
-  const events = eventsOf(operations)
+  const events = toEvents(operations)
     .toSorted((one, other) => one.time - other.time || Number(other.type === 'invoke') - Number(one.type === 'invoke'))
     .map((event, index) => ({ ...event, index }));
   const texts = {
-    table: tableOf(shuffled(random, operations), random),
-    porcupine: porcupineOf(shuffled(random, operations), random),
-    log: logOf(events),
+    table: formatTable(shuffled(random, operations), random),
+    porcupine: formatPorcupine(shuffled(random, operations), random),
+    log: formatLog(events),
     'no times': [...formatHistory(events, 'edn')].join('\n').replaceAll(/:time \d+/g, ':time -1'),
   };
   return Object.entries(texts).flatMap(([notation, text]) => {
     if (text === undefined) return [];
     const { valid } = checkSync(readHistory(text, { independent: false }), { model: 'cas-register', initial }).verdict;
-    must(valid === legal, () => `brute force says ${legal}, and read from this text it is ${valid}:\n${text}`);
+    must(valid === legal, () => `brute force returned ${legal}, but the verdict for this text is ${valid}:\n${text}`);
     return [`${notation} ${legal}`];
   });
 }
 
-/** Clients are reused at random, so their operations overlap and follow timeouts. */
-function tableOf(operations: readonly Operation[], random: Random): string {
+/**
+ * Formats operations as a table. Client names are reused at random, so a client's operations may overlap or follow a
+ * timeout.
+ */
+function formatTable(operations: readonly Operation[], random: Random): string {
   const statuses = { ok: 'OK', fail: 'aborted', info: 'timeout' };
   const rows = operations.map(({ f, input, output, type, called, returned }) => [
     pick(random, ['alice', 'bob', '0', '1']),
@@ -61,7 +64,7 @@ function tableOf(operations: readonly Operation[], random: Random): string {
     .join(pick(random, ['\n', '\r\n']));
 }
 
-function porcupineOf(operations: readonly Operation[], random: Random): string {
+function formatPorcupine(operations: readonly Operation[], random: Random): string {
   const records = operations
     .filter(({ type }) => type !== 'fail')
     .map(({ f, input, output, type, called, returned }) => ({
@@ -74,8 +77,8 @@ function porcupineOf(operations: readonly Operation[], random: Random): string {
   return JSON.stringify(records, undefined, pick(random, [0, 2]));
 }
 
-/** Undefined if a result has no place in a log. */
-function logOf(events: readonly HistoryEvent[]): string | undefined {
+/** Formats events as a Jepsen log. Returns undefined if the log cannot represent a result. */
+function formatLog(events: readonly HistoryEvent[]): string | undefined {
   let text = '';
   for (const [event, invocation] of withInvocations(events)) {
     const { type, f, value, error, result } = asJepsen(event, invocation);
@@ -115,7 +118,7 @@ export function tryUntimed(random: Random): readonly string[] {
   });
 }
 
-/** Returns whether the history is serializable. */
+/** Compares the isolation levels of the parsed text with brute force. Returns the verdict for serializability. */
 function compareLevels(text: string, history: TinyHistory, shape: Shape, ties: 'concurrent' | 'ordered'): string {
   const reading = readHistory(text);
   const events = [...reading];
@@ -126,7 +129,7 @@ function compareLevels(text: string, history: TinyHistory, shape: Shape, ties: '
   for (const level of isolationLevels) {
     const { form, base } = rankOf.get(level)!;
     const allowed = isAllowed(levelAt({ form: Math.min(form, 1), base }), history, shape, { anomalies: direct });
-    // Real time implies the order of each session, and nothing else is known about it.
+    // Real-time order implies session order. Beyond that, nothing is known about it.
     const expected = form === 2 && allowed === true ? 'unknown' : allowed;
     const found = levels.get(level);
     must(expected === undefined || found === expected, () => `${level} is ${expected}, found ${found}:\n${text}`);

@@ -9,7 +9,7 @@ import { formatHistory } from '../formats/catalogue.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { isList } from '../history/value.ts';
 import { dataTypeNames } from '../data-types/catalogue.ts';
-import { eventsOf } from './events-of.ts';
+import { toEvents } from './to-events.ts';
 import { randomHistory } from './random-history.ts';
 import { sampleSize } from './sample-size.ts';
 import { pick, seeded, type Random } from './seeded.ts';
@@ -17,13 +17,13 @@ import { pick, seeded, type Random } from './seeded.ts';
 const runs = sampleSize(200, 300, 5_000);
 const seed = Number(process.env['KNOSSOS_SEED'] ?? Date.now() % 2 ** 31);
 
-const isDone = (said: Value, name: string): boolean | undefined =>
-  typeof said === 'object' && said !== null && !isList(said) && said['current'] === undefined
-    ? (said[name] as boolean)
+const isDone = (output: Value, name: string): boolean | undefined =>
+  typeof output === 'object' && output !== null && !isList(output) && output['current'] === undefined
+    ? (output[name] as boolean)
     : undefined;
 
-/** All ways in which the result may be recorded. */
-function waysToSay({ f, input, output }: Operation): readonly Value[] {
+/** Returns the ways in which other clients might record the operation's result. */
+function listResultEncodings({ f, input, output }: Operation): readonly Value[] {
   const done = f === 'cas' ? isDone(output, 'swapped') : f === 'insert' ? isDone(output, 'inserted') : undefined;
   if (done === true)
     return [output, true, input, ':ok', 'success', { success: true }, ...(f === 'insert' ? [null] : [])];
@@ -39,7 +39,7 @@ function waysToSay({ f, input, output }: Operation): readonly Value[] {
 }
 
 const recorded = (operation: Operation, random: Random): Operation =>
-  operation.type === 'ok' ? { ...operation, output: pick(random, waysToSay(operation)) } : operation;
+  operation.type === 'ok' ? { ...operation, output: pick(random, listResultEncodings(operation)) } : operation;
 
 test.each(dataTypeNames)(
   `%s: ${runs} small histories keep their verdict in every notation, however results are recorded (seed ${seed})`,
@@ -48,8 +48,8 @@ test.each(dataTypeNames)(
     for (let run = 0; run < runs; run++) {
       const random = seeded(seed + run);
       const { initial, operations } = randomHistory(dataType, random);
-      const ours = checkSync(eventsOf(operations), { model: dataType, initial }).verdict.valid;
-      const theirs = eventsOf(operations.map((operation) => recorded(operation, random)));
+      const ours = checkSync(toEvents(operations), { model: dataType, initial }).verdict.valid;
+      const theirs = toEvents(operations.map((operation) => recorded(operation, random)));
       const notation = pick(random, ['jsonl', 'edn', 'json'] as const);
       const text = [...formatHistory(theirs, notation)].map((line) => `${line}\n`).join('');
       const { verdict } = checkSync(random() < 0.3 ? theirs : readHistory(text), { model: dataType, initial });

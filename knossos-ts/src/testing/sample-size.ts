@@ -1,7 +1,6 @@
 /**
- * Number of random cases in a test: few in `npm test`, more in `npm run test:slow`, and many in `npm run test:random`, which
- * runs every night. All of them run the files whose names end in `.random.test.ts`. KNOSSOS_RUNS=1000000 turns them into a
- * long fuzz run.
+ * The number of random cases per test: few in `npm test`, more in `npm run test:slow`, and many in the nightly `npm run
+ * test:random`. All three run the `*.random.test.ts` files. KNOSSOS_RUNS=1000000 turns them into a long fuzz run.
  */
 const given = process.env['KNOSSOS_RUNS'];
 const wanted = process.env['SAMPLES'];

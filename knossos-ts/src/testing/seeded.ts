@@ -3,9 +3,7 @@
 /** Returns a number from 0 up to but not including 1. */
 export type Random = () => number;
 
-/**
- * The finalizer of a Weyl sequence (mulberry32). It mixes operations well enough and gives the same results everywhere.
- */
+/** Returns a mulberry32 generator. It is random enough for tests and gives the same results on every platform. */
 export function seeded(seed: number): Random {
   let state = seed | 0;
   return () => {

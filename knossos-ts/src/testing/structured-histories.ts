@@ -16,11 +16,11 @@ interface Draft {
   readonly point: number;
 }
 
-function draftsOf(random: Random, functions: readonly string[], most: number): Draft[] {
+function drawDrafts(random: Random, functions: readonly string[], maxCount: number): Draft[] {
   const [span, honesty] = [2 + below(random, 13), pick(random, [2, 3, 5, 12, 40])];
   const info = pick(random, [0, 0.15, 0.35]);
   const lengths = pick(random, [2, 4, 10]);
-  return Array.from({ length: 2 + below(random, most - 1) }, (): Draft => {
+  return Array.from({ length: 2 + below(random, maxCount - 1) }, (): Draft => {
     const called = below(random, span);
     const length = below(random, random() < 0.5 ? 2 : lengths);
     const draw = random();
@@ -44,8 +44,8 @@ export interface Drawn {
 /** Two to ten operations of a register with cas, insert and delete. */
 export function registerHistory(random: Random, functions: readonly string[]): Drawn {
   const initial = pick<Value>(random, [null, null, 0]);
-  const drafts = draftsOf(random, functions, 10);
-  const currentShare = pick(random, [1, 1, 0.5]);
+  const drafts = drawDrafts(random, functions, 10);
+  const currentProbability = pick(random, [1, 1, 0.5]);
   const repeats = pick(random, [0, 0, 0, 0.2]);
   // Probability of seeing a value that is only written later, which creates cycles.
   const ahead = pick(random, [0.1, 0.1, 0.7]);
@@ -56,21 +56,21 @@ export function registerHistory(random: Random, functions: readonly string[]): D
   for (const draft of drafts.toSorted((one, other) => one.point - other.point)) {
     const { f, type } = draft;
     const to = random() < repeats ? pick(random, made) : fresh++;
-    const anyone = (): Value => (random() < ahead ? fresh + below(random, 3) : pick(random, made));
-    const from: Value = f === 'insert' ? null : random() < 0.6 ? state : anyone();
+    const anyValue = (): Value => (random() < ahead ? fresh + below(random, 3) : pick(random, made));
+    const from: Value = f === 'insert' ? null : random() < 0.6 ? state : anyValue();
     const isConditional = f === 'cas' || f === 'insert';
-    const seen = draft.lies ? anyone() : state;
-    const takes = !isConditional || (draft.lies ? random() < 0.5 : state === from);
+    const seen = draft.lies ? anyValue() : state;
+    const succeeds = !isConditional || (draft.lies ? random() < 0.5 : state === from);
     const input: Value = f === 'cas' ? [from, to] : f === 'insert' ? (to ?? 99) : f === 'write' ? to : null;
     const name = f === 'cas' ? 'swapped' : 'inserted';
-    const refused = random() < currentShare ? { [name]: false, current: seen } : { [name]: false };
-    const output: Value = f === 'read' ? seen : !isConditional ? null : takes ? { [name]: true } : refused;
+    const refused = random() < currentProbability ? { [name]: false, current: seen } : { [name]: false };
+    const output: Value = f === 'read' ? seen : !isConditional ? null : succeeds ? { [name]: true } : refused;
     done.set(draft, { input, output: type === 'ok' ? output : null });
     const left: Value = f === 'cas' ? to : f === 'write' || f === 'insert' ? (f === 'insert' ? (to ?? 99) : to) : null;
     if (f === 'read' || type === 'fail') continue;
     made.push(left);
     if (type === 'info' && (!draft.happens || (isConditional && state !== from))) continue;
-    if (takes && (!draft.lies || random() < 0.5)) state = left;
+    if (succeeds && (!draft.lies || random() < 0.5)) state = left;
   }
   return { initial, operations: asOperations(drafts, done) };
 }
@@ -78,7 +78,7 @@ export function registerHistory(random: Random, functions: readonly string[]): D
 /** Two to nine appends and reads. Some elements are appended twice. */
 export function listHistory(random: Random): Drawn {
   const initial = pick<Value>(random, [null, null, [7]]);
-  const drafts = draftsOf(random, ['append', 'append', 'read'], 9);
+  const drafts = drawDrafts(random, ['append', 'append', 'read'], 9);
   const repeats = pick(random, [0, 0, 0, 0.2]);
   let fresh = 1;
   let list: readonly Value[] = (initial ?? []) as readonly Value[];
@@ -89,14 +89,14 @@ export function listHistory(random: Random): Drawn {
       done.set(draft, { input: element, output: null });
       if (draft.type === 'ok' ? !draft.lies : draft.type === 'info' && draft.happens) list = [...list, element];
     } else {
-      const seen = draft.lies ? wrong(random, list, fresh) : list;
+      const seen = draft.lies ? corruptList(random, list, fresh) : list;
       done.set(draft, { input: null, output: seen.length === 0 && random() < 0.5 ? null : seen });
     }
   }
   return { initial, operations: asOperations(drafts, done) };
 }
 
-function wrong(random: Random, list: readonly Value[], fresh: number): readonly Value[] {
+function corruptList(random: Random, list: readonly Value[], fresh: number): readonly Value[] {
   const at = below(random, list.length + 1);
   const changes = [
     () => list.slice(0, at),

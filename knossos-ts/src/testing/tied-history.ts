@@ -1,6 +1,6 @@
 /**
- * Generates small random histories in which many events share their time with others, and the brute-force answer for
- * concurrent ties. The positions for brute force are the numbers of the ties, and do not depend on the tested code.
+ * Generates small random histories with many tied timestamps, and checks them by brute force with ties treated as
+ * concurrent. Brute force uses the tie numbers as positions, so it does not depend on the code under test.
  */
 import { checkSync } from '../check/check.ts';
 import { hasLegalOrder } from '../explain/brute-force.ts';
@@ -20,7 +20,7 @@ export interface TiedHistory {
   readonly events: readonly HistoryEvent[];
 }
 
-/** Converts a random history to events in the same order, with times that often stand still. */
+/** Draws a random history and converts it to events in the same order, with many equal timestamps. */
 export function tiedHistory(random: Random, names: readonly DataTypeName[] = tiedModels): TiedHistory {
   const name = pick(random, names);
   const { initial, operations } = randomHistory(name, random);
@@ -31,7 +31,7 @@ export function tiedHistory(random: Random, names: readonly DataTypeName[] = tie
   ]);
   ends.sort((one, other) => one.at - other.at || Number(one.isEnd) - Number(other.isEnd));
   const events: HistoryEvent[] = [];
-  // Times that go back must not reach -1, which means that an event has no time.
+  // Start high enough that decreasing times never reach -1, which means that an event has no time.
   let time = ends.length;
   for (const { operation, process, isEnd } of ends) {
     const draw = random();
@@ -54,11 +54,11 @@ export function tiedHistory(random: Random, names: readonly DataTypeName[] = tie
 export function byTies({ events }: TiedHistory): Operation[] {
   const ties = new Map<number, number>();
   let [tie, last] = [0, Number.NaN];
-  for (const [place, { process, time }] of events.entries()) {
+  for (const [index, { process, time }] of events.entries()) {
     if (process === 'nemesis') continue;
     if (time !== last) tie++;
     last = time;
-    ties.set(place, tie);
+    ties.set(index, tie);
   }
   return pairOperations(events).map((operation) => ({
     ...operation,
@@ -67,10 +67,7 @@ export function byTies({ events }: TiedHistory): Operation[] {
   }));
 }
 
-/**
- * Compares `check` with brute force on one history. Returns the outcome.
- * @throws Error when they differ.
- */
+/** Compares `check` with brute force on one history and returns the outcome. Throws if they disagree. */
 export function tryTies(random: Random): string {
   const history = tiedHistory(random);
   const { name, initial, events } = history;
@@ -78,17 +75,17 @@ export function tryTies(random: Random): string {
   const legal = hasLegalOrder(dataType, byTies(history));
   const shown = (): string => JSON.stringify(history);
   const { verdict, keys } = checkSync(events, { model: name, initial, witness: true });
-  must(verdict.valid === legal, () => `check says ${verdict.valid}, brute force ${legal}: ${shown()}`);
+  must(verdict.valid === legal, () => `check returned ${verdict.valid}, but brute force returned ${legal}: ${shown()}`);
   const streamed = checkSync(stream(events), { model: name, initial, witness: true });
   const same = JSON.stringify({ verdict, keys }) === JSON.stringify({ verdict: streamed.verdict, keys: streamed.keys });
-  must(same, () => `it is judged otherwise where it comes event by event: ${shown()}`);
+  must(same, () => `the result differs when the history is streamed: ${shown()}`);
   if (verdict.valid === false) {
     const explained = byTies(history).filter(({ id }) =>
       verdict.counterexample.operations.some((one) => one.id === id),
     );
     must(
       verdict.counterexample.cut !== undefined || !hasLegalOrder(dataType, explained),
-      () => `it is no proof: ${shown()}`,
+      () => `the counterexample has a legal order: ${shown()}`,
     );
     for (const { before, after } of verdict.counterexample.forced.filter(({ rule }) => rule === 'real-time')) {
       const find = (id: number): Operation => explained.find((one) => one.id === id) as Operation;

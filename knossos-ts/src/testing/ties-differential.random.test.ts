@@ -58,13 +58,13 @@ function manyKeys(random: Random, back: number): HistoryEvent[] {
   return events;
 }
 
-test(`a file that is judged in parts has the same verdicts as the whole, including ties (seed ${seed})`, async () => {
+test(`checking a file in parts gives the same verdicts as checking it whole, including ties (seed ${seed})`, async () => {
   const folder = mkdtempSync(join(tmpdir(), 'ties-'));
   const seen = new Set<string>();
-  const isTold = (): boolean => seen.has('true false') && seen.has('false false');
+  const hasBothCases = (): boolean => seen.has('true false') && seen.has('false false');
   try {
     // A small sample may lack one of the cases that matter.
-    for (let run = 0; run < sampleSize(10, 30, 60) || (!isTold() && run < 200); run++) {
+    for (let run = 0; run < sampleSize(10, 30, 60) || (!hasBothCases() && run < 200); run++) {
       const events = manyKeys(seeded(seed + run), run % 2 === 0 ? 0 : 0.4);
       const path = join(folder, `${run}.jsonl`);
       writeFileSync(path, events.map((event) => `${formatJsonLine(event)}\n`).join(''));
@@ -82,10 +82,10 @@ test(`a file that is judged in parts has the same verdicts as the whole, includi
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
-  expect(isTold()).toBe(true);
+  expect(hasBothCases()).toBe(true);
 });
 
-test(`a history that is linearizable with ties satisfies all weaker models, as far as they are decided (seed ${seed})`, () => {
+test(`a history that is linearizable with ties satisfies all weaker models (seed ${seed})`, () => {
   let onlyByTies = 0;
   for (let run = 0; run < sampleSize(300, 1_000, 10_000); run++) {
     const { events, initial } = tiedHistory(seeded(seed + run), ['cas-register']);
@@ -97,9 +97,18 @@ test(`a history that is linearizable with ties satisfies all weaker models, as f
     const linearizable = verdicts.get('linearizable')?.valid;
     const options = { model: 'cas-register', initial } as const;
     const [ordered, concurrent] = [checkSync(events, { ...options, ties: 'ordered' }), checkSync(events, options)];
-    must(linearizable !== true || concurrent.verdict.valid === true, () => 'not even ties make it linearizable');
-    must(ordered.verdict.valid !== true || linearizable === true, () => 'it is linearizable as it stands');
-    must(concurrent.verdict.valid !== false || linearizable === false, () => 'ties do not help it');
+    must(
+      linearizable !== true || concurrent.verdict.valid === true,
+      () => 'reported linearizable, but the check with concurrent ties disagrees',
+    );
+    must(
+      ordered.verdict.valid !== true || linearizable === true,
+      () => 'valid with ordered ties, but not reported linearizable',
+    );
+    must(
+      concurrent.verdict.valid !== false || linearizable === false,
+      () => 'invalid with concurrent ties, but not reported as a violation',
+    );
     if (linearizable === true && ordered.verdict.valid === false) onlyByTies++;
   }
   console.log({ onlyByTies });

@@ -8,7 +8,7 @@ import { must } from './legal-order.ts';
 
 interface Claim {
   /** The first group is the value in question. */
-  readonly words: RegExp;
+  readonly pattern: RegExp;
   readonly holds: (about: Context) => boolean;
 }
 
@@ -18,7 +18,7 @@ interface Context {
   readonly history: readonly Operation[];
   readonly subject: Operation;
   /** The earlier operation that the sentence cites. */
-  readonly knower: Operation | undefined;
+  readonly observer: Operation | undefined;
 }
 
 const writes = ({ f, input }: Operation): Value | undefined =>
@@ -31,55 +31,60 @@ const isRefused = (f: string, output: Value): boolean =>
   (f === 'cas' && !(output as { swapped: boolean }).swapped) ||
   (f === 'insert' && !(output as { inserted: boolean }).inserted);
 
-/** Operations of others that tried to write the value; `makers` are those that may have taken effect. */
+/** Returns the other operations that tried to write the value. `writers` keeps those that may have taken effect. */
 const attempts = ({ value, history, subject }: Context): Operation[] =>
   history.filter((other) => {
     const written = writes(other);
     return other !== subject && written !== undefined && showValue(written) === value;
   });
-const makers = (about: Context): Operation[] => attempts(about).filter(mayTakeEffect);
+const writers = (about: Context): Operation[] => attempts(about).filter(mayTakeEffect);
 
-const since = ({ knower }: Context, operation: Operation): boolean =>
-  knower === undefined || operation.called > knower.returned;
+const since = ({ observer }: Context, operation: Operation): boolean =>
+  observer === undefined || operation.called > observer.returned;
 const until = ({ subject }: Context, operation: Operation): boolean => operation.called <= subject.returned;
 
 const claims: readonly Claim[] = [
-  { words: /but nothing (?:else )?ever tried to write (.*) there\.$/, holds: (about) => attempts(about).length === 0 },
   {
-    words: /but nothing (?:else )?had tried to write (.*) there by then\.$/,
-    holds: (about) => attempts(about).length > 0 && attempts(about).every((other) => !until(about, other)),
-  },
-  {
-    words: /no (?:other )?operation that could restore (.*) was ever invoked/,
+    pattern: /but nothing (?:else )?ever tried to write (.*) there\.$/,
     holds: (about) => attempts(about).length === 0,
   },
   {
-    words: /no operation that could restore (.*) took effect/,
-    holds: (about) => makers(about).length === 0 && attempts(about).length > 0,
+    pattern: /but nothing (?:else )?had tried to write (.*) there by then\.$/,
+    holds: (about) => attempts(about).length > 0 && attempts(about).every((other) => !until(about, other)),
   },
   {
-    words: /(?:definitely failed|was refused) and nothing else ever wrote (.*)\.$/,
-    holds: (about) => makers(about).length === 0 && attempts(about).length > 0,
+    pattern: /no (?:other )?operation that could restore (.*) was ever invoked/,
+    holds: (about) => attempts(about).length === 0,
   },
   {
-    words: /and no operation that could restore (.*) was in progress after that/,
+    pattern: /no operation that could restore (.*) took effect/,
+    holds: (about) => writers(about).length === 0 && attempts(about).length > 0,
+  },
+  {
+    pattern: /(?:definitely failed|was refused) and nothing else ever wrote (.*)\.$/,
+    holds: (about) => writers(about).length === 0 && attempts(about).length > 0,
+  },
+  {
+    pattern: /and no operation that could restore (.*) was in progress after that/,
     holds: (about) =>
-      makers(about).every((maker) => !until(about, maker) || maker.returned <= (about.knower?.returned ?? -Infinity)),
+      writers(about).every(
+        (writer) => !until(about, writer) || writer.returned <= (about.observer?.returned ?? -Infinity),
+      ),
   },
   {
-    words: /, and ([^,]*) had been written only once by then/,
-    holds: (about) => makers(about).filter((maker) => until(about, maker)).length === 1 && about.value !== 'null',
+    pattern: /, and ([^,]*) had been written only once by then/,
+    holds: (about) => writers(about).filter((writer) => until(about, writer)).length === 1 && about.value !== 'null',
   },
   {
-    words: /although (.*) was written only once\.$/,
-    holds: (about) => makers(about).length === 1 && about.value !== 'null',
+    pattern: /although (.*) was written only once\.$/,
+    holds: (about) => writers(about).length === 1 && about.value !== 'null',
   },
   {
-    words: /although (.*) was the initial value and was never written\.$/,
-    holds: (about) => makers(about).length === 0 && about.value === 'null',
+    pattern: /although (.*) was the initial value and was never written\.$/,
+    holds: (about) => writers(about).length === 0 && about.value === 'null',
   },
   {
-    words: /had its cas from .*no operation (that could change the value was invoked) after that/,
+    pattern: /had its cas from .*no operation (that could change the value was invoked) after that/,
     holds: (about) =>
       about.history.every(
         (other) =>
@@ -87,7 +92,7 @@ const claims: readonly Claim[] = [
       ),
   },
   {
-    words: /had its cas from .*no operation (that could change the value took effect) after that/,
+    pattern: /had its cas from .*no operation (that could change the value took effect) after that/,
     holds: (about) =>
       about.history.every(
         (other) =>
@@ -95,7 +100,7 @@ const claims: readonly Claim[] = [
           writes(other) === undefined ||
           !mayTakeEffect(other) ||
           !until(about, other) ||
-          other.returned <= (about.knower?.returned ?? -Infinity),
+          other.returned <= (about.observer?.returned ?? -Infinity),
       ),
   },
 ];
@@ -107,13 +112,13 @@ const claims: readonly Claim[] = [
 export function mustBeTrue(sentence: string, history: readonly Operation[]): number {
   const subject = history.find(({ process }) => sentence.startsWith(`Process ${process} `));
   if (subject === undefined) return 0;
-  const knower = history.find(({ process }) => new RegExp(`\\bprocess ${process}(?: had |'s )`).test(sentence));
+  const observer = history.find(({ process }) => new RegExp(`\\bprocess ${process}(?: had |'s )`).test(sentence));
   let checked = 0;
-  for (const { words, holds } of claims) {
+  for (const { pattern: words, holds } of claims) {
     const value = words.exec(sentence)?.[1];
     if (value === undefined) continue;
     checked++;
-    must(holds({ value, history, subject, knower }), () => `it is not true that: ${sentence}`);
+    must(holds({ value, history, subject, observer }), () => `false explanation: ${sentence}`);
   }
   return checked;
 }

@@ -5,7 +5,7 @@ import type { HistoryEvent, Operation } from '../../history/operation.ts';
 import { pairOperations } from '../../history/pair-operations.ts';
 import { casRegister } from '../../data-types/register.ts';
 import { busyHistory } from '../../testing/busy-history.ts';
-import { eventsOf } from '../../testing/events-of.ts';
+import { toEvents } from '../../testing/to-events.ts';
 import { mustBeLegalOrder } from '../../testing/legal-order.ts';
 import { Script } from '../../testing/script.ts';
 import type { Counterexample, KeyVerdict } from '../../verdict.ts';
@@ -100,7 +100,7 @@ const loads = [1, 2, 3, 4, 5, 6].map((seed) => ({ operations: 400, clients: 3 + 
 test.each(loads)(
   'agrees with the general search on long histories, with and without a corrupted read (seed $seed)',
   (load) => {
-    const events = eventsOf(busyHistory(load));
+    const events = toEvents(busyHistory(load));
     for (let corruption = 0; corruption < 12; corruption++) {
       const history = pairOperations(corruption === 0 ? events : corrupt(events, corruption));
       const register = casRegister(null);

@@ -9,7 +9,7 @@ import type { DataType } from '../../data-types/data-type.ts';
 import { seesAbsence } from '../../data-types/register-values.ts';
 import { busyHistory } from '../../testing/busy-history.ts';
 import { tryRegister } from '../../testing/engine-trial.ts';
-import { eventsOf } from '../../testing/events-of.ts';
+import { toEvents } from '../../testing/to-events.ts';
 import { must, mustBeLegalOrder } from '../../testing/legal-order.ts';
 import { randomHistory } from '../../testing/random-history.ts';
 import { Script } from '../../testing/script.ts';
@@ -62,7 +62,7 @@ test('reuses its arrays across registers, including a small register after a lar
   const histories = [300, 20, 500, 7, 7].map((operations, number) =>
     busyHistory({ operations, clients: 4, info: 0.1, values: 3, key: number, seed: number }),
   );
-  const events = histories.flatMap((history) => eventsOf(history));
+  const events = histories.flatMap((history) => toEvents(history));
   const together = events.map((event, index) => ({
     ...event,
     index,

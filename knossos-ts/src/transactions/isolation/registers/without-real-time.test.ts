@@ -1,18 +1,13 @@
 import { expect, test } from 'vitest';
 import { seeded } from '../../../testing/seeded.ts';
 import { checkTransactions } from '../../check-transactions.ts';
-import { eventsOfSessions, runSessions, type Sessions, type SessionShape } from '../testing/session-history.ts';
-
-const usual: SessionShape = {
-  transactions: 1_700,
-  sessions: 10,
-  keys: 400,
-  parts: 3,
-  writes: 0.4,
-  updates: 0,
-  skew: 1,
-  lag: 0,
-};
+import {
+  defaultSessionShape,
+  eventsOfSessions,
+  runSessions,
+  type Sessions,
+  type SessionShape,
+} from '../testing/session-history.ts';
 
 /** Returns the verdicts of serializability and snapshot isolation, each with and without session order. */
 function found(sessions: Sessions) {
@@ -36,7 +31,7 @@ test.each<readonly [string, Partial<SessionShape>, readonly boolean[]]>([
     [false, false, false, true],
   ],
 ])('%s are decided when they are listed session by session', (_, shape, verdicts) => {
-  expect(found(runSessions({ ...usual, ...shape }, seeded(1)))).toEqual({ verdicts, verified: true });
+  expect(found(runSessions({ ...defaultSessionShape, ...shape }, seeded(1)))).toEqual({ verdicts, verified: true });
 });
 
 test('a violation that pruning alone does not find is isolated from a long history', () => {
@@ -60,7 +55,7 @@ test('a violation that pruning alone does not find is isolated from a long histo
     reader(1_001, 3, [1, 2]),
     reader(1_001, 4, [1, 2]),
   ];
-  const events = eventsOfSessions([...runSessions(usual, seeded(1)), ...planted.map((parts) => [parts])]);
+  const events = eventsOfSessions([...runSessions(defaultSessionShape, seeded(1)), ...planted.map((parts) => [parts])]);
 
   const { anomalies } = checkTransactions(events, {
     milliseconds: Infinity,

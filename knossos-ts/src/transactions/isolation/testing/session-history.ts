@@ -26,6 +26,18 @@ export interface SessionShape {
   readonly missesOwn?: boolean;
 }
 
+/** A serializable workload that tests and benchmarks vary. */
+export const defaultSessionShape: SessionShape = {
+  transactions: 1_700,
+  sessions: 10,
+  keys: 400,
+  parts: 3,
+  writes: 0.4,
+  updates: 0,
+  skew: 1,
+  lag: 0,
+};
+
 type Part = readonly [f: 'r' | 'w', key: number, value: number | null];
 
 /** The transactions of each session. */

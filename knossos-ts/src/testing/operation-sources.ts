@@ -1,24 +1,30 @@
-/** The operations in random histories of each data type. They use few values, so that values collide. */
+/**
+ * The operations from which random histories of each data type are drawn. They use few values, so that values collide.
+ */
 import type { Value } from '../history/operation.ts';
 import type { DataTypeName } from '../data-types/catalogue.ts';
 import { below, pick, type Random } from './seeded.ts';
 
 /** An operation with all its possible results. */
-export interface Act {
+export interface OperationTemplate {
   readonly f: string;
   readonly key?: Value;
   readonly input: Value;
   readonly outputs: readonly Value[];
 }
 
-export interface Repertoire {
+export interface OperationSource {
   readonly initial: Value;
-  readonly acts: () => Act;
+  readonly nextOperation: () => OperationTemplate;
 }
 
-const silent: readonly Value[] = [null];
+const noResult: readonly Value[] = [null];
 
-function registerActs(random: Random, functions: readonly string[], values: readonly Value[]): () => Act {
+function registerOperations(
+  random: Random,
+  functions: readonly string[],
+  values: readonly Value[],
+): () => OperationTemplate {
   const seen = (shape: (current: Value) => Value): Value[] => values.map(shape);
   return () => {
     const f = pick(random, functions);
@@ -37,49 +43,52 @@ function registerActs(random: Random, functions: readonly string[], values: read
       return { f, input: input ?? 7, outputs };
     }
     const done = f === 'delete' ? 'deleted' : 'written';
-    // Some operations are refused if there is no value, and report that.
-    const outputs = random() < 0.8 ? silent : [null, ...seen((current) => ({ [done]: false, current }))];
+    // Some operations may be rejected, and then report the current value.
+    const outputs = random() < 0.8 ? noResult : [null, ...seen((current) => ({ [done]: false, current }))];
     return { f, input: f === 'delete' ? null : input, outputs };
   };
 }
 
 const few: readonly Value[] = [null, 0, 1, 2];
 
-const register = (random: Random, functions: readonly string[]): Repertoire => ({
+const register = (random: Random, functions: readonly string[]): OperationSource => ({
   initial: pick(random, [null, null, 0]),
-  acts: registerActs(random, functions, few.slice(0, 2 + below(random, 3))),
+  nextOperation: registerOperations(random, functions, few.slice(0, 2 + below(random, 3))),
 });
 
-/** All lists with some of the values, each at most once, in every order or only in the given one. */
+/**
+ * Returns all duplicate-free lists of some of the values: in every order, or only in the given order if `ordered` is
+ * set.
+ */
 function lists(values: readonly Value[], ordered: boolean): Value[][] {
   const all: Value[][] = [[]];
   for (const list of all) {
-    for (const [place, value] of values.entries()) {
-      if (list.includes(value) || (ordered && values.slice(place).some((later) => list.includes(later)))) continue;
+    for (const [index, value] of values.entries()) {
+      if (list.includes(value) || (ordered && values.slice(index).some((later) => list.includes(later)))) continue;
       all.push([...list, value]);
     }
   }
   return all;
 }
 
-function queue(random: Random): Repertoire {
+function queue(random: Random): OperationSource {
   const values = [1, 2, 3].slice(0, 1 + below(random, 3));
   let fresh = 10;
   const unique = random() < 0.5;
   const made: Value[] = [];
   return {
     initial: pick(random, [null, null, [1], [2, 1]]),
-    acts: () => {
+    nextOperation: () => {
       if (random() < 0.5)
         return { f: 'dequeue', input: null, outputs: unique ? [...made, null, 1, 2] : [...values, null] };
       const input = unique ? fresh++ : pick(random, values);
       made.push(input);
-      return { f: 'enqueue', input, outputs: silent };
+      return { f: 'enqueue', input, outputs: noResult };
     },
   };
 }
 
-function set(random: Random): Repertoire {
+function set(random: Random): OperationSource {
   const values = [1, 2, 3, 'x'].slice(0, 1 + below(random, 4));
   const functions = pick(random, [
     ['add', 'read'],
@@ -90,46 +99,46 @@ function set(random: Random): Repertoire {
   const returnsResults = random() < 0.3;
   return {
     initial: pick(random, [null, null, [1]]),
-    acts: () => {
+    nextOperation: () => {
       const f = pick(random, functions);
       const input = pick(random, values);
       if (f === 'read') return { f, input: null, outputs: [null, ...lists(values, true), [1, 1]] };
       if (f === 'contains') return { f, input, outputs: [true, false] };
-      return { f, input, outputs: returnsResults ? [null, true, false] : silent };
+      return { f, input, outputs: returnsResults ? [null, true, false] : noResult };
     },
   };
 }
 
-function counter(random: Random): Repertoire {
+function counter(random: Random): OperationSource {
   const amounts = pick<readonly Value[]>(random, [[1], [null, 2], [1, 2], [1, -1, 0]]);
   const counts = Array.from({ length: 9 }, (_, at) => at - 2);
   const returnsResults = random() < 0.3;
   return {
     initial: pick(random, [null, 2]),
-    acts: () =>
+    nextOperation: () =>
       random() < 0.4
         ? { f: 'read', input: null, outputs: counts }
-        : { f: 'add', input: pick(random, amounts), outputs: returnsResults ? [null, ...counts] : silent },
+        : { f: 'add', input: pick(random, amounts), outputs: returnsResults ? [null, ...counts] : noResult },
   };
 }
 
-function mutex(random: Random): Repertoire {
+function mutex(random: Random): OperationSource {
   const returnsResults = random() < 0.5;
   return {
     initial: pick(random, [null, 'held']),
-    acts: () =>
+    nextOperation: () =>
       random() < 0.55
-        ? { f: 'acquire', input: null, outputs: returnsResults ? [null, true, false, false] : silent }
-        : { f: 'release', input: null, outputs: silent },
+        ? { f: 'acquire', input: null, outputs: returnsResults ? [null, true, false, false] : noResult }
+        : { f: 'release', input: null, outputs: noResult },
   };
 }
 
-function ownedLock(random: Random): Repertoire {
+function ownedLock(random: Random): OperationSource {
   const owners = ['a', 'b', 'c'].slice(0, 1 + below(random, 3));
   const tokens = random() < 0.5 ? [1, 2, 3, 4] : [];
   return {
     initial: pick(random, [null, null, 'a']),
-    acts: () => {
+    nextOperation: () => {
       const input = pick(random, owners);
       return random() < 0.55
         ? { f: 'acquire', input, outputs: [null, ...tokens, false] }
@@ -138,30 +147,30 @@ function ownedLock(random: Random): Repertoire {
   };
 }
 
-function appendString(random: Random): Repertoire {
+function appendString(random: Random): OperationSource {
   const pieces = ['a', 'b', 'c'].slice(0, 1 + below(random, 3));
   const texts = ['', ...pieces, ...pieces.flatMap((one) => pieces.map((other) => one + other)), 'aba', 'abc'];
   return {
     initial: pick(random, [null, 'a']),
-    acts: () => {
+    nextOperation: () => {
       const f = pick(random, ['get', 'get', 'append', 'append', 'put']);
       return f === 'get'
         ? { f, input: null, outputs: [null, ...texts] }
-        : { f, input: pick(random, pieces), outputs: silent };
+        : { f, input: pick(random, pieces), outputs: noResult };
     },
   };
 }
 
 const keys: readonly Value[] = ['x', 'y', 3];
 
-function keyValue(random: Random): Repertoire {
+function keyValue(random: Random): OperationSource {
   const values = few.slice(0, 3);
   const some = keys.slice(0, 1 + below(random, 3));
-  const single = registerActs(random, ['read', 'write', 'cas', 'insert', 'delete'], values);
+  const single = registerOperations(random, ['read', 'write', 'cas', 'insert', 'delete'], values);
   const withTxn = random() < 0.7;
   return {
     initial: pick<Value>(random, [null, 0, { x: 0 }]),
-    acts: () => {
+    nextOperation: () => {
       if (!withTxn || random() < 0.5) return { ...single(), key: pick(random, some) };
       const micros = Array.from({ length: 1 + below(random, 2) }, () =>
         random() < 0.5 ? ['r', pick(random, some), null] : ['w', pick(random, some), pick(random, values)],
@@ -181,7 +190,7 @@ function filled(micros: readonly (readonly Value[])[], seen: readonly Value[]): 
   return all;
 }
 
-function listAppend(random: Random): Repertoire {
+function listAppend(random: Random): OperationSource {
   const values = [1, 2, 3].slice(0, 1 + below(random, 3));
   const seen: Value[] = [null, ...lists(values, false), [1, 1]];
   const some = keys.slice(0, 1 + below(random, 2));
@@ -196,11 +205,11 @@ function listAppend(random: Random): Repertoire {
   };
   return {
     initial: pick<Value>(random, [null, null, [1]]),
-    acts: () => {
+    nextOperation: () => {
       const key = pick(random, some);
       if (!withTxn || random() < 0.5) {
         if (random() < 0.5) return { f: 'read', key, input: null, outputs: seen };
-        return { f: 'append', key, input: next(), outputs: silent };
+        return { f: 'append', key, input: next(), outputs: noResult };
       }
       const micros = Array.from({ length: 1 + below(random, 2) }, () =>
         random() < 0.5 ? ['r', pick(random, some), null] : ['append', pick(random, some), next()],
@@ -210,8 +219,8 @@ function listAppend(random: Random): Repertoire {
   };
 }
 
-/** Each function draws the values for one history, and then its operations. */
-export const repertoires: { readonly [name in DataTypeName]: (random: Random) => Repertoire } = {
+/** The operation sources by data type. Each first draws the values for one history, then its operations. */
+export const operationSources: { readonly [name in DataTypeName]: (random: Random) => OperationSource } = {
   register: (random) => register(random, ['write', 'read', 'read', 'delete']),
   'cas-register': (random) => register(random, ['write', 'read', 'read', 'cas', 'cas', 'delete']),
   'put-if-absent': (random) => register(random, ['read', 'insert', 'insert', 'delete', 'write']),

@@ -1,12 +1,9 @@
-/**
- * The engines that can be fuzzed, each with suitable histories. Each contest throws if the engine and brute force
- * disagree.
- */
+/** The fuzz targets: each engine with suitable histories. A target throws if the engine and brute force disagree. */
 import { searchFor } from '../src/engines/search.ts';
 import { hasLegalOrder } from '../src/explain/brute-force.ts';
 import { dataTypeNames, dataTypes, type DataTypeName } from '../src/data-types/catalogue.ts';
 import { tryFormats } from '../src/testing/format-trial.ts';
-import { contestants, runTrial } from '../src/testing/engine-trial.ts';
+import { enginesUnderTest, runTrial } from '../src/testing/engine-trial.ts';
 import { must, mustBeLegalOrder } from '../src/testing/legal-order.ts';
 import { tryProjection } from '../src/testing/projection-trial.ts';
 import { randomHistory } from '../src/testing/random-history.ts';
@@ -21,16 +18,16 @@ import { invariantContests } from '../src/invariants/testing/invariant-trial.ts'
 import { modelContests } from '../src/consistency/testing/trial.ts';
 
 /**
- * Tests one history. Returns labels of the outcome, for the statistics.
- * @throws Error that describes the difference.
+ * Tests one random history and returns outcome labels for the statistics. Throws if the engine disagrees with brute
+ * force.
  */
-export type Contest = (random: Random) => string | readonly string[];
+export type FuzzTarget = (random: Random) => string | readonly string[];
 
-const structural = Object.entries(contestants).map(([name, contestant]): [string, Contest] => [
+const structural = Object.entries(enginesUnderTest).map(([name, engine]): [string, FuzzTarget] => [
   name,
   (random) => {
-    const { legal, decided, flaw } = runTrial(contestant, random);
-    return flaw ?? (decided === undefined ? `left to the search, ${legal ? 'legal' : 'illegal'}` : 'legal');
+    const { legal, decided, violation } = runTrial(engine, random);
+    return violation ?? (decided === undefined ? `left to the search, ${legal ? 'legal' : 'illegal'}` : 'legal');
   },
 ]);
 
@@ -42,15 +39,18 @@ function search(name: DataTypeName, random: Random): string {
   const legal = hasLegalOrder(dataType, operations);
   const one = searchFor(dataType, operations);
   const found = one.advance(work)?.legal;
-  must(found === legal, () => `the search says ${found}, brute force ${legal}`);
+  must(found === legal, () => `the search returned ${found}, but brute force returned ${legal}`);
   if (legal) mustBeLegalOrder(dataType, operations, one.order() ?? []);
   return legal ? 'legal' : 'illegal';
 }
 
-const searched = dataTypeNames.map((name): [string, Contest] => [`search:${name}`, (random) => search(name, random)]);
+const searched = dataTypeNames.map((name): [string, FuzzTarget] => [
+  `search:${name}`,
+  (random) => search(name, random),
+]);
 
-/** By the name of the engine and the data type, or by the kind of history. */
-export const contests: { readonly [engine: string]: Contest } = {
+/** The fuzz targets, keyed by engine and data type or by the kind of history. */
+export const targets: { readonly [engine: string]: FuzzTarget } = {
   ...Object.fromEntries([...structural, ...searched]),
   'projection:key-value': (random) => tryProjection('key-value', random),
   'projection:list-append': (random) => tryProjection('list-append', random),
