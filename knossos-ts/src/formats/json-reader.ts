@@ -65,7 +65,7 @@ class JsonReader extends JsonObjects implements LineReader<JepsenMap> {
     return this.#events.order;
   }
 
-  get saysKeyless(): boolean {
+  get hasKeylessEvents(): boolean {
     return this.#events.hasKeylessEvents;
   }
 }
