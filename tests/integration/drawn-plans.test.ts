@@ -57,8 +57,8 @@ it('only the selected nemeses are drawn, and late messages require the packets n
   expect(plans.flatMap(({ weather }) => weather.echoShare ?? weather.lateShare ?? weather.oldShare ?? [])).toEqual([]);
 });
 
-it.each(['%s guarantees recovery in most runs with quorum churn', 'quorum', 'raft', 'two-phase-commit'])(
-  '%s must recover after most runs with shifts',
+it.each(['craq', 'quorum', 'raft', 'two-phase-commit'])(
+  '%s guarantees recovery in most runs with quorum churn',
   (system) => {
     const withChurn = drawPlans({ system }).filter(({ plan }) => plan.shifts !== undefined);
     expect(withChurn.filter((test) => recoveryGuarantee(test).kind === 'guaranteed').length).toBeGreaterThan(

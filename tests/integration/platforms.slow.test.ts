@@ -61,8 +61,8 @@ describe('a second harness', () => {
     expect(await fateOn('darwin', { ...(await ownerOnMac()), scope })).toBe('unknown');
   });
 
-  test.each(['does not consider a run dead if %s fails in either harness', 'sysctl'])(
-    'takes no run for dead if %s fails, for itself or for the first one',
+  test.each(['ps', 'sysctl'])(
+    'does not consider a run dead if %s fails in either harness',
     async (name) => {
       workingPs();
       const known = await ownerOnMac();

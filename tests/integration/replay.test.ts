@@ -100,7 +100,9 @@ it('a run is inconclusive if no write succeeded during quorum churn', async () =
     '--env sim --system two-phase-commit --nemesis partition --node-count 3 --fault-bursts 1 --quorum-churn 1 --seed 1';
   const { code, out } = await project.inProcess('test', ...words.split(' '));
   expect(code).toBe(2);
-  expect(out).toContain('No write succeeded during the shifts. Raise --quorum-churn, or check the node logs.');
+  expect(/No write succeeded.*/.exec(out)?.[0]).toMatchInlineSnapshot(
+    `"No write succeeded during quorum churn. Raise --quorum-churn, or check the node logs."`,
+  );
 });
 
 it('a replay of the latest run is compared with that run, not with itself', async () => {
