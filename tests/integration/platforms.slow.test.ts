@@ -61,19 +61,16 @@ describe('a second harness', () => {
     expect(await fateOn('darwin', { ...(await ownerOnMac()), scope })).toBe('unknown');
   });
 
-  test.each(['ps', 'sysctl'])(
-    'does not consider a run dead if %s fails in either harness',
-    async (name) => {
-      workingPs();
-      const known = await ownerOnMac();
-      program(name, '[ -n "$WORKS" ] || exit 1; echo "S Sun Sep  9 01:46:40 2001"');
-      const unknown = await ownerOnMac();
-      expect([await fateOn('darwin', known), await fateOn('darwin', unknown, { WORKS: 'yes' })]).toEqual([
-        'unknown',
-        'unknown',
-      ]);
-    },
-  );
+  test.each(['ps', 'sysctl'])('does not consider a run dead if %s fails in either harness', async (name) => {
+    workingPs();
+    const known = await ownerOnMac();
+    program(name, '[ -n "$WORKS" ] || exit 1; echo "S Sun Sep  9 01:46:40 2001"');
+    const unknown = await ownerOnMac();
+    expect([await fateOn('darwin', known), await fateOn('darwin', unknown, { WORKS: 'yes' })]).toEqual([
+      'unknown',
+      'unknown',
+    ]);
+  });
 
   test('does not consider a run dead if /proc hides it', async () => {
     expect(await fateOn('hidepid', currentOwner())).toBe('unknown');

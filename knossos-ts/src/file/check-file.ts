@@ -139,11 +139,11 @@ interface WholeTask extends Task {
 /** Checks the file as a whole. Returns undefined if the history does not fit in memory. */
 async function checkWhole(
   reading: Reading,
-  { choice, options, pace, startedAt, maxSearched: mostSearched = Infinity }: WholeTask,
+  { choice, options, pace, startedAt, maxSearched = Infinity }: WholeTask,
 ): Promise<Judged | undefined> {
   const check = new StreamCheck(options);
   const seen = new ObservationTracker(options.model);
-  const limits = mostSearched === Infinity ? pace : { ...pace, mostHeap: heapLimit() / 3 };
+  const limits: ReadLimits = maxSearched === Infinity ? pace : { ...pace, maxHeap: heapLimit() / 3 };
   const watch = choice.watcher();
   const counts = await readEvents(reading, limits, (recorded) => {
     const event = watch(recorded);
@@ -154,7 +154,7 @@ async function checkWhole(
   const read = performance.now();
   if (counts.stopped !== undefined)
     return withFileFacts(unreadAnalysis(counts, counts.stopped), reading, counts, { startedAt, read, parts: 1 });
-  const analysis = await check.judgeWithin(withTime(options, pace.deadline - read), mostSearched);
+  const analysis = await check.judgeWithin(withTime(options, pace.deadline - read), maxSearched);
   if (analysis === undefined) return undefined;
   return { ...withFileFacts(analysis, reading, counts, { startedAt, read, parts: 1 }), ...seen.summary() };
 }
