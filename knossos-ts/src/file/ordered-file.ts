@@ -96,11 +96,11 @@ function interpretEntries(
     independent,
     torn,
     *[Symbol.iterator]() {
-      const understand = formats[format].interpret({ ...options, independent, versioned });
+      const interpret = formats[format].interpret({ ...options, independent, versioned });
       const rules = new WellFormed(format);
       for (const entry of entries) {
         const fields = parseFields(entry);
-        yield rules.checked(understand(fields), fields.line);
+        yield rules.checked(interpret(fields), fields.line);
       }
     },
   };

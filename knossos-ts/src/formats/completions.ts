@@ -42,9 +42,9 @@ export class CompletionsReader implements EventReader {
   readonly torn = undefined;
 
   /** `written` must be a reader with the option `asWritten`. */
-  constructor(written: EventReader, understand: (fields: EventFields) => HistoryEvent) {
+  constructor(written: EventReader, interpret: (fields: EventFields) => HistoryEvent) {
     this.#written = written;
-    this.#transactions = new UntimedTransactions(understand);
+    this.#transactions = new UntimedTransactions(interpret);
   }
 
   get line(): number {

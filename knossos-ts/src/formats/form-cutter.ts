@@ -90,11 +90,11 @@ export class FormCutter {
 
   /** Returns the text after the last form, and whether a bracket is still open. */
   end(): Cut & { readonly isOpen: boolean } {
-    const isAfterAll = this.#list === 'closed';
+    const isAfterList = this.#list === 'closed';
     return {
       text: this.#rest,
       line: this.#line,
-      isAfterList: isAfterAll,
+      isAfterList,
       isOpen: this.#depth > 0 || this.#list === 'open',
     };
   }
@@ -164,18 +164,18 @@ export class FormCutter {
     const line = this.#line;
     this.#line += this.#newlines;
     this.#newlines = 0;
-    const isAfterAll = this.#list === 'closed';
+    const isAfterList = this.#list === 'closed';
     const ends = this.#depth < 0;
     this.#depth = 0;
-    if (!ends || this.#list !== 'open' || text.endsWith('}')) return { text, line, isAfterList: isAfterAll };
+    if (!ends || this.#list !== 'open' || text.endsWith('}')) return { text, line, isAfterList };
     // This is the closing bracket of the outer list. The text before it belongs to no form.
     this.#list = 'closed';
-    return /^[\s,]*\]$|^[\s,]*\)$/.test(text) ? undefined : { text: text.slice(0, -1), line, isAfterList: isAfterAll };
+    return /^[\s,]*\]$|^[\s,]*\)$/.test(text) ? undefined : { text: text.slice(0, -1), line, isAfterList };
   }
 }
 
 /** Throws if a form follows the outer list. */
-export function rejectTrailing({ line, isAfterList: isAfterAll }: Cut): void {
-  if (isAfterAll)
+export function rejectTrailing({ line, isAfterList }: Cut): void {
+  if (isAfterList)
     throw new HistoryError(`Line ${line}: expected the end of the text after the list, found more`, { line });
 }
