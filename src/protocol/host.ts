@@ -8,6 +8,7 @@
  *    step. The host does group commit. A failed write or sync is fatal to the node: nothing more is released.
  * 3. After a crash or `stop`, the host ignores all pending callbacks.
  * 4. In every runtime, messages and records are encoded here, at the moment the machine passes them to the host.
+ *    Nodes therefore never share objects, which could hide a bug in the simulation.
  * 5. Timers run on the node's monotonic clock.
  */
 import { invariant } from '../core/errors.ts';

@@ -1,6 +1,6 @@
 /**
- * The planted bugs of two-phase commit. Each is a `bugs.has(name)` condition in the protocol. The README explains which
- * fault exposes each bug, and how.
+ * The planted bugs of two-phase commit. To find a bug in the protocol, search for its name. bugs.test.ts shows each bug
+ * step by step, next to the correct behavior.
  */
 import type { Bug } from '../../src/protocol/system.ts';
 
@@ -21,6 +21,7 @@ export type BugName =
 type NemesisName = 'kill' | 'packets' | 'partition' | 'pause';
 
 export const bugs: readonly (Bug<NemesisName> & { readonly name: BugName })[] = [
+  // After the restart, the participant acknowledges the commit without applying its writes.
   {
     name: 'vote-not-logged',
     summary: 'A participant does not log its commit vote until the decision arrives, so a crash in between loses it.',
@@ -52,6 +53,7 @@ export const bugs: readonly (Bug<NemesisName> & { readonly name: BugName })[] = 
     nemeses: ['packets', 'partition'],
     options: {},
   },
+  // Two transactions can then commit on one key concurrently, and participants apply them in different orders.
   {
     name: 'release-lock-on-prepare',
     summary: 'A participant releases its locks when it votes instead of holding them until the decision.',
@@ -64,6 +66,8 @@ export const bugs: readonly (Bug<NemesisName> & { readonly name: BugName })[] = 
     nemeses: ['partition', 'pause'],
     options: {},
   },
+  // If the coordinator still remembers the commit, the old write overwrites newer ones. Otherwise no decision arrives,
+  // and the liveness phase fails.
   {
     name: 'accept-old-prepare',
     summary:
@@ -71,6 +75,7 @@ export const bugs: readonly (Bug<NemesisName> & { readonly name: BugName })[] = 
     nemeses: ['packets', 'partition'],
     options: {},
   },
+  // This causes write skew (G2-item). Snapshot isolation still holds.
   {
     name: 'unlocked-reads',
     summary: 'A transaction locks only the keys it writes, so the keys it reads can change before it commits.',
@@ -78,6 +83,8 @@ export const bugs: readonly (Bug<NemesisName> & { readonly name: BugName })[] = 
     options: {},
     workload: 'append',
   },
+  // Missing an acknowledged write (G-single-realtime) violates strict serializability. Readers on two nodes can also
+  // see two writes in opposite orders, a long fork (G-nonadjacent) that violates snapshot isolation.
   {
     name: 'audit-ignores-locks',
     summary: 'Read-only transactions ignore the locks of in-doubt transactions, so they can read stale values.',
@@ -85,6 +92,8 @@ export const bugs: readonly (Bug<NemesisName> & { readonly name: BugName })[] = 
     options: {},
     workload: 'append',
   },
+  // This causes read skew (G-single). The write is lost on all replicas once that node coordinates another transaction
+  // on the key.
   {
     name: 'redo-first-write',
     summary: 'Recovery redoes only the first write of each logged transaction.',
