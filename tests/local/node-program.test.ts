@@ -27,7 +27,7 @@ describe('a node that reads its configuration from its standard input', () => {
 
   test.each([['nothing'], ['half a line']])('reports input that ends after %s', async (text) => {
     const { exitCode, stdout } = await run(text === 'nothing' ? '' : text);
-    expect(stdout).toBe('The node received no configuration: its standard input ended.');
+    expect(stdout).toBe('The node received no configuration before its standard input was closed.');
     expect(exitCode).toBe(exitCodes.cannotStart);
   });
 });
