@@ -36,9 +36,6 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
-        with:
-          # One check installs harness from a git URL, as its users do.
-          fetch-depth: 0
       - uses: actions/setup-node@v7
         with:
           node-version: 20

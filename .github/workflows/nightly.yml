@@ -125,6 +125,21 @@ jobs:
       - run: npm ci
       - run: npm run test:random
 
+  extended:
+    name: extended checks
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          # One check installs harness from a git URL, which needs the whole history.
+          fetch-depth: 0
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 20
+      # Needs root to install missing packages and to inject network faults.
+      - run: sudo env "PATH=$PATH" .ci/run --extended
+
   merge:
     name: merge the simulation shards
     needs: simulation
