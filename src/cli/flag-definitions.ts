@@ -133,7 +133,10 @@ const environment: Flags = inGroup('Environment', {
   'node-count': withValue('N', 'number of nodes (default 5)'),
   network,
   nodes: withValue('HOST:PORT,...', 'test a running cluster at these client addresses'),
-  'fault-script': withValue('FILE', 'with --nodes: script that injects and heals the faults (docs/your-own-store.md)'),
+  'fault-script': withValue(
+    'FILE',
+    'with --nodes: script that injects and heals the faults (docs/running-clusters.md)',
+  ),
   'node-memory': withValue('SIZE', 'memory limit per node, such as 256m or 2g (docker only; default no limit)'),
   'node-cpus': withValue('N', 'CPU limit per node, such as 0.5 (docker only; default no limit)'),
   pull,
