@@ -44,7 +44,7 @@ it('propagates exit codes, and prints no stack trace', async () => {
     [
       254,
       "",
-      "standard input: Line 5: expected "index" to be a whole number from 0, found nothing; set it on all events or on none.",
+      "standard input: Line 5: expected "index" to be a non-negative integer, found nothing; set it on all events or on none.",
     ]
   `);
   expect((await run(['check', '-', '--model', 'register'])).exitCode).toBe(2);

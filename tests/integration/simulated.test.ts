@@ -14,11 +14,11 @@ const simulated = (...more: readonly string[]) =>
 
 describe('a simulated run', () => {
   it('of correct Raft exits 0, and prints the environment and the command to repeat it', async () => {
-    const { code, out } = await simulated('--nemesis', 'partition,kill,pause', '--rate', '20', '--seed', '1');
+    const { code, out } = await simulated('--nemesis', 'partition,kill,pause', '--seed', '1');
     const lines = out.split('\n');
     expect(lines[0]).toMatchInlineSnapshot(`"Environment: sim, because --env sim was given. Seed: 1."`);
     expect(out).toContain('✓ Raft passed: the history is linearizable.');
-    expect(out).toContain('harness test --system raft --nemesis partition,kill,pause --rate 20 --env sim --seed 1');
+    expect(out).toContain('harness test --system raft --nemesis partition,kill,pause --env sim --seed 1');
     expect(code).toBe(0);
     expect(readdirSync(project.path('store/latest/')).toSorted()).toEqual([
       'harness.log',
