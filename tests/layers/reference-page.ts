@@ -61,7 +61,7 @@ export function withSystemTables(readme: string, { name, options, bugs }: System
     '## Options',
     optionTable(options),
     '## Planted bugs',
-    `\`harness bugs --system ${name}\` searches for each bug under the conditions below. [bugs.ts](bugs.ts) defines them.`,
+    `\`harness bugs --system ${name}\` searches for each bug under the conditions below. \`bugs.ts\` defines them.`,
     bugTable(bugs),
     readme.slice(end),
   ].join('\n\n');

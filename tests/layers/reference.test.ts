@@ -5,17 +5,21 @@ import { catalogue } from '../../src/cli/catalogue.ts';
 import { root } from './program.ts';
 import { referencePage, regenerateCommand, withSystemTables } from './reference-page.ts';
 
-const stale = `The page is stale. Regenerate it with: ${regenerateCommand}`;
-
 it('docs/generated/reference.md is up to date', async () => {
-  await expect(await referencePage(), stale).toMatchFileSnapshot(join(root, 'docs/generated/reference.md'));
+  await expect(
+    await referencePage(),
+    `The page is stale. Regenerate it with: ${regenerateCommand}`,
+  ).toMatchFileSnapshot(join(root, 'docs/generated/reference.md'));
 });
 
 it.each(Object.entries(catalogue.systems))(
   'the tables in systems/%s/README.md are up to date',
   async (name, system) => {
     const path = join(root, 'systems', name, 'README.md');
-    await expect(withSystemTables(readFileSync(path, 'utf8'), system), stale).toMatchFileSnapshot(path);
+    await expect(
+      withSystemTables(readFileSync(path, 'utf8'), system),
+      `The page is stale. Regenerate it with: ${regenerateCommand}`,
+    ).toMatchFileSnapshot(path);
   },
 );
 
