@@ -81,10 +81,10 @@ describe('every page', () => {
 });
 
 describe('the installed package', () => {
-  it('contains the target of every link in its pages', () => {
-    const packed = pages.filter(isPacked);
-    expect(packed).toEqual(expect.arrayContaining(['README.md', 'docs/generated/reference.md']));
-    expect(packed.flatMap((page) => unpackedLinks(page, read(page)))).toEqual([]);
+  it('contains the target of every link in README.md and docs/', () => {
+    const manual = pages.filter((page) => page === 'README.md' || page.startsWith('docs/'));
+    expect(manual.filter(isPacked)).toEqual(expect.arrayContaining(['README.md', 'docs/generated/reference.md']));
+    expect(manual.flatMap((page) => unpackedLinks(page, read(page)))).toEqual([]);
   });
 
   it('lacks the sources, the excluded builds and the docs of the library', () => {
