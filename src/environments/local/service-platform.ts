@@ -130,7 +130,7 @@ export class ServicePlatform extends LocalPlatform {
   }
 
   extraHandlers({ nodes, control }: CommonParts): ReadonlyMap<FaultKind, FaultHandler> {
-    const clocks = { clocks: this.#clocks, nodes, control, epoch: 0, mustAnswer: true };
+    const clocks = { clocks: this.#clocks, nodes, control, epoch: 0, mustRespond: true };
     return new Map<FaultKind, FaultHandler>([
       ...(this.#hasDisks ? [['disk', new DiskFaults({ nodes, control, disks: this.#disks })] as const] : []),
       ...(this.deployment.hasClockFaults === true ? [['clock', new ClockFaults(clocks)] as const] : []),
