@@ -14,4 +14,5 @@ export const formatPercent = (part: number, whole: number): string =>
   whole === 0 ? '–' : `${((100 * part) / whole).toFixed(part === 0 || part === whole ? 0 : 1)}%`;
 
 /** Formats a fraction as `97.1%`. Rounds down, so that a value just below a threshold does not appear to reach it. */
-export const formatPercentFloor = (fraction: number): string => `${(Math.floor(fraction * 1000) / 10).toFixed(1)}%`;
+export const formatPercentFloor = (fraction: number, decimals: number = 1): string =>
+  `${(Math.floor(fraction * 10 ** (decimals + 2) + 1e-9) / 10 ** decimals).toFixed(decimals)}%`;

@@ -1,4 +1,5 @@
 /** Generates docs/generated/consistency.md, which compares the claims of each option set with measurements. */
+import { formatPercentFloor } from '../core/format.ts';
 import { inSeconds } from '../core/time.ts';
 import type { Availability, ServedCounts } from '../harness/judge/availability.ts';
 import { claimsTable } from './claims-table.ts';
@@ -122,12 +123,11 @@ function methodSection(seed: number, command: string): readonly string[] {
 const formatList = (names: readonly string[]): string => (names.length === 0 ? '-' : names.join(', '));
 
 /** Rounds down, so that 100% means every operation. */
-const percent = (served: number, tried: number): string => `${Math.floor((100 * served) / tried)}%`;
 
 export function formatAvailability(shares: ServedCounts): string {
   const parts = Object.entries(shares)
     .toSorted(([one], [other]) => (one < other ? -1 : 1))
-    .map(([f, { served, tried }]) => ({ f, share: percent(served, tried) }));
+    .map(([f, { served, tried }]) => ({ f, share: formatPercentFloor(served / tried, 0) }));
   const [first] = parts;
   if (first === undefined) return '-';
   if (parts.every(({ share }) => share === first.share)) return first.share;

@@ -6,6 +6,7 @@
  * The sections cover writes, update propagation, commitment, reads, reconfiguration and catching up, in that order. The
  * node's state is in node.ts and store.ts, and the configuration manager is in manager.ts.
  */
+import { formatPercent, pluralize } from '../../src/core/format.ts';
 import type { NodeId } from '../../src/core/ids.ts';
 import type { Inspection } from '../../src/core/inspection.ts';
 import { type Json, sameJson } from '../../src/core/json.ts';
@@ -473,10 +474,9 @@ export function readFigures(counters: { readonly [name: string]: number }): read
   const { readsAtTail = 0, readsClean = 0, readsAsked = 0 } = counters;
   const all = readsAtTail + readsClean + readsAsked;
   if (all === 0) return [];
-  const percent = (count: number): string => `${((100 * count) / all).toFixed(1)}%`;
   return [
-    `Of ${all} ${all === 1 ? 'read' : 'reads'}, ${percent(readsAtTail)} were served by the tail, ${percent(readsClean)} by other nodes ` +
-      `from a clean version, and ${percent(readsAsked)} by other nodes after a version query.`,
+    `Of ${pluralize(all, 'read')}, ${formatPercent(readsAtTail, all)} were served by the tail, ${formatPercent(readsClean, all)} by other nodes ` +
+      `from a clean version, and ${formatPercent(readsAsked, all)} by other nodes after a version query.`,
   ];
 }
 

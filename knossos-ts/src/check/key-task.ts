@@ -10,7 +10,7 @@ import type { DirectViolation } from '../explain/direct/violation.ts';
 import { explainViolation, bareCounterexample, explainDirectViolation } from '../explain/explain.ts';
 import type { Bounds } from '../explain/first-impossible.ts';
 import type { Operation, Value } from '../history/operation.ts';
-import { count, counted, duration } from '../text/format.ts';
+import { count, pluralize, duration } from '../text/format.ts';
 import type { Counterexample, UnknownReason, Verdict } from '../verdict.ts';
 import { before, interpretOperations, type Doubt } from './interpret-operations.ts';
 
@@ -81,7 +81,7 @@ export class KeyTask {
     const where = next === undefined ? '' : `, at operation ${next.id} (${next.f} by process ${next.process})`;
     return unknown(
       reason,
-      `stopped after ${spent} and ${count(Math.round(this.bytes / 2 ** 20))} MiB, with an order for the first ${count(events)} of ${counted(of, 'return')}${where}; ${advice[reason]}`,
+      `stopped after ${spent} and ${count(Math.round(this.bytes / 2 ** 20))} MiB, with an order for the first ${count(events)} of ${pluralize(of, 'return')}${where}; ${advice[reason]}`,
     );
   }
 

@@ -1,5 +1,5 @@
 /** Merges the verdicts of the keys: false wins over unknown, and unknown over true. */
-import { count, counted, listed } from '../text/format.ts';
+import { count, pluralize, listed } from '../text/format.ts';
 import { showKey } from '../history/value.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Analysis, Counterexample, KeyVerdict, Verdict } from '../verdict.ts';
@@ -53,7 +53,7 @@ function summarize(keys: readonly KeyVerdict[]): string {
   }
   const passed = keys.length - violated.length - undecided.length;
   return [
-    `${count(passed)} of ${counted(keys.length, 'key')} passed`,
+    `${count(passed)} of ${pluralize(keys.length, 'key')} passed`,
     ...(violated.length > 0 ? [`violated on ${formatKeys(violated)}`] : []),
     ...(undecided.length > 0 ? [`undecided on ${formatKeys(undecided)}`] : []),
   ].join('; ');

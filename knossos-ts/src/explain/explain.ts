@@ -6,7 +6,7 @@ import { type DataType, type Words, inSteps } from '../data-types/data-type.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { completed, until } from '../history/prefix.ts';
 import { showKey } from '../history/value.ts';
-import { count, counted } from '../text/format.ts';
+import { count, pluralize } from '../text/format.ts';
 import type { Counterexample } from '../verdict.ts';
 import { bruteForceLimit, hasNoOrder } from './brute-force.ts';
 import { coreProof } from './core.ts';
@@ -291,7 +291,7 @@ function genericSentence(
     const held = dataType.describe(dataType.init);
     return `${alone}: initially the ${state} is ${held}, so ${who} cannot have ${perfectTense(impossible, words)}.`;
   }
-  const none = `No order of ${these}${counted(operations.length, 'operation')}${named} explains their results`;
+  const none = `No order of ${these}${pluralize(operations.length, 'operation')}${named} explains their results`;
   if (order === undefined) return `${none} by the time ${who} ${describeCall(impossible, words)}.`;
   const left = replayOrder(dataType, order).at(-1)?.state ?? dataType.describe(dataType.init);
   if (hasParts && left === dataType.describe(dataType.init))

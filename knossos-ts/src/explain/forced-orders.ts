@@ -6,7 +6,7 @@ import type { Words } from '../data-types/data-type.ts';
 import type { ForcedOrder } from '../verdict.ts';
 import type { ValueIndex } from './value-index.ts';
 import { createNamer, noun } from './phrases.ts';
-import { capital, duration, instant } from '../text/format.ts';
+import { capitalize, duration, instant } from '../text/format.ts';
 
 /** Limit on operations and on pairs. More would not help the reader. */
 const maxForced = 60;
@@ -41,7 +41,7 @@ function* realTime(operations: readonly Operation[], words: Words | undefined): 
     for (const after of operations) {
       // If another operation lies entirely between the two, their order follows by transitivity.
       if (before.returned >= after.called || firstReturn < after.called) continue;
-      const why = `${capital(name(before))} finished at ${instant(before.completedAt)}; ${name(after)} started at ${instant(after.invokedAt)}${later(after.invokedAt - before.completedAt)}.`;
+      const why = `${capitalize(name(before))} finished at ${instant(before.completedAt)}; ${name(after)} started at ${instant(after.invokedAt)}${later(after.invokedAt - before.completedAt)}.`;
       yield { before: before.id, after: after.id, rule: 'real-time', why };
     }
   }

@@ -6,7 +6,7 @@ import { Rejection, type DataType, type Words, inSteps } from '../data-types/dat
 import { searchFor } from '../engines/search.ts';
 import type { Operation } from '../history/operation.ts';
 import { pending, until } from '../history/prefix.ts';
-import { capital, duration, listed } from '../text/format.ts';
+import { capitalize, duration, listed } from '../text/format.ts';
 import type { Counterexample, OrderStep } from '../verdict.ts';
 import { bruteForceLimit, hasNoOrder } from './brute-force.ts';
 import { nameWithProcess, createNamer } from './phrases.ts';
@@ -298,8 +298,8 @@ function listAlternatives(
   );
   return [
     ...keptOut.slice(0, maxAlternatives.keptOut).map(({ early, late }) => ({
-      title: `${capital(name(early))} before ${name(late)}`,
-      why: `${capital(name(late, true))} finished${formatLead(late, early)} before ${name(early, true)} started.`,
+      title: `${capitalize(name(early))} before ${name(late)}`,
+      why: `${capitalize(name(late, true))} finished${formatLead(late, early)} before ${name(early, true)} started.`,
     })),
     ...orders.deadEnds.slice(0, maxAlternatives.deadEnds).map((end) => deadEnd(end, name)),
     ...known
@@ -307,10 +307,10 @@ function listAlternatives(
       .map((operation) => {
         const isOpen = operations.some(({ id, type }) => id === operation.id && type === 'ok');
         const doubt = isOpen
-          ? `${capital(name(operation, true))} was still in progress`
+          ? `${capitalize(name(operation, true))} was still in progress`
           : `The outcome of ${name(operation, true)} is unknown`;
         return {
-          title: `${capital(name(operation))} taking effect later, or never`,
+          title: `${capitalize(name(operation))} taking effect later, or never`,
           why: `${doubt}. No order is legal, wherever it is placed and even if it is omitted.`,
         };
       }),
@@ -324,6 +324,8 @@ const formatLead = (late: Operation, early: Operation): string => {
 
 function deadEnd({ operations, refused, why }: LegalOrder, name: ReturnType<typeof createNamer>): Alternative {
   const title =
-    operations.length === 0 ? `${capital(name(refused))} first` : `First ${listed(operations.map((one) => name(one)))}`;
+    operations.length === 0
+      ? `${capitalize(name(refused))} first`
+      : `First ${listed(operations.map((one) => name(one)))}`;
   return { title, why: `Then ${name(refused, true)} is impossible: ${why}.` };
 }

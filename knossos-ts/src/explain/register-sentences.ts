@@ -7,7 +7,7 @@ import type { Operation, Value } from '../history/operation.ts';
 import { isList, sameValue, showKey, showValue, valueKey } from '../history/value.ts';
 import { attemptedValue, observedValue, producedValue, refusal } from '../data-types/register-values.ts';
 import type { ValueIndex } from './value-index.ts';
-import { capital } from '../text/format.ts';
+import { capitalize } from '../text/format.ts';
 import { describeCall, describeGap, describeResult, describeNever, nameWithProcess } from './phrases.ts';
 
 export type ExplanationKind =
@@ -252,7 +252,7 @@ function flicker(
       const back = about(other).find((operation) => operation.returned < subject.called);
       if (forth === undefined || back === undefined) continue;
       const [a, b] = [showValue(mine), showValue(other)];
-      const first = `${capital(nameWithProcess(forth.before))} finished before ${nameWithProcess(forth.after)} started`;
+      const first = `${capitalize(nameWithProcess(forth.before))} finished before ${nameWithProcess(forth.after)} started`;
       const second = `${nameWithProcess(back)} finished before ${nameWithProcess(subject)} started`;
       const sentence = `${first}, and ${second}; so ${a} would have to be both older and newer than ${b}.`;
       return { kind: 'flicker', sentence };

@@ -6,7 +6,7 @@
 import { membersSeen, missingElement, set } from '../data-types/set.ts';
 import { growOnlySet } from '../data-types/function-names.ts';
 import { describeLocation } from '../explain/phrases.ts';
-import { counted } from '../text/format.ts';
+import { pluralize } from '../text/format.ts';
 import { reportsNoEffect } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { showValue, valueKey, type ValueKey } from '../history/value.ts';
@@ -78,7 +78,7 @@ class EventualSet implements KeyChecker {
     }
     if (last.called > this.#lastAddCalled) return reportLost(lost, last, this.#evidence(lost, last), missing.length);
     return undecided(
-      `the last read misses ${counted(missing.length, 'element')}, which may be delayed or lost; end the history with a read after all adds`,
+      `the last read misses ${pluralize(missing.length, 'element')}, which may be delayed or lost; end the history with a read after all adds`,
     );
   }
 
@@ -112,7 +112,7 @@ function reportLost({ value }: Element, last: Operation, evidence: Operation | u
       : evidence.f === 'add'
         ? `process ${evidence.process}'s add of it had been acknowledged`
         : `process ${evidence.process} had read it`;
-  const total = lost > 1 ? ` In all, ${counted(lost, 'element')} were lost.` : '';
+  const total = lost > 1 ? ` In all, ${pluralize(lost, 'element')} were lost.` : '';
   const sentence = `Element ${showValue(value)} was lost: ${known}, but process ${last.process}'s final read${describeLocation(last)} misses it.${total}`;
   return violation(sentence, last, evidence === undefined ? [] : [evidence]);
 }

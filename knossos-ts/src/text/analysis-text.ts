@@ -3,7 +3,7 @@
  * it.
  */
 import type { ModelsAnalysis } from '../consistency/verdict.ts';
-import { count, counted, duration, listed } from './format.ts';
+import { count, pluralize, duration, listed } from './format.ts';
 import type { FileAnalysis } from '../file/file-options.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { printable, printableLines } from '../history/printable.ts';
@@ -126,10 +126,10 @@ function keyLines(keys: readonly KeyVerdict[]): string[] {
   const shown = open.slice(0, maxKeys).map(({ key, operations, verdict }) => {
     const what =
       verdict.valid === false ? `violated: ${verdict.counterexample.sentence}` : `undecided: ${detail(verdict)}`;
-    return `key ${showKey(key)} (${counted(operations, 'operation')}) ${what}`;
+    return `key ${showKey(key)} (${pluralize(operations, 'operation')}) ${what}`;
   });
   const rest = open.length - shown.length;
-  return [...shown, ...(rest > 0 ? [`and ${counted(rest, 'more key')}`] : []), ''];
+  return [...shown, ...(rest > 0 ? [`and ${pluralize(rest, 'more key')}`] : []), ''];
 }
 
 const detail = (verdict: KeyVerdict['verdict']): string => (verdict.valid === 'unknown' ? verdict.detail : '');
@@ -146,14 +146,14 @@ function decidedBy(analysis: Analysis | FileAnalysis): string {
   const { keys, milliseconds } = analysis;
   const engines = new Map<string, number>();
   for (const { engine } of keys) if (engine !== undefined) engines.set(engine, (engines.get(engine) ?? 0) + 1);
-  const names = [...engines].map(([name, times]) => (keys.length > 1 ? `${name} (${counted(times, 'key')})` : name));
+  const names = [...engines].map(([name, times]) => (keys.length > 1 ? `${name} (${pluralize(times, 'key')})` : name));
   const by = names.length === 0 ? '' : `Decided by ${listed(names)}. `;
   if (!('readMilliseconds' in analysis)) return `${by}Total time: ${formatElapsed(milliseconds)}.`;
   const { operations, succeeded = operations, format, readMilliseconds, parts } = analysis;
   const ok = succeeded === operations ? '' : `, ${count(succeeded)} of them ok`;
   const inParts = parts > 1 ? ` in ${parts} parts` : '';
   const judging = formatElapsed(milliseconds - readMilliseconds);
-  return `${by}${counted(operations, 'operation')}${ok} (${format}) read in ${formatElapsed(readMilliseconds)} and checked${inParts} in ${judging}.`;
+  return `${by}${pluralize(operations, 'operation')}${ok} (${format}) read in ${formatElapsed(readMilliseconds)} and checked${inParts} in ${judging}.`;
 }
 
 /** Formats the time that a check took, to the nearest millisecond. */

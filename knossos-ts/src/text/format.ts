@@ -5,7 +5,7 @@ export const count = (number: number): string =>
   Number.isInteger(number) && number >= 0 && number < 1_000 ? String(number) : formatted(number, 3);
 
 /** Formats a count with its noun: `1 key`, `1,204 keys`. */
-export const counted = (number: number, noun: string): string => `${count(number)} ${noun}${number === 1 ? '' : 's'}`;
+export const pluralize = (number: number, noun: string): string => `${count(number)} ${noun}${number === 1 ? '' : 's'}`;
 
 /** Formats a duration with up to three significant digits (more from 1,000 s on): `0.031 ms`, `431 ms`, `12.4 s`. */
 export function duration(nanoseconds: number): string {
@@ -35,4 +35,4 @@ export const instant = (nanoseconds: number): string => `${(nanoseconds / 1e9).t
 export const listed = (items: readonly string[]): string =>
   items.length < 2 ? (items[0] ?? '') : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
 
-export const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+export const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

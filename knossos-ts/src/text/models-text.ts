@@ -10,7 +10,7 @@ import { printable } from '../history/printable.ts';
 import type { TransactionEdge } from '../transactions/anomalies.ts';
 import type { IsolationAnalysis, IsolationAnomaly, IsolationLevel } from '../transactions/isolation/levels.ts';
 import { formatElapsed } from './analysis-text.ts';
-import { counted, listed } from './format.ts';
+import { pluralize, listed } from './format.ts';
 
 const maxEdges = 12;
 
@@ -27,7 +27,7 @@ export function modelsText(analysis: ModelsFileAnalysis): string {
   return [
     ...(ofLevels === undefined ? [] : [...ofLevels, '']),
     ...(verdicts.size === 0 ? [] : [...verdictsText(analysis, new Set(shown.map(({ sentence }) => sentence))), '']),
-    `${counted(operations, 'operation')} (${format}) read in ${formatElapsed(readMilliseconds)} and checked in ${formatElapsed(milliseconds - readMilliseconds)}.`,
+    `${pluralize(operations, 'operation')} (${format}) read in ${formatElapsed(readMilliseconds)} and checked in ${formatElapsed(milliseconds - readMilliseconds)}.`,
   ]
     .map(printable)
     .join('\n');
@@ -47,7 +47,7 @@ function verdictsText({ verdicts, holds, breaks }: ModelsFileAnalysis, shown: Re
     `Strongest models that hold: ${listedOrNone(holds)}. Weakest broken models: ${listedOrNone(breaks)}.`,
     '',
     ...rows.map(([model, verdict]) => `  ${model.padEnd(width)}  ${verdictText(verdict)}`),
-    ...(skipped > 0 ? [`  unknown: ${counted(skipped, 'model')} that cannot be applied to transactions`] : []),
+    ...(skipped > 0 ? [`  unknown: ${pluralize(skipped, 'model')} that cannot be applied to transactions`] : []),
     ...broken,
   ];
 }
@@ -67,7 +67,7 @@ function counterexampleText({ model, sentence, cycle, verified }: ModelCounterex
   return [
     `${model}: ${sentence}`,
     ...steps,
-    ...(left > 0 ? [`- and ${counted(left, 'more step')} (--output json lists them)`] : []),
+    ...(left > 0 ? [`- and ${pluralize(left, 'more step')} (--output json lists them)`] : []),
     verified
       ? '- An independent check confirms the violation.'
       : '- The counterexample is too large for an independent check.',

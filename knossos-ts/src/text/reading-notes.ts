@@ -1,6 +1,6 @@
 /** Builds the notes and warnings that accompany the verdict on a history file. */
 import type { ModelsAnalysis } from '../consistency/verdict.ts';
-import { counted, listed, count } from './format.ts';
+import { pluralize, listed, count } from './format.ts';
 import type { ModelsFileAnalysis } from '../file/check-models-file.ts';
 import type { Detection, FileAnalysis } from '../file/file-options.ts';
 import { abridged, showKey, showValue } from '../history/value.ts';
@@ -34,7 +34,7 @@ export function readingNotes(analysis: FileFacts, holds: boolean, ties?: TieRule
     analysis.ignoredFields && ignoredFieldsWarning(analysis.ignoredFields),
     analysis.realTime === false ? realTimeNote(analysis) : tieWarning({ tied, events }, ties),
     holds && observed === false
-      ? `Note: ${counted(operations, 'operation')}; no read observed another process's write, so little was tested.`
+      ? `Note: ${pluralize(operations, 'operation')}; no read observed another process's write, so little was tested.`
       : undefined,
   ].filter((note) => note !== undefined);
 }
@@ -68,7 +68,7 @@ function ignoredNote({
   first: { operation, f, result },
 }: NonNullable<FileFacts['ignoredResults']>): string {
   const advice = f === 'write' ? ' If a write returns the previous value, record it as a cas from that value.' : '';
-  return `Warning: ${counted(total, 'update result')} ${total === 1 ? 'was' : 'were'} not checked; for example, operation ${operation} (${f}) returned ${showValue(result)}.${advice}`;
+  return `Warning: ${pluralize(total, 'update result')} ${total === 1 ? 'was' : 'were'} not checked; for example, operation ${operation} (${f}) returned ${showValue(result)}.${advice}`;
 }
 
 export const tornWarning = (torn: string): string => `Warning: the last event is truncated and was ignored. ${torn}.`;

@@ -17,7 +17,7 @@ import type { Operation, Value } from '../../history/operation.ts';
 import { sameValue, showKey, showValue } from '../../history/value.ts';
 import { IntTable, none } from '../../intake/int-table.ts';
 import { noValue } from '../../intake/value-codes.ts';
-import { capital, count, listed } from '../../text/format.ts';
+import { capitalize, count, listed } from '../../text/format.ts';
 import type { Counterexample } from '../../verdict.ts';
 import type { Certificate } from './certificate.ts';
 import type { RegisterViolation } from './chain-zone.ts';
@@ -196,9 +196,9 @@ function describeViolation(resolved: ResolvedCertificate): string {
     case 'thin-air':
       return thinAir(resolved, one as Operation);
     case 'lost-update':
-      return `${capital(nameWithProcess(one as Operation))} and ${nameWithProcess(other as Operation)} both replaced ${formatValue(observedValue(one as Operation))}${formatKey(resolved)}, although the register held that value only once.`;
+      return `${capitalize(nameWithProcess(one as Operation))} and ${nameWithProcess(other as Operation)} both replaced ${formatValue(observedValue(one as Operation))}${formatKey(resolved)}, although the register held that value only once.`;
     case 'cas-cycle':
-      return `${capital(listed(resolved.pivots.map((cas) => nameWithProcess(cas as Operation))))}${formatKey(resolved)} cannot be ordered, because each replaced a value that only another of them wrote.`;
+      return `${capitalize(listed(resolved.pivots.map((cas) => nameWithProcess(cas as Operation))))}${formatKey(resolved)} cannot be ordered, because each replaced a value that only another of them wrote.`;
     case 'order':
       return outOfOrder(resolved, one as Operation, other as Operation);
     case 'two-forward':
@@ -229,7 +229,7 @@ const blockValue = (operation: Operation | undefined): string => formatValue(ope
 const describeConflict = (early: Operation | undefined, late: Operation): string =>
   early === undefined
     ? `The register held its initial value before ${nameWithProcess(late)} started.`
-    : `${capital(nameWithProcess(early))} completed ${describeGap(early.completedAt, late.invokedAt, 'before')} ${nameWithProcess(late)} started.`;
+    : `${capitalize(nameWithProcess(early))} completed ${describeGap(early.completedAt, late.invokedAt, 'before')} ${nameWithProcess(late)} started.`;
 
 function thinAir({ offender, operations }: ResolvedCertificate, first: Operation): string {
   const value = formatValue(observedValue(first));
@@ -259,9 +259,9 @@ function overlap(resolved: ResolvedCertificate, [a, lateA]: Ends, [b, lateB]: En
   const both = `${formatValue(touched(lateA))} and ${formatValue(touched(lateB))}`;
   if (a === undefined || b === undefined) {
     const [early, late] = a === undefined ? [b as Operation, lateA] : [a, lateB];
-    return `${capital(describePrecedence(early, late))}${formatKey(resolved)}, although ${formatValue(touched(late))} derives from the initial value, so it must precede ${formatValue(touched(early))}.`;
+    return `${capitalize(describePrecedence(early, late))}${formatKey(resolved)}, although ${formatValue(touched(late))} derives from the initial value, so it must precede ${formatValue(touched(early))}.`;
   }
-  return `${capital(describePrecedence(a, lateB))}, and ${describePrecedence(b, lateA)}, so ${both}${formatKey(resolved)}, with the values derived from them, would each have to be written before the other.`;
+  return `${capitalize(describePrecedence(a, lateB))}, and ${describePrecedence(b, lateA)}, so ${both}${formatKey(resolved)}, with the values derived from them, would each have to be written before the other.`;
 }
 
 const describePrecedence = (early: Operation, late: Operation): string =>

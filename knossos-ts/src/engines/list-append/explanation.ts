@@ -6,7 +6,7 @@ import { describeGap, nameWithProcess } from '../../explain/phrases.ts';
 import { ValueIndex } from '../../explain/value-index.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { isList, sameValue, showKey, showValue } from '../../history/value.ts';
-import { capital, count, counted, instant } from '../../text/format.ts';
+import { capitalize, count, pluralize, instant } from '../../text/format.ts';
 import type { Counterexample, ForcedOrder } from '../../verdict.ts';
 import type { ListSlice, ResolvedViolation } from './list-slice.ts';
 import { findOffendingRead, type ListHistory, type ListViolation } from './list-append.ts';
@@ -168,10 +168,10 @@ function outOfOrder({ offender, other, longest, words }: ResolvedViolation, key:
   const [early, late] = rival.returned < offender.called ? [rival, offender] : [offender, rival];
   if (early.f === 'read') {
     const gap = describeGap(early.completedAt, late.invokedAt, 'before');
-    return `${capital(describeRead(early))}${named}, ${gap} ${nameWithProcess(late, words)} started.`;
+    return `${capitalize(describeRead(early))}${named}, ${gap} ${nameWithProcess(late, words)} started.`;
   }
   const order = longest === undefined ? 'the list' : `the list that process ${longest.process} read`;
-  return `${capital(nameWithProcess(early, words))}${named} completed ${describeGap(early.completedAt, late.invokedAt, 'before')} ${nameWithProcess(late, words)} started, but does not precede it in ${order}.`;
+  return `${capitalize(nameWithProcess(early, words))}${named} completed ${describeGap(early.completedAt, late.invokedAt, 'before')} ${nameWithProcess(late, words)} started, but does not precede it in ${order}.`;
 }
 
 const describeRead = (read: Operation): string => `process ${read.process} read ${formatList(read)}`;
@@ -191,7 +191,7 @@ function* readsFrom(operations: readonly Operation[]): Generator<ForcedOrder> {
 
 function formatList({ output }: Operation): string {
   if (!isList(output) || output.length <= maxShownElements) return showValue(output ?? []);
-  return `a list of ${counted(output.length, 'element')} ending in ${showValue(output.at(-1) ?? null)}`;
+  return `a list of ${pluralize(output.length, 'element')} ending in ${showValue(output.at(-1) ?? null)}`;
 }
 
 const elementAt = ({ output }: Operation, at: number): string =>

@@ -8,7 +8,7 @@ import { wasRefused } from '../../data-types/owned-lock.ts';
 import type { Operation } from '../../history/operation.ts';
 import { type ValueKey, valueKey } from '../../history/value.ts';
 import { describeCall, describeGap } from '../phrases.ts';
-import { counted } from '../../text/format.ts';
+import { pluralize } from '../../text/format.ts';
 import { isOk, mayComeBetween, mayHaveHappened, type DirectViolation, type Suspected, groupBy } from './violation.ts';
 
 export function findMutexViolation(
@@ -105,7 +105,7 @@ function findSurplus(
     const holder = f === 'acquire' ? findHolder(done.slice(0, index), others.slice(0, invoked), subject) : undefined;
     const held = holder === undefined ? '' : `, although process ${holder.process} had acquired it and not released it`;
     const opposite = f === 'acquire' ? 'release' : 'acquire';
-    const sentence = `Process ${subject.process} ${describeCall(subject, words)}${held}: by then ${counted(index + 1, f)} had succeeded, and at most ${counted(possible, opposite)} can have taken effect.`;
+    const sentence = `Process ${subject.process} ${describeCall(subject, words)}${held}: by then ${pluralize(index + 1, f)} had succeeded, and at most ${pluralize(possible, opposite)} can have taken effect.`;
     return { sentence, operations: [holder ?? (done[index - 1] as Operation), subject], subject };
   }
   return undefined;

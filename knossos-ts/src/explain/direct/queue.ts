@@ -9,7 +9,7 @@ import { passagesOf, type Inflow, type Passage, type Passages, EmptyMoments } fr
 import type { Operation, Value } from '../../history/operation.ts';
 import { sameValue, showValue, valueKey, type ValueKey } from '../../history/value.ts';
 import { describeCall, describeGap, describeNever, nameWithProcess } from '../phrases.ts';
-import { count, listed, counted } from '../../text/format.ts';
+import { count, listed, pluralize } from '../../text/format.ts';
 import { groupBy, isOk, mayHaveHappened, type DirectViolation, type Suspected } from './violation.ts';
 
 interface Traffic {
@@ -270,7 +270,7 @@ const showValues = (values: readonly Passage[]): string =>
     : listed(values.map(({ value }) => showValue(value)));
 
 const describeTakers = ({ length }: readonly Operation[]): string =>
-  length === 0 ? 'no indeterminate dequeue' : `at most ${counted(length, 'indeterminate dequeue')}`;
+  length === 0 ? 'no indeterminate dequeue' : `at most ${pluralize(length, 'indeterminate dequeue')}`;
 
 /** Describes the first value that no dequeue returned. */
 const describeAbsence = ({ dequeue }: Passage): string =>

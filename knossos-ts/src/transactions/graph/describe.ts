@@ -1,12 +1,12 @@
 /** Wording that the explanations of all transaction checkers share. */
 import type { Operation } from '../../history/operation.ts';
-import { capital, count, duration } from '../../text/format.ts';
+import { capitalize, count, duration } from '../../text/format.ts';
 import type { TransactionEdge } from '../anomalies.ts';
 import type { Step } from './cycles.ts';
 import { Dependency } from './dependency-graph.ts';
 
 /** Capitalizes a clause and adds a period. */
-export const sentence = (text: string): string => `${capital(text)}.`;
+export const sentence = (text: string): string => `${capitalize(text)}.`;
 
 /** Formats a transaction as `process 3's transaction #12`. */
 export const formatTransaction = ({ process, id }: Operation): string => `process ${process}'s transaction #${id}`;
