@@ -115,7 +115,7 @@ export const etcd: ServiceSystem = defineStore({
   async status({ connection }) {
     const { header, leader, raftTerm } = await connection.maintenance.status();
     // A node without a leader responds to status requests but cannot serve clients.
-    if (leader === 'it has no leader') throw new Error('it knows no leader');
+    if (leader === '0') throw new Error('it has no leader');
     // Check that a follower can reach its leader. After a partition, heartbeats may arrive for seconds before TCP
     // retransmits the follower's own requests.
     if (leader !== header.member_id) await connection.get('status');
