@@ -53,9 +53,9 @@ function generateHistory({ operations, clients, keys, info, isValid, values }: G
 }
 
 /**
- * Changes the result of the last read to make the history illegal. With few values, every value may be legal, because
- * some client is always about to write it. The read then returns a value that was never written, and cells.tsv notes
- * this.
+ * Changes the result of the last read to make the history illegal. If there are few distinct values, any of them may be
+ * a legal result, because some client is always about to write it. In that case the read returns a value that was never
+ * written, and cells.tsv notes this.
  */
 function withWrongRead(events: readonly HistoryEvent[], values: number): HistoryEvent[] {
   const last = events.findLastIndex(({ type, f, value }) => type === 'ok' && f === 'read' && value !== null);

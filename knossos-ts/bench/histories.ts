@@ -105,7 +105,8 @@ export function* busyEvents(shape: Shape): Generator<HistoryEvent> {
 }
 
 /**
- * Returns the history with one stale read at its end: the last read returns what the first read of its key returned.
+ * Returns the history with one stale read at its end: the last read returns the same value as the first read of its
+ * key.
  */
 export function withStaleRead(events: readonly HistoryEvent[]): HistoryEvent[] {
   const last = events.findLastIndex(({ type, f, value }) => type === 'ok' && f === 'read' && value !== null);

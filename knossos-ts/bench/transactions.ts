@@ -82,8 +82,8 @@ export function* transactions(
 }
 
 /**
- * Yields the events of an anomaly that follows `count` transactions, where it is hardest to show that it is the first
- * violation. An indeterminate transaction connects its keys to all others.
+ * Yields the events of an anomaly that comes after `count` transactions. At the end of the history, it is hardest to
+ * prove that no violation comes earlier. An indeterminate transaction connects the anomaly's keys to all other keys.
  */
 export function* plantedAfter(count: number, { name, transactions: all }: Planted): Generator<HistoryEvent> {
   let index = 2 * count;

@@ -46,7 +46,8 @@ export async function bundle(root) {
   const split = build({
     ...common,
     input: [...sources],
-    // Otherwise every import from reports/index.ts would load all reports, even when the program starts.
+    // Mark the reports as free of side effects. Otherwise any import from reports/index.ts would load all of them, even
+    // at startup.
     treeshake: {
       moduleSideEffects: (id) => (slashes(id).startsWith(`${slashes(join(root, 'reports'))}/`) ? false : undefined),
     },

@@ -74,7 +74,7 @@ function findPackage(resolve, name) {
  */
 async function compileProjects(root, compiler) {
   let diagnostics = '';
-  // Not `tsc --build`, which compares file times.
+  // `tsc --build` is not used, because it compares file times.
   for (const { config } of projects) diagnostics += await run(root, [compiler, '-p', config]);
   return diagnostics;
 }

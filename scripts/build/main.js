@@ -4,7 +4,8 @@ import { orExit } from './for-command.js';
 import { compareOutputs } from './outputs.js';
 import { checkout, isUpToDate } from './up-to-date.js';
 
-// Commands skip this comparison, because it takes as long as reading all sources.
+// Only this script compares the output files. Other commands skip that, because it takes as long as reading all
+// sources.
 const isComplete = () => {
   const { missing, stale } = compareOutputs(checkout);
   return missing.length + stale.length === 0 && isUpToDate(checkout);

@@ -53,7 +53,7 @@ test('members of the last active chain may return ahead of new nodes while the c
   const joined = after(shortest, { lost: [n4, n5], joining: [n1, n2] });
   expect(joined.chain).toEqual([n3, n1, n2]);
 
-  // n3 fails too, before n1 and n2 have all committed entries.
+  // n3 also fails, before n1 and n2 have received all committed entries.
   expect(next(joined, { lost: [n3] })).toBeNull();
   expect(after(joined, { lost: [n3], returning: [n5] })).toMatchObject({ chain: [n5, n1, n2], former: [n3, n4, n5] });
 });
@@ -74,6 +74,6 @@ test('an operator can exclude both members and non-members', () => {
   expect(next(activated(without), { joining: [n1] })).toBeNull();
   expect(after(activated(without), { joining: [n1], excluded: [] }).chain).toEqual([n2, n3, n4, n5, n1]);
   const two = activated(after(initial, { lost: [n1] }));
-  // The chain is unchanged, so the epoch is too.
+  // The chain is unchanged, so the epoch stays the same.
   expect(after(two, { excluded: [n1] })).toMatchObject({ epoch: 2, revision: 4, excluded: [n1], active: true });
 });

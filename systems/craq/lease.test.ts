@@ -45,7 +45,7 @@ test('a node that was paused past its lease expiry rejects requests when it resu
   const { cluster } = setUp();
   const asleep = cluster.timers('n5');
   expect(asleep).toContain('tick');
-  // The request arrives before any of its timers fires.
+  // The request arrives before any of n5's timers fires.
   cluster.wait(1_001);
 
   expect(cluster.result(cluster.request('n5', read()))).toBe('code 11');
@@ -64,7 +64,7 @@ test('a tail without a lease neither commits nor answers version queries', () =>
 
   expect(cluster.node('n5').store).toMatchObject({ last: 3, committed: 2 });
   expect(cluster.inFlight.filter(({ text }) => text.includes('version-reply'))).toEqual([]);
-  // It commits once its lease is renewed.
+  // n5 commits the write once its lease is renewed.
   cluster.advance(300);
   expect(cluster.result(writing)).toBe('write_ok');
 });
@@ -107,7 +107,7 @@ test('the wait for old leases allows for the maximum clock drift', () => {
   for (const name of ['n1', 'n2', 'n3', 'n4']) cluster.drift(name, 0.2);
   cluster.advance(1_500);
   cluster.isolate('n5');
-  // Remove it immediately, so that only the wait for its lease delays the new chain.
+  // Remove n5 immediately, so that only the wait for its lease delays the new chain.
   expect(cluster.manager()).not.toBe('n5');
   cluster.request(cluster.manager(), { type: 'remove_node', node: 'n5' });
 

@@ -25,7 +25,7 @@ export class CraqNode {
 
   /** Whether this node's log is known to be a prefix of its predecessor's in this epoch. */
   isReconciled = false;
-  /** Whether this node is also known to hold all entries committed in earlier epochs. */
+  /** Whether, in addition to being reconciled, this node is known to hold all entries committed in earlier epochs. */
   isCurrent = false;
   link: Link = newLink();
   /** Client requests waiting for their entry to commit, by sequence number. */

@@ -203,7 +203,7 @@ test.each([
 ])('a node that is unreachable only from its predecessor is removed (link from %s to %s is cut)', (from, to) => {
   const cluster = new TestCluster({ nodes: 5 });
   const session = cluster.seed();
-  // If the manager were at either end of the link, its own failure detection would decide.
+  // The manager must not be at either end of the link, or it would detect the failure itself.
   expect(['n1', 'n2']).not.toContain(cluster.manager());
   cluster.cut(from, to);
 

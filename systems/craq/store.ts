@@ -211,7 +211,10 @@ export class Store {
     }
   }
 
-  /** Memory keeps the entries since the previous compaction, for nodes that lag a little. */
+  /**
+   * Compacts the log if it is due. The entries since the previous compaction stay in memory, for nodes that lag
+   * slightly.
+   */
   #compactIfDue(disk: Disk): void {
     if (this.#committed - this.#compactedAt < this.#settings.compactEvery) return;
     for (let seq = this.#base + 1; seq <= this.#compactedAt; seq++) this.#entries.delete(seq);

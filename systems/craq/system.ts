@@ -9,7 +9,10 @@ import { options, parseSettings, type Settings } from './settings.ts';
 
 const operations = ['read', 'write', 'cas'];
 
-/** Writes are live only with at least this many sessions. With fewer, clients can evict each other's forever. */
+/**
+ * Writes are guaranteed to make progress only with at least this many sessions. With fewer, clients can keep evicting
+ * each other's sessions forever.
+ */
 const minSessions = 24;
 
 /** The number of consecutive split votes in the configuration service that the recovery bound allows for. */

@@ -49,7 +49,7 @@ test('a new leader does not use its lease before its no-op is committed', () => 
   cluster.crash('n1');
   cluster.expireElectionTimer('n2');
   cluster.settle('pre-vote', 'pre-vote-reply', 'vote', 'vote-reply');
-  // Its no-op is lost, but n3 confirms the round after it.
+  // n2's no-op is lost, but n3 confirms the next heartbeat round.
   cluster.inFlight.length = 0;
   cluster.fire('n2', 'heartbeat');
   cluster.deliver('n2', 'n3');

@@ -3,9 +3,10 @@
  * handlers are in protocol.ts. Persistent state is written in the same step that changes it.
  *
  * A node may count its own entry or vote before it is on disk, because the host holds back every message and response
- * until all earlier records are durable. No other node or client can observe a vote, an entry, a commit index or a
- * result until this node's share of it is on disk, and after an earlier crash there is nothing to observe. Any vote or
- * acknowledgment that completes a majority replies to a message from this node, so it also follows the sync.
+ * until all earlier records are durable. No other node or client can therefore observe a vote, an entry, a commit index
+ * or a result until this node's records for it are on disk. If the node crashes before then, nothing was observed. Any
+ * vote or acknowledgment that completes a majority is a reply to a message from this node, so it also comes after the
+ * sync.
  */
 import type { NodeId } from '../../src/core/ids.ts';
 import { nanoseconds, type Duration, type Instant, type Now, since } from '../../src/core/time.ts';

@@ -375,8 +375,8 @@ function onRejected(node: RaftNode, leadership: LeaderState, follower: Follower,
     : reply.previousIndex !== follower.nextIndex - 1;
   if (isStale) return;
   const ours = reply.conflictTerm === null ? null : node.log.lastIndexOf(reply.conflictTerm);
-  // By Log Matching, this never exceeds the rejected index. The bound prevents an endless probe if a follower's disk
-  // has lost acknowledged entries.
+  // By Log Matching, the new `nextIndex` never exceeds the rejected index. It is capped anyway, to prevent endless
+  // probing if a follower's disk has lost acknowledged entries.
   follower.nextIndex = Math.max(1, Math.min(ours === null ? reply.conflictIndex : ours + 1, reply.previousIndex));
   follower.streaming = false;
   follower.inFlight = [];

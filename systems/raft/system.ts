@@ -12,7 +12,10 @@ import type { Settings } from './settings.ts';
 const single = ['read', 'write', 'cas'];
 const transactional = ['read', 'txn'];
 
-/** Writes are live only with at least this many sessions. With fewer, clients can evict each other's forever. */
+/**
+ * Writes are guaranteed to make progress only with at least this many sessions. With fewer, clients can keep evicting
+ * each other's sessions forever.
+ */
 const minSessions = 24;
 
 /** The minimum range of election timeouts that makes split votes rare. */

@@ -44,7 +44,7 @@ interface StoredRecord {
   readonly text: string;
 }
 
-/** The type by which `settle` selects the messages of child machines. */
+/** The pseudo message type that makes `settle` deliver the messages of child machines. */
 type Scoped = 'scoped';
 
 export interface ClusterOptions {

@@ -116,7 +116,10 @@ export class Journal {
     this.#write({ kind: 'prepare', ...transaction }, disk);
   }
 
-  /** Logs PREPARE at a participant that is about to vote commit. The bug postpones the record until the decision. */
+  /**
+   * Logs PREPARE at a participant that is about to vote commit. The `vote-not-logged` bug postpones the record until
+   * the decision.
+   */
   voteCommit(transaction: Transaction, disk: Disk): void {
     if (this.#settings.bugs.has('vote-not-logged')) this.#apply({ kind: 'prepare', ...transaction });
     else this.prepare(transaction, disk);
@@ -129,7 +132,10 @@ export class Journal {
     this.#write({ kind: decision, id }, disk);
   }
 
-  /** Logs the coordinator's decision. The bug postpones the record until all participants have acknowledged. */
+  /**
+   * Logs the coordinator's decision. The `decision-not-logged` bug postpones the record until all participants have
+   * acknowledged.
+   */
   decideOwn(id: TransactionId, decision: Decision, disk: Disk): void {
     if (this.#settings.bugs.has('decision-not-logged')) this.#apply({ kind: decision, id });
     else this.#write({ kind: decision, id }, disk);

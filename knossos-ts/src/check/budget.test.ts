@@ -157,7 +157,7 @@ test('a stale read after 50,000 writes is explained with the operations near it'
 });
 
 test.each([
-  // A register gets a short proof at once. For an unknown data type, the history shrinks step by step.
+  // A register gets a short proof immediately. For any other data type, the history is shrunk step by step.
   ['a register', casRegister(null), 2_000, 0],
   ['another object', { ...casRegister(null), isRegister: false }, 20, 10_000],
 ] as const)(

@@ -81,12 +81,12 @@ test('events with the same time are concurrent unless ties are ordered', () => {
   };
 
   expect(judged([1, 2, 3, 4, 5, 6])).toEqual([false, 0]);
-  // The first write may come after the second one, or the read before the second one.
+  // A tie lets the two writes swap places, or lets the read precede the second write.
   expect(judged([1, 3, 3, 4, 5, 6])).toEqual([true, 2]);
   expect(judged([1, 2, 3, 4, 4, 6])).toEqual([true, 2]);
   expect(judged([7, 7, 7, 7, 7, 7])).toEqual([true, 6]);
   expect(judged([7, 7, 7, 7, 7, 7], 'ordered')).toEqual([false, 6]);
-  // A tie within one operation, or across a backward time step, does not affect the order of two operations.
+  // Ties within one operation, and equal times separated by a backward time step, do not make operations concurrent.
   expect(judged([1, 1, 2, 2, 3, 3])).toEqual([false, 6]);
   expect(judged([3, 2, 3, 2, 3, 2])).toEqual([false, 0]);
 });

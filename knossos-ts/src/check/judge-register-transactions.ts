@@ -38,7 +38,10 @@ import type { Counterexample } from '../verdict.ts';
 import { toCounterexample } from './anomaly-counterexample.ts';
 import { interpretOperations, type Interpretation } from './interpret-operations.ts';
 
-/** A legal order, or the state of the failed search. In that case, `tried.sources` may also hold direct anomalies. */
+/**
+ * Either a legal order or the state of the failed search. After a failure, `tried.sources` may also hold direct
+ * anomalies.
+ */
 export type Ordered = { readonly order: readonly number[] } | { readonly tried: RegisterOrders };
 
 /**
@@ -64,7 +67,7 @@ function* orderRegisters(history: RegisterHistory, last?: number): Generator<voi
   return isLegalOrder(history, known, order) ? { order } : undefined;
 }
 
-/** Whether the initial value applies to every key, as opposed to specifying values per key. */
+/** Whether the initial value is a single value for all keys, rather than a map of values per key. */
 export const isForAllKeys = (initial: Value): boolean => typeof initial !== 'object' || initial === null;
 
 /**
@@ -326,7 +329,8 @@ function lastBefore({ registers, columns }: RegisterInput, end: number): number 
 const maxOperations = 20_000;
 
 /**
- * Anomalies that a single-key explanation misses, because it sees neither the parts of a transaction nor failed ones.
+ * Anomalies that a single-key explanation misses, because it sees neither the individual parts of a transaction nor
+ * failed transactions.
  */
 const missedBySingleKey: ReadonlySet<Anomaly> = new Set(['G1a', 'G1b', 'internal', 'future-read']);
 

@@ -166,7 +166,7 @@ export class KeyTask {
     try {
       return bareCounterexample(dataType, this.#key, operations, at, this.#search?.order(maxOrderWork));
     } catch {
-      // The data type may have thrown on one of the states in that order.
+      // Omit the order, because the data type may have thrown on one of its states.
       return bareCounterexample(dataType, this.#key, operations, at, undefined);
     }
   }

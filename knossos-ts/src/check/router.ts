@@ -159,7 +159,8 @@ export class Router {
     const parts = groupByKeys(history.lists.columns);
     const [only] = parts;
     const largest = parts.reduce((max, { transactions: { length } }) => Math.max(max, length), 0);
-    // Checking the whole history first pays off only if it can save much work on small groups.
+    // If one group holds nearly all transactions, check the groups separately: checking the whole history first would
+    // save little work.
     const isApart = parts.length > 1 && largest > 0.99 * columns.size;
     const whole = isApart ? undefined : yield* judgeListTransactions(this.dataType, only?.key ?? null, history);
     this.#keys = parts.map((part) => keyHistoryFromColumns(columns, history.lists.columns, part));

@@ -57,7 +57,7 @@ describe('a verdict', () => {
     const verdict = checkSync(history, { models: ['sequential'], initial: 0 }).verdicts.get('sequential');
     if (verdict?.valid !== false) throw new Error(`found ${verdict?.valid}`);
     expect(verdict.counterexample.operations.map(({ f, output }) => [f, output])).toContainEqual(['read', 6]);
-    // Without the read, none of these operations need have happened.
+    // Without the read, it is possible that none of these operations took effect.
     const rest = historyOf('?c x 7 5', '?c x 5 6', '?c x 5 7');
     expect(checkSync(rest, { models: 'all', initial: 0 }).holds).toEqual(['linearizable']);
   });

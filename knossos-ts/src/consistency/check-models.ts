@@ -87,7 +87,7 @@ export class ModelsCheck {
     this.#options = options;
     this.#budget = { ...defaultBudget, ...options.budget };
     this.#time = new TimeLimit(this.#budget.milliseconds, options.signal);
-    // For single operations, the levels follow from sequential consistency and linearizability.
+    // In a history of single operations, the isolation levels follow from sequential consistency and linearizability.
     const forLevels = requestedLevels(options).length > 0 ? (['sequential'] as const) : [];
     this.#wanted = new Set([...requestedModels(options), ...forLevels]);
   }

@@ -46,7 +46,7 @@ export function addVerdicts(verdicts: Verdicts, analysis: TransactionAnalysis): 
   ] as const) {
     const verdict = analysis.verdicts.get(name);
     if (verdict !== undefined && verdict.valid !== 'unknown') verdicts.set(model, asModel(model, verdict));
-    // No search can decide it either.
+    // Without real time, the search cannot decide the model either.
     else if (verdict?.detail === needsRealTime) verdicts.set(model, { ...verdict, reason: 'error' });
   }
 }

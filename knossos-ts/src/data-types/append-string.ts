@@ -75,8 +75,8 @@ function shorten(value: Value): string {
 const maxShownLength = 60;
 
 /**
- * Drops indeterminate appends and puts whose text occurs in no get. They need not have happened: in a legal order no
- * get comes between such an operation and the next put, which removes the text.
+ * Drops indeterminate appends and puts whose text occurs in no get. They can be assumed not to have happened: in a
+ * legal order, no get comes between such an operation and the next put, which removes the text.
  */
 function withoutUnseenTexts(operations: readonly Operation[]): readonly Operation[] {
   if (!operations.some(({ type }) => type === 'info')) return operations;

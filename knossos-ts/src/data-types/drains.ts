@@ -49,7 +49,7 @@ function dequeuesOf(drain: Operation, seen: readonly Value[], isAlone: boolean):
     ...drain,
     id: id + (index + 1) / scale,
     f: 'dequeue',
-    // If nothing else runs at the same time, their timestamps already define the order.
+    // If no other operation overlaps the drain, the positions of its dequeues already define their order.
     input: type === 'ok' && !isAlone ? { drain: id, place: index } : null,
     output,
     ...(isAlone && type === 'ok' ? { called: called + index * turn, returned: called + (index + 0.5) * turn } : {}),

@@ -61,8 +61,8 @@ export const foundEmpty = ({ f, type, output }: Operation): boolean =>
   f === 'dequeue' && type === 'ok' && output === null;
 
 /**
- * Drops indeterminate enqueues whose value no dequeue returned. Such an enqueue need not have happened, nor need any
- * indeterminate dequeue that would have taken its value.
+ * Drops indeterminate enqueues whose value no dequeue returned. Such an enqueue can be assumed not to have happened,
+ * along with any indeterminate dequeue that would have taken its value.
  */
 export function withoutUntaken(operations: readonly Operation[]): readonly Operation[] {
   const indeterminate = operations.filter(({ f, type }) => f === 'enqueue' && type === 'info');
@@ -90,7 +90,8 @@ export function queueReader(history: readonly Operation[]): (operation: Operatio
   return (operation) => {
     const { f, type, output } = operation;
     if (f === 'drain' && type === 'ok' && (output === ':exhausted' || output === 'exhausted')) {
-      // If no drain lists its values, this one may have taken some as well.
+      // Treat the drain as empty only if other drains list their values. Otherwise it may have taken values without
+      // listing them.
       areListed ??= history.some((other) => other.f === 'drain' && isList(other.output) && other.output.length > 0);
       if (areListed) return { ...operation, output: [] };
     }

@@ -135,8 +135,8 @@ const isSeen = (lists: ReadonlyMap<ValueKey, Seen>, { key, value = null }: Micro
   lists.get(valueKey(key))?.elements.has(valueKey(value)) === true;
 
 /**
- * Drops indeterminate appends that no read observed. In a legal order no read of that list follows them, so they need
- * not have happened. An indeterminate transaction is dropped if none of its appends was observed.
+ * Drops indeterminate appends that no read observed. In a legal order no read of that list follows them, so they can be
+ * assumed not to have happened. An indeterminate transaction is dropped if none of its appends was observed.
  */
 function withoutUnseenAppends(operations: readonly Operation[]): readonly Operation[] {
   if (!operations.some(({ type }) => type === 'info')) return operations;

@@ -119,8 +119,8 @@ function guessed(dataType: DataType<unknown>, operations: readonly Operation[]):
 }
 
 /**
- * Adds a dequeue that finds the queue empty at the end, although it still holds more values than dequeues with an
- * unknown outcome may have taken.
+ * Appends a dequeue that wrongly finds the queue empty: the queue still holds more values than the indeterminate
+ * dequeues can have taken.
  */
 function stuck(events: readonly HistoryEvent[]): HistoryEvent[] {
   const many = events.filter(({ type, f }) => type === 'info' && f === 'dequeue').length + 1;

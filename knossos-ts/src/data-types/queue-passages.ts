@@ -1,10 +1,10 @@
 /**
  * Computes when each value may have entered and left a queue.
  *
- * An indeterminate dequeue may have taken any value that no other dequeue returned. It never returns, so the earlier it
- * was called, the more it can explain. And the earlier such a value was certainly in the queue, the earlier it must
- * leave, so that a later value can leave or the queue can be empty. These values are therefore matched to these
- * dequeues in order, first to first: if any assignment explains the history, this one does.
+ * An indeterminate dequeue may have taken any value that no other dequeue returned. It never returns, so a dequeue that
+ * was called earlier can explain more. Likewise, a value that entered the queue earlier must leave earlier, so that a
+ * later value can leave or the queue can be empty. The unreturned values are therefore matched to the indeterminate
+ * dequeues in order. If any assignment explains the history, this one does.
  */
 import type { Operation, Value } from '../history/operation.ts';
 

@@ -37,7 +37,7 @@ test('supports more pending operations than fit into one word of a bit set', () 
   for (let process = 0; process < 80; process++) script.ok(process, 'write');
 
   expect(legal(pairOperations(script.does(100, 'read', null, 79).events))).toBe(true);
-  // 71, 13, 71: one of the two values would have had to be written twice.
+  // To read 71, then 13, then 71 again, one of the two values would have to be written twice.
   expect(legal(pairOperations(stale.does(100, 'read', null, 71).events))).toBe(false);
 });
 
@@ -71,7 +71,7 @@ test('an indeterminate write is kept if a failed cas depends on it', () => {
 });
 
 test('a write of the current value is not read-only, so it can be linearized later', () => {
-  // The second write of 5 is needed after the write of 6. If it counted as read-only, it would be used up before.
+  // The second write of 5 must come after the write of 6. If it counted as read-only, it would be linearized too early.
   const script = new Script().does(1, 'write', 5, null).invoke(2, 'write', 5);
   script.does(3, 'write', 6, null).does(4, 'read', null, 6).does(4, 'read', null, 5).ok(2, 'write');
 
@@ -155,7 +155,7 @@ test(`a data type whose operations accumulate is judged correctly (seed ${seed})
 });
 
 test.each([8, 9, 10])('keeps both paths to the same state: reads of 6 and then %i', (sum) => {
-  // 6 is 2 + 4 or 3 + 3; the rest is then 3 and 3, or 2 and 4.
+  // The first read of 6 can be 2 + 4 or 3 + 3, which leaves 3 and 3, or 2 and 4, for the second read.
   const script = new Script();
   for (const [process, amount] of [2, 4, 3, 3].entries()) script.invoke(process, 'add', amount).info(process, 'add');
   const history = pairOperations(script.does(9, 'read', null, 6).does(9, 'read', null, sum).events);

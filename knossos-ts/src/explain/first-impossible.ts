@@ -124,9 +124,9 @@ class Prefixes {
   }
 
   /**
-   * Converts operations to prefix bounds. The operations before `from` have a legal order, and those called before `to`
-   * returned have none. The latter may depend on results that arrived after `to` returned, such as the refusal of a cas
-   * whose value had already been read.
+   * Converts operations to prefix bounds. The operations before `from` have a legal order, and the operations called
+   * before `to` returned have none. That violation may depend on results that arrived after `to` returned, such as the
+   * refusal of a cas whose value had already been read.
    */
   violated(from: Operation | undefined, to: Operation | undefined): Violated {
     const low = this.indexOf(from) ?? 0;

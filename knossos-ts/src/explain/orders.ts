@@ -125,8 +125,8 @@ export interface Orders {
   /** The other maximal legal orders, longest first. */
   readonly deadEnds: readonly LegalOrder[];
   /**
-   * Pairs that only real time rules out: `early` was legal at some point of an order, but had to wait for `late`, which
-   * returned before `early` was called.
+   * Pairs whose order is ruled out only by real time: `early` was legal at some point of an order, but had to wait for
+   * `late`, which returned before `early` was called.
    */
   readonly keptOut: readonly { readonly early: Operation; readonly late: Operation }[];
 }

@@ -128,8 +128,8 @@ export class FirstWrites {
     const [key, value] = [valueKey(written.key), valueKey(written.value)];
     let writes = this.#keys.get(key);
     if (writes === undefined) this.#keys.set(key, (writes = { changed: Infinity, attempts: new Map() }));
-    // A counter read may include a pending add, whereas a register read of another value says nothing about a pending
-    // write.
+    // An add counts from its call, because a counter read may include a pending add. Other writes count from their
+    // return, because a register read of a different value says nothing about a pending write.
     if (type !== 'fail') writes.changed = Math.min(writes.changed, f === 'add' ? called : returned);
     writes.attempts.set(value, Math.min(writes.attempts.get(value) ?? Infinity, called));
   }
@@ -138,7 +138,7 @@ export class FirstWrites {
   isInitialRead({ f, called, returned }: Operation, { key, value }: Touch): boolean {
     const writes = this.#keys.get(valueKey(key));
     if (writes === undefined) return true;
-    // `--init` applies to every key, so exclude values that a transaction writes to this key later.
+    // `--init` applies to every key, so for a transaction, exclude values that are written to this key at any time.
     const isUnwritten = [value, ...elementsOf(value)].every((one) => {
       const attempt = writes.attempts.get(valueKey(one));
       return attempt === undefined || (f !== 'txn' && returned < attempt);

@@ -44,7 +44,8 @@ test.each(['list', 'register'] as const)(
     for (let seed = 1; seed <= sampleSize(100, 400, 20_000); seed++) {
       const random = seeded(seed);
       const { events: drawn } = tinyHistory(random, shape);
-      // A file is undecided unless a read succeeds, and for lists that must be after the first append was invoked.
+      // A file stays undecided unless a read succeeds. For lists, that read must come after the first append was
+      // invoked.
       const firstAppend = drawn.findIndex(({ value }) => JSON.stringify(value).includes('"append"'));
       const later = drawn.slice(Math.max(0, firstAppend));
       if (!later.some(({ type, value }) => type === 'ok' && JSON.stringify(value).includes('"r"'))) continue;

@@ -68,7 +68,8 @@ export class ModelChoice {
     const detected = this.#detector.detection;
     const isRelated = this.#detector.sharesUpdatesWith(model);
     if (this.#named === undefined) {
-      // Writes or cas operations identify a register. The check ignores everything after an unknown operation anyway.
+      // Writes or cas operations identify a register even if some functions are unknown, because the check ignores
+      // everything after an unknown operation.
       const isRegister = model === 'cas-register' && isRelated && this.#detector.unknownTo(model).length > 0;
       const isCertain = detected.fit === 'exact' || isRegister;
       const why = `The model was detected automatically; if the store should satisfy it, use --model ${model}`;

@@ -53,7 +53,7 @@ export async function orderFile(path: string, options: ReadOptions, limits: Sort
     const counts = await readEvents(reading, limits.pace, (event) => {
       const fields = event.value as EventFields;
       const hasIndex = order === 'index' || order?.by === 'index';
-      // A nemesis event without a timestamp stays behind the previous event.
+      // A nemesis event without a timestamp sorts directly after the previous event.
       last = hasIndex ? event.index : isNoTime(fields['time']) ? last : event.time;
       const process = event.process === 'nemesis' ? -1 : event.process;
       if (process >= 0) logs.add(process, event.time);
@@ -259,7 +259,7 @@ export class ConcatenationDetector {
   }
 
   get isConcatenated(): boolean {
-    // The map is ordered by first event. `before` is the latest time in the complete blocks.
+    // The map is ordered by first event. `before` is the latest time in the blocks that have already ended.
     let [last, from, to, before] = [-1, Infinity, -Infinity, -Infinity];
     for (const span of this.#spans.values()) {
       if (span.first > last) {

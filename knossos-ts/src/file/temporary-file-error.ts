@@ -56,8 +56,8 @@ export async function withTemporaryFiles<T>(
 }
 
 /**
- * Whether the error concerns a temporary file. Every failed write does, because no other files are written. A missing
- * file in the same folder may be the history.
+ * Whether the error concerns a temporary file. A failed write always does, because no other files are written. A
+ * missing file may not, because the history can be in the same folder.
  */
 function concernsTemporaryFile(error: unknown, parent: string): error is NodeJS.ErrnoException {
   if (!(error instanceof Error)) return false;

@@ -145,7 +145,7 @@ function lineOf({ fields, write, noise }: Notation, index: number, random: Rando
   return line.slice(0, at) + pick(random, noise) + line.slice(at + Math.floor(random() * 2));
 }
 
-/** Lines are only scanned if some text follows them. */
+/** Padding, because a line is only scanned if some text follows it. */
 const scanned = ' '.repeat(40);
 
 /** Returns each event with its line and written time, up to and including the first error. */

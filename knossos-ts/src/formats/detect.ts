@@ -134,10 +134,11 @@ function isAboutSingleObject({ f, value }: HistoryEvent): boolean | undefined {
 const isPair = (value: Value): value is readonly [Value, Value] => isList(value) && value.length === 2;
 
 /**
- * Distinguishes our own events from Jepsen's maps in JSON. Both may have the same fields in any order, so the
- * completions decide: ours contain results, while Jepsen's repeat the input, as does the output of `convert --to json`.
+ * Whether the JSON text holds our own events rather than Jepsen's maps. Returns undefined if its start means the same
+ * in both formats.
  *
- * Whether the text holds our own events. Returns undefined if its start means the same in both formats.
+ * Both formats may have the same fields in any order, so the completions decide. Ours contain results, while Jepsen's
+ * repeat the input, as does the output of `convert --to json`.
  */
 function areOurEvents(head: string): boolean | undefined {
   const maps = readLeadingMaps(head).filter(({ process, f, value }) => !isNonClient(process, f, value));
@@ -161,14 +162,17 @@ function areOurEvents(head: string): boolean | undefined {
     }
   }
   if (maps.some((map) => !('key' in map))) return false;
-  // A result may equal the input, such as the count after a first add of 1. In that case the field order identifies the
-  // writer.
+  // A result may happen to equal the input, such as the count after a first add of 1. In that case the field order
+  // identifies the format.
   if (repeats) return hasKeyFirst(first);
   // In Jepsen's maps keys are part of the values, except for transactions.
   return maps.some(({ f, key = null }) => f !== 'txn' && key !== null) ? true : undefined;
 }
 
-/** Our own events have the key before the value; in Jepsen's maps, as we write them, it follows the value. */
+/**
+ * Whether the key comes before the value, as in our own events. When we write Jepsen's maps, the key comes after the
+ * value.
+ */
 function hasKeyFirst(map: JsonRecord): boolean {
   const names = Object.keys(map);
   return names.indexOf('key') < names.indexOf('value');

@@ -65,7 +65,8 @@ export class ExactTimes {
       this.#origin = exact;
     }
     const since = difference(exact, this.#origin);
-    // Some clocks count from 1970 and others from their own start. Times of the second kind are treated as earlier.
+    // A file may mix clocks that count from 1970 with clocks that count from their own start. Times from the latter are
+    // treated as earlier.
     if (this.#isPlain) return isFar ? since + originOffset : rounded;
     return isFar || Math.abs(since) <= Number.MAX_SAFE_INTEGER ? since : rounded - originOffset;
   }

@@ -35,7 +35,7 @@ type TextKind = 'history' | 'log' | 'unnamed-log';
 /** Detects the kind of text, or returns undefined if none matches. A log starts with lines that are not operations. */
 export function historyTextKind(head: string): TextKind | undefined {
   if (startsOperation.test(head)) return 'history';
-  // The error of an event in EDN or JSON may quote a log.
+  // Rule out EDN and JSON first, because the error in one of their events may quote a log line.
   if (/^[\s[(]*(?:[{;^]|#\S)/.test(head)) return undefined;
   if (afterLogger.test(head)) return 'log';
   if (afterPrefix.test(head)) return 'unnamed-log';

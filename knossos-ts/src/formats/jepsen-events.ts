@@ -285,7 +285,7 @@ class OmittedInput {
   findMissing(f: string, hasInput: boolean, line: number): number | undefined {
     if (writers.has(f)) return hasInput ? undefined : line;
     if (!adders.has(f)) return undefined;
-    // A counter that is only ever incremented by one needs no amounts, but then no add may have one.
+    // A counter that is only incremented by one may omit the amounts, but then it must omit all of them.
     if (hasInput) this.#added ??= line;
     else this.#bare ??= line;
     return this.#added === undefined ? undefined : this.#bare;

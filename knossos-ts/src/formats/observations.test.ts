@@ -103,7 +103,7 @@ const cases: readonly (readonly [valid: boolean, model: DataTypeName, calls: rea
       ['dequeue', null, 'fail', null, ':empty'],
     ],
   ],
-  // Results are interpreted, not assumed.
+  // The result determines whether a cas swapped; an ok completion alone does not.
   ...[false, ':fail', { swapped: false }, { swapped: false, current: 1 }].flatMap(
     (result): [boolean, DataTypeName, readonly Call[]][] => [
       [true, 'cas-register', [wrote(1), ['cas', [0, 2], 'ok', result], read(1)]],
@@ -133,7 +133,7 @@ const cases: readonly (readonly [valid: boolean, model: DataTypeName, calls: rea
       ['dequeue', null, 'ok', 3],
     ],
   ],
-  // Transactions have many names.
+  // Transactions are recognized under any function name.
   ...[
     ['write', 'read'],
     ['txn', 'txn'],

@@ -6,8 +6,8 @@ import { getHeapStatistics } from 'node:v8';
 import { HistoryError } from '../history/history-error.ts';
 
 /**
- * Returns the error for a truncated file. Unlike in an event log, the torn end cannot be dropped: a read in the file
- * may have observed a write in the missing part.
+ * Returns the error for a truncated file. Unlike in an event log, the incomplete end cannot be dropped: a read in the
+ * file may have observed a write in the missing part.
  */
 export const cutOff = (torn: Error): HistoryError =>
   new HistoryError(

@@ -129,7 +129,8 @@ function compareLevels(text: string, history: TinyHistory, shape: Shape, ties: '
   for (const level of isolationLevels) {
     const { form, base } = rankOf.get(level)!;
     const allowed = isAllowed(levelAt({ form: Math.min(form, 1), base }), history, shape, { anomalies: direct });
-    // Real-time order implies session order. Beyond that, nothing is known about it.
+    // Real-time order includes session order, so a session violation also violates the strong form. Otherwise the
+    // strong form is unknown.
     const expected = form === 2 && allowed === true ? 'unknown' : allowed;
     const found = levels.get(level);
     must(expected === undefined || found === expected, () => `${level} is ${expected}, found ${found}:\n${text}`);

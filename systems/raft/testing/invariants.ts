@@ -68,7 +68,7 @@ export class Invariants {
     for (let index = this.committed.length + 1; index <= node.commitIndex; index++)
       this.committed.push(node.log.at(index));
     const known = this.committed[node.commitIndex - 1];
-    // By Log Matching the same term means the same log up to there.
+    // By Log Matching, equal terms at this index imply identical logs up to it.
     invariant(
       known === undefined || node.log.termAt(node.commitIndex) === known.term,
       () => `State Machine Safety: ${node.self} committed another entry at ${node.commitIndex}`,

@@ -20,7 +20,7 @@ export const mutation: Mutation<TestCluster> = {
     cluster.request('n1', write(session, 3, 2));
     cluster.deliver('n1', 'n2', 'update');
     cluster.deliver('n1', 'n2', 'update');
-    // The tail gets the first one, and n1 compacts its log.
+    // The tail receives only the first update, and n1 compacts its log.
     cluster.release(cluster.intercept('n2', 'n3').slice(0, 1));
     cluster.settle('update', 'acknowledge');
     cluster.cut('n2', 'n3');

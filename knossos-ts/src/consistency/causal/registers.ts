@@ -65,7 +65,7 @@ export function visitPrecedingWrites(
   for (let number = 0; number < chains.length; number++) {
     const chain = chains[number] as number;
     const limit = at[read * stride + chain] as number;
-    // The source already includes this part of the chain.
+    // Skip the chain if its writes that precede the read also precede the read's source.
     if (limit === 0 || (own >= 0 && limit === at[own * stride + chain])) continue;
     const writes = writesOf[of]![number] as ChainWrites;
     let last = countUpTo(writes, limit) - 1;

@@ -261,7 +261,7 @@ function lostWrites(writes: Writes, final: Value): Operation[] {
     return !isReplaced && !writes.replaced.has(producedKey(write));
   });
   if (lost.length > 0 || writes.isList || writes.all.some(({ type }) => type === 'info')) return lost;
-  // The final value may have been written several times, the last time after all other writes.
+  // The final value may have been written several times, so compare with the last of those writes to return.
   const left = Math.max(...writes.all.map((write) => (surviving.has(producedKey(write)) ? write.returned : -Infinity)));
   const newer = writes.all.filter((write) => write.called > left && !writes.replaced.has(producedKey(write)));
   return newer.toSorted((one, other) => other.returned - one.returned).slice(0, 1);

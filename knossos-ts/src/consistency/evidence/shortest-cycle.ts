@@ -25,7 +25,7 @@ export function shortestCycle(
     if (++found === maxTries || best.length === 2) break;
   }
   if (best === undefined) throw new Error('No order was found, although the graph has no cycle');
-  // Start at an operation, because versions of lists are skipped.
+  // Rotate the cycle to start at an operation, because the explanation skips list versions.
   const start = best.findIndex(({ from }) => from < index.operations.length);
   return explainer.edgesFor([...best.slice(start), ...best.slice(0, start)]);
 }

@@ -108,7 +108,7 @@ class Saturation {
     let read = 0;
     let own = 0;
     const visit = (write: number): void => {
-      // For a read of the initial value, there is already an edge from the read to the write, and so a cycle.
+      // Reads of the initial value are skipped: they already have an edge to the write, which closes a cycle.
       if (!isBefore(this.#clocks, write, own)) this.#add(write, own, read, 'seen-before-source');
     };
     for (read = 0; read < source.length; read++) {
@@ -164,7 +164,7 @@ class Saturation {
       if (!isImplied) this.#add(read, write, read, 'read-before-overwrite');
       return;
     }
-    // A cas is the first write after its own source, so it also precedes the next ones.
+    // A cas is itself the first write after its source, so skip it and order it before the next write.
     for (const column of this.#clocks.writesOf[this.#index.key[own] as number] ?? []) {
       const position = this.#firstAfter(column, own);
       const later = column.vertices[column.vertices[position] === read ? position + 1 : position];
@@ -182,7 +182,7 @@ class Saturation {
     if (column === writes.chain) return countUpTo(writes, minPosition);
     let low = 0;
     let high = writes.vertices.length - 1;
-    // Usually there is none.
+    // Fast path: usually no write in the chain follows `own`.
     if ((at[(writes.vertices[high] as number) * stride + column] as number) < minPosition) return high + 1;
     while (low < high) {
       const middle = (low + high) >> 1;

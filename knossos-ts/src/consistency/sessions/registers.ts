@@ -79,7 +79,7 @@ export function checkMonotonicReads(index: HistoryIndex): Outcome {
 
 /**
  * Builds the violation for a non-monotonic read. `newest` is a newer write that the process had already observed. If
- * the read returned the initial value, it is -1, which matches any write.
+ * the read returned the initial value, `newest` is -1, which matches any write.
  */
 function nonMonotonicRead(index: HistoryIndex, newest: number, read: number): Outcome {
   const { source, key } = index;
@@ -122,7 +122,7 @@ function staleRead(index: HistoryIndex, process: number, { read, newer, observed
   const back = explainer.beforeSource(newer, source, read, 0);
   if (source === initially) return { valid: false, cycle: [explainer.fromInitial(newer), back] };
   if (observed === undefined) return { valid: false, cycle: [...(explainer.path(source, newer) ?? []), back] };
-  // Use only operations on this key. A path via other keys might be shorter, but the guarantee does not cover them.
+  // Use only operations on this key. A path via other keys might be shorter, but the guarantee applies per key.
   const observer = index.source.findIndex(
     (seen, vertex) => seen === observed && vertex <= newer && index.session[vertex] === process,
   );

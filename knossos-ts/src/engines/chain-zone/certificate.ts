@@ -16,9 +16,9 @@ export interface Certificate {
   /** The operation that completes the proof: the last to return among the operations that observed a value. */
   readonly offender: number;
   /**
-   * The key operations of the proof. For `order`, the operation that was called late, then the operation on a higher
-   * level that returned before that call. For zone conflicts, [early, late] of one block and then of the other, with
-   * `absent` for the initial write.
+   * The central operations of the proof. For `order`, these are an operation that was called late and an operation on a
+   * higher level that returned before that call. For zone conflicts, they are [early, late] of one block and then of
+   * the other, with `absent` for the initial write.
    */
   readonly pivots: readonly number[];
 }

@@ -29,9 +29,9 @@ export interface Candidate {
   readonly free: Int32Array;
   readonly seen: Int32Array;
   /**
-   * The state before the last operation, as long as no operation has depended on the state after it. `busy` means that
-   * an operation has. `hiding` means that none has, but the last operation freed others, as any blind operation in its
-   * place would.
+   * The state before the last operation, as long as no operation has depended on the last operation's effect. Once one
+   * has, this is `busy`. It is `hiding` if none has but the last operation freed others, which any blind operation in
+   * its position would also have done.
    */
   idle: number;
   /**

@@ -73,8 +73,8 @@ export class PortfolioSearch implements Search {
   }
 
   /**
-   * Blames the last return. With lookahead, the operation that ruled out a state may come after the point where the
-   * search got stuck.
+   * Reports the violation at the last return. With lookahead, the operation that ruled out a state may come after the
+   * point where the search got stuck.
    */
   #violationAtEnd(): SearchResult {
     const { returns, operations } = this.#plan;
@@ -107,7 +107,7 @@ export class PortfolioSearch implements Search {
     return this.#further.order(work);
   }
 
-  /** The search that got further. If either has found a complete order, this is that search. */
+  /** The search that has progressed further. If either search has found a complete order, that one is returned. */
   get #further(): DepthFirst | BreadthFirst {
     const [depth, breadth] = [this.#depth, this.#breadth];
     return breadth !== undefined && breadth.reached.events > depth.reached.events ? breadth : depth;

@@ -69,8 +69,8 @@ export class Windows {
       const result = this.#search.advance(Math.min(until - this.work, maxWork - this.#search.work));
       if (result?.legal === false) return result;
       if (result === undefined && this.#search.work < maxWork) continue;
-      // After a legal window, try the next size. After one that hit its work limit, stop, because larger ones would
-      // too.
+      // If the window was legal, try the next size. If it hit its work limit, stop, because larger windows would hit
+      // theirs too.
       this.#size = result === undefined ? this.#sizes.length : this.#size + 1;
       this.#spent += this.#search.work;
       this.#search = undefined;

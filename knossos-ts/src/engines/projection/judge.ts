@@ -53,7 +53,8 @@ export class Refutation implements Violation {
     const known = operations.find(({ id }) => id === this.#found.impossible);
     const refute = (some: readonly Operation[]): Generator<void, Operation | undefined> => this.#findOffender(some);
     const last = yield* firstImpossible(this.#dataType, operations, { to: known }, { refute });
-    // A proof may need operations whose results came later.
+    // Rebuild an unverified proof even if the offending operation is unchanged, because it may need results that
+    // arrived later.
     if (last === undefined || (last === known && this.#found.verified)) return;
     const found = yield* findViolatedKey(this.#dataType, this.#initial, knownAt(last, operations));
     this.#found = found?.impossible === last.id ? found : yield* explainFirst(this.#dataType, key, operations, last);

@@ -6,7 +6,7 @@ import { describeCall } from '../phrases.ts';
 import { mayHaveHappened, type DirectViolation, type Suspected } from './violation.ts';
 
 interface Change {
-  /** The position from which the change may count, or by which it must count. */
+  /** The position of the add's call (it may count from then on) or of its return (it must count by then). */
   readonly at: number;
   readonly amount: Count;
 }

@@ -200,7 +200,7 @@ function findCover({ called, returned }: Operation, { all, untaken }: Passages):
       if (slowest === undefined || (all[next] as Passage).outCalled > slowest.outCalled) slowest = all[next];
     }
     if (slowest === undefined) break;
-    // Of the values that no dequeue returned and that stay until the end, the first has the shortest explanation.
+    // If several unreturned values stay in the queue until the end, pick the first, which has the shortest explanation.
     cover.push(slowest.rank >= 0 && slowest.outCalled > returned ? (enough ?? slowest) : slowest);
     moment = slowest.outCalled;
   }
@@ -272,6 +272,6 @@ const showValues = (values: readonly Passage[]): string =>
 const describeTakers = ({ length }: readonly Operation[]): string =>
   length === 0 ? 'no indeterminate dequeue' : `at most ${pluralize(length, 'indeterminate dequeue')}`;
 
-/** Describes the first value that no dequeue returned. */
+/** Explains why a value that no dequeue returned is still in the queue. */
 const describeAbsence = ({ dequeue }: Passage): string =>
   dequeue === undefined ? 'was never dequeued' : 'cannot have been dequeued by then';

@@ -62,7 +62,7 @@ export function judgeLevels(
   if (isAcyclic(graph, strictestRules(known))) return { levels: levelsBy(({ base }) => base < floor), cycles: [] };
   const verdicts: LevelVerdict[][] = [];
   const cycles: LevelCycle[] = [];
-  // Only this search visits all transactions. Its result includes the suspects of every form.
+  // Only the first search visits all transactions. Its result includes the suspects of every form.
   let widest: readonly number[] | undefined;
   const suspectsIn = (order: number): Selection =>
     findSuspects(
@@ -91,8 +91,8 @@ export function judgeLevels(
       const steps = findShortestCycle(graph, rules, among);
       const found = steps === undefined ? findWriteConflictCycle(graph, rules, among) : { steps };
       if (found !== undefined) cycles.push({ level: levelAt({ form, base }), ...found });
-      // Ruling out snapshot isolation may take the version orders of several keys. Report the cycle that violates
-      // serializability instead.
+      // Snapshot isolation may be ruled out only by the version orders of several keys together, with no single cycle
+      // to show. In that case, report the cycle that violates serializability.
       const skew =
         found === undefined && isSnapshot
           ? findShortestCycle(graph, { ...rules, isSnapshot: false }, among)

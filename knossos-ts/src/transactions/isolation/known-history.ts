@@ -14,7 +14,7 @@ export interface Positions {
   readonly returned: Int32Array;
   /** 1 for each transaction to check. The others must share no key with them. Default: all are checked. */
   readonly isJudged?: Uint8Array;
-  /** Whether the strong levels need explicit process edges, because tied times keep real time from implying them. */
+  /** Whether the strong levels need explicit process edges. With tied times, real time does not imply process order. */
   readonly addsProcessOrder?: boolean;
 }
 

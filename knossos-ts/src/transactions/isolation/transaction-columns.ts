@@ -171,13 +171,12 @@ export interface KeyGroup {
 }
 
 /**
- * Splits transactions into groups that share no key, and can therefore be checked separately.
- *
- * Returns the groups, ordered by their first transaction.
+ * Splits transactions into groups that share no key, and can therefore be checked separately. The groups are ordered by
+ * their first transaction.
  */
 export function groupByKeys(columns: TransactionColumns): readonly KeyGroup[] {
   const { size, firstPart, key, keys } = columns;
-  // The extra slot serves histories without keys.
+  // The extra slot is for histories without keys.
   const parents = new Int32Array(keys.length + 1).map((_, number) => number);
   for (let one = 0; one < size; one++) {
     const first = firstPart.cells[one]!;

@@ -84,7 +84,7 @@ export class ListProofs {
     const isOnOneKey = steps.length === 2 && keys[0] === keys[1];
     if (isOnOneKey && observed.includes('rw') && rules.includes('ww')) return 'lost-update';
     if (classifyCycle(observed) !== 'G2-item' || isSerializable(level)) return nameCycle(observed);
-    // Snapshot isolation allows write skew, so it is ruled out only because two transactions wrote the same key.
+    // Snapshot isolation allows write skew, so this cycle violates it only because two transactions wrote the same key.
     return conflictingWriters === undefined ? nameCycle(rules) : 'no-order';
   }
 

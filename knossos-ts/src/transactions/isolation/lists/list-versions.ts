@@ -139,7 +139,7 @@ class Numbering {
       else if (this.#hasRead(writer, key, (length) => length >= whole)) updates.push(write);
       else others.push(write);
     }
-    // A longer read contains elements of failed appends, so it is not the same version.
+    // Match the length exactly: a longer read contains elements of failed appends, so it saw a different version.
     const conflictingWriters = [...new Set(updates.map((write) => owner.cells[write] as number))].filter((writer) =>
       this.#hasRead(writer, key, (length) => length === whole),
     );

@@ -118,8 +118,8 @@ export class ListVerifier {
   }
 
   /**
-   * Verifies a ww edge: some read has the first's element without or before the second's, or the first appended while
-   * missing the second's element.
+   * Verifies a ww edge. It holds if some read contains an element of `first` and has an element of `second` later or
+   * not at all. It also holds if `first` appended to the key and missed an element of `second`.
    */
   #isReplaced(first: Operation, second: Operation, key: ValueKey, isMissed: boolean): boolean {
     const [earlier, later] = [this.#ownedBy(first, key), this.#ownedBy(second, key)];

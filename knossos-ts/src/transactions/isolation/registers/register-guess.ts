@@ -168,11 +168,11 @@ export interface BlockTimes {
 const maxSweeps = 100;
 
 /**
- * Narrows the window in which each transaction can have taken effect under strict serializability: after the invocation
- * of transaction `from` and before the invocation of transaction `to`. The blocks of a key cannot overlap (Gibbons &
- * Korach 1997), so each window constrains others, across all keys.
+ * Computes the window in which each transaction can have taken effect under strict serializability: after the
+ * invocation of transaction `from` and before the invocation of transaction `to`. The times of the transactions in
+ * `free` are ignored.
  *
- * Computes the windows, ignoring the times of the transactions in `free`.
+ * The blocks of a key cannot overlap (Gibbons & Korach 1997), so each window narrows other windows, across all keys.
  */
 export function narrow(
   sources: RegisterSources,

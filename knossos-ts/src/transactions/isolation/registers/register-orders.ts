@@ -207,16 +207,17 @@ function findSessions({ size, previous }: TransactionColumns): Int32Array {
 
 const maxTransactions = 1_200;
 /**
- * A larger set is first cut down to the core of its refutation. That is faster, but may miss a smaller contradiction.
+ * A set with more transactions than this is first reduced to the core of its refutation. That is faster, but may miss a
+ * smaller contradiction.
  */
 const maxWithoutCore = 100;
 
 /**
- * Shrinks a set of transactions that has no legal order, using only their real-time intervals. Neighbors are added
- * until the set is contradictory on its own. Then chunks are removed from either end while it stays so (delta
- * debugging).
+ * Returns a small set of transactions that has no legal order, or undefined if it would need too many. Uses only the
+ * transactions' real-time intervals.
  *
- * Returns a small contradiction, or undefined if it would need too many transactions.
+ * Neighbors are added until the set is contradictory on its own. Then chunks are removed from either end as long as it
+ * stays contradictory (delta debugging).
  */
 export function smallestContradiction(
   orders: RegisterOrders,
