@@ -12,7 +12,7 @@ const periods = [20, 50, 100, 200].map(milliseconds);
 /** Maximum drift, as a fraction, if the claim sets no limit. This is far worse than any real quartz clock. */
 const defaultMaxDrift = 0.1;
 
-/** Targets only the leader half of the time, because guarantees that depend on clocks are enforced by the leader. */
+/** Half of the time, targets just the leader, because the leader enforces the guarantees that depend on clocks. */
 function chooseTargets(view: NemesisView): NemesisView['nodes'] {
   const { nodes, random } = view;
   const leader = random.chance(0.5) ? choose('primary', view, nodes) : null;

@@ -82,8 +82,8 @@ const transfer: NemesisVariant = {
 };
 
 /**
- * Sends a membership change to the current leader, even if it has no majority. The request is `hasty`, so that a change
- * known only to a deposed leader can conflict with the changes of the next one.
+ * Sends a membership change to the current leader, even if it has no majority. The request does not wait for the change
+ * to commit (`hasty`), so a change known only to a deposed leader can conflict with the changes of the next leader.
  */
 const request: ChurnHook = (free, view, { variants }) => {
   const { nodes, random, inspections, membership: able } = view;
@@ -92,8 +92,8 @@ const request: ChurnHook = (free, view, { variants }) => {
   const inspection = currentLeader === null ? undefined : inspections.get(currentLeader);
   const isTransferring = faults.some((fault) => fault.kind === 'membership' && fault.leads === true);
   if (inspection === undefined || able === undefined || isTransferring) return null;
-  // This fork gives the same result throughout a run, because a leader cannot transfer leadership during a membership
-  // change.
+  // The forked stream gives the same result throughout a run, so a run uses either transfers or membership changes. A
+  // leader cannot transfer leadership during a membership change.
   if (variants.includes(transfer) && random.fork('hands over').chance(0.25)) {
     const planned = transfer.plan(view);
     return planned?.fault.kind === 'membership' ? { ...planned, fault: { ...planned.fault, hasty: true } } : null;

@@ -85,8 +85,9 @@ const drawMessageFilter = (random: NemesisView['random']): MessageFilter => ({
 });
 
 /**
- * Holds the node's outgoing frames, incoming frames or both, or delays them by up to twice the pace, so that they are
- * stale on arrival. Half of the time it affects only some message types, so that other messages overtake them.
+ * Holds the node's outgoing frames, incoming frames or both, or delays them by up to twice the system's longest
+ * timeout, so that they are stale on arrival. Half of the time it affects only some message types, so that other
+ * messages overtake them.
  */
 const strike: Nemesis['strike'] = (node, view, { pace }) => {
   const { nodes, random } = view;
@@ -108,7 +109,10 @@ function planAround(view: NemesisView, side: NemesisView['nodes'], weather: Inte
   return { fault: { kind: 'packets', links, weather }, targets, nodes: side };
 }
 
-/** Holds the frames to these nodes, from them or both, or delays the frames past the nodes' timeouts. */
+/**
+ * Holds the incoming frames of these nodes, their outgoing frames or both, or delays the frames past the nodes'
+ * timeouts.
+ */
 const sideline: ChurnHook = (side, view, { pace }) => {
   const { nodes, random } = view;
   if (side.length === nodes.length) return null;

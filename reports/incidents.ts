@@ -1,6 +1,6 @@
 /**
- * Provides the incidents of a run. Reports from older versions have none, so they are derived from the counterexamples
- * and findings. Derived incidents have no node logs or roles.
+ * Provides the incidents of a run. Reports from older versions contain no incidents, so these are derived from the
+ * counterexamples and findings. Derived incidents have no node logs or roles.
  */
 import type { Operation } from 'knossos-ts';
 import { type Incident, type Interval, keyEvidence } from '../src/report/incident.ts';

@@ -123,7 +123,7 @@ function makeCall(
   if (f === 'read') return { call: { f, key, value: null }, state };
   const value = state.issued + 1;
   const next = { ...state, issued: value };
-  // Until a value has been observed, a cas has nothing to expect, so write instead.
+  // A cas needs an expected value, so write instead until a value has been observed.
   if (f === 'write' || state.seen === null) return { call: { f: 'write', key, value }, state: next };
   const from = random.chance(0.2) ? drawWrongValue(state, state.seen, random) : state.seen;
   return { call: { f, key, value: [from, value] }, state: next };

@@ -30,14 +30,14 @@ export interface Command {
   readonly alias?: string;
   readonly positional?: Positional;
   readonly flags: (choices: Choices) => Flags | Promise<Flags>;
-  /** Each line starts after the name of the program. */
+  /** Example command lines, without the program name. */
   readonly examples: readonly (readonly [line: string, comment: string])[];
   /** Resolves to the exit code. */
   readonly run: (flags: FlagValues, terminal: Terminal) => Promise<number>;
 }
 
 interface Positional {
-  /** The key under which the command finds the argument among its flags. */
+  /** The key under which the argument is stored in the parsed flags. */
   readonly name: string;
   readonly placeholder: string;
   readonly description: string;
@@ -198,7 +198,7 @@ const setup: Commands = {
   },
 };
 
-/** The commands by their heading in the help. */
+/** The commands, grouped by their heading in the help. */
 export const commandGroups: { readonly [title: string]: Commands } = {
   'Run tests': testing,
   'Work with results': results,

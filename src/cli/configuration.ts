@@ -115,7 +115,7 @@ const isSystem = (value: unknown): value is System =>
   typeof value === 'object' && value !== null && 'kind' in value && 'client' in value;
 
 /**
- * Loads the modules that a configuration imports from the running program. A global installation cannot be resolved
+ * Loads this program's own copies of the modules that a configuration imports. A global installation cannot be resolved
  * from the user's folder, and a second copy would break `instanceof` checks on errors.
  */
 const loadPublicModules = async (): Promise<{ readonly [name: string]: unknown }> => ({

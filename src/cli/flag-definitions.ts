@@ -25,7 +25,7 @@ export interface Choices {
   readonly nemeses: readonly string[];
 }
 
-/** Enough for parsing, which ignores the descriptions. */
+/** Empty choices. They suffice for parsing, which ignores the descriptions. */
 export const noChoices: Choices = { systems: [], stores: [], workloads: [], nemeses: [] };
 
 /** Loads the catalogue, which is slow. Only the help needs this. */
@@ -251,7 +251,7 @@ export const matrixFlags = ({ systems, stores, workloads, nemeses }: Choices): F
       `faults to inject, one cell each; join faults with + to combine them, as in kill,partition+kill: ${nemeses.join(', ')} (default: each except none)`,
     ),
     ...faultTiming,
-    // A released flag, but it has no effect on a matrix.
+    // This flag has no effect on a matrix, and is accepted only for backward compatibility.
     schedule: { ...schedule, isHidden: true },
   }),
   ...load,

@@ -29,7 +29,7 @@ export function parseFlags(args: readonly string[], syntax: Syntax): FlagValues 
   return { ...values, [positional.name]: positional.isVariadic === true ? rest : rest[0] };
 }
 
-/** Replaces an alias only if this command has the flag, so that an error shows an unknown flag as it was typed. */
+/** Resolves an alias only if this command has the flag, so that errors quote unknown flags as they were typed. */
 const resolveAlias = (word: string, flags: Flags): string =>
   word.replace(/(?<=^--)[^=]+/, (flag) => (Object.hasOwn(flags, currentFlagName(flag)) ? currentFlagName(flag) : flag));
 

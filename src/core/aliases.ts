@@ -20,7 +20,7 @@ const renamedFlags = aliases({
   'twin-runs': 'control-runs',
 });
 
-/** These stay as they are in stored flags: the record of a matrix keeps its lists under the plural names. */
+/** Synonyms that are not rewritten in stored flags, because a matrix record stores its lists under the plural names. */
 const flagSynonyms = aliases({ 'test-count': 'seeds', systems: 'system', workloads: 'workload', nemeses: 'nemesis' });
 
 const networkKeys = aliases({

@@ -1,6 +1,6 @@
 import type { Json } from './json.ts';
 
-/** A node's view of its own role. The primary is the node with the highest term among those that claim to lead. */
+/** A node's view of its own role. The primary is the self-declared leader with the highest term. */
 export interface Inspection {
   /** The system's own name for the role, such as `leader` or `tail`. */
   readonly role: string;

@@ -10,7 +10,9 @@ export class MachineError extends Error {
 export interface ErrorLocation {
   /** The folder as the user knows it: `store`, `/tmp`. */
   readonly path: string;
-  /** The alternative fix, which follows "or" in messages: `choose another folder with --store DIR`. */
+  /**
+   * A second way to fix the problem, such as `choose another folder with --store DIR`. Messages append it after "or".
+   */
   readonly alternative: string;
 }
 

@@ -29,8 +29,8 @@ export type Fault =
    * Removes the node from the cluster's configuration; healing adds it back. With `leads`, the fault transfers
    * leadership to the node instead, and healing does nothing. Both are requests to the system itself.
    *
-   * With `hasty`, the request is not retried once a leader reports the new configuration, even if it is uncommitted and
-   * the next leader may revert it. With `adds`, a hasty fault requests to add the node instead of removing it.
+   * With `hasty`, retries stop as soon as a leader reports the new configuration, even though it may be uncommitted and
+   * the next leader may revert it. If `adds` is also set, the node is added instead of removed.
    */
   | {
       readonly kind: 'membership';
@@ -108,16 +108,19 @@ export type Result<T> = { readonly ok: true; readonly value: T } | { readonly ok
 
 export type Done<T> = (result: Result<T>) => void;
 
-/** A node's step after which a fault is likely to expose a bug. */
+/** A step of a node after which a fault is likely to expose a bug. */
 export type Trigger =
   /** The node changed its role, gained or lost leadership, or is a leader and changed a list such as its members. */
   | { readonly kind: 'turn'; readonly node: NodeId; readonly before: Inspection; readonly after: Inspection }
   /**
-   * `counted`: the step completed a countdown. `setback`: a field that rarely decreases did so, as when a log is
-   * truncated.
+   * `counted`: the step completed a countdown. `setback`: the step decreased a field that rarely decreases, for example
+   * by truncating a log.
    */
   | { readonly kind: 'counted' | 'setback'; readonly nodes: readonly NodeId[] }
-  /** The step is of a kind that this run favors. `draw` is a random number from 0 to 1, fixed for each kind. */
+  /**
+   * The step is of a kind that this run has selected as a trigger. `draw` is a random number from 0 to 1, fixed for
+   * each kind.
+   */
   | { readonly kind: 'rarity'; readonly nodes: readonly NodeId[]; readonly draw: number };
 
 /** A number of steps to wait for. Steps that handle a client request are not counted. */

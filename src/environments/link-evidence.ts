@@ -10,7 +10,7 @@ export interface LinkCounts {
   readonly dropped: number;
   /** Number of cut links that still delivered a probe. */
   readonly through: number;
-  /** Number of open links between healthy nodes. They serve as a control that probes work. */
+  /** Number of open links between healthy nodes. They are the control group that shows that probes work. */
   readonly open: number;
   readonly delivered: number;
 }
@@ -29,7 +29,7 @@ export interface HealedLinkCounts {
   readonly delivered: number;
   /** Number of links that should deliver probes but do not. */
   readonly silent: number;
-  /** Number of links that are open but have a node that is down or paused. */
+  /** Number of open links whose sender or receiver is down or paused. */
   readonly unhealthy?: number;
   /** Number of links that another fault still affects. */
   readonly disturbed: number;

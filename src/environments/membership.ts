@@ -31,11 +31,11 @@ const backoff = milliseconds(100);
 /** How long to wait for the leader to report an acknowledged change before retrying. */
 const confirmTimeout = seconds(1);
 /**
- * How long a hasty transfer keeps trying other targets. `timeout` plus this window must stay below the time that the
- * fault scheduler waits for a result.
+ * How long a `hasty` leadership transfer keeps trying other targets. `timeout` plus this window must be shorter than
+ * the fault scheduler's timeout for a result.
  */
 const retargetWindow = seconds(4);
-/** The delays between inspections of the leader after each hasty request. */
+/** The delays between inspections of the leader after each request of a `hasty` fault. */
 const pollDelays = [1, 4, 16, 64].map(milliseconds);
 
 export class Membership {
@@ -49,8 +49,8 @@ export class Membership {
   }
 
   /**
-   * Reports within about 20 s. A membership change that is already in effect succeeds, but a transfer to the current
-   * leader fails.
+   * Calls `done` within about 20 s. A membership change that is already in effect succeeds, but a transfer to the
+   * current leader fails.
    */
   inject({ node, leads, hasty, adds }: MembershipFault, done: Done<string>): void {
     if (leads === true)
@@ -59,7 +59,7 @@ export class Membership {
     this.#request((api) => changeGoal(api, adds === true ? 'add' : 'remove', node), done, hasty === true);
   }
 
-  /** Reports within about 20 s. */
+  /** Calls `done` within about 20 s. */
   heal({ node, leads }: MembershipFault, done: Done<string>): void {
     if (leads === true) return done({ ok: true, value: 'nothing to undo after a leadership transfer' });
     const left = (this.#changing.get(node) ?? 1) - 1;
@@ -69,8 +69,8 @@ export class Membership {
   }
 
   /**
-   * Transfers leadership to `target`. Other faults may get it elected first; a failed transfer is therefore retried
-   * with the next node until the time `until`.
+   * Transfers leadership to `target`. The transfer fails if other faults get the target elected first, so a failed
+   * transfer is retried with the next node. `until` is the deadline for those retries.
    */
   #transfer(target: NodeId, until: Instant | null, done: Done<string>): void {
     const { nodes, world } = this.#parts;
@@ -148,8 +148,8 @@ class Operator {
   }
 
   /**
-   * Polls the leader and finishes without waiting for a reply once it reports the change. The first poll cannot finish,
-   * because it may show the state from before the request.
+   * Polls the leader, and finishes as soon as it reports the change, without waiting for a reply. The first poll never
+   * counts as confirmation, because it may show the state from before the request.
    */
   #pollForChange(attempt: number, count: number): void {
     this.#findLeader((leader) => {
@@ -202,8 +202,8 @@ class Operator {
   }
 
   /**
-   * Inspects the leader after a node has reported success or the deadline has passed. Keeps polling until the time
-   * `until`, because the cluster may briefly have no leader.
+   * Inspects the leader after a node has reported success or the deadline has passed. The cluster may briefly have no
+   * leader, so polling continues up to the deadline `until`.
    */
   #verify(until: Instant): void {
     this.#attempt++;

@@ -1,7 +1,7 @@
 /**
- * Checks that a seed always produces the same trace, which is what makes failures reproducible. The seed runs in two
- * threads with different histories, and the trace hashes are compared. If they differ, both threads rerun it and record
- * every step. The first differing step is at, or shortly after, the point where real time or real randomness leaked in.
+ * Checks that a seed always produces the same trace, so that failures are reproducible. The seed runs in two threads
+ * with different prior state, and the trace hashes are compared. If they differ, both threads rerun it and record every
+ * step. The first differing step is at, or shortly after, the point where real time or real randomness leaked in.
  */
 import { HarnessError } from '../core/errors.ts';
 import { isFailing, type SeedResult } from '../harness/seed-result.ts';

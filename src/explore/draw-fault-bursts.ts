@@ -55,7 +55,7 @@ export function drawFaultBursts(base: PlanRequest, widest: Test, seed: number): 
     rate: base.rate ?? rounded((15 * 5 ** own.unit()) / pace),
     concurrency: base.concurrency ?? `${3 + own.below(6)}n`,
     attemptTimeout,
-    // The liveness phase takes as long as all other phases together.
+    // The liveness phase takes as long as all other phases together, so only some runs include it.
     liveness: base.liveness === true && random.fork('liveness').chance(0.5),
     operationTimeout: base.operationTimeout ?? rounded(Math.max(attemptTimeout, 5 * scale)),
     weather: base.weather ?? drawNetworkProfile(nemeses, { pace, scale }, random.fork('weather')),
@@ -102,7 +102,7 @@ function drawNetworkProfile(
 ): string | undefined {
   const times = (from: number, to: number): number =>
     Math.min(maxDelay, rounded(1000 * pace * logUniform(from, to, random)));
-  // A slow network makes the states between two messages last long enough for a fault to hit them. Replies still arrive
+  // A slow network prolongs the intermediate states between messages, so that faults can hit them. Replies still arrive
   // within all timeouts.
   const delay = rounded(2 * scale * 20 ** random.unit());
   const words = scale < 1 || random.chance(0.75) ? [`delay=${rounded(delay / 20)}-${delay}`] : [];

@@ -25,8 +25,8 @@ export function nodeCountsFor(widest: Test, counts: readonly number[]): readonly
 }
 
 /**
- * Whether the system accepts `options`, on top of the plan's, with this many nodes. For example, a quorum of five needs
- * five nodes.
+ * Whether the system accepts the plan's options, overridden by `options`, with this many nodes. For example, a quorum
+ * of five needs five nodes.
  */
 function accepts({ system, plan }: Test, nodeCount: number, options: Test['plan']['systemOptions'] = {}): boolean {
   const systemOptions = { ...plan.systemOptions, ...options };

@@ -31,8 +31,8 @@ const defaultProbability = 0.45;
 const nodeCounts = { fixed: [3, 3, 3, 5], changing: [3, 3, 4, 4, 4, 4, 5] };
 
 /**
- * Limits of the pace, in seconds. Membership changes have a fixed deadline in which several moves must fit, so their
- * limit is lower.
+ * The range of the system's longest timeout, in seconds. The maximum is lower with membership changes, because several
+ * quorum changes must fit within their fixed deadline.
  */
 const paceLimits = { min: 0.05, maxWithMembership: 1, max: 60 };
 
@@ -44,7 +44,8 @@ export function drawQuorumChurn(base: PlanRequest, widest: Test, seed: number): 
   const random = seeded(seed).fork('shifts');
   const breaking = widest.selections.filter(({ variants }) => variants.length > 0);
   const burstCapable = breaking.filter(({ nemesis }) => nemesis.strike !== undefined);
-  // Nemeses without bursts appear only in other kinds of runs, so favor those runs if the user named such a nemesis.
+  // Quorum churn cannot use nemeses that have only long faults, so choose it less often if the user named such a
+  // nemesis.
   const namesOthers = base.nemesis !== 'all' && burstCapable.length < breaking.length;
   if (!random.chance(namesOthers ? 0.25 : 0.85)) return null;
   const drawn = drawNemeses(burstCapable, random.fork('nemeses'));
@@ -56,7 +57,7 @@ export function drawQuorumChurn(base: PlanRequest, widest: Test, seed: number): 
     .map(({ nemesis }) => nemesis.name);
   if (nodeCount < 3 || nemeses.length === 0) return null;
   const given = userSettings(base, widest);
-  // If the user set any of these, they assumed the default timeouts, so do not scale the timeouts.
+  // Do not scale the timeouts if the user set any of these options, because their values assume the default timeouts.
   const keepsTimes = [
     base.weather,
     base.rate,
@@ -74,7 +75,7 @@ export function drawQuorumChurn(base: PlanRequest, widest: Test, seed: number): 
     timeLimit < (15 + shifts) * pace
   )
     return null;
-  /** The longest normal frame delay, as a multiple of the pace. */
+  /** The longest normal frame delay, as a multiple of the system's longest timeout. */
   const delay = logUniform(0.002, 0.038, random.fork('delay'));
   return {
     ...base,
@@ -114,8 +115,8 @@ function drawScale({ system }: Test, random: Random): { scaled: (time: number) =
 }
 
 /**
- * Most clients stay idle, so that any node has a free client when one is needed. The rate applies only before and after
- * the churn.
+ * Draws the client settings. Most clients stay idle, so that every node has a free client when one is needed. The rate
+ * applies only before and after the churn.
  */
 function drawClients(
   base: PlanRequest,
@@ -143,7 +144,7 @@ function drawClients(
  * their keys early.
  */
 function drawKeys(test: Test, random: Random): ReadonlyMap<string, number> {
-  // Only the last write of each key can show that replicas do not converge.
+  // Divergence is only visible for the last write to each key, so use many keys if convergence is the only claim.
   const onlyConverges = claimsOf(test).every(({ model }) => model === 'eventual');
   const swaps = Number(test.plan.workloadOptions['cas']) > 0 && random.chance(0.8);
   return new Map([

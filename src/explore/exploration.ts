@@ -11,8 +11,8 @@ export interface Exploration extends BatchReport {
   /** How often each kind of input reached a node in each role, as in `append > follower`. */
   readonly inputs: { readonly [pair: string]: number };
   /**
-   * Pairs that never occurred, although both the input and the role occurred in other pairs. Some of them are
-   * impossible. Inputs that no node received appear in neither list.
+   * Pairs of input and role that never occurred, although the input and the role each occurred in other pairs. Some of
+   * these pairs are impossible. Inputs that no node received are not listed here or in `inputs`.
    */
   readonly neverMet: readonly string[];
   /** The number of seeds that were run twice to compare their traces. */

@@ -122,8 +122,8 @@ async function measureSet(plan: MeasurePlan, system: string, set: OptionSet): Pr
 }
 
 /**
- * The run with every nemesis that the simulation supports and the claims allow. It counts for the models, but not for
- * availability.
+ * The name of the run that uses every nemesis that the simulation supports and the claims allow. It contributes to the
+ * model verdicts, but not to availability.
  */
 const everything = 'everything';
 

@@ -60,7 +60,9 @@ const schema: v.GenericSchema<unknown, StoredScoreboard> = v.object({
   ),
 });
 
-/** The fields that are read first, to decide whether to read the rest. Scoreboards with schema 1 have no `code`. */
+/**
+ * The fields that are parsed first, to decide whether the rest can be used. Scoreboards with schema 1 have no `code`.
+ */
 const origin = v.object({ schema: number, settings: v.object({ code: v.optional(v.string()) }) });
 
 export type FoundScoreboard =

@@ -15,9 +15,9 @@ export interface BugTarget {
   readonly bug: string;
   /** Runs the system with the bug. */
   readonly buggy: readonly RunSeed[];
-  /** Runs it with the bug but without assertions, which third-party stores lack. */
+  /** Runs the system with the bug but with assertions disabled, since third-party stores have none. */
   readonly blind: readonly RunSeed[];
-  /** Runs it without the bug. A seed draws the same options as it does with the bug. */
+  /** Runs the system without the bug. Each seed draws the same options as it does with the bug. */
   readonly correct: readonly RunSeed[];
   /** Returns the command that repeats a seed. */
   readonly repeat: Readonly<Record<'buggy' | 'correct', (seed: number) => string>>;

@@ -12,7 +12,7 @@ import type { Shard } from '../report/run-summary.ts';
 
 export interface ShardResult {
   readonly schema: 1;
-  /** The flags that determine which runs are made, by name. */
+  /** The flags that determine which runs are executed, by name. */
   readonly asked: { readonly [flag: string]: unknown };
   /** The number of seeds over all shards. */
   readonly wanted: number;

@@ -39,8 +39,8 @@ export function drawSwarm(base: PlanRequest, widest: Test, seed: number, search:
 }
 
 /**
- * Fault bursts choose their own targets, which rules out named variants, and derive their pace from the system's
- * timeouts.
+ * Whether the request allows fault bursts. They choose their own targets, so named variants rule them out, and they
+ * derive their timing from the system's timeouts.
  */
 const allowsFaultBursts = ({ nemesis: asked = '' }: PlanRequest, { selections, system }: Test): boolean =>
   !asked.includes(':') &&

@@ -38,7 +38,9 @@ export interface Effort {
 
 export const defaultEffort: Effort = { campaigns: 5, twinRuns: 300, campaignSeconds: 120 };
 
-/** If fewer control runs are conclusive, the absence of false positives means little. */
+/**
+ * The minimum fraction of control runs that must be conclusive. Below it, the absence of false positives means little.
+ */
 const minConclusiveFraction = 0.8;
 
 export function computeScore({ system, bug, campaigns, blind, twins }: Entry): Score {

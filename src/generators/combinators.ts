@@ -63,7 +63,7 @@ class TimeLimit implements Generator {
  */
 export type Gaps = 'exponential' | 'uniform';
 
-/** The maximum delay that `rate` catches up on. */
+/** The maximum lag behind schedule that `rate` makes up for. */
 export const slack: Duration = milliseconds(20);
 
 /**
@@ -344,7 +344,10 @@ function firstReady(children: Children, order: readonly number[], parent: Parent
 const replaceChild = (children: Children, index: number, child: Generator | null): Children =>
   children[index] === child ? children : children.with(index, child);
 
-/** Generators are polled at every event anyway, so an instant takes precedence over `event`. */
+/**
+ * Returns the earlier wake-up time. An instant takes precedence over `event`, because generators are polled at every
+ * event anyway.
+ */
 const earlier = (one: Instant | 'event' | null, other: Instant | 'event'): Instant | 'event' => {
   if (one === null || one === 'event') return other;
   return other === 'event' || one < other ? one : other;

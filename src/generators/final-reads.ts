@@ -132,8 +132,8 @@ class KeyReader implements Generator {
 }
 
 /**
- * Returns the free thread with the lowest index whose home is `node`. If no thread has that home anymore, any free
- * thread qualifies.
+ * Returns the lowest-numbered free thread whose home is `node`. If no thread has that home anymore, any free thread
+ * qualifies.
  */
 function pickThread(node: NodeId, { free, threads }: GeneratorContext): Thread | null {
   const hasThread = threads.some((thread) => thread.home === node);

@@ -30,8 +30,8 @@ export type InterpreterInput =
   /** Suspends calls until the given instant. Replaces the previous pause. */
   | { readonly kind: 'pauseClients'; readonly until: Instant }
   /**
-   * Invokes one call now, even during a pause, on a thread whose home is `home`, or on any thread if none has that
-   * home. Does nothing if all such threads are busy.
+   * Invokes one call immediately, even during a pause. It uses a thread whose home is `home`, or any thread if there is
+   * no such thread. Does nothing if all eligible threads are busy.
    */
   | { readonly kind: 'sendRequest'; readonly home: NodeId; readonly accepts: (call: Call) => boolean }
   /** Ends the phase. No more calls are invoked, and `done` follows when the operations in flight have completed. */

@@ -1,6 +1,6 @@
 /**
- * Tunes the garbage collector to limit the memory use of long runs. Short runs are unaffected, because collection takes
- * time.
+ * Tunes the garbage collector to limit the memory use of long runs. Short runs keep the defaults, because extra
+ * collections would slow them down.
  */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';

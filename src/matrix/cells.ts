@@ -119,8 +119,8 @@ function planCell(labels: CellLabels, request: PlanRequest, plan: CellPlan): Cel
 }
 
 /**
- * Rejects an option that only another system in this matrix has. It could otherwise be taken for a workload option with
- * the same name.
+ * Rejects an option that belongs only to another system in this matrix. It could otherwise be mistaken for a workload
+ * option with the same name.
  */
 function rejectForeignOptions({ system, set }: CellLabels, { axes, catalogue: { systems } }: CellPlan): void {
   const has = (name: string, option: string): boolean => {
@@ -154,8 +154,8 @@ function withWorkload(request: PlanRequest, { expand, catalogue }: CellPlan) {
 }
 
 /**
- * Throws if some value causes a usage error in all its cells. An unsupported combination does not count as a usage
- * error.
+ * Throws if some axis value causes a usage error in every cell that uses it. An unsupported combination does not count
+ * as a usage error.
  */
 function rejectInvalidValues(tried: readonly Tried[]): void {
   for (const [axis] of tried[0]?.values.entries() ?? [])

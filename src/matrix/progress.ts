@@ -128,7 +128,9 @@ const formatFlag = (flag: string, value: unknown): string =>
         .map((one) => `--${currentFlagName(flag)} ${typeof one === 'string' ? one : JSON.stringify(one)}`)
         .join(' ');
 
-/** Throws a UsageError if the same flags select different cells, because harness or the configuration has changed. */
+/**
+ * Throws a UsageError if the same flags select different cells, because the harness or the configuration has changed.
+ */
 export function requireSameCells({ matrix, startedAt }: MatrixRecord, cells: readonly string[]): void {
   const [stored, current] = [matrix.cells.map(upgradeTitle), cells.map(upgradeTitle)];
   const removed = stored.find((cell) => !current.includes(cell));

@@ -36,7 +36,8 @@ interface Burst {
   /** Number of faults still to inject. */
   readonly remaining: number;
   /**
-   * The nodes of the previous fault or of the awaited input, which the next fault is likely to target. May be empty.
+   * The nodes involved in the previous fault or in the triggering input. The next fault is likely to target one of
+   * them. May be empty.
    */
   readonly relatedNodes: readonly NodeId[];
 }
@@ -121,7 +122,10 @@ export class BurstScheduler implements FaultScheduler {
     this.#next = { stage: 'pausing', until: now, burst: { ...this.#next.burst, relatedNodes: nodes } };
   }
 
-  /** Healthy nodes respond immediately. The short deadline keeps the others from delaying the fault. */
+  /**
+   * Inspects the nodes. Healthy nodes respond immediately, and the short deadline keeps unresponsive nodes from
+   * delaying the fault.
+   */
   #inspect(now: Instant, { burst }: Stage, effects: ScheduleEffects): void {
     this.#round = this.#context.nextRound();
     this.#inspections = new Map();

@@ -71,8 +71,8 @@ export interface NemesisVariant {
   /** The fault variant that the environment must support, in addition to the nemesis's fault kinds. */
   readonly needs?: FaultVariant;
   /**
-   * Marks a variant that finds many bugs for its cost. It is used twice in every round of variants, including once at
-   * the start.
+   * Marks a variant that finds many bugs for its cost. The scheduler uses it twice per round of variants, and one of
+   * those turns is at the start of the round.
    */
   readonly favoured?: boolean;
   /**

@@ -76,7 +76,9 @@ test('a removed node that is stopped is never paused, because the pause could no
 describe('a fault that is active when another fault starts', () => {
   const onAll: PlannedFault = { fault: { kind: 'pause', nodes }, targets: 'all', nodes };
   const other: PlannedFault = { ...paused, targets: 'n2', nodes: nodes.slice(1, 2) };
-  /** For each fault of `a` during which a fault of `b` started: whether it lasted until that fault ended. */
+  /**
+   * For each fault of `b` that started during a fault of `a`, reports whether the fault of `a` lasted until it ended.
+   */
   const outlasts = (a: PlannedFault, b: PlannedFault): Set<boolean> => {
     const pair = [nemesis('a', ['x'], { plan: () => a }), nemesis('b', ['x'], { plan: () => b })];
     const { faults } = run({ nemeses: pair, stopAt: seconds(1000) });

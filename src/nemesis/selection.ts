@@ -34,7 +34,9 @@ export interface NemesisContext {
   readonly system: {
     readonly name: string;
     readonly hasMembership: boolean;
-    /** Whether it is a store without `status`, whose leader cannot be targeted. Default: false. */
+    /**
+     * Whether the system is a store without a `status` function, so that its leader cannot be targeted. Default: false.
+     */
     readonly hidesLeader?: boolean;
   };
   readonly assumes: Assumptions;

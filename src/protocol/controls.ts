@@ -1,5 +1,5 @@
 /**
- * Control requests, which harness can send to any node over a client connection: inspect its role, read an applied
+ * Control requests, which the harness can send to any node over a client connection: inspect its role, read an applied
  * value, read its clocks, or send a probe over a link. The host handles them; the state machine never sees them.
  */
 import type { NodeId } from '../core/ids.ts';

@@ -146,7 +146,7 @@ export class Host<D extends ProtocolTypes> {
   }
 
   /**
-   * Handles an encoded frame from a client or from harness. A frame that cannot be decoded or has no `msg_id` is
+   * Handles an encoded frame from a client or from the harness. A frame that cannot be decoded or has no `msg_id` is
    * dropped.
    */
   receiveClient(text: string): void {

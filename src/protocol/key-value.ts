@@ -53,7 +53,7 @@ function parseResult({ f, value }: Call, body: ResponseBody): Answer {
   const results = {
     read: body['value'],
     elements: body['value'],
-    // Returning the amount would make it look like the new count.
+    // An increment has no result, because the amount could be mistaken for the new count.
     increment: null,
     count: body['value'],
     dequeue: body['value'],

@@ -35,7 +35,7 @@ const asLock = (current: Json): Lock => (current as unknown as Lock | null) ?? {
 const objects: { readonly [f: string]: ObjectFunction } = {
   add: append,
   elements: (current) => ({ result: asList(current) }),
-  // No result, since a number would look like the new count.
+  // An increment has no result, because a number could be mistaken for the new count.
   increment: (current, by) => ({ next: Number(current) + Number(by), result: null }),
   count: (current) => ({ result: Number(current) }),
   enqueue: append,
@@ -80,7 +80,7 @@ const extendClaim = (claim: Claim): Claim => ({
   ...claim,
   operations: withFunctions(claim.operations),
   derived: objectFunctions,
-  // Workloads drain only at the end, after any phase that requires progress.
+  // `drain` needs no liveness guarantee, because workloads call it only after the phases that require progress.
   live: (healthy, nodes) => withFunctions(claim.live(healthy, nodes)).filter((f) => f !== 'drain'),
 });
 
@@ -120,8 +120,8 @@ export class ObjectClient implements ClientMachine {
   /** Handles the functions that the system supports natively. */
   readonly #plain: ClientMachine;
   /**
-   * Runs the reads and cas of object functions. Its timeout is halved, so that two calls in a row fit into one
-   * operation timeout.
+   * Runs the read and cas calls that implement object functions. Its timeout is halved, so that two consecutive calls
+   * fit into one operation timeout.
    */
   #inner: ClientMachine | null = null;
   #progress: Progress | null = null;

@@ -33,7 +33,7 @@ export interface ConnectionContext {
   readonly run: string;
   /** The file that receives the standard error of clients. */
   readonly log?: string;
-  /** Missing for a cluster that harness did not start. */
+  /** Missing for a cluster that the harness did not start. */
   readonly addresses?: AddressMap;
 }
 

@@ -88,7 +88,7 @@ export interface Claim {
   readonly recoversWithin?: Duration;
   /**
    * For `eventual`: the maximum time, after the last fault has healed, until `keys` keys have the same value on all
-   * nodes. Default: as long as harness waits for convergence.
+   * nodes. Default: as long as the harness waits for convergence.
    */
   convergesWithin?(keys: number): Duration;
   /**
@@ -100,7 +100,7 @@ export interface Claim {
   live(healthy: readonly NodeId[], nodes: readonly NodeId[]): readonly string[];
 }
 
-/** A planted bug: a mistake found in real implementations, reproduced as a named variant of a single line. */
+/** A planted bug: a mistake seen in real implementations, reproduced as a one-line change that is enabled by name. */
 export interface Bug<NemesisName extends string = string> {
   readonly name: string;
   /** What is wrong and how it becomes visible, in one sentence. */
@@ -116,8 +116,8 @@ export interface Bug<NemesisName extends string = string> {
   /** The workload that reveals the bug. Default: the default workload. */
   readonly workload?: string;
   /**
-   * With `every-second`, the host writes and syncs the log once a second and sends outputs immediately, breaking host
-   * rule 2.
+   * With `every-second`, the host writes and syncs the log once a second but sends outputs immediately, which breaks
+   * rule 2 in host.ts.
    */
   readonly sync?: 'every-second';
 }
@@ -137,8 +137,8 @@ export interface OptionDefinition {
    */
   readonly explored?: readonly (string | number | boolean)[];
   /**
-   * For workload options: the function whose proportion of the calls this option sets. 0 disables the function. If the
-   * option is not set, it is 0 for systems that do not support the function.
+   * For workload options: the function whose fraction of the calls this option controls. A value of 0 disables the
+   * function, and is the default for systems that do not support it.
    */
   readonly shareOf?: string;
   /** Whether non-integer values are allowed. Default: only if `fallback` is not an integer. */
@@ -166,8 +166,8 @@ interface SystemBase {
   likelyCause?(violation: Violation, options: SystemOptions): string | undefined;
   readonly options: readonly OptionDefinition[];
   /**
-   * Option sets worth comparing with the defaults, in addition to each choice of each option: combinations of options,
-   * and numbers that change the claims.
+   * Extra option sets to compare with the defaults: combinations of options, and numeric values that change the claims.
+   * The choices of each single option are compared automatically.
    */
   readonly combinations?: readonly SystemOptions['values'][];
   readonly bugs: readonly Bug[];

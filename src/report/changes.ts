@@ -17,7 +17,7 @@ export type VerdictChange =
   | { readonly kind: 'same' }
   /** Passed, but with fewer seeds than the earlier failing runs, so the failure may persist. */
   | { readonly kind: 'partial' }
-  /** Failed or was undecided, and either this is the first run or the previous runs did not. */
+  /** Failed or was undecided, unlike the previous runs (if any). */
   | { readonly kind: 'new' }
   /**
    * Failed or was undecided again. `times` includes this run. `since` is the start of the first such run, in ISO 8601
@@ -112,7 +112,8 @@ function compareVerdict(row: RunSummary, line: Series | undefined): VerdictChang
 }
 
 /**
- * Whether a passing run tried at least as many seeds as the failing runs. One passing seed says little about a hundred.
+ * Whether a passing run tried at least as many seeds as the failing runs. One passing seed does not show that a failure
+ * in a hundred seeds is gone.
  */
 const outweighs = (row: RunSummary, streaks: readonly Streak[]): boolean =>
   streaks.every(({ seeds }) => seeds <= row.seeds.count);

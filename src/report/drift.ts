@@ -20,7 +20,7 @@ interface Figure {
   readonly isBetter: 'higher' | 'lower';
   /** Maps the metric to a scale on which noise is symmetric and insignificant differences are small. */
   readonly scaled: (value: number) => number;
-  /** The smallest difference on that scale that is reported, however steady the runs are. */
+  /** The smallest difference on that scale that is reported, even if the earlier runs barely vary. */
   readonly minDifference: number;
 }
 

@@ -17,7 +17,7 @@ export function mapStackToSources(stack: string): string {
 }
 
 /**
- * Returns the position at which a system's code threw, such as `systems/raft/node.ts:120:7`. If the error came from
+ * Returns the position at which a system's code threw, such as `systems/raft/node.ts:120:7`. If the error came from the
  * harness (an assertion, for example) or from a package, this is the position of the call. Returns null if the stack
  * has no such frame.
  */

@@ -29,7 +29,7 @@ import { SingleAttemptClient } from './single-attempt-client.ts';
 import { StoreConnection, functionNames, listFunctions, WrittenNumbers } from './store-connection.ts';
 
 /**
- * Creates a system that harness can test from a store definition.
+ * Creates a system that the harness can test from a store definition.
  * @throws UsageError if the definition is invalid.
  */
 export function defineStore<C extends StoreClient>(store: StoreDefinition<C>): ServiceSystem {

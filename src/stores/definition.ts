@@ -60,7 +60,7 @@ export interface StoreAddress {
   readonly log?: string;
   /**
    * Maps each node's `client` address, as passed to `command`, to the address at which clients can reach it; see
-   * `translateAddress`. Undefined for a cluster that harness did not start (`--nodes`).
+   * `translateAddress`. Undefined for a cluster that the harness did not start (`--nodes`).
    */
   readonly addresses?: AddressMap;
 }
@@ -114,11 +114,11 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
   /** The name shown in reports. Default: `name`, capitalized. */
   readonly title?: string;
   readonly summary?: string;
-  /** The ports to listen on when each node has its own IP address. Otherwise, harness assigns free ports. */
+  /** The ports to listen on when each node has its own IP address. Otherwise, the harness assigns free ports. */
   readonly ports?: { readonly client: number; readonly peer?: number };
   /**
-   * Returns the program and arguments that start a node. Requires `ports`. Without a command, harness can only test a
-   * cluster that is already running (`--nodes`).
+   * Returns the program and arguments that start a node. Requires `ports`. Without a command, the harness can only test
+   * a cluster that is already running (`--nodes`).
    *
    * Several programs start together under `sh`. Faults affect all of them, and the node stops when any of them exits.
    * Programs should listen only on `me.client` and `me.peer`.
@@ -127,8 +127,8 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
   /** The container image that provides the program. Default: the image used for the built-in systems. */
   readonly image?: string;
   /**
-   * The Debian packages that provide the program. If `image` is not set or cannot be pulled, harness builds an image
-   * from them, which requires root and a Debian mirror.
+   * The Debian packages that provide the program. If `image` is not set or cannot be pulled, the harness builds an
+   * image from them, which requires root and a Debian mirror.
    */
   readonly packages?: readonly string[];
   /** The user that runs the command in a container. Default: the image's user. */

@@ -50,7 +50,7 @@ subshells= exited=
 trap exited=yes USR1
 `;
 
-/** Installs the `finish` trap only after `subshells` is complete. */
+/** Installs the `finish` trap only after all subshells have been recorded in `subshells`. */
 const waitForExit = `trap finish USR1
 [ -n "$exited" ] || wait
 finish`;

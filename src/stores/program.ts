@@ -121,7 +121,7 @@ interface Waiting {
   readonly reject: (error: Error) => void;
 }
 
-/** The running programs. None of them may outlive harness. */
+/** The running programs. None of them may outlive the harness. */
 const running = new Set<ChildProcessWithoutNullStreams>();
 process.on('exit', () => {
   for (const child of running) child.kill('SIGKILL');
@@ -148,7 +148,7 @@ class ProgramProcess {
     this.#child = spawn(command, rest, { stdio: 'pipe' });
     const child = this.#child;
     running.add(child);
-    // The program must not keep harness alive; it is killed when harness exits.
+    // The program must not keep the harness alive; it is killed when the harness exits.
     child.unref();
     for (const stream of [child.stdin, child.stdout, child.stderr]) (stream as Socket).unref();
     child.on('error', (error) => this.#fail(`could not be started: ${clauseOf(error)}. Is it installed?`));
@@ -291,8 +291,8 @@ interface Pooled {
 const maxConcurrentStarts = 4;
 
 /**
- * A pool of processes for one client program. harness abandons a connection attempt after one second, but a program may
- * take longer to start. The pool keeps such a process for the next client, so that slow-starting runtimes work too.
+ * A pool of processes for one client program. The harness abandons a connection attempt after one second, but a program
+ * may take longer to start. The pool keeps such a process for the next client, so that slow-starting runtimes work too.
  */
 export class ProgramPool<P extends Pooled> {
   readonly #start: () => Promise<P>;
@@ -323,8 +323,8 @@ export class ProgramPool<P extends Pooled> {
   }
 
   /**
-   * Starts processes for waiting clients. Only one is started until a start has succeeded, since a broken program fails
-   * every time.
+   * Starts processes for waiting clients. Until a start has succeeded, they are started one at a time, because a broken
+   * program would fail every time.
    */
   #fill(): void {
     const limit = this.#hasStarted ? maxConcurrentStarts : 1;

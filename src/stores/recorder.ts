@@ -69,7 +69,7 @@ export function recorder(path: string): Recorder {
     } catch (error) {
       const type = isRefused(error) ? 'fail' : 'info';
       file.append({ ...event, type, value: null, error: { code: null, text: formatErrorChain(error) } });
-      // An indeterminate operation keeps its process, so the client continues as a new process.
+      // A process cannot be reused after an indeterminate operation, so the client continues as a new process.
       idle.push(type === 'fail' ? process : file.newProcess());
       throw error;
     } finally {

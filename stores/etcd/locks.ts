@@ -7,8 +7,8 @@ import type { Etcd3, Lease } from 'etcd3';
 import { Refused } from '../../src/stores/failures.ts';
 
 /**
- * Leases by the URL of the node through which they are renewed. An owner outlives its connection, so its lease must
- * too.
+ * Leases, keyed by the URL of the node through which they are renewed. A lock owner outlives its connection, so its
+ * lease must too.
  */
 const leases = new Map<string, Lease>();
 

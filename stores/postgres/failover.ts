@@ -55,7 +55,7 @@ const walFileStart = (file: string): number =>
 
 async function demote(connect: Connect, primary: StoreNode, wanted: readonly StoreNode[]): Promise<never> {
   const standbys = await Promise.all(wanted.map((node) => queryNode<Standby>(connect, node, standby)));
-  // A node that joined later lacks the older WAL, so no other standby may still need that WAL.
+  // A node that joined later lacks the older WAL files, so refuse the failover while another standby still needs them.
   if (standbys.some(({ wal }) => standbys.some(({ oldest }) => Number(wal) < walFileStart(oldest))))
     throw new Error('a standby is too far behind to follow another one');
   const command = 'touch standby.signal demoted && sync standby.signal . && kill -QUIT $(head -n 1 postmaster.pid)';

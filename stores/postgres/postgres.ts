@@ -67,7 +67,8 @@ export const postgres: ServiceSystem = defineStore({
     const own = await connect(address);
     let known: Client | undefined;
     /**
-     * Connects to the primary. A standby may temporarily have none; that failure is definite, since nothing was sent.
+     * Connects to the primary. A standby may temporarily have no primary. That is a definite failure, since nothing was
+     * sent.
      */
     async function findPrimary(): Promise<Client> {
       try {

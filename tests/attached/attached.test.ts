@@ -74,7 +74,7 @@ test('a pause is not confirmed if the script has no effect', async () => {
 });
 
 test('faults are healed even if harness is killed', async () => {
-  // The pause starts early and lasts long, so that harness cannot have healed it before it is killed.
+  // The pause starts early and lasts long, so that it is still active when the harness is killed.
   const pause = { fault: { kind: 'pause', nodes: ['n1'] }, begunAt: 0.5e9, endAt: 600e9 };
   writeFileSync(running.place.path('pause.json'), JSON.stringify({ timesFrom: 'main-phase', faults: [pause] }));
   const args = testArgs('--fault-script', './faults.sh', '--schedule', 'pause.json');

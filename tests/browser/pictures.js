@@ -55,7 +55,7 @@ function findBrowser() {
 }
 
 /**
- * Runs harness, and returns the folder of the run.
+ * Runs the harness, and returns the folder of the run.
  * @param {string} name
  * @param {{ args: string, code: number }} run
  */

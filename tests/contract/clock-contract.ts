@@ -92,7 +92,7 @@ export function clockContract(name: string, environment: () => Environment, drif
         const passed = (driver.cluster.world.now() - sent) / 1e6;
         const second = await readClock(driver, n2);
         expect(first.wall).toBeLessThan(before.wall);
-        // A busy machine sleeps longer.
+        // The tolerance is wide, because a busy machine may oversleep.
         expect(Math.abs(second.wall - first.wall + 5 * passed)).toBeLessThan(1_200);
         expect(second.monotonic - before.monotonic).toBeCloseTo(0, precision);
         expect(await driver.heal(id)).toEqual(ok(/^n2's wall clock is steady again/));

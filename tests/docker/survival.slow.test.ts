@@ -1,4 +1,4 @@
-/** However harness exits, it leaves nothing on the engine and does not disturb other harness processes. */
+/** However the harness exits, it leaves nothing on the engine and does not disturb other harness processes. */
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { afterEach, describe, expect, test } from 'vitest';
@@ -83,7 +83,7 @@ describe.skipIf(possibleEngine === null)('on the engine', () => {
   test('if the supervisor is killed too, the next start cleans up without disturbing other runs', async () => {
     const neighbor = await deploy();
     const { pid, run, supervisor, kill } = await harness();
-    // A stopped harness cannot start another supervisor.
+    // Stop the harness first, so that it cannot start another supervisor.
     process.kill(pid, 'SIGSTOP');
     process.kill(supervisor, 'SIGKILL');
     await kill();

@@ -1,4 +1,4 @@
-/** If a disk is full, harness reports which one and how to fix it, and still checks the recorded history. */
+/** If a disk is full, the harness reports which one and how to fix it, and still checks the recorded history. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';

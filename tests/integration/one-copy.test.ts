@@ -1,4 +1,4 @@
-/** Imports of harness must resolve to the running program's code, or `instanceof` checks on errors would fail. */
+/** Imports of the harness must resolve to the running program's code, or `instanceof` checks on errors would fail. */
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { root } from '../layers/program.ts';

@@ -1,5 +1,6 @@
 /**
- * Tests harness on other platforms, which are imitated by tests/fixtures/other-system.js and by scripts on the PATH.
+ * Tests the harness on other platforms, which are imitated by tests/fixtures/other-system.js and by scripts on the
+ * PATH.
  */
 import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';

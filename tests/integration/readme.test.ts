@@ -1,4 +1,4 @@
-/** The README shows a run. Its command must still print that. */
+/** Checks that the command shown in the README still prints the output shown there. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-/** When harness dies, it leaves nothing behind and does not disturb other harness processes. */
+/** When the harness dies, it leaves nothing behind and does not disturb other harness processes. */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -102,7 +102,7 @@ test('if the supervisor is killed too, the next start cleans up without disturbi
   const neighbor = await deploy();
   const { pid, pids, kill } = await harness();
   const supervisor = pids.at(-1) as number;
-  // A stopped harness cannot start another supervisor.
+  // Stop the harness first, so that it cannot start another supervisor.
   process.kill(pid, 'SIGSTOP');
   process.kill(supervisor, 'SIGKILL');
   await kill();
@@ -123,7 +123,7 @@ test('a supervisor ignores termination signals and still cleans up', async () =>
   const { pid, pids, kill } = await harness();
   const supervisor = pids.at(-1) as number;
   await expect.poll(() => catchesHangups(supervisor)).toBe(true);
-  // A stopped harness cannot start another supervisor.
+  // Stop the harness first, so that it cannot start another supervisor.
   process.kill(pid, 'SIGSTOP');
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.kill(supervisor, signal);
   await kill();

@@ -1,6 +1,6 @@
 /**
- * Builds the drawing of an incident from its evidence: operations on top, nodes below, and faults behind both. An
- * incident without progress shows instead when operations of each type succeeded, and when they stopped.
+ * Builds the drawing of an incident from its evidence: operations on top, nodes below, and faults behind both. For a
+ * lack of progress, the drawing instead shows when each operation type succeeded and when it stopped succeeding.
  */
 import { type HistoryEvent, type Operation, printable } from 'knossos-ts';
 import { pluralize } from '../../../src/core/format.ts';
@@ -61,8 +61,8 @@ function evidenceToDraw({ evidence }: Incident, history: readonly HistoryEvent[]
 }
 
 /**
- * A fault is drawn from its start only if it started at most this many incident durations (or one second) before the
- * incident.
+ * A fault's start is drawn only if it precedes the incident by at most this multiple of the incident's duration, or by
+ * at most one second.
  */
 const maxLeadFactor = 3;
 

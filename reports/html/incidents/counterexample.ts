@@ -200,8 +200,8 @@ function* occurrences(
 }
 
 /**
- * Finds the operation that a value refers to: one of the process mentioned last if it has the value, otherwise the
- * write of that value.
+ * Finds the operation that a value refers to. Prefers an operation with that value by the most recently mentioned
+ * process, and falls back to the write of the value.
  */
 function findOperation(
   before: string,

@@ -8,8 +8,8 @@ import type { Arrow, Item, Lane } from './scene.ts';
 const maxOperations = 24;
 const maxWithOtherKeys = 8;
 /**
- * Further impossible operations are drawn up to this number, and only if they start within this fraction of the
- * counterexample's duration after it.
+ * At most `maxFollowers` later impossible operations are drawn. They must start soon after the counterexample, within
+ * `followerFraction` of its duration.
  */
 const maxFollowers = 4;
 const followerFraction = 0.5;
@@ -35,8 +35,8 @@ export function drawnOperations(evidence: DrawnEvidence): readonly Operation[] {
 }
 
 /**
- * Drops unrelated keys from a long counterexample. It may order two operations through other keys, whose operations
- * have no arrows and would clutter the drawing.
+ * Drops unrelated keys from a long counterexample. A counterexample may order two operations through other keys, but
+ * the operations on those keys have no arrows and would clutter the drawing.
  */
 function dropUnrelatedKeys({ operations, impossible, reasons }: DrawnEvidence): readonly Operation[] {
   if (operations.length <= maxWithOtherKeys || reasons.length === 0) return operations;
@@ -147,7 +147,7 @@ export function numberReasons(reasons: readonly Reason[]): readonly NumberedReas
     const pair = `${reason.before} ${reason.after}`;
     const known = pairs.get(pair);
     const why = clip(reason.why, 400);
-    // Prefer any other rule to reads-from, which explains least about why a read is illegal.
+    // Prefer any rule other than reads-from, which says the least about why a read is illegal.
     const rule = known === undefined || known.rule === 'reads-from' ? reason.rule : known.rule;
     pairs.set(pair, { ...reason, rule, why: known === undefined ? why : `${known.why} ${why}` });
   }

@@ -44,7 +44,9 @@ function printGroup(title: string, details: string, { print, command }: LogTarge
 /** GitHub discards a step's summary if it exceeds this size. All commands in the step share the limit. */
 const maxSummaryBytes = 2 ** 20;
 
-/** Appends the command's summary. A command that passed leaves half of the space for failures in later commands. */
+/**
+ * Appends the command's summary. A passing command keeps half of the size limit free for failures in later commands.
+ */
 function addSummary(record: CommandRecord, changes: Changes, variables: LogTarget['variables']): void {
   const path = variables['GITHUB_STEP_SUMMARY'] ?? '';
   if (path === '') return;

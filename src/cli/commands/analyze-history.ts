@@ -7,7 +7,7 @@ import type { Terminal } from '../terminal.ts';
 /** Prints the result and returns the exit code. A `path` of `-` means standard input. */
 export async function analyzeHistory(path: string, flags: FlagValues, terminal: Terminal): Promise<number> {
   const context = {
-    // Accessing process.stdin opens it, so do that only if it is read.
+    // Accessing process.stdin opens it, so defer the access until the input is read.
     input: { [Symbol.asyncIterator]: () => process.stdin[Symbol.asyncIterator]() },
   };
   try {

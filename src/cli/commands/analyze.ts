@@ -8,7 +8,7 @@ import { latestRun } from '../../harness/results/run-folders.ts';
 import { type FlagValues, defaultResultsFolder, readString } from '../flag-values.ts';
 import type { Terminal } from '../terminal.ts';
 
-/** Loads the rest of the harness only for a run, because loading it takes longer than checking most files. */
+/** Imports the code for runs lazily, because loading it takes longer than checking most history files. */
 export async function analyzeCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
   const path = readString(flags, 'path') ?? latestRun(readString(flags, 'store') ?? defaultResultsFolder);
   if (path !== '-' && !isStandaloneHistory(path))

@@ -49,7 +49,7 @@ export async function runBatch(
   } = await runCampaign(command, campaign, pool, signal);
   return {
     ...rest,
-    // Saving a simulated run ran its seed a second time, which doubles as a determinism check.
+    // Saving a simulated run reruns its seed, which doubles as a determinism check.
     report:
       pool === null || saved?.run == null
         ? report

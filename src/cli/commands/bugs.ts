@@ -55,8 +55,8 @@ import { type Terminal, interruptible } from '../terminal.ts';
 import { requireFile, requireFolder } from '../results/writable.ts';
 
 /**
- * The project's track record. It is updated only if it exists, and only by a scoreboard with at least the default
- * effort.
+ * The path of the project's track record. The page is updated only if it already exists and the scoreboard ran with at
+ * least the default effort.
  */
 const trackRecordPath = join('docs', 'generated', 'track-record.md');
 

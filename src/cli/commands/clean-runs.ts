@@ -71,7 +71,8 @@ const findLinkedRuns = (store: string): ReadonlySet<string | null> =>
   new Set(latestPerPlan(buildListing(loadRecords({ store }), () => true)).map(({ row }) => row.folder));
 
 /**
- * Reads `--older-than` in seconds. Requires a unit, because users might mean either days or seconds by a plain number.
+ * Reads `--older-than` and returns it in seconds. A unit is required, because a plain number could mean days or
+ * seconds.
  */
 function readAge(flags: FlagValues): number {
   const given = readString(flags, 'older-than');

@@ -82,7 +82,10 @@ export async function exploreCommand(given: FlagValues, terminal: Terminal): Pro
   return interruptible(terminal.note, (signal) => explore(command, options, signal));
 }
 
-/** The reporter is the only setting that explore reads from the configuration, whose stores cannot be simulated. */
+/**
+ * Reads the reporter from the configuration. `explore` ignores the other settings, because user-defined stores cannot
+ * be simulated.
+ */
 const readReporter = async (given: FlagValues): Promise<unknown> =>
   given['reporter'] ?? (await configure({ config: given['config'] }, catalogue)).flags['reporter'];
 
@@ -95,9 +98,9 @@ interface ExploreOptions {
   /** How many seeds are run twice, counted from the first seed of the first shard. */
   readonly determinismSeeds: number;
   readonly draw: (seed: number) => PlanRequest;
-  /** The flags that determine which runs are made. */
+  /** The flags that determine which runs are executed. */
   readonly workFlags: FlagValues;
-  /** Whether to print statistics and full commands. CI logs always get them, because the run folders may be gone. */
+  /** Whether to print statistics and full commands. Always true in CI, where the run folders may not be preserved. */
   readonly verbose: boolean;
 }
 

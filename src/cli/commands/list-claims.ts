@@ -16,7 +16,7 @@ import { programName } from '../program.ts';
 import { type Terminal, interruptible } from '../terminal.ts';
 import { requireFile } from '../results/writable.ts';
 
-/** The page in the project's manual. It is updated only if it exists. */
+/** The path of the consistency page in the project's docs. The page is updated only if it already exists. */
 const projectPage = join('docs', 'generated', 'consistency.md');
 /** A fixed seed, so that the page changes only with the code. */
 const defaultSeed = 1;

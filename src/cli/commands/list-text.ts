@@ -33,7 +33,7 @@ interface Entry {
 
 const toRows = (entries: readonly Entry[]): Section['rows'] => entries.map(({ name, summary }) => [name, summary]);
 
-/** Formats one line per name. `isStore` tells the separate programs from the protocols that can be simulated. */
+/** Formats one line per name. `isStore` distinguishes external stores from protocols that can be simulated. */
 export function formatOverview(
   { systems, workloads, nemeses, reports }: Listing,
   isStore: (system: string) => boolean,

@@ -97,7 +97,7 @@ async function withMatrixDefaults(given: FlagValues): Promise<Configured> {
   const parts = await configure(named, own);
   checkDefaults(parts.source?.defaults ?? []);
   const typed = Object.fromEntries(Object.entries(named).filter(([, value]) => value !== undefined));
-  // The default number of seeds of `harness test` does not apply to a matrix.
+  // The configured `seeds` default is meant for `harness test` and does not apply to a matrix.
   const { system, seeds: _seeds, ...shared } = parts.flags;
   return { ...parts, flags: { ...shared, ...defaultsToFlags(parts.matrix), ...typed, system } };
 }
@@ -116,8 +116,8 @@ const defaultsToFlags = ({ systems, nemeses, workloads, ...others }: MatrixDefau
   );
 
 /**
- * Reads the axes from the flags. It falls back to `system` and `workload`, which the `harness test` defaults of a
- * configuration may set.
+ * Reads the axes from the flags. Falls back to `system` and `workload`, which a configuration may set as defaults for
+ * `harness test`.
  */
 function parseAxes(flags: FlagValues, { systems, nemeses }: Catalogue): Axes {
   const breaking = Object.values(nemeses).flatMap(({ name, variants }) => (variants.length > 0 ? [name] : []));

@@ -114,8 +114,8 @@ async function resolveFile(store: string, address: string): Promise<StoredFile |
     const found = await stat(path);
     if (!found.isFile()) return null;
     const relativePath = `/${path.slice(root.length).split(sep).filter(Boolean).join('/')}`;
-    // Other users of this machine can reach the server, so hide node data that is not world-readable, such as
-    // passwords.
+    // Other users of this machine can reach the server, so hide node files that are not world-readable. They may
+    // contain passwords.
     if (nodeData.test(relativePath) && (found.mode & constants.S_IROTH) === 0) return null;
     const extension = /\.([a-z]+)$/.exec(relativePath)?.[1] ?? '';
     return {

@@ -81,8 +81,8 @@ function scheduleWarnings({ schedule, timeLimit }: RunPlan): readonly string[] {
 }
 
 /**
- * @throws UnsupportedError if a user-defined protocol is to run on real nodes, whose program contains only the built-in
- * systems.
+ * @throws UnsupportedError if a user-defined protocol would run on real nodes. The node program contains only the
+ * built-in systems.
  */
 export function rejectCustomProtocolOnRealNodes(system: System | undefined, environment: string | undefined): void {
   if (system?.kind !== 'protocol' || Object.values<System>(own.systems).includes(system)) return;

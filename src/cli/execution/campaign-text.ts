@@ -58,7 +58,7 @@ export interface ExplorationDetails {
   readonly verbose: boolean;
   /** The console summary of the first failed run, which includes its full command. Empty if there is none. */
   readonly summary: string;
-  /** The name by which the user calls harness. */
+  /** The command with which the user invoked the harness. */
   readonly program: string;
   /** The saved runs, by seed. */
   readonly saved: ReadonlyMap<number, SavedFailure>;
@@ -78,7 +78,7 @@ export function formatDetails(details: ExplorationDetails): string {
   const outcomes = ran === 0 ? '' : `: ${formatOutcomes(exploration)}`;
   return [
     ...failures.slice(0, maxFailures).flatMap((failure, index) => [
-      // The verdict is the headline of the first failure.
+      // The headline of the first failure was already printed as the verdict.
       ...(index === 0 ? [] : ['', `${statusMark({ exitCode: 1 })} Seed ${failure.seed}: ${failure.headline}`]),
       ...formatFailure(failure, details, index === 0 && summary !== ''),
     ]),
@@ -98,7 +98,7 @@ function formatFailure(
 ): readonly string[] {
   const { verbose, program, shortCommand, fullCommand } = details;
   const saved = details.saved.get(seed);
-  // The reasons list only findings, so a violation has to be explained by its saved run.
+  // `reasons` lists only findings, so take the explanation of a violation from the saved run.
   const violation = kind === 'violated' && saved?.cause != null ? [printable(saved.cause)] : [];
   const causes = [...new Set([...violation, ...reasons])].slice(0, verbose ? maxReasons : 2);
   return [
@@ -139,7 +139,7 @@ function formatExplorationStatistics({
   });
 }
 
-/** The statistics of any campaign. `extra` holds the lines that follow the seed counts, and the lines about faults. */
+/** Formats the statistics of a campaign. `extra` holds additional lines about seeds and about faults. */
 function formatStatistics(
   report: BatchReport,
   seconds: number,

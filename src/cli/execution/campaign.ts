@@ -34,7 +34,7 @@ export interface CampaignResult<Report extends BatchReport> {
   readonly report: Report;
   readonly totals: SeedTotals;
   readonly startedAt: string;
-  /** The real time that the seeds took, without the time to save simulated runs. */
+  /** The wall-clock time spent running the seeds, excluding the time to save simulated runs. */
   readonly seconds: number;
   /** The selected runs. On real nodes, this is the failed run or else the first one. */
   readonly saved: readonly SavedRun[];
@@ -124,7 +124,10 @@ export async function saveRuns<Run extends Pick<FinishedRun, 'saveError'>>(
   return saved;
 }
 
-/** Runs a seed and writes its reports. It cannot be interrupted: it takes a second, and only a complete trace is comparable. */
+/**
+ * Reruns a seed and writes its reports. The rerun cannot be interrupted, because it takes only about a second and a
+ * partial trace cannot be compared.
+ */
 async function rerun(
   command: RunCommand,
   { requestFor, printSummary }: RunOptions,
@@ -163,7 +166,7 @@ async function runOnRealNodes(
   const runSeed = async (seed: number): Promise<SeedResult> => {
     const test = planTest({ ...command, request: requestFor(seed) }, seed);
     const run = await runTest(command, test, signal).catch((error: unknown) => {
-      // The earlier seeds still count if, for example, the disk fills up overnight.
+      // Keep the results of the earlier seeds if, for example, the disk fills up overnight.
       if (selected !== null && (error instanceof UsageError || error instanceof MachineError)) {
         terminal.note(`Seed ${seed} and later seeds could not be run. ${error.message}`);
         stop.abort();

@@ -6,7 +6,7 @@ import type { Shard } from '../../report/run-summary.ts';
 import { type FlagValues, readString } from '../flag-values.ts';
 import { programName } from '../program.ts';
 
-/** Flags that do not affect which runs are made. They may differ between shards, and when a command is resumed. */
+/** Flags that do not affect which runs are executed. They may differ between shards, and when a command is resumed. */
 const incidentalFlags = new Set([
   'store',
   'past-results',
@@ -21,10 +21,10 @@ const incidentalFlags = new Set([
   'version',
 ]);
 
-/** The upper limit of --seeds. It is more than a thousand machines can run in a month. */
+/** The upper limit of --seeds. A thousand machines could not run this many seeds in a month. */
 export const maxSeeds = 1e12;
 
-/** Returns the flags that determine which runs are made. */
+/** Returns the flags that determine which runs are executed. */
 export const selectWorkFlags = (flags: FlagValues): FlagValues =>
   Object.fromEntries(
     Object.entries(flags).filter(

@@ -37,7 +37,7 @@ test('a record is created from the report of a run that has none', () => {
     [second, 'linearizability violated'],
   ]);
   expect(readdirSync(join(store, 'records'))).toEqual(records.map(({ id }) => `${id}.json`));
-  // The report is not read again.
+  // Corrupt the report to show that it is not read again.
   writeFileSync(join(store, first, 'results.json'), '{');
   expect(loadRecords({ store })).toEqual(records);
 });
@@ -45,7 +45,7 @@ test('a record is created from the report of a run that has none', () => {
 test('a run that a record lists is not counted twice', () => {
   saveRun(valid().run, first);
   saveRun(valid().run, second);
-  // The command that ran them has not ended yet.
+  // The command that started these runs is still running.
   expect(folders()).toEqual([first, second]);
   writeRecord(store, recordOf(1, [{ folder: first, others: [second] }]));
   expect(folders()).toEqual([first]);

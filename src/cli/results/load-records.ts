@@ -17,7 +17,7 @@ export interface RecordSources {
   readonly history?: string | undefined;
 }
 
-/** Enough records to compare a run with its predecessors. Reading this many takes about 100 ms. */
+/** The number of records to load when comparing a run with earlier ones. Reading this many takes about 100 ms. */
 export const maxRecentRecords = 1_000;
 
 /**

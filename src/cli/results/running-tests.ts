@@ -70,14 +70,14 @@ export class StatusFile implements Disposable {
     this.#write({ ...this.#fixed, status, done, counts, rate, faults: [...active] });
   }
 
-  /** Ignores write errors. If the disk is full, the test reports that itself. */
+  /** Ignores write errors, because the test itself reports a full disk. */
   #write(test: RunningTest): void {
     if (this.#owner === null) deleteStaleFiles(dirname(this.#path));
     this.#owner ??= { process: ownIdentity(), scope: pidScope() };
     try {
       writeAtomically(this.#path, JSON.stringify({ ...this.#owner, test }));
     } catch {
-      // The test is merely missing from the list of running tests.
+      // The only consequence is that the test is missing from the list of running tests.
     }
   }
 
@@ -85,7 +85,7 @@ export class StatusFile implements Disposable {
     if (this.#owner === null) return;
     try {
       rmSync(this.#path, { force: true });
-      // Fails while another test has a file in it.
+      // This fails if another test still has a file in the folder.
       rmdirSync(dirname(this.#path));
     } catch {
       // Readers ignore a leftover file once its process has exited.

@@ -94,7 +94,8 @@ export class AttachedNode {
     try {
       this.#state = 'down';
       const output = await script.inject('kill', address.text, []);
-      // A process manager may have restarted the node already, but an open connection cannot survive a kill.
+      // Check that the connection was closed. The port alone is not conclusive, because a process manager may already
+      // have restarted the node.
       const isGone =
         (await withTimeout(killTimeoutMs, Promise.resolve(closed))) ?? !(await acceptsConnections(address));
       if (isGone) return output;
@@ -131,7 +132,7 @@ export class AttachedNode {
 
   /**
    * Reports whether the applied cuts are up to date. A cut must be reapplied after either node restarts, because a
-   * restarted container has a new network. A node that is down is cut off once it starts.
+   * restarted container has a new network. Cuts for a node that is down are applied when it starts.
    */
   #isCutAsWanted(): boolean {
     const wanted = this.#options.wantedCuts();

@@ -49,7 +49,7 @@ it('detects a background program that keeps the output open', async () => {
   );
 });
 
-// The mode has no execute bit, because root may execute a file that has any.
+// Clear all execute bits, because root can execute a file if any of them is set.
 it('explains how to make a script executable', async () => {
   expect(await listKinds('#!/bin/sh\n', 0o600)).toBe(
     `The fault script ${path} is not executable. Run: chmod +x ${path}`,

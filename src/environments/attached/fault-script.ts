@@ -83,7 +83,8 @@ export class FaultScript {
       killGroup(child.pid);
     };
     const timers = [setTimeout(() => giveUp(`timed out after ${callTimeoutMs / 1000} s`), callTimeoutMs)];
-    // Waiting longer would not help, and closing the output would kill the background program at its next write.
+    // A background program has inherited the script's output. Waiting longer would not help, and closing the output
+    // would kill that program at its next write.
     const held = 'started a program that keeps its output open. Redirect it: >/dev/null 2>&1 </dev/null &';
     child.once('exit', () => timers.push(setTimeout(() => giveUp(held), outputTimeoutMs)));
     const { exitCode, signal, all, shortMessage } = await child;

@@ -44,7 +44,7 @@ class ContainerIncarnation implements Incarnation {
   readonly exited: Promise<Exit>;
   readonly started: Promise<unknown>;
   readonly #options: ContainerOptions;
-  /** Set if harness killed the container, in which case the cause of the exit is known. */
+  /** Set if the harness killed the container, in which case the cause of the exit is known. */
   #wasKilled = false;
 
   constructor(options: ContainerOptions, incarnation: number) {
@@ -53,7 +53,7 @@ class ContainerIncarnation implements Incarnation {
     this.started = running.catch(() => null);
     this.exited = running.then(
       ({ streams }) => this.#watch(streams),
-      // The program never started, so the engine or harness is at fault.
+      // The program never started, so the engine or the harness is at fault.
       async (error: unknown): Promise<Exit> => ({
         code: null,
         how: `could not be started: ${formatError(error)}`,
@@ -177,7 +177,7 @@ const eventsTimeoutMs = 2_000;
 
 /**
  * Determines why a container exited with `code`. The code alone does not reveal an external stop: a program that is
- * asked to stop may exit with any code, often 0, and only the engine has a record of the request.
+ * asked to stop may exit with any code, often 0, and only the engine records the stop request.
  */
 export async function classifyExit(code: number, ended: ExitedContainer): Promise<Exit> {
   const exited: Exit = { code, how: `exited with code ${code}` };
@@ -200,8 +200,8 @@ export async function classifyExit(code: number, ended: ExitedContainer): Promis
       how: `${exited.how} and its container, its network sidecar or the engine is gone`,
       isEnvironmentFailure: true,
     };
-  // A server exits cleanly only on request. The request came either as a signal sent directly to its process, or
-  // through Podman, which does not report stopping a container.
+  // A server exits cleanly only when asked to. Either its process was signaled directly, or it was stopped through
+  // Podman, which does not report stop requests.
   if (code === 0 && !ended.isBuiltIn)
     return { code, how: `${exited.how}, probably because it was stopped externally`, isEnvironmentFailure: true };
   return signal === null ? exited : exitBySignal(signal, code);

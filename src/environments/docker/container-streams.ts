@@ -92,7 +92,7 @@ export const confinement = (capabilities: readonly string[]): Confinement => ({
   // Enough for a server with one thread per client, but low enough to stop a fork bomb.
   PidsLimit: 4_096,
   Tmpfs: { '/tmp': 'rw,noexec,nosuid,size=64m', '/run': 'rw,noexec,nosuid,size=8m' },
-  // Harness writes the output to the run's folder, so the engine need not store it.
+  // The harness writes the output to the run's folder, so the engine need not store it.
   LogConfig: { Type: 'none', Config: {} },
 });
 

@@ -59,7 +59,7 @@ export class ContainerPlatform implements NodePlatform {
   #network: RunNetwork | null = null;
   /** For each node, resolves when its sidecar and container are ready. */
   #ready: ReadonlyMap<NodeId, Promise<void>> = new Map();
-  /** Resolves when no resources are being created anymore. */
+  /** Resolves when all pending resource creation has finished. */
   #prepared: Promise<unknown> = Promise.resolve();
   /**
    * Limits how many sidecars start concurrently. Setting up their networks dominates the startup time, so the limit
@@ -310,7 +310,7 @@ export class DockerCluster extends RealCluster {
     return this.#platform.run;
   }
 
-  /** The PID of the process that cleans up if harness is killed. */
+  /** The PID of the process that cleans up if the harness is killed. */
   get supervisor(): number | undefined {
     return this.#platform.supervisor.pid;
   }

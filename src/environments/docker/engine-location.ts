@@ -20,7 +20,7 @@ export interface EngineLocation {
   readonly because: string;
   /** What to do if the engine does not respond. Empty if that depends on the error. */
   readonly advice: string;
-  /** True for a socket that the `docker` command only uses if it is named with `-H`. */
+  /** True if the `docker` command would not find this socket without `-H`. */
   readonly isUnknownToDocker?: true;
 }
 
@@ -51,8 +51,8 @@ export class NoEngine extends UsageError implements EngineFailure {
 }
 
 /**
- * Returns the locations to try, at least one. If a setting selects an engine, returns only that location. Throws
- * NoEngine if the setting is invalid.
+ * Returns the candidate locations; there is always at least one. If a setting selects an engine, returns only that
+ * location. Throws NoEngine if the setting is invalid.
  */
 export async function findEngineLocations(
   variables: Variables,

@@ -29,7 +29,7 @@ export interface EngineFacts {
   readonly apiVersion: string;
   /** The name of the operating system, such as Debian GNU/Linux 12 (bookworm). */
   readonly system: string;
-  /** The operating system of the containers. Harness's images require `linux`. */
+  /** The operating system of the containers. The harness's images require `linux`. */
   readonly os: string;
   /** In the notation of `process.arch`: x64, arm64. */
   readonly architecture: string;

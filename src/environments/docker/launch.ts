@@ -94,14 +94,14 @@ function serviceLaunch({ deployment, parts, addressOf }: LaunchContext, system: 
   const roster = new Roster(nodes);
   const launchNode = (self: NodeId, incarnation: number = 1) =>
     system.launch({ ...roster.placement(self, volume), options, addressOf, clientOf, peerOf, life: incarnation });
-  /** The image of each node. Null stands for harness's node image. */
+  /** The image of each node. Null stands for the harness's node image. */
   const images = new Map<NodeId, string | null>();
   return {
     ports: system.ports,
     linkPorts: null,
-    // The engine initializes a new volume with the files, owner and mode of the image's /data, and the sidecar must
-    // still be able to write to it. The volume option NoCopy would need no capabilities, but would hide the image's
-    // files there.
+    // The engine initializes a new volume with the files, owner and mode of the image's /data, so the sidecar needs
+    // extra capabilities to write to it. The volume option NoCopy would avoid that, but would hide the image's files in
+    // /data.
     sidecarCapabilities: ['NET_ADMIN', 'DAC_OVERRIDE', 'FOWNER'],
     members: { roster, all: () => nodes.map((name) => ({ name, client: clientOf(name), peer: peerOf(name) })) },
     prepare: async (signal) => {

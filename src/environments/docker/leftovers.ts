@@ -120,7 +120,7 @@ export function groupResources(run: string, found: readonly Resource[], here: Ob
     found.filter((each) => each.kind === kind).map(({ name }) => name);
   return {
     run,
-    // The owner that determined the fate.
+    // The owner whose state decided `fate`.
     owner: owners[fates.indexOf(fate)] ?? null,
     fate,
     containers: named('containers'),
@@ -210,7 +210,7 @@ export async function reapDeadRuns(engine: Engine): Promise<CleanupResult> {
   return { removed, left: runs.filter(({ fate }) => fate !== 'dead'), failures: failures.flat(), folders };
 }
 
-/** Matches the names of harness's temporary folders. Other folders are never removed. */
+/** Matches the names of the harness's temporary folders. Other folders are never removed. */
 const folderPattern = /^harness-(?:docker|debian)-[A-Za-z0-9]{6}$/;
 const ownerFile = 'owner.json';
 
@@ -223,7 +223,7 @@ const ownerSchema = v.object({
 });
 
 /**
- * Creates a temporary folder that records its owner, so that a later start can remove it if both harness and its
+ * Creates a temporary folder that records its owner, so that a later start can remove it if both the harness and its
  * supervisor are killed.
  */
 export function temporaryFolder(

@@ -1,8 +1,8 @@
 /**
  * Delays links or limits their bandwidth, using the kernel's traffic control at the sender.
  *
- * A fault is confirmed by timing a probe (a run of bytes that ends with a ping) on each link and comparing the time
- * with the fault's settings. After healing, the same probe must be faster than the fault would have allowed. Faults on
+ * A fault is confirmed by timing a probe (filler bytes followed by a ping) on each link and comparing the time with the
+ * fault's settings. After healing, the same probe must be faster than the fault would have allowed. Faults on
  * individual frames are not supported, because TCP retransmits, deduplicates and reorders packets.
  */
 import { messageOf } from '../../core/errors.ts';
@@ -31,8 +31,8 @@ export interface PacketParts {
   readonly nodes: ReadonlyMap<NodeId, { readonly isHealthy: boolean }>;
   readonly isCut: (link: Link) => boolean;
   /**
-   * The peer port of built-in nodes, which responds to probes. Null for services: their nodes may use any port, so all
-   * traffic between them is shaped, and the receiver's sidecar responds to probes in their place.
+   * The peer port of built-in nodes, which responds to probes. Null for services, which may use any port. In that case
+   * all traffic between the nodes is shaped, and the receiver's sidecar responds to probes.
    */
   readonly port: number | null;
   /** Overrides how long the links may take to show the expected effect. */
@@ -43,7 +43,7 @@ type DelayOrRate = Extract<PacketInterference, { type: 'delay' | 'rate' }>;
 
 /** This timeout is long because no link can be measured while other faults cut all links or stop all nodes. */
 const injectTimeoutMs = 16_000;
-/** Healing involves two checks (still in effect, then undone), so each gets half of the time. */
+/** Healing takes two checks, one before and one after the fault is removed, so each gets half of the time. */
 const healTimeoutMs = 9_000;
 const retryIntervalMs = 200;
 const probeTimeoutMs = 3_000;
@@ -52,9 +52,12 @@ const maxSlowdown = 3;
 const slackMs = 250;
 /** Probes are sized to take this long on a rate-limited link. */
 const probeDurationMs = 400;
-/** The minimum duration as a fraction of the expected one. An initial burst passes without delay. */
+/**
+ * The minimum duration of a probe, as a fraction of the expected duration. It allows for an initial burst that is not
+ * delayed.
+ */
 const minFraction = 0.5;
-/** A healed link must take less than this fraction of the minimum duration under the fault. */
+/** On a healed link, a probe must take less than this fraction of its minimum duration under the fault. */
 const healedFraction = 0.7;
 /** The number of consecutive probes that must be slow. A single probe may be slow by chance. */
 const requiredProbes = 2;
@@ -166,7 +169,7 @@ export class PacketFaults implements FaultHandler {
         for (const link of own) {
           const result = await this.#confirmLink(link, healed, deadline);
           linkResults.push(result);
-          // An error decides the result, and occurs only once the time is up.
+          // Stop at the first error: it fails the whole check, and the deadline has already passed.
           if (result?.ok === false) break;
         }
         return linkResults;

@@ -1,6 +1,6 @@
 /**
- * Cleans up after harness exits. When the pipe from harness closes, even through a crash, this program removes the
- * temporary files and the containers (including paused ones), networks and volumes of its runs, and then exits.
+ * Cleans up after the harness exits. When the pipe from the harness closes, even through a crash, this program removes
+ * the temporary files and the containers (including paused ones), networks and volumes of its runs, and then exits.
  */
 import { rmSync } from 'node:fs';
 import { createInterface } from 'node:readline';
@@ -36,7 +36,7 @@ async function remove(run: string, location: EngineLocation): Promise<void> {
   const { removeRun } = await import('./leftovers.ts');
   const engine = await probeEngine({ locations: [location] });
   if (!engine.available) return;
-  // Resources that the engine was still creating when harness died appear a little later.
+  // Resources that the engine was still creating when the harness died appear a little later.
   for (let round = 0; round < 4; round++) {
     await removeRun(engine.docker, run).catch(() => null);
     await sleep(500);

@@ -1,7 +1,7 @@
 /**
  * A throwaway node and its network sidecar, on which `harness doctor` tries faults. As in a run, the sidecar owns the
- * network namespace and the node only joins it. Both are labeled like a run, so the next start removes them if harness
- * is killed. Their programs are source strings that the image's Node evaluates.
+ * network namespace and the node only joins it. Both are labeled like a run, so the next start removes them if the
+ * harness is killed. Their programs are source strings that the image's Node evaluates.
  */
 import type Docker from 'dockerode';
 import { PassThrough } from 'node:stream';
@@ -86,7 +86,7 @@ export class Trial implements AsyncDisposable {
     for (let attempt = 0; attempt < 12; attempt++) {
       const response = await this.request();
       if (typeof response === 'object') return true;
-      // Back off after a refusal, which is immediate. A timeout has already used up enough time.
+      // A refusal returns immediately, so back off before retrying. A timeout needs no further delay.
       if (response === 'refused') await this.execute([nodeProgram, '-e', 'setTimeout(() => {}, 100)']);
     }
     return false;

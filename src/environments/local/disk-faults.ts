@@ -29,7 +29,7 @@ export interface DiskParts {
   >;
   readonly nodes: ReadonlyMap<NodeId, Pick<RealNode, 'isAlive' | 'settle'>>;
   readonly control: Pick<Control, 'inspect'>;
-  /** How long a node may take to serve again. If it does not, it is restarted and gets the same time once more. */
+  /** How long to wait for a node to serve again. After that, the node is restarted and the wait is repeated once. */
   readonly recoveryMs?: number;
 }
 

@@ -8,7 +8,7 @@ import { messageOf } from '../../core/errors.ts';
 
 export const cgroupRoot = '/sys/fs/cgroup/';
 
-/** Uses cgroup v1, the version with which syncs were observed to slow down. */
+/** Uses cgroup v1, because its limits were observed to slow down syncs. */
 const root = `${cgroupRoot}blkio`;
 const limits = 'blkio.throttle.write_iops_device';
 
@@ -30,7 +30,7 @@ export function whyNoIoLimits(): string | null {
 export class IoGroup {
   readonly path: string;
 
-  /** @throws if the kernel lacks the blkio controller, or harness may not create a cgroup. */
+  /** @throws if the kernel lacks the blkio controller, or the harness may not create a cgroup. */
   constructor(name: string) {
     if (!existsSync(join(root, limits))) throw new Error(`${join(root, limits)} does not exist`);
     this.path = join(root, name);

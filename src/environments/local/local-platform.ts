@@ -1,4 +1,4 @@
-/** The base of all local platforms: a temporary folder, an owner file, and a supervisor that outlives harness. */
+/** The base of all local platforms: a temporary folder, an owner file, and a supervisor that outlives the harness. */
 import { existsSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -55,7 +55,7 @@ export abstract class LocalPlatform implements NodePlatform {
     return this.#isDeleted ? [deletedFolder(this.folder).message] : [];
   }
 
-  /** Registers a process to be killed when harness dies. */
+  /** Registers a process to be killed when the harness dies. */
   protected own(pid: number): void {
     const process = identify(pid);
     if (process === null) return;

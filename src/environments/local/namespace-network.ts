@@ -1,7 +1,7 @@
 /**
  * A network for local processes. Each node has its own network namespace, and one more namespace holds a bridge that
- * connects the nodes to each other and to harness. Each namespace is owned by a helper process (namespace-program.ts)
- * and disappears when its processes exit.
+ * connects the nodes to each other and to the harness. Each namespace is owned by a helper process
+ * (namespace-program.ts) and disappears when its processes exit.
  */
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

@@ -1,7 +1,7 @@
 /**
  * Owns the network namespace of a local node, like the network sidecar of a container. It drops incoming packets and
- * probes connections. Harness keeps its standard input open, and it exits when that closes. The namespace disappears
- * with its last process, so no cleanup is needed.
+ * probes connections. The harness holds this program's standard input open, and the program exits when it closes. The
+ * namespace disappears with its last process, so no cleanup is needed.
  */
 import { createInterface } from 'node:readline';
 import { messageOf } from '../../core/errors.ts';

@@ -1,6 +1,6 @@
 /**
  * Records which harness process owns which other processes. Every cluster writes a file that lists its harness process
- * and all processes that it started. The next start of harness kills and removes the leftovers of dead owners, and
+ * and all processes that it started. The next start of the harness kills and removes the leftovers of dead owners, and
  * nothing else. It skips the files of a running harness, and files from another machine, boot or PID namespace, where
  * the PIDs mean something else.
  */
@@ -22,7 +22,7 @@ export interface Ownership {
   readonly processes: readonly ProcessIdentity[];
 }
 
-/** The prefix of harness's temporary folders. Other folders are never removed. */
+/** The prefix of the harness's temporary folders. Other folders are never removed. */
 export const folderPrefix = 'harness-run-';
 
 const identity = v.strictObject({

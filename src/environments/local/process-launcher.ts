@@ -25,7 +25,7 @@ export interface ProcessLaunch {
   readonly environment?: { readonly [name: string]: string };
   /** The data folder. It is empty for the first incarnation and kept for later ones. */
   readonly directory: string;
-  /** A file that harness provides and the node needs to start. If it is missing, the system is not at fault. */
+  /** A file that the harness provides and the node needs to start. If it is missing, the system is not at fault. */
   readonly needs?: string;
 }
 
@@ -58,7 +58,7 @@ export class ProcessLauncher implements NodeLauncher {
     const launch = this.#options.launch(incarnation);
     const file = this.#openLog(incarnation, launch);
     if (file instanceof Error) return new ProcessIncarnation(0, null, Promise.resolve(notStarted(file)));
-    // The process writes to the file directly, so its last output is not lost if harness dies.
+    // The process writes to the file directly, so its last output is not lost if the harness dies.
     const log = createWriteStream('', { fd: file });
     const [program = '', ...args] = launch.command;
     const child = execa(program, args, {

@@ -70,7 +70,7 @@ export class ProtocolPlatform extends LocalPlatform {
   }
 }
 
-/** Each link needs a listener and two connections in harness, and each client may connect to every node. */
+/** Each link needs a listener and two connections in the harness, and each client may connect to every node. */
 function requiredOpenFiles({ nodes, clients = 0 }: Deployment): number {
   const links = nodes.length * (nodes.length - 1);
   return 3 * links + (clients + 2) * nodes.length + spareFiles;
@@ -87,8 +87,8 @@ const spareFiles = 30;
 export class ProgramSnapshot {
   readonly #path: string;
   /**
-   * The contents of the program and its source map, by target file name. Empty for a multi-file program, which is not
-   * copied.
+   * The contents of the program and its source map, keyed by destination file name. Empty for a multi-file program,
+   * which is not copied.
    */
   readonly #files: ReadonlyMap<string, Buffer>;
 

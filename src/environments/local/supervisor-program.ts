@@ -1,7 +1,7 @@
 /**
- * Cleans up after harness exits. Harness reports its processes and files over a pipe. When the pipe closes, even
- * through a crash, this program kills the remaining processes (including stopped ones), removes the temporary files and
- * exits.
+ * Cleans up after the harness exits. The harness reports its processes and files over a pipe. When the pipe closes,
+ * even through a crash, this program kills the remaining processes (including stopped ones), removes the temporary
+ * files and exits.
  */
 import { existsSync, rmSync, rmdirSync } from 'node:fs';
 import { createInterface } from 'node:readline';

@@ -52,7 +52,7 @@ interface Sample extends Span {
 /** A reading reported by the node itself. `wall` is in milliseconds since 1970. */
 type NodeSample = Span & { readonly wall: number };
 
-/** Derives an alternative model from the current model of a node's clock. */
+/** Derives an alternative clock model from the current one, for comparison with the observed offset. */
 type Expectation = (present: ClockModel) => ClockModel;
 
 const defaultTimeoutMs = 8_000;
@@ -100,7 +100,8 @@ export class ClockFaults implements FaultHandler {
       const when = await this.#ask(node, id, null);
       this.#models.set(node, this.#model(node).withHealed(id, when));
       if (skew.type === 'strobe') return await this.#confirmSteady(node, skew.by, skew.period / 1e6, before);
-      // Model the case that healing failed: a drift would continue from now, the other skews from their start.
+      // Model what the clock would show if healing had failed. A drift would continue from now; other skews would
+      // continue from their start.
       const onward = skew.type === 'drift' ? when : since;
       const unended: Expectation = (present) => (onward === null ? present : present.withInjected(id, skew, onward));
       if (skew.type === 'drift') return await this.#confirmRate(node, unended);
@@ -124,8 +125,8 @@ export class ClockFaults implements FaultHandler {
   }
 
   /**
-   * Waits until the clock shows an offset that the current model allows and the model `otherwise` rules out. Other
-   * faults may move the clock in the meantime. Returns an error message on timeout.
+   * Waits until the clock shows an offset that matches the current model but not the alternative model `otherwise`.
+   * Other faults may move the clock in the meantime. Returns an error message on timeout.
    */
   async #awaitOffset(node: NodeId, otherwise: Expectation): Promise<Sample | string> {
     let error = '';
@@ -216,7 +217,10 @@ export class ClockFaults implements FaultHandler {
     return { ahead: own.wall - (own.from + own.to) / 2 - (machine - at), from: own.from, to: own.to };
   }
 
-  /** Reads the node's own clock. Returns null if the node is down or paused, or is silent and `mustRespond` is off. */
+  /**
+   * Reads the node's own clock. Returns null if the node is down or paused, or if it does not respond and `mustRespond`
+   * is false.
+   */
   async #sampleNode(node: NodeId): Promise<NodeSample | null> {
     const { nodes, mustRespond = false } = this.#parts;
     const isWell = (): boolean => nodes.get(node)?.isHealthy === true;

@@ -45,7 +45,10 @@ export interface ProbeTiming {
 const defaultTiming: ProbeTiming = { timeoutMs: 4_000, probeMs: 200, observationMs: 50 };
 
 type Cut = 'dropped' | 'through' | 'unseen';
-/** `silent` means that the link should deliver but does not, and `unhealthy` that one of its nodes is unavailable. */
+/**
+ * `silent` means that the link should deliver probes but does not. `unhealthy` means that one of its nodes is
+ * unavailable.
+ */
 type Delivery = 'delivered' | 'silent' | 'unhealthy' | 'cut';
 
 export class LinkChecker {

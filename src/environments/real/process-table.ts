@@ -132,8 +132,8 @@ export function pidScope(): PidScope {
       namespace: linkTarget('/proc/self/ns/pid') ?? unknown,
     };
   return {
-    // Version 0.1.0 recorded kern.boottime, and start times in the local time zone. The suffix makes each version treat
-    // the other's runs as belonging to another machine and leave them alone, rather than consider them dead.
+    // Version 0.1.0 recorded kern.boottime, and recorded start times in the local time zone. With the suffix, each
+    // version sees the other's runs as belonging to another machine, and so does not mistake them for dead runs.
     machine: `${machine} (${process.platform})`,
     // Unlike kern.boottime, this does not change when the clock is corrected.
     boot: runQuery('sysctl', ['-n', 'kern.bootsessionuuid']) || unknown,
@@ -142,8 +142,8 @@ export function pidScope(): PidScope {
 }
 
 /**
- * Returns `same` if pids from `there` can be looked up `here`, and `rebooted` if they are from another boot of this
- * machine.
+ * Returns `same` if pids from the scope `there` are valid in the scope `here`, and `rebooted` if they are from another
+ * boot of this machine.
  */
 export function compareScopes(there: PidScope, here: PidScope): 'same' | 'rebooted' | 'unknown' {
   if (there.machine !== here.machine || there.boot === unknown || here.boot === unknown) return 'unknown';

@@ -81,8 +81,8 @@ export class RealCluster implements Cluster {
    */
   readonly #reported = new Set<NodeId>();
   /**
-   * Nodes that have been ready once. They are not checked again after a pause, when other faults may keep them from
-   * serving.
+   * Nodes that have passed the readiness check. It is not repeated after a pause, because other faults may then keep
+   * them from serving.
    */
   readonly #served = new Set<NodeId>();
   /** A mistake in the store's definition that the user must fix before any request can succeed. */

@@ -67,7 +67,7 @@ export function explainStartFailure(error: unknown, address: Address, { name, pa
       `${name} is not installed here${missing}. On Debian, run: apt-get install ${packages.join(' ')}. Or use --env docker to run it in containers.`,
       { cause: error },
     );
-  // This is a bundled store, so its definition is not the user's to fix. The log shows what went wrong.
+  // The store is built in, so the user cannot fix its definition. The log shows the cause.
   if (packages !== undefined) return new UsageError(error.message, { cause: error });
   const place = address.kind === 'tcp' ? `${address.host}:${address.port}` : address.path;
   return new UsageError(

@@ -26,8 +26,8 @@ interface Memory {
   /** `start`, or the node's role since its last change of role or term. */
   readonly situation: string;
   /**
-   * The latest frame in this situation, by sender and shape. Null if only the first has arrived, which is already
-   * saved.
+   * The latest frame received in this situation, keyed by sender and message shape. Null if only one such frame has
+   * arrived, because the first frame is already saved.
    */
   readonly latest: Map<string, SavedFrame | null>;
   /** Ordered from oldest to newest. */

@@ -31,7 +31,9 @@ interface Active {
   readonly during: LinkProbes | null;
 }
 
-/** Nothing can be observed while other faults cut all of a fault's links. The check is tried up to this many times. */
+/**
+ * The maximum number of attempts to confirm a fault. Nothing can be observed while other faults cut all of its links.
+ */
 const maxAttempts = 35;
 const retryDelay = milliseconds(500);
 
@@ -128,7 +130,7 @@ export class PacketFaults implements FaultHandler<PacketFault> {
     const during = new LinkProbes(this.#parts, open, detector.plan);
     timeline.after((sendDuration(detector.plan) + maxArrivalTime(this.#parts)) as Duration, () => {
       const counts = during.counts();
-      // A partition that started during the check dropped too many probes.
+      // A partition may have started during the check and left too few probes to evaluate.
       const tooFew = 2 * counts.sent <= detector.plan.perLink * open.length;
       if (tooFew && left > 1) return void timeline.after(retryDelay, () => this.#confirmEffect(it, left - 1, done));
       if (tooFew) return done({ ok: false, error: 'not observable, because other faults cut its links' });

@@ -8,8 +8,8 @@ import { seconds } from '../../core/time.ts';
 import type { Finding } from '../environment.ts';
 
 /**
- * A hundred times as many steps as a busy seven-node cluster takes in one virtual second. Reaching the limit takes a
- * few seconds of real time.
+ * This is a hundred times the number of steps that a busy seven-node cluster takes in one virtual second. Reaching it
+ * takes a few seconds of real time.
  */
 export const defaultStormLimit = 1_000_000;
 

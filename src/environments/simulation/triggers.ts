@@ -13,8 +13,8 @@ import { type NodeStep, type StepWatcher, messageShape, involvedNodes } from './
 interface StepKind {
   count: number;
   /**
-   * Non-null if this run favors the kind, in which case most of its steps fire a trigger. Some bugs need faults at
-   * several steps of the same kind.
+   * Non-null if this run has selected the kind as a trigger, in which case most of its steps fire one. Some bugs need
+   * faults at several steps of the same kind.
    */
   readonly draw: number | null;
 }
@@ -84,7 +84,9 @@ export class TriggerDetector implements StepWatcher {
     return true;
   }
 
-  /** Counts the step under its kind. A new kind is more likely to be favored the more significant its changes are. */
+  /**
+   * Counts the step under its kind. New kinds with more significant changes are more likely to be selected as triggers.
+   */
   #record(step: NodeStep, { code, hasDecreased }: Changes, favoured: number): StepKind {
     const { before, after, name } = step;
     let names = this.#kinds.get(before.role);

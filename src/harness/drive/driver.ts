@@ -94,7 +94,10 @@ class Driver {
   #cancelLimit: Cancel = () => {};
   #cancelTick: Cancel = () => {};
   #convergence: ConvergenceCheck | null = null;
-  /** Counts down from 2 as the operations and the faults of the main phase finish. Healing ends at 0. */
+  /**
+   * Counts down from 2: once when the operations of the main phase have completed, and once when its faults have ended.
+   * The heal phase ends at 0.
+   */
   #pending = 0;
 
   constructor({ test, cluster, journal, signal, onProgress }: DriveOptions, safe: Guard, finish: () => void) {
@@ -336,7 +339,7 @@ class Driver {
   #stopFinal(late: boolean): void {
     const violation = late ? (this.#final?.describeViolation() ?? null) : null;
     if (violation !== null) return this.#fail('liveness', violation);
-    // During retries no note is needed: the coverage check reports the reads that never succeeded.
+    // A timeout during retries needs no note, because the coverage check reports the reads that never succeeded.
     if (late && this.#final?.isRetrying !== true)
       this.#mark({ mark: 'note', text: 'The final reads did not finish in time.' });
     this.#deadline = plus(this.#world.now(), finalLimit);

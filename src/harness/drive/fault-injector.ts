@@ -156,13 +156,16 @@ export const createSchedule = (test: Test, nodes: readonly NodeId[]): Schedule =
     script: test.plan.schedule && ((start) => injectedFaults(test.plan, start)),
   });
 
-/** The fault-free time at the end of the main phase, in which operations can succeed, as a multiple of `pace`. */
+/**
+ * The length of the fault-free period at the end of the main phase, as a multiple of `pace`. It gives operations a
+ * chance to succeed.
+ */
 const quietFactor = 4;
 
 function shortFaultOptions({ plan, system, workload }: Test): ShortFaultOptions | undefined {
   const { strikes: pace, shifts: transitions, timeLimit, workloadOptions } = plan;
   if (pace === undefined) return undefined;
-  // Quorum churn has its fault-free time at the start instead.
+  // With quorum churn, the fault-free period is at the start instead.
   const churn = { functions: workload.functions(workloadOptions), membership: churnMembership(system, plan.nodes) };
   if (transitions !== undefined) return { pace, within: timeLimit, churn: { transitions, ...churn } };
   return { pace, within: nanoseconds(Math.max(timeLimit / 2, timeLimit - quietFactor * pace)) };

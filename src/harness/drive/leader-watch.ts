@@ -24,8 +24,8 @@ export class LeaderWatch {
   readonly #inspections = new Map<NodeId, Inspection>();
   readonly #totals = new CounterTotals();
   /**
-   * The nodes that claimed leadership in their last response. Without terms, a deposed leader may do so for a long
-   * time.
+   * The nodes that claimed leadership in their last response. Without terms, a deposed leader may keep claiming it for
+   * a long time.
    */
   readonly #leading = new Set<NodeId>();
   #leader: Leader | null = null;
@@ -150,7 +150,10 @@ export interface MajorityWatchOptions {
   readonly mark: (mark: Mark) => void;
 }
 
-/** One timeout for the operations that were in flight when the leader took over, and one for the next operations. */
+/**
+ * Allow one timeout for the operations that were in flight when the leader took over, and one for the operations that
+ * follow.
+ */
 const timeoutsToFindLeader = 2;
 
 /**
@@ -183,7 +186,10 @@ export class MajorityWatch {
     }
   }
 
-  /** Returns the IDs of the active, confirmed faults, or none unless the node is in a connected majority. */
+  /**
+   * Returns the IDs of the active, confirmed faults if the node is in a connected majority, and an empty list
+   * otherwise.
+   */
   #faultsWhileInMajority(node: NodeId): readonly number[] {
     const { nodes } = this.#options;
     const active = this.#options.active();

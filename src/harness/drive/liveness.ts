@@ -68,7 +68,7 @@ export class Liveness {
   readonly #recovery: Recovery;
   readonly #limit: Duration;
   #deadline: Instant;
-  /** The time since which only the faults of this phase are active. Null until then. */
+  /** When the faults of this phase became the only active faults. Null until then. */
   #settledAt: Instant | null = null;
 
   /** Returns null if the plan has no liveness phase, or if no claim guarantees progress. */
@@ -102,9 +102,9 @@ export class Liveness {
   }
 
   /**
-   * Disables the nodes outside the healthy set and heals all other faults. Normally it disables them first, so that the
-   * cluster gets no chance to recover. It heals first if the overlap could exceed the claims' assumptions: undoing a
-   * membership change needs a majority, and a claim may limit how many nodes are down.
+   * Disables the nodes outside the healthy set, and heals all other faults. Normally the nodes are disabled first, so
+   * that the cluster gets no chance to recover. The order is reversed if the overlap could exceed the claims'
+   * assumptions: undoing a membership change needs a majority, and a claim may limit how many nodes are down.
    */
   start(): void {
     const { injector, test } = this.#options;

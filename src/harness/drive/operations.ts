@@ -50,7 +50,8 @@ interface OpenOperation {
 }
 
 /**
- * One second of sweeps. Elapsed time alone is not enough: if the harness stalls, the client's own timer fires late too.
+ * Ten sweeps take one second. Sweeps are counted instead of elapsed time, because a stall of the harness also delays
+ * the client's own timer.
  */
 const maxLateSweeps = 10;
 

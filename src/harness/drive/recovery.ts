@@ -44,7 +44,7 @@ export function recoversWithin(test: Test, cluster: Pick<Cluster, 'trace'>): Dur
  */
 export type ServiceRequirement = 'healed' | 'members' | null;
 
-/** Half the time for which the harness keeps asking a system to add a node back. */
+/** Half of the time that the harness spends retrying a request to add a node back. */
 const maxMembershipRecovery = seconds(10);
 
 export function serviceRequirement(
@@ -63,8 +63,8 @@ const minWait = seconds(30);
 /** The minimum wait for agreement. It allows for several rounds of polling. */
 const minAgreementWait = seconds(2);
 /**
- * The maximum wait for convergence. Eventual consistency sets no bound, but a run must end, so the claims of a slow system
- * state how long it may take. If they allow more than this, replicas that still differ are not a violation.
+ * The maximum wait for convergence. Eventual consistency sets no bound, but a run must end, so a slow system states its
+ * convergence time in its claims. If that time exceeds this limit, remaining divergence is not a violation.
  */
 export const maxWait: Duration = seconds(300);
 
@@ -94,5 +94,5 @@ export function agreementLimit(test: Test, keys: number): Duration {
 
 const capWait = (within: Duration): Duration => Math.min(within, maxWait) as Duration;
 
-/** Whether the harness waits long enough that replicas which still differ violate the claim. */
+/** Whether the harness waits for the full convergence time, so that any remaining divergence violates the claim. */
 export const mustAgreeWithin = (within: Duration): boolean => within <= maxWait;

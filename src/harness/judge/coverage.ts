@@ -91,8 +91,8 @@ function succeededOutsideFaults(f: string, tally: FunctionTally, { schedule }: C
 }
 
 /**
- * Requires a successful write during quorum churn. Otherwise, the operations before the first move and after the last
- * move could satisfy all other items.
+ * Requires a successful write during quorum churn. Otherwise, the operations before the first quorum change and after
+ * the last one could satisfy all other coverage items.
  */
 function wroteDuringChurn({ operations, faults: [first] }: CoverageInput, until: number): CoverageItem {
   const name = 'writes during shifts';
@@ -273,8 +273,8 @@ function tallyOperations(
 type Clients = Pick<RunPlan, 'nodes' | 'concurrency'>;
 
 /**
- * Whether a retry is sure to have the same home node. After an indeterminate outcome, a client moves to another node
- * unless the clients are spread evenly over the nodes. Plain reads are never indeterminate.
+ * Whether a retry is guaranteed to have the same home node. After an indeterminate outcome, a client moves to another
+ * node unless the clients are spread evenly over the nodes. Plain reads are never indeterminate.
  */
 const isPinned = ({ nodes, concurrency }: Clients, f: string): boolean =>
   concurrency % nodes.length === 0 || ['read', 'elements', 'count'].includes(f);

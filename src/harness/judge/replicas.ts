@@ -78,7 +78,7 @@ export function checkConvergence(
   return { report, found: { valid: true, summary: describeConvergence(report), ...empty }, divergent: [] };
 }
 
-/** Returns each node's last value for the key that the peeks in `about` refer to. */
+/** Returns each node's last value for the key of the first entry in `about`. */
 const lastPeeks = (peeks: readonly Peek[], about: readonly Peek[]): readonly Peek[] => [
   ...new Map(peeks.filter(({ key }) => key === about[0]?.key).map((peek) => [peek.replica, peek])).values(),
 ];

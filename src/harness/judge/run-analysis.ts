@@ -149,7 +149,7 @@ function readCounters({ system }: Test, marks: readonly MarkEvent[]): Pick<RunRe
   return { counters: last.counters, figures: system.figures?.(last.counters) ?? [] };
 }
 
-/** Delta-atomicity gets an additional sixth of the time limit for the models. */
+/** Computing Delta-atomicity gets its own time limit: one sixth of the limit for checking the models. */
 const deltaDivisor = 6;
 
 /** Computes the measurements that do not depend on the claims. */
@@ -204,7 +204,7 @@ const findMissingVariants = ({ nemeses, strikes }: RunPlan, faults: readonly Log
       );
 
 /**
- * Whether the time limit cut quorum churn short. Churn that makes all its moves ends the main phase before the limit.
+ * Whether the time limit cut quorum churn short. If all quorum changes complete, the main phase ends before the limit.
  */
 function isChurnIncomplete({ shifts, timeLimit }: RunPlan, marks: readonly MarkEvent[]): boolean {
   const main = mainPhase(marks);

@@ -9,7 +9,7 @@ import { type Test, claimsOf } from '../plan/plan.ts';
 import { keyType } from './consistency.ts';
 import { checkTransactionModels } from './transactions.ts';
 
-/** A key that has been idle for this long is checked, however few new events it has. */
+/** A key that has been idle for this long is checked, even if it has only a few new events. */
 const checkAfterIdle = seconds(1);
 /** A key that has been idle for this long is evicted. Its events are reloaded from the history if it is used again. */
 const evictAfterIdle = seconds(60);

@@ -64,7 +64,7 @@ export function repeatCommand({ plan, system, bug, workload }: Test, program: st
 }
 
 /**
- * Returns the arguments that select the system. Omits `--config` for a file that harness finds in the working
+ * Returns the arguments that select the system. Omits `--config` for a file that the harness finds in the working
  * directory.
  */
 function systemArgs({ system, source }: Test['plan']): readonly string[] {

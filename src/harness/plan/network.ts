@@ -82,8 +82,8 @@ export function parseNetwork(text: string): PlannedNetwork {
 
 /**
  * Whether a protocol that is tuned for a normal network can still make progress: nearly all round trips take less than
- * 100 ms, and few messages are lost. Most profiles that `explore` generates qualify. `pace` is the system's timeouts
- * relative to their defaults; shorter timeouts need a faster network.
+ * 100 ms, and few messages are lost. Most profiles that `explore` generates qualify. `pace` is the ratio of the
+ * system's timeouts to their defaults; shorter timeouts need a faster network.
  */
 export const allowsProgress = ({ delay, slowShare = 0, slowest, loss = 0 }: PlannedNetwork, pace = 1): boolean =>
   (delay === undefined || delay[1] <= pace * milliseconds(40)) &&

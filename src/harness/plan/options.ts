@@ -89,7 +89,7 @@ function parseValue(definition: OptionDefinition, key: string, text: string): Va
   return isValid && number >= min && number <= max ? number : reject(wanted);
 }
 
-/** A configuration of a system that is worth comparing with others, because claims and behavior depend on it. */
+/** A system configuration that is worth comparing with others, because it changes the system's claims or behavior. */
 export interface OptionSet {
   /** The options that differ from the defaults. */
   readonly values: OptionValues;

@@ -36,7 +36,7 @@ export interface RunPlan {
   readonly nemeses: readonly string[];
   readonly environment: EnvironmentName;
   readonly environmentReason: string;
-  /** An existing cluster: the values of `--nodes` and `--fault-script`. Absent if harness starts the nodes. */
+  /** An existing cluster: the values of `--nodes` and `--fault-script`. Absent if the harness starts the nodes. */
   readonly cluster?: RunningCluster | undefined;
   readonly nodes: readonly NodeId[];
   /** The number of client threads. */

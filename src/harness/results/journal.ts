@@ -58,7 +58,7 @@ export class Journal implements Disposable {
     try {
       sink.write(text);
     } catch (error) {
-      // Stop writing: a history with a gap would be a different history.
+      // Stop writing, because a history with a gap would misrepresent the run.
       this.#sink = null;
       this.#failure = messageOf(error);
       sink.close();

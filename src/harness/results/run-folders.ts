@@ -65,8 +65,8 @@ export function createRunFolder(resultsFolder: string, name: string, at: Date, p
 }
 
 /**
- * Moves a finished run to another name and updates the links. Returns the run unchanged if it cannot be moved, because
- * a wrong name must not prevent the verdict.
+ * Renames a finished run and updates the links. Returns the run unchanged if it cannot be moved, because a failed
+ * rename must not prevent the verdict.
  */
 export function renameRun(resultsFolder: string, run: RunFolder, name: string): RunFolder {
   const [old, time] = [dirname(run.name), basename(run.name)];

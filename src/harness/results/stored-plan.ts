@@ -150,9 +150,9 @@ export function readRunSource(folder: string): Source | null {
  * checkout, for example from a CI artifact.
  */
 export interface StoredSource extends Omit<Source, 'path'> {
-  /** Relative to the directory in which harness was started. Older runs have an absolute path. */
+  /** Relative to the directory in which the harness was started. Older runs have an absolute path. */
   readonly path: string;
-  /** The directory in which harness was started, relative to the run folder. Missing in older runs. */
+  /** The directory in which the harness was started, relative to the run folder. Missing in older runs. */
   readonly startedIn?: string | undefined;
 }
 

@@ -48,7 +48,8 @@ export class ChurnClients {
   }
 
   /**
-   * Called periodically. Rarely sends a batch while no leader is available, because clients would only be redirected.
+   * Called periodically. While there is no leader, it sends a batch only occasionally, because clients would just be
+   * redirected.
    */
   maybeSendBatch(effects: ClientEffects): void {
     const { hasLeaders, leaders } = this.#cluster;

@@ -51,7 +51,10 @@ export class ClusterView {
       this.#firstLeaders.set(term, node);
   }
 
-  /** Whether another node was leader in this node's term. That alone violates no guarantee to clients. */
+  /**
+   * Whether another node was already leader in this node's term. By itself, that does not violate any client-visible
+   * guarantee.
+   */
   isSecondLeader(node: NodeId): boolean {
     const term = this.#inspections.get(node)?.term;
     return term !== undefined && (this.#firstLeaders.get(term) ?? node) !== node;

@@ -40,8 +40,8 @@ import {
 type ControllerPlan = ShortFaultPlan & { readonly transitions: number };
 
 /**
- * The condition that starts the next transition before `due`. `batches` is the number of further batches that may be
- * sent to reach the required number of writes.
+ * The condition that starts the next transition early, before `due`. `batches` is the number of further batches that
+ * may be sent to reach the required number of writes.
  */
 type WaitCondition =
   | ({ readonly kind: 'progress'; readonly batches: number } & Pick<WaitPlan, 'writes' | 'onNewLeader' | 'onNewTerm'>)

@@ -40,9 +40,9 @@ export interface ChurnProfile {
   readonly skipRecovery: number;
   /** Maximum number of successful writes to wait for between two transitions. */
   readonly maxWrites: number;
-  /** Probability that a transition following those writes happens while no operation is in flight. */
+  /** Probability that the transition after those writes waits until no operation is in flight. */
   readonly quiescent: number;
-  /** Fraction of the kinds of node steps that trigger a restart or a transition whenever they occur. */
+  /** Fraction of step kinds that trigger a restart or a transition whenever they occur. */
   readonly triggerFraction: number;
 
   /** Maximum number of operations that are sent together. */
@@ -225,7 +225,8 @@ const sidelineOnly = {
 
 /**
  * Freezes followers past their election timeouts while clients are idle. They resume just as the leader is sidelined,
- * often while the other nodes restart and forget it, so the leader is replaced long before it can notice.
+ * and often the other nodes restart at the same time and forget the leader. The leader is thus replaced long before it
+ * can notice.
  */
 export const deposeLeader: Scenario = [
   { ...sidelineOnly, targetLeader: 0, freeze: 1, idleClients: 1 },

@@ -3,8 +3,9 @@
  * hide bugs, because state that one node loses survives on another. Two bare majorities may share only a single node,
  * and then safety depends entirely on what that node has promised and persisted.
  *
- * The nodes outside the working majority are called sidelined, and each change to them is a transition. This scheduler
- * waits for the cluster to warm up, then inspects the nodes before each transition of the controller (controller.ts).
+ * The nodes outside the working majority are called sidelined, and each change to that set is a transition. This
+ * scheduler waits for the cluster to warm up, and then inspects the nodes before each transition. The controller
+ * (controller.ts) performs the transitions.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
@@ -41,7 +42,8 @@ type Stage =
 
 /**
  * The warmup ends after `writes` writes if every function has succeeded. Otherwise it ends after `maxWrites`, because
- * some functions are used only in the final phase. `timeout` bounds its duration, in multiples of the pace.
+ * some functions are used only in the final phase. `timeout` bounds its duration, in multiples of the system's longest
+ * timeout.
  */
 const warmup = { writes: 6, maxWrites: 40, timeout: 15 };
 
@@ -116,7 +118,10 @@ export class ChurnScheduler implements FaultScheduler {
       this.#inspect(now, null, effects);
   }
 
-  /** Healthy nodes respond immediately. The short deadline keeps the others from delaying the transition. */
+  /**
+   * Inspects the nodes. Healthy nodes respond immediately, and the short deadline keeps unresponsive nodes from
+   * delaying the transition.
+   */
   #inspect(now: Instant, controller: ChurnController | null, effects: ScheduleEffects): void {
     const round = this.#context.nextRound();
     this.#inspections = new Map();

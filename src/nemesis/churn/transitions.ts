@@ -236,7 +236,7 @@ type Slot = 'sideline' | 'lag' | 'freeze' | NodeId;
 
 type ChurnFaultsPlan = ShortFaultPlan & Pick<NemesisView, 'membership'>;
 
-/** More pending operator requests than this would only keep the leader busy rejecting them. */
+/** The maximum number of pending operator requests. The leader would only reject further ones. */
 const maxPendingRequests = 2;
 
 /** Injects and heals the faults of quorum churn, staying within the assumptions of the claims. */

@@ -1,6 +1,6 @@
 /** The exit codes that a node process uses deliberately. Any other code, or a signal, has an external cause. */
 export const exitCodes = {
-  /** Standard input was closed, which means that harness has exited. */
+  /** Standard input was closed, which means that the harness has exited. */
   orphaned: 0,
   /** The node could not start: its configuration is invalid, or its address is in use. */
   cannotStart: 64,

@@ -34,7 +34,7 @@ export interface NodeConfig {
   readonly clockFile?: string | undefined;
   /** `frames` also logs every frame that is received or sent. */
   readonly logLevel: 'events' | 'frames';
-  /** Whether the node exits when its standard input is closed. Harness keeps it open until harness exits. */
+  /** Whether the node exits when its standard input is closed, which happens when the harness exits. */
   readonly exitWithStdin: boolean;
 }
 

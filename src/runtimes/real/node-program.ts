@@ -34,8 +34,8 @@ export async function runNode(argument: string, find: (name: string) => System |
     process.stdout.write(`${messageOf(error)}\n`);
     process.exit(exitCodes.cannotStart);
   }
-  // Ignore write errors: the disk that holds the log may be full. That must not end the node, least of all with one of
-  // Node's exit codes.
+  // Ignore write errors, because the disk that holds the log may be full. They must not end the node, especially not
+  // with one of Node's own exit codes.
   process.stdout.on('error', () => {});
   const clock = realClock(config.epoch);
   // `clock` includes any offset that a fault had applied to the wall clock at startup. Subtract it so that the log

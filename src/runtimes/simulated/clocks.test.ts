@@ -68,7 +68,8 @@ test('timers set before and during a drift follow the drifting clock', () => {
   clocks.runAt(0.5);
   set('slow', 100);
   finish();
-  // before: 50 left at double rate; during: 60 of 100 in 30 ms, the other 40 at half rate take 80 ms.
+  // The timer `before` has 50 ms left, at double rate. The timer `during` covers 60 of its 100 ms in 30 ms, and the
+  // remaining 40 ms take 80 ms at half rate.
   expect(fired).toEqual(['before 75', 'during 160', 'slow 280']);
 });
 

@@ -59,7 +59,7 @@ export class SimulatedDisk implements NodeDisk {
     if (trap?.kind === 'interrupt') this.#after(Math.floor(duration / 2) as Duration, () => this.#trigger(trap));
     this.#after(duration, () => {
       if (trap?.kind === 'fail' && this.#traps.includes(trap)) {
-        // The error is fatal to the node. Its crash decides how much of the write is on disk.
+        // The error is fatal to the node. The crash that follows determines how much of the write reaches the disk.
         done(trap.error);
         return this.#trigger(trap);
       }

@@ -144,7 +144,10 @@ const isSolid = ({ look }: Item): boolean => look === 'impossible' || look === '
 const order: readonly Item['look'][] = ['impossible', 'also', 'operation', 'leads', 'down', 'role'];
 const importance = ({ look }: Item): number => order.indexOf(look);
 
-/** The heights above, of and below the bars of a lane, in pixels. Drawings with many operation lanes use `low`. */
+/**
+ * The heights in pixels of the space above a lane's bars, the bars themselves, and the space below. Drawings with many
+ * operation lanes use `low`.
+ */
 const heights = { tall: [26, 18, 6], low: [20, 16, 4], node: [4, 15, 4] } as const;
 const maxTallLanes = 5;
 

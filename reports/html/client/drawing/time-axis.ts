@@ -10,15 +10,18 @@ export interface Break {
   readonly length: number;
 }
 
-/** If one interval takes more than this fraction of the axis, all are compressed with the next exponent. */
+/**
+ * If one interval takes more than this fraction of the axis, all intervals are compressed further, using the next
+ * exponent.
+ */
 const maxFraction = 0.58;
 const exponents = [1, 0.7, 0.5, 0.35] as const;
 /** The minimum distance between two instants in pixels, if space allows. */
 const minGap = 14;
 const quietFraction = 0.12;
 /**
- * An interval is a break if another interval, at least `wideFraction` of the axis wide, has this many times its pixels
- * per second.
+ * An interval is drawn as an axis break if its scale, in pixels per second, is this many times smaller than that of a
+ * wide interval. An interval is wide if it takes at least `wideFraction` of the axis.
  */
 const breakRatio = 4;
 const wideFraction = 0.1;

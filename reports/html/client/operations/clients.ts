@@ -9,7 +9,7 @@ export const maxClients = 16;
 /** An operation that is in flight at the time of a row. */
 export interface Waiting {
   readonly operation: number;
-  /** Whether this row is the operation's own. */
+  /** Whether the operation starts at this row. */
   readonly starts: boolean;
   /** Whether the operation is still in flight at the next row. */
   readonly continues: boolean;

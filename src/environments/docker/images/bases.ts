@@ -1,7 +1,11 @@
 /**
- * The sources of the base image, in order of preference. Most machines have the registry's image or can pull it. This
- * machine's own programs need no network. debootstrap serves machines that can reach a package mirror but lack those
- * programs. If every source fails, the error message lists each reason.
+ * The sources of the base image, in order of preference:
+ *
+ * 1. The registry's image, which most machines have or can pull.
+ * 2. This machine's own programs, which need no network.
+ * 3. debootstrap, for machines that lack those programs but can reach a package mirror.
+ *
+ * If every source fails, the error message lists each reason.
  */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';

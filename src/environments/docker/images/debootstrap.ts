@@ -12,7 +12,9 @@ const suite = 'bookworm';
 const nodePackages = ['iptables', 'iproute2', 'libfaketime', 'libstdc++6', 'libatomic1'];
 const timeoutMs = 600_000;
 
-/** Returns the name of the image with a service's `packages`, or with the packages for built-in nodes by default. */
+/**
+ * Returns the name of the Debian image that contains `packages`. The default is the packages that built-in nodes need.
+ */
 export const debianImage = ({ facts }: Engine, packages: readonly string[] = []): string =>
   [`harness-debian:${suite}`, facts.architecture, ...packages].join('-');
 

@@ -86,8 +86,8 @@ const isFolder = (path: string): Promise<boolean> =>
 type DockerFolder = string;
 
 /**
- * Returns entries for this machine's Node, linked at the path that harness expects, and for its shell, which runs nodes
- * that consist of several programs.
+ * Returns entries for this machine's Node, linked at the path that the harness expects, and for its shell, which runs
+ * nodes that consist of several programs.
  */
 export async function hostNode(faketime: string | null): Promise<readonly ContextEntry[]> {
   const node = await realpath(process.execPath);
@@ -124,9 +124,9 @@ async function externalBuiltins(): Promise<readonly ContextEntry[]> {
 /** The shell runs try-tools.sh during the build, and is useful for inspecting a sidecar. */
 const tools = ['tc', 'sh'] as const;
 const tables = ['nft', 'legacy'].flatMap((kind) => ['', '-restore', '-save'].map((part) => `iptables-${kind}${part}`));
-/** The names in old versions of iptables, and in distributions that ship only one variant. */
+/** The program names used by old versions of iptables, and by distributions that ship only one variant. */
 const plainTables = ['iptables', 'iptables-restore', 'iptables-save'];
-/** The extensions that harness's rules use, and a few that are useful for inspecting a sidecar. */
+/** The extensions that the harness's rules use, and a few that are useful for inspecting a sidecar. */
 const extensions = ['xt_standard', 'xt_tcp', 'xt_udp', 'xt_statistic', 'xt_comment', 'xt_multiport', 'ipt_REJECT'];
 
 /** Returns entries for this machine's tc, iptables and shell. */

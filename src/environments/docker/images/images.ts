@@ -144,7 +144,7 @@ export async function imageSizes(
   return [await of('node'), await of('holder')];
 }
 
-/** Removes harness's images, except those in use by a container. Returns the names of the removed images. */
+/** Removes the harness's images, except those in use by a container. Returns the names of the removed images. */
 export async function removeImages({ docker }: Engine): Promise<readonly string[]> {
   const removed: string[] = [];
   // An image can be removed only after its children, so repeat until a pass removes nothing.

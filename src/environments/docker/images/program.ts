@@ -1,7 +1,7 @@
 /**
  * The top layer of an image: the compiled program, its source map, and the files and packages that it imports. Nothing
- * else is included, so most changes to harness leave the image unchanged. This relies on imports having literal paths,
- * which tests/layers checks.
+ * else is included, so most changes to the harness leave the image unchanged. This relies on imports having literal
+ * paths, which tests/layers checks.
  */
 import { readFile, readdir, realpath } from 'node:fs/promises';
 import { dirname, join, relative, sep } from 'node:path';

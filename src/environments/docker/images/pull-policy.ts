@@ -1,4 +1,4 @@
-/** Whether harness may ask the engine to pull an image from a registry. */
+/** Whether the harness may ask the engine to pull an image from a registry. */
 import { UsageError } from '../../../core/errors.ts';
 
 export const pullPolicies = ['missing', 'never'] as const;

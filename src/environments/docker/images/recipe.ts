@@ -39,7 +39,7 @@ export interface Recipe {
   readonly base: string | null;
 }
 
-/** The label on all of harness's images. Containers inherit it. */
+/** The label on all of the harness's images. Containers inherit it. */
 export const imageLabel = 'harness.image';
 
 /** The label that records `--base`. Its value remains the default until the images are removed. */

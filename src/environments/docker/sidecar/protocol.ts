@@ -1,6 +1,6 @@
 /**
- * The protocol between harness and a network sidecar: one JSON message per line over the container's standard streams.
- * A response carries the id of its request.
+ * The protocol between the harness and a network sidecar: one JSON message per line over the container's standard
+ * streams. A response carries the id of its request.
  */
 import type { ClockSkew, FaultId } from '../../faults.ts';
 
@@ -21,7 +21,7 @@ export type SidecarRequest =
       readonly bytes: number;
       readonly within: number;
     }
-  /** Returns the port on which the sidecar itself responds to pushes, starting that server if necessary. */
+  /** Returns the port on which the sidecar itself responds to `push` requests, starting that server if necessary. */
   | { readonly kind: 'answering'; readonly host: string }
   /** Replaces the traffic shaping rules. */
   | { readonly kind: 'shape'; readonly rules: readonly ShapingRule[] }
@@ -76,7 +76,7 @@ export interface SidecarCapabilities {
   readonly why: string;
 }
 
-/** Tunnel messages get no response. Harness opens each channel and chooses its number. */
+/** Tunnel messages get no response. The harness opens each channel and chooses its number. */
 export type TunnelMessage =
   | { readonly kind: 'open'; readonly channel: number; readonly host: string; readonly port: number }
   | { readonly kind: 'data'; readonly channel: number; readonly base64: string }

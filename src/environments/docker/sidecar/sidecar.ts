@@ -18,9 +18,9 @@ import type {
 } from './protocol.ts';
 
 /**
- * The container's entry point, to which the program's arguments are appended. At first only a shell runs, which keeps
- * the network namespace alive and starts twenty times faster than the program. An empty line before the first request
- * makes the shell exec the program.
+ * The container's entry point, to which the program's arguments are appended. It starts as a shell, which keeps the
+ * network namespace alive and starts twenty times faster than the program. The shell execs the program when it reads an
+ * empty line, which is sent before the first request.
  */
 export const sidecarEntrypoint: readonly string[] = [
   '/bin/sh',

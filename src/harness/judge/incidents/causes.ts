@@ -45,7 +45,7 @@ export function findSuspects(
 export const affectsAny = (nodes: readonly string[], { begin }: LoggedFault): boolean =>
   affectedNodes(begin.fault).some((node) => nodes.includes(node));
 
-/** The roles recorded for a service whose real role is not known. It may turn out to still be the leader. */
+/** The roles that are recorded for a service node whose real role is unknown. Such a node may still be the leader. */
 const unknownRoles: ReadonlySet<string> = new Set(['', 'up']);
 
 /**

@@ -139,9 +139,9 @@ const extendToFaults =
 export type Group = readonly [Symptom, ...Symptom[]];
 
 /**
- * Groups symptoms so that as few points in time as possible explain them all. The cause of a symptom lies within its
- * window, so symptoms with overlapping windows may share a cause. This is the greedy algorithm for interval stabbing: all
- * windows that contain the earliest end form one group.
+ * Groups symptoms by possible common cause, using as few groups as possible. The cause of a symptom lies within its
+ * window, so symptoms with overlapping windows may share a cause. This is the greedy algorithm for interval stabbing:
+ * all windows that contain the earliest end form one group.
  */
 export function groupByOverlap(symptoms: readonly Symptom[]): readonly Group[] {
   const groups: [Symptom, ...Symptom[]][] = [];
@@ -237,8 +237,8 @@ function findDeposedLeader(
 }
 
 /**
- * Returns the suspected faults and the window of an incident. A deposed leader may keep serving long before a violation
- * shows, so the fault during which it was replaced is the prime suspect.
+ * Returns the suspected faults and the window of an incident. A deposed leader may keep serving for a long time before
+ * a violation appears, so the prime suspect is the fault during which it was replaced.
  */
 function attributeToFaults(
   window: Interval,

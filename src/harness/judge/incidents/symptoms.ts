@@ -49,8 +49,8 @@ export function keySymptoms(
 
 /**
  * Returns the last time the state was known to be correct, in nanoseconds. If later operations still see the newer
- * values, only the responding node was stale, so this is the time of its previous response. Otherwise the newer values
- * were lost, and this is the last time an operation wrote or read them.
+ * values, only the responding node was stale, and the result is the time of that node's previous response. Otherwise
+ * the newer values were lost, and the result is the last time an operation wrote or read them.
  */
 function lastCorrectTime({ operations }: Counterexample, offending: Operation, all: readonly Operation[]): number {
   const seen = new Set(seenBy(offending).map(keyedValueId));
