@@ -43,28 +43,28 @@ const variant = (
   },
 });
 
-const delay = variant('delay', 'Delays frames by 20 to 300 ms, plus up to 50% jitter.', (random) => {
+const delay = variant('delay', 'Delays messages by 20 to 300 ms, plus up to 50% jitter.', (random) => {
   const time = random.pick([20, 50, 100, 300]);
   return { type: 'delay', delay: milliseconds(time), jitter: milliseconds(time / 2) };
 });
 
-const loss = variant('loss', 'Drops 10% to 50% of the frames.', (random) => ({
+const loss = variant('loss', 'Drops 10% to 50% of the messages.', (random) => ({
   type: 'loss',
   share: random.pick([0.1, 0.25, 0.5]),
 }));
 
-const duplicate = variant('duplicate', 'Duplicates 10% to 50% of the frames.', (random) => ({
+const duplicate = variant('duplicate', 'Duplicates 10% to 50% of the messages.', (random) => ({
   type: 'duplicate',
   share: random.pick([0.1, 0.25, 0.5]),
 }));
 
-const reorder = variant('reorder', 'Reorders frames by delaying 25% to 50% of them for up to 500 ms.', (random) => ({
+const reorder = variant('reorder', 'Reorders messages by delaying 25% to 50% of them for up to 500 ms.', (random) => ({
   type: 'reorder',
   share: random.pick([0.25, 0.5]),
   within: milliseconds(random.pick([100, 250, 500])),
 }));
 
-const hold = variant('hold', 'Holds all frames and delivers them together when the fault ends.', () => ({
+const hold = variant('hold', 'Holds all messages and delivers them together when the fault ends.', () => ({
   type: 'hold',
 }));
 
@@ -165,7 +165,8 @@ const formatRange = (from: number, to: number): string =>
 
 export const packets: Nemesis = {
   name: 'packets',
-  summary: 'Delays, drops, duplicates, reorders or holds frames between nodes, or limits the bandwidth of their links.',
+  summary:
+    'Delays, drops, duplicates, reorders or holds messages between nodes, or limits the bandwidth of their links.',
   needs: ['packets'],
   variants: [delay, loss, duplicate, reorder, hold, rate],
   strike,

@@ -1,6 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { consoleReport, summaryText } from './console.ts';
+import { getIncidents } from './incidents.ts';
 import { fixtures } from './testing/fixtures.ts';
 import { diverged } from './testing/incident-runs.ts';
 import { hostile } from './testing/hostile.ts';
@@ -66,6 +67,14 @@ test('a whole-history violation is explained in one sentence, with the node and 
   report `);
 });
 
+test('overlapping faults with the same targets are named once', () => {
+  const { run } = weakerClaimViolated();
+  const incidents = getIncidents(run).map((one) => ({ ...one, faults: [...one.faults, ...one.faults] }));
+
+  expect(incidents[0]?.faults).toHaveLength(2);
+  expect(summaryText({ ...run, incidents }, plain)).toBe(summaryText(run, plain));
+});
+
 test('an inconclusive run says what is missing and what to do about it', () => {
   expect(summaryText(inconclusive().run, plain)).toContain(`
   faults      2 injected, 1 confirmed, 1 healed: 1 partition, 1 kill
@@ -79,7 +88,7 @@ test('an inconclusive run says what is missing and what to do about it', () => {
 test('lists operation errors with their counts', () => {
   expect(summaryText(inconclusive().run, plain)).toContain(`
   errors      1,361 fail: connect ECONNREFUSED <address>
-              58 info: no answer in time
+              58 info: no response in time
 `);
 });
 

@@ -230,12 +230,12 @@ function incidentLines(run: RunReport): readonly string[] {
 function locateIncident(incident: Incident, run: RunReport): string {
   const { nodes, window } = incident;
   const where = nodes.length === 0 ? '' : ` on ${nodes.slice(0, 9).join(' ')}`;
-  const when = getIncidentFaults(incident, run)
-    .slice(0, 2)
-    .map((fault) => {
-      const { endedAt } = fault;
-      const since = endedAt === null || endedAt > window.to ? 'during' : `${formatDuration(window.to - endedAt)} after`;
-      return `${since} ${faultName(fault)}`;
-    });
-  return sanitize([`at ${formatTime(window.to, 2)}${where}`, ...when].join(', '));
+  const when = getIncidentFaults(incident, run).map((fault) => {
+    const { endedAt } = fault;
+    const since = endedAt === null || endedAt > window.to ? 'during' : `${formatDuration(window.to - endedAt)} after`;
+    return `${since} ${faultName(fault)}`;
+  });
+  // Overlapping faults may have the same name.
+  const distinct = [...new Set(when)].slice(0, 2);
+  return sanitize([`at ${formatTime(window.to)}${where}`, ...distinct].join(', '));
 }

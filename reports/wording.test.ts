@@ -7,6 +7,7 @@ import {
   formatDate,
   describeDelta,
   formatDuration,
+  formatExactTime,
   formatTime,
   formatValue,
   formatKey,
@@ -58,7 +59,8 @@ describe('number formatting', () => {
   });
 
   test('shows times precisely enough to find them in the history', () => {
-    expect(formatTime(18_934_012_345)).toBe('18.9340 s');
+    expect(formatTime(18_934_012_345)).toBe('18.93 s');
+    expect(formatExactTime(18_934_012_345)).toBe('18.9340 s');
   });
 });
 

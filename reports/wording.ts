@@ -36,8 +36,11 @@ export function formatDuration(nanoseconds: number): string {
 const threeDigits = (number: number): string =>
   number >= 99.95 ? formatCount(Math.round(number)) : number >= 9.995 ? number.toFixed(1) : number.toFixed(2);
 
-/** Formats a time within the run, precisely enough to find it in the history: `18.9340 s`. */
-export const formatTime = (nanoseconds: number, decimals = 4): string => `${(nanoseconds / 1e9).toFixed(decimals)} s`;
+/** Formats a time within the run: `18.93 s`. */
+export const formatTime = (nanoseconds: number): string => `${(nanoseconds / 1e9).toFixed(2)} s`;
+
+/** Formats a time precisely enough to order events and to find them in the history: `18.9340 s`. */
+export const formatExactTime = (nanoseconds: number): string => `${(nanoseconds / 1e9).toFixed(4)} s`;
 
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 

@@ -1,4 +1,5 @@
 /** The table of injected faults, with the confirmation of each and the availability while it was active. */
+import type { HistoryEvent } from 'knossos-ts';
 import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
 import type { FaultReport, RunReport } from '../../src/report/run-report.ts';
 import { formatDuration } from '../wording.ts';
@@ -7,7 +8,8 @@ import { type Markup, html } from './markup.ts';
 
 const maxRows = 100;
 
-export function faultsSection({ faults: all, plan }: RunReport): Markup {
+export function faultsSection({ faults: all, plan }: RunReport, history: readonly HistoryEvent[]): Markup {
+  const lastWriteAt = findLastWriteTime(history);
   const rows = all.slice(0, maxRows);
   const table = html`<table class="faults">
     <thead>
@@ -21,11 +23,13 @@ export function faultsSection({ faults: all, plan }: RunReport): Markup {
       </tr>
     </thead>
     <tbody>
-      ${rows.map(row)}
+      ${rows.map((fault) => row(fault, lastWriteAt))}
     </tbody>
   </table>`;
   const emptyText =
-    plan.nemeses.length === 0 ? 'The run had no nemesis.' : `The nemesis ${plan.nemeses.join(', ')} never acted.`;
+    plan.nemeses.length === 0
+      ? 'The run had no nemesis.'
+      : `The nemesis ${plan.nemeses.join(', ')} injected no faults.`;
   return html`<section id="faults" aria-labelledby="faults-title">
     <div class="section-head">
       <div>
@@ -40,7 +44,24 @@ export function faultsSection({ faults: all, plan }: RunReport): Markup {
   </section>`;
 }
 
-function row({ nemesis, variant, kind, targets, begunAt, endedAt, proof, healed, ...counts }: FaultReport): Markup {
+const readFunctions: ReadonlySet<string> = new Set(['read', 'elements', 'count']);
+
+/**
+ * Returns the time at which the last write was invoked, or Infinity if the history has none. The final phase is
+ * skipped, because its transactions only read.
+ */
+function findLastWriteTime(history: readonly HistoryEvent[]): number {
+  let time = Infinity;
+  for (const event of history) {
+    if (event.f === 'phase' && (event.value as { readonly phase?: string } | null)?.phase === 'final') break;
+    if (event.type === 'invoke' && event.process !== 'nemesis' && !readFunctions.has(event.f)) time = event.time;
+  }
+  return time;
+}
+
+function row(fault: FaultReport, lastWriteAt: number): Markup {
+  const { nemesis, variant, kind, targets, begunAt, endedAt, proof, healed, ...counts } = fault;
+  const wasWriteAttempted = endedAt !== null && endedAt < lastWriteAt;
   return html`<tr>
     <td>
       <span class="fault"><span class="swatch ${faultClass(kind)}" aria-hidden="true"></span>${nemesis}</span
@@ -51,7 +72,7 @@ function row({ nemesis, variant, kind, targets, begunAt, endedAt, proof, healed,
     <td data-label="Confirmation">${confirmation(proof)}</td>
     <td data-label="Healed">${confirmation(healed)}</td>
     <td data-label="Availability">
-      ${counts.served === undefined ? legacyAvailability(counts) : availability(counts.served, counts.writes)}
+      ${counts.served === undefined ? legacyAvailability(counts, wasWriteAttempted) : availability(counts.served, counts.writes, wasWriteAttempted)}
     </td>
   </tr>`;
 }
@@ -62,12 +83,16 @@ type Served = NonNullable<FaultReport['served']>;
 
 /**
  * Renders the operations that completed during a fault, the time that clients waited, and the time to the first write
- * after healing.
+ * after healing. `wasWriteAttempted` is whether any write was invoked after healing.
  */
-function availability({ reads, writes, waited }: Served, { againAfter }: FaultCounts['writes']): Markup {
+function availability(
+  { reads, writes, waited }: Served,
+  { againAfter }: FaultCounts['writes'],
+  wasWriteAttempted: boolean,
+): Markup {
   const again =
     againAfter === null
-      ? 'No write succeeded after healing.'
+      ? wasWriteAttempted && 'No write succeeded after healing.'
       : `First write ${formatDuration(againAfter)} after healing.`;
   const lines = [
     { ...reads, what: 'reads' },
@@ -79,17 +104,19 @@ function availability({ reads, writes, waited }: Served, { againAfter }: FaultCo
 }
 
 /** Renders availability for older reports, which count the operations that started during a fault. */
-function legacyAvailability({ during, writes }: FaultCounts): Markup {
+function legacyAvailability({ during, writes }: FaultCounts, wasWriteAttempted: boolean): Markup {
   const total = during.ok + during.fail + during.info;
   return html`${meter(during.ok, total)} ${formatPercent(during.ok, total)}
     <div class="sub">${formatCount(during.ok)} of ${formatCount(total)} ok</div>
-    ${writes.all > 0 && html`<div class="sub">${describeWrites(writes)}</div>`}`;
+    ${writes.all > 0 && html`<div class="sub">${describeWrites(writes, wasWriteAttempted)}</div>`}`;
 }
 
 /** Describes how many writes succeeded during a fault, and when the first one succeeded after healing. */
-function describeWrites({ ok, all, againAfter }: FaultReport['writes']): string {
+function describeWrites({ ok, all, againAfter }: FaultReport['writes'], wasWriteAttempted: boolean): string {
+  const succeeded = `${formatCount(ok)} of ${pluralize(all, 'write')} succeeded`;
+  if (againAfter === null && !wasWriteAttempted) return succeeded;
   const again = againAfter === null ? 'none after healing' : `next write ${formatDuration(againAfter)} after healing`;
-  return `${formatCount(ok)} of ${pluralize(all, 'write')} succeeded, ${again}`;
+  return `${succeeded}, ${again}`;
 }
 
 const inSeconds = (nanoseconds: number): string => (nanoseconds / 1e9).toFixed(2);

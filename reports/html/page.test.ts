@@ -110,7 +110,7 @@ describe('the summary', () => {
         "Invalid",
         "Raft violated linearizability.",
         "Process 7 read 41 from key 17 at node n1, which a partition ",
-        "Observed on n1 at 18.9362 s after write 42 on n3 n3: leader,",
+        "Observed on n1 at 18.94 s after write 42 on n3 n3: leader, t",
         "Reproduce this run harness test --system raft --nemesis part",
         "Linearizable violated (claimed) 21 of 51 keys are not linear",
         "21 of 51 keys have reads that no order can explain.",
@@ -162,17 +162,27 @@ describe('the faults', () => {
     ).toMatchInlineSnapshot(`
       [
         "partition halves n1 (primary) n2 | n3 n4 n5 18.06 – 28.10 s 10.0 s 12 of 12 cut links dropped the probe, 8 of 8 kept links passed it all 20 links pass 1,223 of 1,225 reads 310 of 364 writes Clients waited 48.2 s in total. First write 12.4 ms after healing.",
-        "kill minority n2 n5 33.12 – 38.13 s 5.01 s n2 and n5 left the process table; their sockets refuse both answer since 38.46 s 604 of 606 reads 98 of 224 writes Clients waited 31.9 s in total. No write succeeded after healing.",
+        "kill minority n2 n5 33.12 – 38.13 s 5.01 s n2 and n5 left the process table; their sockets refuse both answer since 38.46 s 604 of 606 reads 98 of 224 writes Clients waited 31.9 s in total.",
         "pause primary n3 (primary) 43.14 – 53.17 s 10.0 s n3 is stopped and answers no probe n3 answers since 53.19 s 1,380 of 1,384 reads 0 of 51 writes Clients waited 12.5 s in total. First write 1.20 s after healing.",
       ]
     `);
+  });
+
+  test('report that no write succeeded after healing only if one was attempted', () => {
+    const { run, history } = valid();
+    const killRow = (endedAt: number) => {
+      const faults = run.faults.map((fault) => ({ ...fault, begunAt: 0, endedAt }));
+      return named(read({ run: { ...run, faults }, history }), 'tr').map(textOf)[2];
+    };
+    expect(killRow(1)).toMatch(/ in total\. No write succeeded after healing\.$/);
+    expect(killRow(60e9)).toMatch(/ in total\.$/);
   });
 
   test('of an older report count the operations that started during the fault', () => {
     const [, first, second] = named(read(inconclusive()), 'tr').map(textOf);
     expect(first).toMatch(/ 97\.0% 1,533 of 1,580 ok 310 of 355 writes succeeded, next write 12\.4 ms after healing$/);
     expect(second).toMatchInlineSnapshot(
-      `"kill minority n2 n5 from 33.12 s until the end no probe answered within 2 s not confirmed: the run ended before it was healed not confirmed: 85.0% 702 of 826 ok 98 of 220 writes succeeded, none after healing"`,
+      `"kill minority n2 n5 from 33.12 s until the end no probe answered within 2 s not confirmed: the run ended before it was healed not confirmed: 85.0% 702 of 826 ok 98 of 220 writes succeeded"`,
     );
   });
 

@@ -33,7 +33,7 @@ export function page(run: RunReport, history: readonly HistoryEvent[]): string {
     breadcrumb: `${system} · ${plan.workload} · ${nemeses} · ${formatDate(run.startedAt)}`,
     sections: navigation(run, all),
     main: html`${verdictSection(run)} ${incidentsSection(run, history)} ${plotsSection(run, all)} ${facts(run)}
-    ${modelsSection(run)} ${coverageSection(run)} ${errorsSection(run)} ${faultsSection(run)}
+    ${modelsSection(run)} ${coverageSection(run)} ${errorsSection(run)} ${faultsSection(run, history)}
     ${operationsSection(run, all)} ${files(run)}`,
     footer: html`This page is self-contained and works offline.
       <span

@@ -67,8 +67,7 @@ const options = (all: readonly (TimeSpan & { readonly name: string })[]): readon
   all
     .slice(0, maxOptions)
     .map(
-      ({ from, to, name }) =>
-        html`<option value="${from} ${to}">${formatTime(from * 1e9, 2)}: ${clip(name, 60)}</option>`,
+      ({ from, to, name }) => html`<option value="${from} ${to}">${formatTime(from * 1e9)}: ${clip(name, 60)}</option>`,
     );
 
 function controls({ incidents, faults, end }: PlottedRun): Markup {

@@ -58,7 +58,7 @@ export function rateCaption({ operations, end }: PlottedRun, faults: readonly Fa
   const length = formatDuration((to - from) * 1e9);
   return to - from < minStall
     ? `${writesText}Clients never waited more than ${length} for the next success.`
-    : `${writesText}The longest stall lasted ${length}, starting at ${formatTime(from * 1e9, 2)}.`;
+    : `${writesText}The longest stall lasted ${length}, starting at ${formatTime(from * 1e9)}.`;
 }
 
 /** A gap of at least this many seconds counts as a stall. */

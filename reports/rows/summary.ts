@@ -135,7 +135,7 @@ function describeLeaders(at: number, roles: readonly RoleChange[]): string {
     .filter(({ leads }) => leads)
     .toSorted((one, other) => (other.term ?? 0) - (one.term ?? 0) || other.at - one.at);
   if (newest === undefined) return '';
-  const since = newest.at === 0 ? '' : ` (since ${formatTime(newest.at, 2)})`;
+  const since = newest.at === 0 ? '' : ` (since ${formatTime(newest.at)})`;
   return [`${newest.node} is the leader${since}`, ...others.map(({ node }) => `${node} still acts as leader`)].join(
     ', ',
   );

@@ -163,7 +163,7 @@ export const inconclusive = (): Fixture => ({
     },
     operationErrors: [
       { type: 'fail', text: 'connect ECONNREFUSED <address>', count: 1361 },
-      { type: 'info', text: 'no answer in time', count: 58 },
+      { type: 'info', text: 'no response in time', count: 58 },
     ],
     coverage: [
       ...base.coverage.slice(0, 2),

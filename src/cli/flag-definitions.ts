@@ -233,7 +233,7 @@ export const matrixFlags = ({ systems, stores, workloads, nemeses }: Choices): F
   ...inGroup('What to test', {
     system: withValue(
       'NAMES',
-      `systems to test, separated by commas: ${[...systems, ...stores].join(', ')} (default: all except the existing stores)`,
+      `systems to test, separated by commas: ${[...systems, ...stores].join(', ')} (default: all except third-party stores)`,
     ),
     workload: withValue('NAMES', `client workloads: ${workloads.join(', ')} (default: each system's usual one)`),
     set: {

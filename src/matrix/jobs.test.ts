@@ -7,7 +7,7 @@ it('reserves two processors per run on real nodes, and explains a reduced job co
   expect(limitJobs('local', 8, 7)).toMatchInlineSnapshot(`
     {
       "count": 3,
-      "reason": "Using 3 jobs instead of 8: each run needs 2 processors to confirm its faults in time, and this machine has 7.",
+      "reason": "Using 3 jobs instead of 8: each run needs 2 CPUs to confirm its faults in time, and this machine has 7.",
     }
   `);
   expect(limitJobs('docker', 2, 2).reason).toMatch(/^Using 1 job instead of 2: /);

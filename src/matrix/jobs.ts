@@ -22,7 +22,7 @@ export function limitJobs(environment: EnvironmentName, requested: number, proce
   const max = Math.max(1, Math.floor(processors / processorsPerRun));
   if (requested <= max) return { count: requested, reason: null };
   const reason =
-    `Using ${pluralize(max, 'job')} instead of ${requested}: each run needs ${processorsPerRun} processors to confirm its faults ` +
+    `Using ${pluralize(max, 'job')} instead of ${requested}: each run needs ${processorsPerRun} CPUs to confirm its faults ` +
     `in time, and this machine has ${processors}.`;
   return { count: max, reason };
 }

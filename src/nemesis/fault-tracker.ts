@@ -127,6 +127,6 @@ export class FaultTracker {
   }
 
   #timeoutError(): Result<string> {
-    return { ok: false, error: `no answer within ${inMilliseconds(this.#context.resultTimeout)} ms` };
+    return { ok: false, error: `no response within ${inMilliseconds(this.#context.resultTimeout)} ms` };
   }
 }

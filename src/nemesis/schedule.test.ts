@@ -87,7 +87,7 @@ test('a fault whose injection is pending at stop is healed only after the inject
 
 test('a missing response is recorded as an error after the timeout', () => {
   const { faults, schedule } = run({ nemeses: [one], stopAt: seconds(4), start: null, end: null });
-  const silence = { ok: false, error: 'no answer within 25000 ms' };
+  const silence = { ok: false, error: 'no response within 25000 ms' };
 
   expect(faults.map((fault) => [fault.confirmation, fault.healed])).toEqual([[silence, silence]]);
   expect(schedule.active).toBe(1);

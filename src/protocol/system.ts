@@ -263,7 +263,7 @@ export type System = AnyProtocolSystem | ServiceSystem;
 
 /** Narrows a system to a protocol system. Throws for a service, which the host cannot run. */
 export function asProtocol(system: System): AnyProtocolSystem {
-  invariant(system.kind === 'protocol', () => `${system.name} is an external service and has no protocol to run`);
+  invariant(system.kind === 'protocol', () => `${system.name} is a store and has no protocol to run`);
   return system;
 }
 

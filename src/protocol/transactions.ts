@@ -48,7 +48,7 @@ export function executeTransaction(
     if (f === 'write') changed.set(key, value);
     if (f !== 'append') continue;
     if (current !== null && !Array.isArray(current))
-      return { changed: new Map(), answer: errorBody(codes.preconditionFailed, `Key ${key} holds no list`) };
+      return { changed: new Map(), answer: errorBody(codes.preconditionFailed, `Key ${key} does not hold a list`) };
     changed.set(key, [...((current ?? []) as readonly Json[]), value]);
   }
   return { changed, answer: { type: 'txn_ok', txn: done } };

@@ -376,7 +376,8 @@ function validateDefinition(given: object): void {
     throw new UsageError(`The ports of ${title} must include a client port: { client: 8080 }.`);
   if (claimed.length === 0) throw new UsageError(`The field promise of ${title} must list at least one model.`);
   for (const model of claimed)
-    if (!anyConsistencyModels.includes(model)) throw unknownName(`promise of ${title}`, model, anyConsistencyModels);
+    if (!anyConsistencyModels.includes(model))
+      throw unknownName(`model in the field promise of ${title}`, model, anyConsistencyModels);
   if (isolation !== undefined && !anyTransactionModels.includes(isolation))
     throw unknownName(`isolation of ${title}`, isolation, anyTransactionModels);
 }

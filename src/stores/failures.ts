@@ -40,7 +40,7 @@ export function formatErrorChain(error: unknown): string {
 export function httpFailure(result: unknown): string | null {
   if (typeof result !== 'object' || result === null) return null;
   const { ok, status } = result as { readonly ok?: unknown; readonly status?: unknown };
-  return ok === false && typeof status === 'number' ? `the store answered with HTTP status ${status}` : null;
+  return ok === false && typeof status === 'number' ? `the store responded with HTTP status ${status}` : null;
 }
 
 export interface HttpRequests {

@@ -76,7 +76,7 @@ it('records an HTTP 500 response as info, and returns it', async () => {
   const full = new Response('full', { status: 500 });
   expect(await record('write', 'x', 1, () => full)).toBe(full);
   expect(lines()[1]).toMatchInlineSnapshot(
-    `"{"index":1,"process":0,"type":"info","f":"write","key":"x","value":null,"error":{"code":null,"text":"the store answered with HTTP status 500"}}"`,
+    `"{"index":1,"process":0,"type":"info","f":"write","key":"x","value":null,"error":{"code":null,"text":"the store responded with HTTP status 500"}}"`,
   );
 });
 

@@ -22,7 +22,7 @@ export class SingleAttemptClient implements ClientMachine {
     const call = this.#call;
     if (call === null) return;
     if (input.kind === 'timer')
-      return this.#end(this.#attempts.outcome({ code: null, text: 'no answer in time' }), effects);
+      return this.#end(this.#attempts.outcome({ code: null, text: 'no response in time' }), effects);
     if (!this.#attempts.has(input.attempt)) return;
     if (input.kind === 'undeliverable') {
       if (input.when === 'before') this.#attempts.settleAsDefinite(input.attempt);

@@ -96,7 +96,7 @@ describe('a store that keeps numbers as strings', () => {
 it('does not treat an HTTP 500 response as a successful write', async () => {
   const client: StoreClient = { write: async () => new Response('full', { status: 500 }) };
   await expect(answer(client, { type: 'write', key: 'k1', value: 5 })).rejects.toThrow(
-    'the store answered with HTTP status 500',
+    'the store responded with HTTP status 500',
   );
 });
 

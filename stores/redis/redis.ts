@@ -40,7 +40,7 @@ export const redis: ServiceSystem = defineStore({
     if (faults.includes('power') && fsync === 'everysec')
       return 'With appendfsync everysec, Redis acknowledges writes up to a second before they are on disk.';
     if (!failover) return undefined;
-    return 'A failover. Sentinel may promote a replica that lacks acknowledged writes. The old primary keeps serving clients until it learns of the new one, and then discards the writes it accepted in the meantime.';
+    return 'In a failover, Sentinel may promote a replica that lacks acknowledged writes. The old primary keeps serving clients until it learns of the new one, and then discards the writes it accepted in the meantime.';
   },
   functions: ['read', 'write', 'cas', 'add', 'elements'],
   async client(address) {

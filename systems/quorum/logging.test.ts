@@ -10,17 +10,17 @@ describe('the node log shows', () => {
     cluster.read('n2');
     expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
-        "n1 issues stamp 1 n1.1.2 for a write of a",
-        "n1 stores a = 1, stamp 1 n1.1.2",
-        "n2 stores a = 1, stamp 1 n1.1.2",
-        "n3 stores a = 1, stamp 1 n1.1.2",
-        "n1 replies: a = 1, stamp 1 n1.1.2 is stored on n1 n2",
-        "n1 issues stamp 2 n1.1.5 for a write of a",
-        "n1 stores a = 2, stamp 2 n1.1.5, replacing 1, stamp 1 n1.1.2",
-        "n2 stores a = 2, stamp 2 n1.1.5, replacing 1, stamp 1 n1.1.2",
-        "n3 stores a = 2, stamp 2 n1.1.5, replacing 1, stamp 1 n1.1.2",
-        "n1 replies: a = 2, stamp 2 n1.1.5 is stored on n1 n2",
-        "n2 answers a read of a with 2, stamp 2 n1.1.5, the newest on n2 n1",
+        "n1 issued stamp 1 n1.1.2 for a write of a",
+        "n1 stored a = 1, stamp 1 n1.1.2",
+        "n2 stored a = 1, stamp 1 n1.1.2",
+        "n3 stored a = 1, stamp 1 n1.1.2",
+        "n1 replied: a = 1, stamp 1 n1.1.2 is stored on n1 n2",
+        "n1 issued stamp 2 n1.1.5 for a write of a",
+        "n1 stored a = 2, stamp 2 n1.1.5, replacing 1, stamp 1 n1.1.2",
+        "n2 stored a = 2, stamp 2 n1.1.5, replacing 1, stamp 1 n1.1.2",
+        "n3 stored a = 2, stamp 2 n1.1.5, replacing 1, stamp 1 n1.1.2",
+        "n1 replied: a = 2, stamp 2 n1.1.5 is stored on n1 n2",
+        "n2 read a = 2, stamp 2 n1.1.5, the newest on n2 n1",
       ]
     `);
   });
@@ -35,12 +35,12 @@ describe('the node log shows', () => {
     cluster.read('n1');
     expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
-        "n1 writes back a = 2, stamp 2 A, found only on n1",
-        "n2 stores a = 2, stamp 2 A",
-        "n3 stores a = 2, stamp 2 A",
-        "n4 stores a = 2, stamp 2 A",
-        "n5 stores a = 2, stamp 2 A",
-        "n1 replies: a = 2, stamp 2 A is stored on n1 n2 n3",
+        "n1 writing back a = 2, stamp 2 A, found only on n1",
+        "n2 stored a = 2, stamp 2 A",
+        "n3 stored a = 2, stamp 2 A",
+        "n4 stored a = 2, stamp 2 A",
+        "n5 stored a = 2, stamp 2 A",
+        "n1 replied: a = 2, stamp 2 A is stored on n1 n2 n3",
       ]
     `);
   });
@@ -55,15 +55,15 @@ describe('the node log shows', () => {
     cluster.advance(1_000);
     expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
-        "n1 stores a = 1, stamp 1 A",
-        "n1 times out: a = 1, stamp 1 A is stored only on n1",
-        "n1 records a hint that n2 may lack a, stamp 1 A",
-        "n1 records a hint that n3 may lack a, stamp 1 A",
-        "n1 times out: only n1 replied to a query for a",
-        "n3 stores a = 1, stamp 1 A",
-        "n2 stores a = 1, stamp 1 A",
-        "n1 drops the hint that n2 may lack a, stamp 1 A",
-        "n1 drops the hint that n3 may lack a, stamp 1 A",
+        "n1 stored a = 1, stamp 1 A",
+        "n1 timed out: a = 1, stamp 1 A is stored only on n1",
+        "n1 recorded a hint that n2 may lack a, stamp 1 A",
+        "n1 recorded a hint that n3 may lack a, stamp 1 A",
+        "n1 timed out: only n1 replied to a query for a",
+        "n3 stored a = 1, stamp 1 A",
+        "n2 stored a = 1, stamp 1 A",
+        "n1 dropped the hint that n2 may lack a, stamp 1 A",
+        "n1 dropped the hint that n3 may lack a, stamp 1 A",
       ]
     `);
   });
@@ -76,7 +76,7 @@ describe('the node log shows', () => {
     cluster.start('n1');
     expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
-        "n1 recovers 1 key and 0 hints",
+        "n1 recovered 1 key and 0 hints",
       ]
     `);
   });

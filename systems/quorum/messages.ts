@@ -161,7 +161,7 @@ export function parseStamp(value: Json | undefined): Stamp | null {
 
 /** The log line of a node that has restarted. */
 export const formatRecovery = (keyCount: number, hintCount: number): string =>
-  `recovers ${pluralize(keyCount, 'key')} and ${pluralize(hintCount, 'hint')}`;
+  `recovered ${pluralize(keyCount, 'key')} and ${pluralize(hintCount, 'hint')}`;
 
 export const formatStamp = ({ counter, id }: Stamp): string => `stamp ${counter} ${id}`;
 
@@ -169,8 +169,8 @@ export const formatVersion = ({ key, value, stamp }: Version): string =>
   `${key} = ${brief(value)}, ${formatStamp(stamp)}`;
 
 export const formatStore = (version: Version, before: Version | null): string =>
-  `stores ${formatVersion(version)}${before === null ? '' : `, replacing ${brief(before.value)}, ${formatStamp(before.stamp)}`}`;
+  `stored ${formatVersion(version)}${before === null ? '' : `, replacing ${brief(before.value)}, ${formatStamp(before.stamp)}`}`;
 
 /** The log line for a read. `asked` lists the replicas whose versions were compared. */
 export const formatRead = (key: string, version: Version | null, asked: Iterable<NodeId>): string =>
-  `answers a read of ${key} with ${version === null ? 'nothing' : `${brief(version.value)}, ${formatStamp(version.stamp)}`}, the newest on ${[...asked].join(' ')}`;
+  `read ${key} = ${version === null ? 'nothing' : `${brief(version.value)}, ${formatStamp(version.stamp)}`}, the newest on ${[...asked].join(' ')}`;

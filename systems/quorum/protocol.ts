@@ -324,7 +324,7 @@ class Coordinator {
   }
 
   #issueStamp(request: RequestId, key: string, stamp: Stamp, { effects }: Step): void {
-    effects.log?.(`issues ${formatStamp(stamp)} for a write of ${key}`);
+    effects.log?.(`issued ${formatStamp(stamp)} for a write of ${key}`);
     effects.reply(request, stampBody(stamp));
   }
 
@@ -343,7 +343,7 @@ class Coordinator {
       respond(answer);
       return this.#repair(query, step);
     }
-    step.effects.log?.(`writes back ${formatVersion(version)}, found only on ${[...storedOn].join(' ')}`);
+    step.effects.log?.(`writing back ${formatVersion(version)}, found only on ${[...storedOn].join(' ')}`);
     // The failure is definite: a read has no effect of its own, and the write-back only spreads an earlier write.
     const failure = errorBody(
       codes.temporarilyUnavailable,
@@ -361,7 +361,7 @@ class Coordinator {
     if (!storedOn.has(this.#node.self)) this.#node.replica.storeRepair(version, effects);
     for (const peer of this.#node.peers)
       if (answers.has(peer) && !storedOn.has(peer)) {
-        effects.log?.(`repairs ${peer} with ${formatVersion(version)}`);
+        effects.log?.(`repairing ${peer} with ${formatVersion(version)}`);
         effects.send(peer, { type: 'push', versions: [version], wanted: [] });
       }
   }
@@ -371,7 +371,7 @@ class Coordinator {
     if (store.storedOn.size === this.#node.settings.n) this.#rounds.delete(id);
     if (store.isComplete || store.storedOn.size < store.needed) return;
     store.isComplete = true;
-    effects.log?.(`replies: ${formatVersion(store.version)} is stored on ${[...store.storedOn].join(' ')}`);
+    effects.log?.(`replied: ${formatVersion(store.version)} is stored on ${[...store.storedOn].join(' ')}`);
     effects.reply(store.request, store.answer);
   }
 
@@ -396,8 +396,8 @@ class Coordinator {
 
 const formatTimeout = (round: QueryRound | StoreRound): string =>
   round.kind === 'query'
-    ? `times out: only ${[...round.answers.keys()].join(' ')} replied to a query for ${round.key}`
-    : `times out: ${formatVersion(round.version)} is stored only on ${[...round.storedOn].join(' ')}`;
+    ? `timed out: only ${[...round.answers.keys()].join(' ')} replied to a query for ${round.key}`
+    : `timed out: ${formatVersion(round.version)} is stored only on ${[...round.storedOn].join(' ')}`;
 
 /** A definite failure: the request has stored nothing and never will. */
 const noQuorum = (r: number): ErrorBody =>

@@ -84,7 +84,7 @@ export class Replica {
   addHint(to: NodeId, { key, stamp }: KeyStamp, disk: Disk): void {
     const hints = this.#hintsFor(to);
     if (!isNewer({ stamp }, hints.get(key) ?? null)) return;
-    disk.log?.(`records a hint that ${to} may lack ${key}, ${formatStamp(stamp)}`);
+    disk.log?.(`recorded a hint that ${to} may lack ${key}, ${formatStamp(stamp)}`);
     hints.set(key, { key, stamp });
     this.#write({ kind: 'hint', to, key, stamp }, disk);
   }
@@ -94,7 +94,7 @@ export class Replica {
     const hints = this.#hints.get(to);
     const hint = hints?.get(key);
     if (hints === undefined || hint === undefined || compareStamps(hint.stamp, stamp) > 0) return;
-    disk.log?.(`drops the hint that ${to} may lack ${key}, ${formatStamp(hint.stamp)}`);
+    disk.log?.(`dropped the hint that ${to} may lack ${key}, ${formatStamp(hint.stamp)}`);
     hints.delete(key);
     this.#write({ kind: 'handed-off', to, key }, disk);
   }

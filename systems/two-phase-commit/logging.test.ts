@@ -9,14 +9,14 @@ describe('the node log shows', () => {
     cluster.read('n2');
     expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
-        "n1 prepares n1.1.1 (a = 1); a is locked by n1.1.1",
-        "n2 votes to commit n1.1.1 (a = 1); a is locked by n1.1.1",
-        "n3 votes to commit n1.1.1 (a = 1); a is locked by n1.1.1",
-        "n1 commits n1.1.1: n1 n2 n3 voted commit",
-        "n1 answers n1.1.1 with write_ok",
-        "n2 commits n1.1.1 (a = 1), as decided by n1",
-        "n3 commits n1.1.1 (a = 1), as decided by n1",
-        "n2 answers a read of a with 1, version 1",
+        "n1 preparing n1.1.1 (a = 1); a is locked by n1.1.1",
+        "n2 voted to commit n1.1.1 (a = 1); a is locked by n1.1.1",
+        "n3 voted to commit n1.1.1 (a = 1); a is locked by n1.1.1",
+        "n1 committed n1.1.1: n1 n2 n3 voted commit",
+        "n1 replied to the client of n1.1.1 with write_ok",
+        "n2 committed n1.1.1 (a = 1), as decided by n1",
+        "n3 committed n1.1.1 (a = 1), as decided by n1",
+        "n2 read a = 1, version 1",
       ]
     `);
   });
@@ -31,20 +31,20 @@ describe('the node log shows', () => {
     cluster.settle();
     expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
-        "n1 prepares n1.1.1 (a = 1); a is locked by n1.1.1",
-        "n2 votes to commit n1.1.1 (a = 1); a is locked by n1.1.1",
-        "n2 blocks a read of a: a is locked by n1.1.1",
-        "n2 rejects write: a is locked by n1.1.1",
-        "n3 prepares n3.1.1 (a = 3); a is locked by n3.1.1",
-        "n3 votes to abort n1.1.1 (a = 1), because a is locked by n3.1.1",
-        "n1 votes to abort n3.1.1 (a = 3), because a is locked by n1.1.1",
-        "n2 votes to abort n3.1.1 (a = 3), because a is locked by n1.1.1",
-        "n1 aborts n1.1.1: n3 voted abort",
-        "n1 answers n1.1.1 with code 30",
-        "n3 aborts n3.1.1: n1 voted abort",
-        "n3 answers n3.1.1 with code 30",
-        "n2 aborts n1.1.1 (a = 1), as decided by n1",
-        "n2 answers a read of a with nothing",
+        "n1 preparing n1.1.1 (a = 1); a is locked by n1.1.1",
+        "n2 voted to commit n1.1.1 (a = 1); a is locked by n1.1.1",
+        "n2 blocked a read of a: a is locked by n1.1.1",
+        "n2 rejected write: a is locked by n1.1.1",
+        "n3 preparing n3.1.1 (a = 3); a is locked by n3.1.1",
+        "n3 voted to abort n1.1.1 (a = 1), because a is locked by n3.1.1",
+        "n1 voted to abort n3.1.1 (a = 3), because a is locked by n1.1.1",
+        "n2 voted to abort n3.1.1 (a = 3), because a is locked by n1.1.1",
+        "n1 aborted n1.1.1: n3 voted abort",
+        "n1 replied to the client of n1.1.1 with code 30",
+        "n3 aborted n3.1.1: n1 voted abort",
+        "n3 replied to the client of n3.1.1 with code 30",
+        "n2 aborted n1.1.1 (a = 1), as decided by n1",
+        "n2 read a = nothing",
       ]
     `);
   });
@@ -58,13 +58,13 @@ describe('the node log shows', () => {
     cluster.advance(200);
     expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
-        "n1 prepares n1.1.1 (a = 5); a is locked by n1.1.1",
-        "n2 votes to commit n1.1.1 (a = 5); a is locked by n1.1.1",
-        "n2 asks n1 for the decision on n1.1.1",
-        "n1 aborts n1.1.1: only n1 n2 voted in time",
-        "n1 answers n1.1.1 with code 11",
-        "n2 aborts n1.1.1 (a = 5), as decided by n1",
-        "n3 aborts n1.1.1 (never prepared here), as decided by n1",
+        "n1 preparing n1.1.1 (a = 5); a is locked by n1.1.1",
+        "n2 voted to commit n1.1.1 (a = 5); a is locked by n1.1.1",
+        "n2 asking n1 for the decision on n1.1.1",
+        "n1 aborted n1.1.1: only n1 n2 voted in time",
+        "n1 replied to the client of n1.1.1 with code 11",
+        "n2 aborted n1.1.1 (a = 5), as decided by n1",
+        "n3 aborted n1.1.1 (never prepared here), as decided by n1",
       ]
     `);
   });
@@ -80,12 +80,12 @@ describe('the node log shows', () => {
     cluster.settle();
     expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
-        "n3 asks n1 for the decision on n1.1.1",
-        "n2 asks n1 for the decision on n1.1.1",
-        "n1 recovers 0 keys; undecided transactions: n1.1.1",
-        "n1 aborts n1.1.1: it was undecided when the node crashed",
-        "n2 aborts n1.1.1 (a = 5), as decided by n1",
-        "n3 aborts n1.1.1 (a = 5), as decided by n1",
+        "n3 asking n1 for the decision on n1.1.1",
+        "n2 asking n1 for the decision on n1.1.1",
+        "n1 recovered 0 keys; undecided transactions: n1.1.1",
+        "n1 aborted n1.1.1: it was undecided when the node crashed",
+        "n2 aborted n1.1.1 (a = 5), as decided by n1",
+        "n3 aborted n1.1.1 (a = 5), as decided by n1",
       ]
     `);
   });

@@ -212,7 +212,7 @@ class Coordinator {
     const { self, journal } = this.#node;
     for (const { id } of journal.ready())
       if (id.coordinator === self) {
-        step.effects.log?.(`aborts ${formatId(id)}: it was undecided when the node crashed`);
+        step.effects.log?.(`aborted ${formatId(id)}: it was undecided when the node crashed`);
         this.#log(id, 'abort', step);
       }
     this.#resendDecisions(step);
@@ -224,7 +224,7 @@ class Coordinator {
     const keys = keysOf(operation);
     const ignoresLocks = settings.bugs.has('audit-ignores-locks') && isReadOnly(operation);
     if (!ignoresLocks && keys.some((key) => journal.isLocked(key))) {
-      effects.log?.(`rejects ${operation.f}: ${formatLocks(journal, keys)}`);
+      effects.log?.(`rejected ${operation.f}: ${formatLocks(journal, keys)}`);
       return effects.reply(request, conflict);
     }
     const { writes, answer } = execute(operation, (key) => journal.valueOf(key));
@@ -233,7 +233,7 @@ class Coordinator {
     const locked = settings.bugs.has('unlocked-reads') ? writes.map(({ key }) => key) : keys;
     const transaction: Transaction = { id: this.#nextId(), keys: locked, writes };
     journal.prepare(transaction, effects);
-    effects.log?.(`prepares ${formatTransaction(transaction)}; ${formatLocks(journal, keys)}`);
+    effects.log?.(`preparing ${formatTransaction(transaction)}; ${formatLocks(journal, keys)}`);
     const expires = plus(now.monotonic, settings.timeout);
     const voting: Voting = { transaction, request, answer, votes: new Set(), expires, answered: false };
     this.#waiting.set(formatId(transaction.id), voting);
@@ -299,14 +299,14 @@ class Coordinator {
   }
 
   #commit(voting: Voting, step: Step): void {
-    step.effects.log?.(`commits ${formatId(voting.transaction.id)}: ${formatVoters(voting)} voted commit`);
+    step.effects.log?.(`committed ${formatId(voting.transaction.id)}: ${formatVoters(voting)} voted commit`);
     this.#decide(voting.transaction.id, 'commit', step);
     this.#answer(voting, voting.answer, step);
   }
 
   /** Aborts the transaction. The client's error is definite, because a decision is final. */
   #abort(voting: Voting, error: ErrorBody, why: string, step: Step): void {
-    step.effects.log?.(`aborts ${formatId(voting.transaction.id)}: ${why}`);
+    step.effects.log?.(`aborted ${formatId(voting.transaction.id)}: ${why}`);
     this.#decide(voting.transaction.id, 'abort', step);
     this.#answer(voting, error, step);
   }
@@ -329,7 +329,7 @@ class Coordinator {
     if (voting.answered) return;
     voting.answered = true;
     effects.log?.(
-      `answers ${formatId(voting.transaction.id)} with ${body.type === 'error' ? `code ${brief(body['code'] ?? null)}` : body.type}`,
+      `replied to the client of ${formatId(voting.transaction.id)} with ${body.type === 'error' ? `code ${brief(body['code'] ?? null)}` : body.type}`,
     );
     effects.reply(voting.request, body);
   }
@@ -414,12 +414,12 @@ class Participant {
     }
     if (journal.isReady(id)) return vote('vote-commit');
     if (keys.some((key) => journal.isLocked(key))) {
-      step.effects.log?.(`votes to abort ${formatTransaction(transaction)}, because ${formatLocks(journal, keys)}`);
+      step.effects.log?.(`voted to abort ${formatTransaction(transaction)}, because ${formatLocks(journal, keys)}`);
       journal.decide(id, 'abort', step.effects);
       return vote('vote-abort');
     }
     journal.voteCommit(transaction, step.effects);
-    step.effects.log?.(`votes to commit ${formatTransaction(transaction)}; ${formatLocks(journal, keys)}`);
+    step.effects.log?.(`voted to commit ${formatTransaction(transaction)}; ${formatLocks(journal, keys)}`);
     vote('vote-commit');
   }
 
@@ -459,7 +459,7 @@ class Participant {
   #logRequests(peer: NodeId, ids: readonly TransactionId[], { effects }: Step): void {
     const fresh = ids.map(formatId).filter((name) => !this.#requested.has(name));
     for (const name of fresh) this.#requested.add(name);
-    if (fresh.length > 0) effects.log?.(`asks ${peer} for the decision on ${fresh.join(' ')}`);
+    if (fresh.length > 0) effects.log?.(`asking ${peer} for the decision on ${fresh.join(' ')}`);
   }
 
   /** Implements the `unilateral-abort` bug: aborts transactions whose decision has not arrived in time. */
@@ -500,7 +500,7 @@ class Readers {
   onRead(request: RequestId, key: string, step: Step): void {
     const reader = { request, key, expires: plus(step.now.monotonic, this.#node.settings.timeout) };
     if (!this.#mustWait(key)) return this.#answer(reader, step);
-    step.effects.log?.(`blocks a read of ${key}: ${formatLock(this.#node.journal, key)}`);
+    step.effects.log?.(`blocked a read of ${key}: ${formatLock(this.#node.journal, key)}`);
     this.#waiting = [...this.#waiting, reader];
   }
 
@@ -516,7 +516,7 @@ class Readers {
     const late = this.#waiting.filter(({ expires }) => now.monotonic >= expires);
     this.#waiting = this.#waiting.filter((reader) => !late.includes(reader));
     for (const { request, key } of late) {
-      effects.log?.(`times out a read of ${key}: ${formatLock(this.#node.journal, key)}`);
+      effects.log?.(`timed out on a read of ${key}: ${formatLock(this.#node.journal, key)}`);
       effects.reply(request, errorBody(codes.temporarilyUnavailable, `${key} is locked by an undecided transaction`));
     }
   }
@@ -535,7 +535,7 @@ class Readers {
 /** The log line of a node that has restarted. */
 function formatRecovery(journal: Journal): string {
   const open = journal.ready().map(({ id }) => formatId(id));
-  return `recovers ${pluralize(journal.keyCount, 'key')}; undecided transactions: ${open.length === 0 ? 'none' : open.join(' ')}`;
+  return `recovered ${pluralize(journal.keyCount, 'key')}; undecided transactions: ${open.length === 0 ? 'none' : open.join(' ')}`;
 }
 
 /** Formats a transaction as `n1.1.3 (k2 = 7)`. */
@@ -553,7 +553,7 @@ const formatLock = (journal: Journal, key: string): string => `${key} is locked 
 function formatRead(journal: Journal, key: string): string {
   const held = journal.valueOf(key);
   const found = held === null ? 'nothing' : `${brief(held.value)}, version ${held.version}`;
-  return `answers a read of ${key} with ${found}${journal.isLocked(key) ? `; ${formatLock(journal, key)}` : ''}`;
+  return `read ${key} = ${found}${journal.isLocked(key) ? `; ${formatLock(journal, key)}` : ''}`;
 }
 
 /**
@@ -562,5 +562,5 @@ function formatRead(journal: Journal, key: string): string {
 function formatDecision(journal: Journal, id: TransactionId, decision: 'commit' | 'abort', why: string): string {
   const transaction = journal.ready().find((one) => formatId(one.id) === formatId(id));
   const what = transaction === undefined ? `${formatId(id)} (never prepared here)` : formatTransaction(transaction);
-  return `${decision}s ${what}, ${why}`;
+  return `${decision === 'commit' ? 'committed' : 'aborted'} ${what}, ${why}`;
 }

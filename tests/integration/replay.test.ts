@@ -91,7 +91,9 @@ it('a run reports if its time limit cut quorum churn short', async () => {
     'test',
     ...`${short} --nemesis partition --fault-bursts 1 --quorum-churn 900 --seed 1`.split(' '),
   );
-  expect(out).toContain('The time limit ended quorum churn before all 900 moves were made. Raise --time-limit.');
+  expect(out).toContain(
+    'The time limit ended quorum churn before all 900 quorum changes were made. Raise --time-limit.',
+  );
 });
 
 it('a run is inconclusive if no write succeeded during quorum churn', async () => {

@@ -37,7 +37,7 @@ export function buildScene(incident: Incident, run: RunReport, history: readonly
   );
   return {
     scene: {
-      title: `Timeline of processes and nodes from ${formatTime(drawn.from, 2)} to ${formatTime(drawn.to, 2)}`,
+      title: `Timeline of processes and nodes from ${formatTime(drawn.from)} to ${formatTime(drawn.to)}`,
       lanes,
       faults: bands,
       arrows: buildArrows(drawnEvidence),

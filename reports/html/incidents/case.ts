@@ -6,7 +6,7 @@ import type { HistoryEvent } from 'knossos-ts';
 import { formatCount } from '../../../src/core/format.ts';
 import type { Evidence, Incident, OperationEvidence } from '../../../src/report/incident.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
-import { formatOperation, formatTime } from '../../wording.ts';
+import { formatOperation, formatExactTime } from '../../wording.ts';
 import { functionClass } from '../marks.ts';
 import { type Content, type Markup, dataElement, html } from '../markup.ts';
 import { orderCards, counterexampleDetails } from './counterexample.ts';
@@ -98,7 +98,7 @@ function transactions(evidence: OperationEvidence): Content {
           <span class="mono">${formatOperation(operation, 300).replace(/^txn /, '')}</span>
           <small
             >process ${operation.process}${operation.node !== undefined && ` at ${operation.node}`},
-            ${formatTime(operation.invokedAt)}</small
+            ${formatExactTime(operation.invokedAt)}</small
           >
         </li>`,
     )}

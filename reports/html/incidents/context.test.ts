@@ -12,9 +12,9 @@ it('prefers records lost by the offending node to role changes', () => {
     { at: 4e9, node: 'n3', text: 'ready' },
   ];
   const leader = { at: 5e9, node: 'n3', role: 'leader', term: 2, leads: true };
-  expect(describeLastChange(incident(log), [leader])).toBe('n3 at 3.0000 s: 2 of 33 records survived');
-  expect(describeLastChange(incident(log.slice(2)), [leader])).toBe('n3: leader, term 2, since 5.0000 s');
-  expect(describeLastChange(incident(log.slice(2)), [])).toBe('n3 at 4.0000 s: ready');
+  expect(describeLastChange(incident(log), [leader])).toBe('n3 at 3.00 s: 2 of 33 records survived');
+  expect(describeLastChange(incident(log.slice(2)), [leader])).toBe('n3: leader, term 2, since 5.00 s');
+  expect(describeLastChange(incident(log.slice(2)), [])).toBe('n3 at 4.00 s: ready');
 });
 
 it('reports no loss if all records survived or the total is unknown', () => {

@@ -95,8 +95,8 @@ const faultLabel = (fault: FaultReport): Markup =>
   html`<span class="swatch ${faultClass(fault.kind)}" aria-hidden="true"></span> ${clip(faultName(fault), 180)}`;
 
 function formatFaultTime({ begunAt, endedAt }: FaultReport, at: number): string {
-  if (endedAt === null) return `since ${formatTime(begunAt, 2)}, not healed`;
-  const from = `${formatTime(begunAt, 2)} to ${formatTime(endedAt, 2)}`;
+  if (endedAt === null) return `since ${formatTime(begunAt)}, not healed`;
+  const from = `${formatTime(begunAt)} to ${formatTime(endedAt)}`;
   return endedAt <= at
     ? `${from}, ended ${formatDuration(at - endedAt)} earlier`
     : `${from}, started ${formatDuration(at - begunAt)} earlier`;

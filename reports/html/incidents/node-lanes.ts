@@ -94,8 +94,8 @@ function faultBand(fault: FaultReport, drawn: Interval): FaultBand {
   const { kind, begunAt, endedAt } = fault;
   const starts = begunAt >= drawn.from;
   const ends = endedAt !== null && endedAt <= drawn.to;
-  const since = starts ? '' : ` · since ${formatTime(begunAt, 2)}`;
-  const until = ends ? '' : endedAt === null ? ' · not healed' : ` · until ${formatTime(endedAt, 2)}`;
+  const since = starts ? '' : ` · since ${formatTime(begunAt)}`;
+  const until = ends ? '' : endedAt === null ? ' · not healed' : ` · until ${formatTime(endedAt)}`;
   return {
     from: Math.max(begunAt, drawn.from) / 1e9,
     to: (ends ? endedAt : drawn.to) / 1e9,

@@ -1,7 +1,7 @@
 /** Builds the operation lanes of a drawing: a lane per process and an arrow per ordering constraint. */
 import { type Operation, printable } from 'knossos-ts';
 import type { OperationEvidence, Reason } from '../../../src/report/incident.ts';
-import { formatOperation, clip, formatDuration, formatTime, formatKey } from '../../wording.ts';
+import { formatOperation, clip, formatDuration, formatExactTime, formatKey } from '../../wording.ts';
 import { functionClass } from '../marks.ts';
 import type { Arrow, Item, Lane } from './scene.ts';
 
@@ -89,8 +89,8 @@ function operationItem(operation: Operation, look: Item['look'], until: number, 
   const { id, process, node, type, f, key, invokedAt, completedAt } = operation;
   const open = type === 'info';
   const times = open
-    ? `${formatTime(invokedAt)}, no response`
-    : `${formatTime(invokedAt)} to ${formatTime(completedAt)}, ${formatDuration(completedAt - invokedAt)}`;
+    ? `${formatExactTime(invokedAt)}, no response`
+    : `${formatExactTime(invokedAt)} to ${formatExactTime(completedAt)}, ${formatDuration(completedAt - invokedAt)}`;
   const on = key === null ? '' : ` on key ${formatKey(key)}`;
   return {
     from: invokedAt / 1e9,

@@ -57,7 +57,7 @@ function formatTitle({ window, nodes, keys, keyCount, models, evidence }: Incide
   const what = keyCount > 1 ? pluralize(keyCount, 'key') : key === undefined ? '' : `key ${formatKey(key, 40)}`;
   const kinds = { crash: 'Crash', progress: 'No progress', replicas: 'Divergence', key: 'Violation', cycle: 'Cycle' };
   const kind = models[0] === undefined ? kinds[evidence.kind] : `${capitalize(modelNoun(models[0]))} violation`;
-  return `${kind}${where && ` on ${where}`} at ${formatTime(window.to, 2)}${what && ` (${what})`}`;
+  return `${kind}${where && ` on ${where}`} at ${formatTime(window.to)}${what && ` (${what})`}`;
 }
 
 function body(incident: Incident, run: RunReport, history: readonly HistoryEvent[], lines: number): Markup {

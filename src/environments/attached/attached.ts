@@ -25,7 +25,7 @@ export async function attached({ nodes, faults }: RunningCluster): Promise<Envir
     ),
     async deploy(deployment, signal) {
       const { system } = deployment;
-      invariant(system.kind === 'service', () => `${system.name} cannot be reached from outside`);
+      invariant(system.kind === 'service', () => `${system.name} is not a store, so harness cannot attach to it`);
       const cluster = new AttachedCluster(deployment, system, addresses, script, kinds);
       try {
         await cluster.start(signal);

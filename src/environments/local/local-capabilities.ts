@@ -32,7 +32,7 @@ export async function localCapabilities(): Promise<Capabilities> {
       advice: null,
       facts: [whyNoNamespaces() ?? 'The nodes of a store are partitioned with network namespaces.'],
       faults: [
-        supported('partition', 'each link runs through a proxy that can drop its frames'),
+        supported('partition', 'each link runs through a proxy that can drop its messages'),
         ...faults,
         supported('membership', 'only for systems that support membership changes'),
         ...diskSupport(),

@@ -274,7 +274,7 @@ async function each(nodes: readonly NodeId[], act: (node: NodeId) => Promise<Res
 function validateSkew(skew: ClockSkew): string | null {
   if (skew.type === 'drift') {
     if (skew.rate === 0) return 'a drift rate of 0 cannot be observed';
-    return skew.rate > -1 ? null : `a clock that loses ${-skew.rate * 100}% does not advance`;
+    return skew.rate > -1 ? null : `a clock that loses ${Number((-skew.rate * 100).toPrecision(3))}% does not advance`;
   }
   const size = Math.abs(skew.by) / 1e6;
   if (size <= 2 * precisionMs)

@@ -185,5 +185,5 @@ class ServiceChannel implements Channel {
 
 export function requireTcp(address: Address): Address & { readonly kind: 'tcp' } {
   if (address.kind === 'tcp') return address;
-  throw new Error('a service must have a TCP address');
+  throw new Error('a store must have a TCP address');
 }

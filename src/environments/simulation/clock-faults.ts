@@ -202,7 +202,8 @@ export class ClockFaults implements FaultHandler<ClockFault> {
 }
 
 function validateSkew(skew: ClockSkew): string | null {
-  if (skew.type === 'drift') return skew.rate > -1 ? null : `a clock that loses ${-skew.rate * 100}% does not advance`;
+  if (skew.type === 'drift')
+    return skew.rate > -1 ? null : `a clock that loses ${Number((-skew.rate * 100).toPrecision(3))}% does not advance`;
   if (skew.by === 0) return 'a clock step of 0 cannot be observed';
   return skew.type !== 'bump' && skew.period <= 0 ? `a ${skew.type} must have a period` : null;
 }

@@ -57,7 +57,7 @@ export class ConvergenceCheck {
     const within = mustAgree ? agreesWithin(test, keys.length) : null;
     const difference = this.#poller.difference();
     if (within === null || difference === null) return null;
-    return `${inSeconds(within)} s after the last operation, the nodes still differ: ${difference}.`;
+    return `${Number(inSeconds(within).toPrecision(3))} s after the last operation, the nodes still differ: ${difference}.`;
   }
 
   /** Extends the deadline by the time for which the harness was stalled. */

@@ -81,7 +81,7 @@ export class LeaderWatch {
    */
   ready(): { readonly ready: true } | { readonly ready: false; readonly why: string } {
     const silent = this.#nodes.filter((node) => !this.#inspections.has(node));
-    if (silent.length > 0) return { ready: false, why: `${silent.join(', ')} did not answer` };
+    if (silent.length > 0) return { ready: false, why: `${silent.join(', ')} did not respond` };
     const terms = [...this.#inspections.values()].map(({ term }) => term).filter((term) => term !== undefined);
     if (terms.length === 0) {
       const leaders = [...this.#inspections].flatMap(([node, one]) => (isLeading(one) ? [node] : []));

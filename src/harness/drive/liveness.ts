@@ -198,7 +198,7 @@ export class Liveness {
     const missing = this.#requirements.filter(({ met }) => !met);
     const failed = missing.filter(({ tried }) => tried > 0);
     const untried = missing.filter(({ tried }) => tried === 0);
-    const prefix = `With only ${this.#healthy.join(', ')} healthy for ${inSeconds(this.#limit)} s`;
+    const prefix = `With only ${this.#healthy.join(', ')} healthy for ${Number(inSeconds(this.#limit).toPrecision(3))} s`;
     if (failed.length > 0) {
       const recovery = this.#recovery;
       const caveat = recovery.kind === 'guaranteed' ? '' : `, but ${recovery.why}`;

@@ -176,15 +176,27 @@ describe('coverage', () => {
   it('is not met by an empty run', () => {
     expect(unmet(given([]))).toMatchInlineSnapshot(`
       [
-        "read never succeeded. Check the node logs.",
-        "write never succeeded. Check the node logs.",
-        "cas never succeeded. Check the node logs.",
+        "read was never invoked. Run longer, or raise --rate.",
+        "write was never invoked. Run longer, or raise --rate.",
+        "cas was never invoked. Run longer, or raise --rate.",
         "No cas swapped a value, so cas was not tested. Run longer, or use fewer keys.",
         "No read saw another process's write. Run longer, or use fewer keys.",
         "The run ended before the final reads. Run it again.",
         "No cut fault was confirmed. Run longer, or lower --nemesis-interval.",
       ]
     `);
+  });
+
+  it('distinguishes a function that always failed from one that was never invoked', () => {
+    const failed: Step[] = [
+      [0, 'invoke', 'write', 1],
+      [0, 'fail', 'write', 1],
+    ];
+
+    expect(unmet(given(failed)).slice(1, 3)).toEqual([
+      'write never succeeded. Check the node logs.',
+      'cas was never invoked. Run longer, or raise --rate.',
+    ]);
   });
 
   it('does not count an operation that overlaps a fault as fault-free', () => {

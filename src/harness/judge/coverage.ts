@@ -73,6 +73,7 @@ function succeededOutsideFaults(f: string, tally: FunctionTally, { schedule }: C
   const name = `${f} ok`;
   if (ok > 0 && ok >= minOkFraction * outside)
     return { name, met: true, text: `${f} succeeded ${times(ok)} while no fault was active.` };
+  if (tally.invoked === 0) return { name, met: false, text: `${f} was never invoked. Run longer, or raise --rate.` };
   if (ok > 0) {
     const ratio = `${formatCount(ok)} of ${formatCount(outside)}`;
     return {
@@ -223,6 +224,7 @@ const pairId = (key: Value, value: Value): string =>
 const times = (count: number): string => (count === 1 ? 'once' : `${formatCount(count)} times`);
 
 export interface FunctionTally {
+  readonly invoked: number;
   readonly ok: number;
   /** Successful operations that were not rejected because of the current value. */
   readonly accepted: number;
@@ -234,6 +236,7 @@ export interface FunctionTally {
 }
 
 const emptyTally = (): { -readonly [name in keyof FunctionTally]: number } => ({
+  invoked: 0,
   ok: 0,
   accepted: 0,
   aboveZero: 0,
@@ -256,6 +259,7 @@ function tallyOperations(
     const { f, type, called, output } = operation;
     let tally = functions.get(f);
     if (tally === undefined) functions.set(f, (tally = emptyTally()));
+    tally.invoked++;
     const isOk = type === 'ok';
     // Failed final reads do not count, because they are retried while the cluster recovers.
     if (called > finalFrom && !isOk) continue;

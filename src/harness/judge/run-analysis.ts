@@ -178,7 +178,7 @@ function collectNotes({ test, torn }: Recording, injected: FaultCoverageInput, f
   return [
     ...(early === undefined ? [] : [describeEarlyStop(early, marks, inSeconds(plan.timeLimit))]),
     ...(isChurnIncomplete(plan, marks)
-      ? [`The time limit ended quorum churn before all ${plan.shifts} moves were made. Raise --time-limit.`]
+      ? [`The time limit ended quorum churn before all ${plan.shifts} quorum changes were made. Raise --time-limit.`]
       : []),
     ...(failover === null ? [] : [failover]),
     ...unservedRemarks(injected),

@@ -175,7 +175,7 @@ function faultSupport(system: System, environment: EnvironmentChoice): NemesisCo
     for (const [part, reason] of environment.serviceLimitations?.() ?? []) all.set(part, reason);
     all.set(
       'partition:one-way',
-      'Services do not support one-way partitions, because their connections carry data in both directions. Choose another partition.',
+      'Stores do not support one-way partitions, because their connections carry data in both directions. Choose another partition.',
     );
   }
   if (system.kind === 'protocol' || environment.name !== 'local')

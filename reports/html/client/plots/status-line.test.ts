@@ -26,6 +26,6 @@ test('the text for a time lists the active faults and leaders', () => {
       { from: 1, to: null, node: 'n2', role: 'head', term: null },
     ],
   });
-  expect(describeTime(run, 2.25)).toBe('2.2500 s · kill n1 · partition n1 | n2 · n1 leader in term 3 · n2 head');
-  expect(describeTime(run, 0.5)).toBe('0.5000 s · n1 leader in term 3');
+  expect(describeTime(run, 2.25)).toBe('2.25 s · kill n1 · partition n1 | n2 · n1 leader in term 3 · n2 head');
+  expect(describeTime(run, 0.5)).toBe('0.50 s · n1 leader in term 3');
 });

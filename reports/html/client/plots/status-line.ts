@@ -5,7 +5,7 @@ import type { PlottedRun, TimeSpan } from '../../../plots/plotted-run.ts';
 import { formatTime } from '../../../wording.ts';
 import { leadersAt } from '../operations/details.ts';
 
-/** Describes the cluster at a time: `18.9340 s · partition n1 | n2 n3 · n3 leader in term 4`. */
+/** Describes the cluster at a time: `18.93 s · partition n1 | n2 n3 · n3 leader in term 4`. */
 export function describeTime({ faults, leaders }: PlottedRun, time: number): string {
   const active = faults.filter(({ from, to }) => from <= time && time < (to ?? Infinity)).map(({ name }) => name);
   const leading = leadersAt(leaders, time).map(
