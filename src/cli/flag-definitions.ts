@@ -251,7 +251,7 @@ export const matrixFlags = ({ systems, stores, workloads, nemeses }: Choices): F
       `faults to inject, one cell each; join faults with + to combine them, as in kill,partition+kill: ${nemeses.join(', ')} (default: each except none)`,
     ),
     ...faultTiming,
-    // This flag has no effect on a matrix, and is accepted only for backward compatibility.
+    // A released flag. It is parsed so that the command can refuse it with an explanation.
     schedule: { ...schedule, isHidden: true },
   }),
   ...load,

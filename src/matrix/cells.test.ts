@@ -73,7 +73,7 @@ describe('the cells of a matrix', () => {
       'pre-ledger none',
     ]);
     expect(() => cells({ nemeses: ['none'], bug })).toThrow(
-      'The bug blot of ledger needs the nemeses cut. Add --nemesis cut, and include ledger in --system.',
+      'The bug blot of ledger needs a cell with cut faults. Add --nemesis cut, and include ledger in --system.',
     );
     expect(() => cells({ bug: { system: 'ledger', name: 'blob' } })).toThrow('Unknown bug of ledger "blob".');
   });

@@ -81,7 +81,7 @@ export function buildCells(plan: CellPlan): readonly Cell[] {
   rejectInvalidValues(tried);
   if (planted !== null && !tried.some(({ labels }) => labels.bug !== null))
     throw new UnsupportedError(
-      `The bug ${planted.name} of ${planted.system} needs the nemeses ${planted.needs.join('+')}. ` +
+      `The bug ${planted.name} of ${planted.system} needs a cell with ${planted.needs.join('+')} faults. ` +
         `Add --nemesis ${planted.needs.join('+')}, and include ${planted.system} in --system.`,
     );
   return deduplicate(tried.map(({ values: _values, error: _error, ...cell }) => cell));

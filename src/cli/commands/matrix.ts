@@ -26,6 +26,10 @@ import { selectWorkFlags, maxSeeds, parseShardFlag } from '../execution/work-fla
 import { requireFolder } from '../results/writable.ts';
 
 export async function matrixCommand(given: FlagValues, terminal: Terminal): Promise<number> {
+  if (given['schedule'] !== undefined)
+    throw new UsageError(
+      'harness matrix takes its faults from --nemesis and cannot follow a schedule. Use harness test --schedule FILE.',
+    );
   const { earlier, flags, catalogue, reports, source } = await loadSettings(withPluralAxes(given));
   const store = readString(flags, 'store') ?? defaultResultsFolder;
   requireFolder(store, '--store');

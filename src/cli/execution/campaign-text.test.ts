@@ -1,9 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { judgeExploration } from '../../explore/exploration.ts';
+import { batchReport } from '../../harness/batch.ts';
 import type { SeedResult } from '../../harness/seed-result.ts';
 import { addUp } from '../../harness/testing/add-up.ts';
 import { fakeSeedResult } from '../../harness/testing/seed-results.ts';
-import { type ExplorationDetails, formatDetails, formatSaveWarnings, formatVerdict } from './campaign-text.ts';
+import {
+  type ExplorationDetails,
+  formatBatch,
+  formatDetails,
+  formatSaveWarnings,
+  formatVerdict,
+} from './campaign-text.ts';
 
 function output(results: readonly SeedResult[], overrides: Partial<ExplorationDetails> = {}): string {
   const { requested = results.length } = overrides;
@@ -27,6 +34,13 @@ function output(results: readonly SeedResult[], overrides: Partial<ExplorationDe
 const passed = fakeSeedResult(1);
 const violated = fakeSeedResult(2, { kind: 'violated', headline: 'Raft violated linearizability.' });
 const crashed = fakeSeedResult(3, { kind: 'finding', headline: 'Raft crashed.', reasons: ['n2 crashed:\n  log gap'] });
+
+it('marks the verdict of test --seeds like that of a single run', () => {
+  const headline = (second: SeedResult) =>
+    formatBatch(batchReport(addUp([passed, second]), 2, []), 2.5, 'none', null).split('\n')[1];
+  expect(headline(fakeSeedResult(2))).toBe('✓ All 2 seeds passed.');
+  expect(headline(violated)).toBe('✗ Seed 2: Raft violated linearizability.');
+});
 
 describe('the output of explore', () => {
   it('is short if all seeds pass', () => {

@@ -21,7 +21,7 @@ export function formatBatch(report: BatchReport, seconds: number, nemesis: strin
   const tested = saved === null ? '' : formatVersion({ ...saved.report.plan, version: saved.report.versions.store });
   return [
     '',
-    outcome.headline,
+    `${statusMark(outcome)} ${outcome.headline}`,
     ...outcome.reasons.slice(0, maxReasons).map(indent),
     '',
     ...(tested === '' ? [] : [field('tested', tested)]),
