@@ -13,12 +13,9 @@ function read(...lines: string[]): LogLine[] {
 }
 
 describe('a role', () => {
-  it.each(['is not parsed from malformed text: %j', '["\\q"]', '[]', '[a'])(
-    'is none in the output of another program: %j',
-    (text) => {
-      expect(read(formatLogLine(instant(0), n4, text))).toEqual([{ at: 0, node: n4, text }]);
-    },
-  );
+  it.each(['["a\tb"]', '["\\q"]', '[]', '[a'])('is not parsed from malformed text: %j', (text) => {
+    expect(read(formatLogLine(instant(0), n4, text))).toEqual([{ at: 0, node: n4, text }]);
+  });
 
   const roles: [string, Inspection, string][] = [
     ['of a leader', { role: 'leader', term: 3 }, '[leader, term 3, leads]'],

@@ -114,4 +114,6 @@ it('a replay of the latest run is compared with that run, not with itself', asyn
   const report = JSON.parse(readFileSync(results, 'utf8')) as RunReport;
   writeFileSync(results, JSON.stringify({ ...report, trace: { events: 1, hash: 'other' } }));
   expect((await project.inProcess('replay')).out).toContain('DIFFERENT from the original run (1 events, hash other)');
+  writeFileSync(results, JSON.stringify({ ...report, trace: { ...report.trace, hash: 'other' } }));
+  expect((await project.inProcess('replay')).out).toMatch(/the same number of events \(.+\), but DIFFERENT contents/);
 });

@@ -64,5 +64,8 @@ function compareTraces(before: RunReport['trace'], now: RunReport['trace'], vers
   if (before.hash === now.hash) return `steps       the same ${now.events.toLocaleString('en')} events as before`;
   const other =
     version === harnessVersion() ? 'The code has changed since that run' : `That run used harness ${version}`;
+  // The hash covers the text of error replies, so rewording one changes it.
+  if (before.events === now.events)
+    return `steps       the same number of events (${now.events.toLocaleString('en')}), but DIFFERENT contents or times. ${other}.`;
   return `steps       DIFFERENT from the original run (${before.events.toLocaleString('en')} events, hash ${before.hash}). ${other}.`;
 }

@@ -9,7 +9,7 @@ it('counts from 1, and explains that when given 0', () => {
   );
 });
 
-it.each(['rejects %j', '1', '1/0', '-1/5', '1.5/5', '', '1/5/5', '1/10001'])('refuses %j', (text) => {
+it.each(['6/5', '1', '1/0', '-1/5', '1.5/5', '', '1/5/5', '1/10001'])('rejects %j', (text) => {
   expect(() => parseShard(text)).toThrow(
     `--shard must be K/N, with K from 1 to N, and N up to 10000; got "${text}". Example: 2/5.`,
   );
