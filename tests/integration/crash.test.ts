@@ -29,7 +29,7 @@ it('--verbose shows a stack trace with source positions', async () => {
   const broken = 'data:text/javascript,process.stdout.write = () => { throw new Error("broken"); }';
   const result = await execa(process.execPath, ['--import', broken, program, 'list', '--verbose'], { reject: false });
   expect(result.stderr).toMatch(/^The harness itself failed: broken\nError: broken\n(?: +at .*\n)+/);
-  expect(result.stderr).toMatch(/ at .*listCommand \(src\/cli\/list\.ts:\d+:\d+\)\n/);
+  expect(result.stderr).toMatch(/ at .*listCommand \(src\/cli\/commands\/list\.ts:\d+:\d+\)\n/);
   expect(result.exitCode).toBe(255);
 });
 

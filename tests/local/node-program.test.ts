@@ -58,7 +58,9 @@ test("a crash reports the system's source line, although all systems are bundled
   });
   rmSync(directory, { recursive: true });
   expect(exitCode).toBe(exitCodes.crashed);
-  expect(findLastCrash(stdout)).toMatch(/^Invariant broken: a gap: .* \(systems\/raft\/log\.ts:\d+:\d+\)$/);
+  expect(findLastCrash(stdout)).toMatch(
+    /^Invariant broken: cannot write at index 5: .* \(systems\/raft\/log\.ts:\d+:\d+\)$/,
+  );
 });
 
 test('a position in the bundle is mapped to its source position', () => {

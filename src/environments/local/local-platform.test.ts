@@ -11,7 +11,9 @@ test('creates a socket folder, and rejects an overlong path before creating anyt
   expect(statSync(folder).isDirectory()).toBe(true);
   expect(basename(folder)).toMatch(/^harness-run-/);
   const long = join(parent, 'x'.repeat(80));
-  expect(() => socketFolder(nodeNames(3), long)).toThrow(/allows 103\. Set TMPDIR to a folder with a shorter path/);
+  expect(() => socketFolder(nodeNames(3), long)).toThrow(
+    /allows only 103\. Set TMPDIR to a folder with a shorter path/,
+  );
   expect(readdirSync(parent)).toEqual([basename(folder)]);
   rmSync(parent, { recursive: true });
 });
