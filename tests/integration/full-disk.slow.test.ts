@@ -72,7 +72,7 @@ describe('a full results folder', () => {
     using disk = new SmallDisk(256);
     disk.fill(0);
     const { code, out, err } = await simulated(disk.path, '--seeds', '2');
-    expect(err).toContain(`The run of seed 1 could not be kept: ${noSpace(disk.path)}`);
+    expect(err).toContain(`The run of seed 1 could not be saved: ${noSpace(disk.path)}`);
     expect(err).toContain(`The record of this command could not be saved: ${noSpace(disk.path)}`);
     expect(out).toContain('All 2 seeds passed.');
     expect(code).toBe(2);

@@ -84,7 +84,12 @@ const mistakes: readonly (readonly [what: string, from: string, to: string, mess
   ],
   ['an unknown node in the start order', 'promise:', "order: ['n9'], promise:", /^Unknown node in startFirst "n9"\./],
   ['a command that does not exist', "['node'", "['nodee'", /nodee/],
-  ['a program that listens elsewhere', 'me.client, all', "'127.0.0.1:1', all", /did not start[^]*take clients at 127/],
+  [
+    'a program that listens elsewhere',
+    'me.client, all',
+    "'127.0.0.1:1', all",
+    /did not start[^]*accept clients at 127/,
+  ],
 ];
 
 it.each(mistakes)('%s is reported without a stack trace', async (_what, from, to, message) => {

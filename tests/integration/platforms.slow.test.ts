@@ -27,7 +27,7 @@ describe('a second harness', () => {
   /** Evaluates the expression in a new process on the imitated platform. */
   async function on<T>(system: string, expression: string, variables: object = {}): Promise<T> {
     const script = `
-      import { fateOf, ownOwner } from '${compiled('docker/labels.js')}';
+      import { checkOwner, currentOwner } from '${compiled('docker/leftovers.js')}';
       import { identify, pidScope } from '${compiled('real/process-table.js')}';
       console.log(JSON.stringify(${expression}));`;
     const PATH = `${project.path('bin')}:${process.env['PATH']}`;
@@ -36,10 +36,10 @@ describe('a second harness', () => {
   }
 
   /** Returns this test's process as its container labels would identify it on macOS. */
-  const ownerOnMac = (): Promise<Owner> => on('darwin', `{ ...ownOwner(), process: identify(${process.pid}) }`);
+  const ownerOnMac = (): Promise<Owner> => on('darwin', `{ ...currentOwner(), process: identify(${process.pid}) }`);
 
-  const fateOn = (system: string, owner: Owner, variables: object = {}): Promise<string> =>
-    on(system, `fateOf(${JSON.stringify(owner)}, { scope: pidScope(), remote: false })`, variables);
+  const checkOn = (system: string, owner: Owner, variables: object = {}): Promise<string> =>
+    on(system, `checkOwner(${JSON.stringify(owner)}, { scope: pidScope(), remote: false })`, variables);
 
   /** Installs a `ps` that prints the start time in the caller's time zone, as on macOS. */
   const workingPs = (): void => program('ps', 'kill -0 "$4" && echo "S+   $(date -d @1000000000 "+%a %b %e %T %Y")"');
@@ -49,17 +49,17 @@ describe('a second harness', () => {
     const owner = await ownerOnMac();
     const gone = { ...owner, process: { ...owner.process, pid: 2 ** 30 } };
     expect({
-      corrected: await fateOn('darwin', owner),
-      travelled: await fateOn('darwin', owner, { TZ: 'JST-9' }),
-      rebooted: await fateOn('darwin', owner, { BOOT: 'second' }),
-      gone: await fateOn('darwin', gone),
+      corrected: await checkOn('darwin', owner),
+      travelled: await checkOn('darwin', owner, { TZ: 'JST-9' }),
+      rebooted: await checkOn('darwin', owner, { BOOT: 'second' }),
+      gone: await checkOn('darwin', gone),
     }).toEqual({ corrected: 'alive', travelled: 'alive', rebooted: 'dead', gone: 'dead' });
   });
 
   test('on macOS leaves a run of version 0.1.0 alone', async () => {
     workingPs();
     const scope = { machine: hostname(), boot: '{ sec = 1, usec = 2 }', namespace: 'only' };
-    expect(await fateOn('darwin', { ...(await ownerOnMac()), scope })).toBe('unknown');
+    expect(await checkOn('darwin', { ...(await ownerOnMac()), scope })).toBe('unknown');
   });
 
   test.each(['ps', 'sysctl'])('does not consider a run dead if %s fails in either harness', async (name) => {
@@ -67,14 +67,14 @@ describe('a second harness', () => {
     const known = await ownerOnMac();
     program(name, '[ -n "$WORKS" ] || exit 1; echo "S Sun Sep  9 01:46:40 2001"');
     const unknown = await ownerOnMac();
-    expect([await fateOn('darwin', known), await fateOn('darwin', unknown, { WORKS: 'yes' })]).toEqual([
+    expect([await checkOn('darwin', known), await checkOn('darwin', unknown, { WORKS: 'yes' })]).toEqual([
       'unknown',
       'unknown',
     ]);
   });
 
   test('does not consider a run dead if /proc hides it', async () => {
-    expect(await fateOn('hidepid', currentOwner())).toBe('unknown');
+    expect(await checkOn('hidepid', currentOwner())).toBe('unknown');
   });
 });
 

@@ -26,7 +26,7 @@ describe('the simulated network', () => {
       '--store',
       'storm',
     );
-    expect(out).toMatch(/operations  \d+: 0 ok/);
+    expect(out).toMatch(/operations  \d+ total: 0 ok/);
     expect(out).toContain('harness test --system raft --time-limit 1 --network loss=1 --env sim --seed 1');
     expect(code).toBe(2);
   });
@@ -45,9 +45,7 @@ describe('a simulated run', () => {
     const { code, out } = await simulated('--bug', 'drop-session-token', '--nemesis', 'partition', '--seed', '1');
     expect(out).toContain('Raft with the bug drop-session-token violated sequential consistency.');
     expect(out).toMatch(/✗ sequential +violated \(claimed\): it requires read-your-writes, which does not hold/);
-    expect(out).toMatch(
-      /incident {4}.*[Pp]rocess \d+ read \d+ from key k\d+ at node n\d, although the same process had already/,
-    );
+    expect(out).toMatch(/incident {4}.*[Pp]rocess \d+ read \d+ from key k\d+ at node n\d, although it had already/);
     expect(out).toContain('this also violates a weaker model: read-your-writes');
     expect(code).toBe(1);
   });
