@@ -14,18 +14,20 @@ const alone = { fileParallelism: false, sequence: { groupOrder: 2 } };
 /** The file name suffixes that each mode runs, and its number of random cases (see `sampleSize`). */
 const modes: { readonly [mode: string]: { readonly endings: string; readonly samples: 'more' | 'many' } } = {
   slow: { endings: '.{slow,random}', samples: 'more' },
+  extended: { endings: '.extended', samples: 'more' },
   random: { endings: '.random', samples: 'many' },
 };
 
 /**
- * `npm test` runs all files except `*.slow.test.ts`. `npm run test:slow` runs those, and `*.random.test.ts` with more
- * cases. `npm run test:random` runs only the random tests, with the most cases. If you run the slow tests too, `--mode
- * no-random` omits the random tests from `npm test`.
+ * `npm test` runs all files except `*.slow.test.ts` and `*.extended.test.ts`. `npm run test:slow` runs the slow files,
+ * and `*.random.test.ts` with more cases. `npm run test:extended` runs the extended files. `npm run test:random` runs
+ * only the random tests, with the most cases. If you run the slow tests too, `--mode no-random` omits the random tests
+ * from `npm test`.
  */
 export default defineConfig(({ mode }) => {
   const { endings = '', samples = 'few' } = modes[mode] ?? {};
   const slow = endings !== '';
-  const others = slow ? [] : ['**/*.slow.test.ts', ...(mode === 'no-random' ? ['**/*.random.test.ts'] : [])];
+  const others = slow ? [] : ['**/*.{slow,extended}.test.ts', ...(mode === 'no-random' ? ['**/*.random.test.ts'] : [])];
   // Slow tests start clusters and threads, which need a core of their own. By default, vitest leaves one core free.
   const programs = { sequence: { groupOrder: 1 }, ...(slow ? {} : { maxWorkers: '100%' }) };
   const project = (
@@ -56,8 +58,7 @@ export default defineConfig(({ mode }) => {
         project('knossos-ts', 'knossos-ts', { ...shared, setupFiles: 'knossos-ts/src/testing/cpu-time.ts' }),
         project('unit', '{src,systems,workloads,nemeses,reports}', shared),
         project('whole', 'tests', { exclude: ['tests/{docker,browser}/**'], ...programs, ...(slow ? {} : shared) }),
-        project('pages', 'tests/browser', { exclude: ['tests/browser/planted/**'], ...programs }),
-        project('planted', 'tests/browser/planted', programs),
+        project('pages', 'tests/browser', programs),
         project('docker', 'tests/docker', alone),
       ],
     },

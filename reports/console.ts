@@ -102,7 +102,7 @@ function headLines(run: RunReport, paint: Paint): readonly string[] {
   const reasons = getReasons(run);
   const named = reasons.some((reason) => reason.includes(run.plan.bug ?? ''));
   const found = verdict === 'found' && !named ? [`  The planted bug ${sanitize(run.plan.bug ?? '')} was found.`] : [];
-  const others = listFirst(reasons, 3, (reason) => `  ${sanitize(condense(reason))}`, run);
+  const others = listFirst(reasons, 3, (reason) => sanitize(condense(reason)), run).map((line) => `  ${line}`);
   return [paint(tone, mark) + ' ' + paint('strong', sanitize(run.outcome.headline)), ...found, ...others];
 }
 

@@ -52,11 +52,13 @@ describe('the repository', () => {
   });
 
   it('has a browser test for the planted bugs of every system', () => {
-    const tested = readdirSync(join(root, 'tests/browser/planted')).filter((name) => name.endsWith('.slow.test.ts'));
+    const tested = readdirSync(join(root, 'tests/browser/planted')).filter((name) =>
+      name.endsWith('.extended.test.ts'),
+    );
     const systems = readdirSync(join(root, 'systems')).filter((name) =>
       existsSync(join(root, 'systems', name, 'settings.ts')),
     );
-    expect(tested.map((name) => name.replace('.slow.test.ts', ''))).toEqual(systems);
+    expect(tested.map((name) => name.replace('.extended.test.ts', ''))).toEqual(systems);
   });
 
   it('keeps knossos-ts free of dependencies', () => {
@@ -93,7 +95,7 @@ const isFolder = (path: string): boolean =>
   statSync(join(root, path), { throwIfNoEntry: false })?.isDirectory() === true;
 
 function hasValidName(path: string): boolean {
-  const name = basename(path).replace(/((\.slow|\.random)?\.test|\.config|\.d)?\.[jt]s$/, '');
+  const name = basename(path).replace(/((\.slow|\.extended|\.random)?\.test|\.config|\.d)?\.[jt]s$/, '');
   return (
     /^[a-z0-9]+(-[a-z0-9]+)*$/.test(name) &&
     !['utils', 'util', 'helpers', 'helper', 'common', 'types', 'misc'].includes(name)
