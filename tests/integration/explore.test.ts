@@ -1,4 +1,4 @@
-/** A quick end-to-end test of `harness explore`. explore.slow.test.ts covers the rest. */
+/** A quick end-to-end test of `harness explore`. explore.extended.test.ts covers the rest. */
 import { expect, it } from 'vitest';
 import { TempProject } from './temp-project.ts';
 
