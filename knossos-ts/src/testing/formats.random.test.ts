@@ -10,13 +10,15 @@ const runs = sampleSize(300, 1_000, 20_000);
 const first = Number(process.env['KNOSSOS_SEED'] ?? Date.now() % 2 ** 31);
 
 test(`${runs} histories keep their verdict in every format (seed ${first})`, () => {
-  const outcomes = new Set<string>();
-  for (let seed = first; seed < first + runs; seed++)
-    for (const outcome of tryFormats(seeded(seed))) outcomes.add(outcome);
-
   const both = formatNames
     .filter((format) => format !== 'plume')
     .flatMap((format) => [`${format} true`, `${format} false`]);
+  const outcomes = new Set<string>();
+  // Some outcomes are rare, so a small sample is extended until it has them all.
+  const needsMore = (done: number) => done < runs || (done < 10 * runs && !both.every((one) => outcomes.has(one)));
+  for (let done = 0; needsMore(done); done++)
+    for (const outcome of tryFormats(seeded(first + done))) outcomes.add(outcome);
+
   expect([...outcomes]).toEqual(expect.arrayContaining(both));
 });
 

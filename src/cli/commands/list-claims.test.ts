@@ -1,10 +1,9 @@
-/** Tests the committed consistency page and the measurements behind it against the current registries. */
+/** Tests the committed consistency page against the current registries. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { claimsTable, formatMinNodes } from '../../explore/claims-table.ts';
-import { listOptionSets, measure, workloadsFor } from '../../explore/measure.ts';
+import { listOptionSets } from '../../explore/measure.ts';
 import { catalogue } from '../catalogue.ts';
-import { simulated } from '../execution/environments.ts';
 import { listCommand } from './list.ts';
 
 const page = readFileSync(new URL('../../../docs/generated/consistency.md', import.meta.url), 'utf8');
@@ -35,42 +34,6 @@ describe('docs/generated/consistency.md', () => {
     const wanted = rowsOf(claimsTable(listOptionSets(catalogue))).slice(1);
     const tables = page.split('## ').map((part) => rowsOf(part.split('\n')).filter((row) => wanted.includes(row)));
     expect(tables.filter((rows) => rows.length > 0)).toEqual([wanted, wanted, wanted, wanted]);
-  });
-});
-
-describe('a measurement', () => {
-  const { environment, reason } = simulated();
-  const signal = new AbortController().signal;
-  const { raft } = catalogue.systems;
-  if (raft === undefined) throw new Error('raft is in the registry');
-  // Remove the options with choices, so that the defaults are the only option set.
-  const small = {
-    ...catalogue,
-    systems: { raft: { ...raft, options: raft.options.filter(({ choices }) => !choices) } },
-  };
-  const plan = { catalogue: small, environment, reason, note: () => {}, signal };
-
-  it('depends only on the seed', async () => {
-    const [one, again, other] = [
-      await measure({ ...plan, seed: 1 }),
-      await measure({ ...plan, seed: 1 }),
-      await measure({ ...plan, seed: 2 }),
-    ];
-    expect(JSON.stringify(again)).toBe(JSON.stringify(one));
-    expect(JSON.stringify(other)).not.toBe(JSON.stringify(one));
-    expect(one?.map(({ accusations, gaps }) => [...accusations, ...gaps])).toEqual([[]]);
-  });
-
-  it('returns null if it is interrupted', async () => {
-    expect(await measure({ ...plan, seed: 1, signal: AbortSignal.abort() })).toBeNull();
-  });
-
-  it('uses the fewest supported workloads that cover all models', () => {
-    for (const name of Object.keys(catalogue.systems)) {
-      const [first, ...others] = workloadsFor(catalogue, name);
-      expect([name, first]).toEqual([name, 'converge']);
-      expect(others).not.toContain('register');
-    }
   });
 });
 

@@ -1,0 +1,41 @@
+/** Tests the measurements behind the consistency page. */
+import { describe, expect, it } from 'vitest';
+import { measure, workloadsFor } from '../../explore/measure.ts';
+import { catalogue } from '../catalogue.ts';
+import { simulated } from '../execution/environments.ts';
+
+describe('a measurement', () => {
+  const { environment, reason } = simulated();
+  const signal = new AbortController().signal;
+  const { raft } = catalogue.systems;
+  if (raft === undefined) throw new Error('raft is in the registry');
+  // Remove the options with choices, so that the defaults are the only option set.
+  const small = {
+    ...catalogue,
+    systems: { raft: { ...raft, options: raft.options.filter(({ choices }) => !choices) } },
+  };
+  const plan = { catalogue: small, environment, reason, note: () => {}, signal };
+
+  it('depends only on the seed', async () => {
+    const [one, again, other] = [
+      await measure({ ...plan, seed: 1 }),
+      await measure({ ...plan, seed: 1 }),
+      await measure({ ...plan, seed: 2 }),
+    ];
+    expect(JSON.stringify(again)).toBe(JSON.stringify(one));
+    expect(JSON.stringify(other)).not.toBe(JSON.stringify(one));
+    expect(one?.map(({ accusations, gaps }) => [...accusations, ...gaps])).toEqual([[]]);
+  });
+
+  it('returns null if it is interrupted', async () => {
+    expect(await measure({ ...plan, seed: 1, signal: AbortSignal.abort() })).toBeNull();
+  });
+
+  it('uses the fewest supported workloads that cover all models', () => {
+    for (const name of Object.keys(catalogue.systems)) {
+      const [first, ...others] = workloadsFor(catalogue, name);
+      expect([name, first]).toEqual([name, 'converge']);
+      expect(others).not.toContain('register');
+    }
+  });
+});
