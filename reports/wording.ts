@@ -144,7 +144,7 @@ export function tally(names: readonly string[]): string {
 /** Describes the run's Delta-atomicity in a sentence. */
 export function describeDelta(delta: DeltaReport): string {
   if (delta.kind === 'none')
-    return 'Stale reads are not the only problem: no bound on staleness makes the history linearizable (no Delta-atomicity).';
+    return 'Stale reads are not the only problem: the history is not linearizable even if reads may be arbitrarily stale (no Delta-atomicity).';
   if (delta.kind === 'unknown')
     return `Delta-atomicity is unknown: the check timed out after ${formatDuration(delta.seconds * 1e9)}.`;
   if (delta.nanoseconds === 0) return 'Delta-atomicity is 0: the history is linearizable.';

@@ -15,7 +15,7 @@ const options: readonly OptionDefinition[] = [
   { name: 'keys', summary: 'Number of keys in use at a time.', fallback: 5, range: [1, 1000] },
   {
     name: 'operations-per-key',
-    summary: 'Number of operations on a key before it is replaced. The first inserts of a key matter most.',
+    summary: 'Number of operations on a key before it is replaced. Only the first inserts of a key can race.',
     fallback: 30,
     range: [2, 100_000],
   },

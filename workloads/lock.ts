@@ -31,7 +31,7 @@ const options: readonly OptionDefinition[] = [
   },
   {
     name: 'non-owner-fraction',
-    summary: 'Probability that any other operation tries to release a lock without holding it.',
+    summary: 'Probability that a client tries to release a lock that it does not hold, instead of acquiring it.',
     fallback: 0.1,
     range: [0, 0.95],
     fractions: true,

@@ -78,7 +78,7 @@ const claim = withValue(
 const set: Flag = {
   ...withValue(
     'NAME=VALUE',
-    "options of the system or workload, as in keys=10,lease=400; if both have the option, workload.NAME selects the workload's",
+    "options of the system or workload, as in keys=10,lease=400; if both have an option NAME, use workload.NAME for the workload's option",
   ),
   isRepeatable: true,
 };
@@ -148,7 +148,7 @@ const schedule = withValue(
   'FILE',
   "inject exactly the faults in this file, such as a run's schedule.json; the default time limit grows to cover them",
 );
-const stopEarly = toggle('stop a run at its first violation; the exit code is the same');
+const stopEarly = toggle('stop a run at its first violation; does not affect the exit code');
 
 export const testFlags = ({ systems, stores, workloads, nemeses }: Choices): Flags => ({
   ...inGroup('What to test', {
@@ -273,7 +273,7 @@ export const bugsFlags = ({ systems }: Choices): Flags => ({
   bug: withValue('NAME', 'search only for this bug; harness list SYSTEM shows them'),
   nemesis: withValue(
     'NAMES',
-    'inject these faults instead of the ones known to reveal the bug; with none, no bug should be found',
+    'inject these faults instead of the ones known to reveal the bug; with --nemesis none, no bug should be found',
   ),
   env: simulationOnly,
   campaigns: withValue('N', 'independent searches per bug, each with its own seeds (default 5)'),
@@ -290,7 +290,10 @@ export const bugsFlags = ({ systems }: Choices): Flags => ({
 });
 
 export const imagesFlags: Flags = {
-  base: withValue('IMAGE', 'Debian image with Node.js to build from; it stays in use until the images are removed'),
+  base: withValue(
+    'IMAGE',
+    'Debian image with Node.js to build from; later runs use this base until the built images are removed',
+  ),
   pull,
   json,
 };
@@ -319,7 +322,10 @@ export const replayFlags: Flags = {
   json,
 };
 
-const earlierResults = withValue('DIR', 'also include the results in this folder, as written by --past-results');
+const earlierResults = withValue(
+  'DIR',
+  'also include the results that earlier commands saved in this folder with --past-results',
+);
 
 export const runsFlags: Flags = {
   system: withValue('NAME', 'show only the results of this system'),
@@ -341,7 +347,7 @@ export const mergeFlags: Flags = {
   'fail-on-skip': failOnSkip,
   'past-results': pastResults,
   reporter,
-  json: toggle('print the JSON of the sharded command, or a list if there are several commands'),
+  json: toggle('print the merged result as JSON, or a list of results if the shards ran several commands'),
 };
 
 export const listFlags: Flags = {

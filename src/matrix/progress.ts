@@ -114,7 +114,7 @@ export function findInterrupted(
     if (JSON.stringify(before) !== JSON.stringify(value))
       throw new UsageError(
         `The interrupted matrix from ${found.startedAt} has ${formatFlag(flag, before)}, not ${formatFlag(flag, value)}. ` +
-          'Remove the flag to resume it, or remove --resume to start a new matrix.',
+          `Remove --${currentFlagName(flag)} to resume that matrix, or remove --resume to start a new one.`,
       );
   }
   return found;

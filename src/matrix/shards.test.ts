@@ -30,7 +30,7 @@ it('uses the copy of a matrix with the most progress, in any order', () => {
 
 it('rejects two results folders with the same shard', () => {
   expect(() => groupShards([shard('a', 1), shard('b', 2), shard('c', 2)])).toThrow(
-    'Both b and c contain shard 2/3. Omit one of them, or rerun one with the missing shard number.',
+    'Both b and c contain shard 2/3. Omit one of the folders, or rerun its job with the missing shard number.',
   );
 });
 

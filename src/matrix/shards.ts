@@ -44,7 +44,7 @@ function distinct(all: readonly StoredShard[]): readonly StoredShard[] {
     const other = shards.get(shard.index);
     if (other !== undefined && other.store !== one.store)
       throw new UsageError(
-        `Both ${one.store} and ${other.store} contain shard ${formatShard(shard)}. Omit one of them, or rerun one with the ` +
+        `Both ${one.store} and ${other.store} contain shard ${formatShard(shard)}. Omit one of the folders, or rerun its job with the ` +
           'missing shard number.',
       );
     // A results folder may also hold an earlier attempt with the same seeds.

@@ -18,7 +18,7 @@ const parsed = (text: string | undefined): Json => (text === undefined ? null : 
 
 export const galera: ServiceSystem = defineStore({
   name: 'galera',
-  summary: 'MariaDB with Galera: all nodes accept writes. Its own defaults allow stale reads and lost updates.',
+  summary: 'MariaDB with Galera: all nodes accept writes. MariaDB defaults allow stale reads and lost updates.',
   packages: ['mariadb-server', 'galera-4', 'rsync'],
   user: 'mysql',
   ports: { client: 3306, peer: 4567 },

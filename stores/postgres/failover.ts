@@ -57,7 +57,7 @@ async function demote(connect: Connect, primary: StoreNode, wanted: readonly Sto
   const standbys = await Promise.all(wanted.map((node) => queryNode<Standby>(connect, node, standby)));
   // A node that joined later lacks the older WAL files, so refuse the failover while another standby still needs them.
   if (standbys.some(({ wal }) => standbys.some(({ oldest }) => Number(wal) < walFileStart(oldest))))
-    throw new Error('a standby is too far behind to follow another one');
+    throw new Error('a standby is too far behind to replicate from another standby');
   const command = 'touch standby.signal demoted && sync standby.signal . && kill -QUIT $(head -n 1 postmaster.pid)';
   await queryNode(connect, primary, `copy (select where false) to program '${command}'`);
   throw new Error(`${primary.name} is being stopped`);
@@ -69,7 +69,7 @@ async function promote(connect: Connect, wanted: readonly StoreNode[]): Promise<
   if (best === undefined || !standbys.every(({ waits }) => waits))
     throw new Error('not all members are waiting for a primary yet');
   await queryNode(connect, best.node, 'select pg_promote()');
-  throw new Error(`${best.node.name} was promoted, and the other nodes must still follow it`);
+  throw new Error(`${best.node.name} was promoted, but the other nodes do not follow it yet`);
 }
 
 async function queryNode<Row>(

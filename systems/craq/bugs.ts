@@ -69,7 +69,7 @@ export const bugs: readonly (Bug<NemesisName> & { readonly name: BugName })[] = 
   // The rejection reveals a dirty value, and a later read at the tail returns the previous one.
   {
     name: 'cas-on-dirty',
-    summary: 'The head rejects a cas before the version that it was compared with is committed.',
+    summary: 'The head rejects a cas based on a version that is not committed yet.',
     nemeses: ['partition', 'packets'],
     options: {},
   },

@@ -19,7 +19,7 @@ export const options: readonly OptionDefinition[] = [
   },
   {
     name: 'lease',
-    summary: 'Lease duration in milliseconds, counted from the request.',
+    summary: 'Lease duration in milliseconds, counted from when the node requests the lease.',
     fallback: 1000,
     unit: 'ms',
     range: [2, 600_000],

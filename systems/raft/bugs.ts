@@ -49,7 +49,7 @@ export const bugs: readonly (Bug<NemesisName> & { readonly name: BugName })[] = 
   {
     name: 'forget-vote',
     summary:
-      'A vote for another node and its term are not persisted, so the node can vote twice in one term after a restart.',
+      'When a node votes for another node, it persists neither the vote nor the term, so it can vote twice in one term after a restart.',
     nemeses: ['kill:majority', 'kill:all'],
     options: {},
     nodeCount: 3,

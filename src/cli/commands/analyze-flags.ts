@@ -10,13 +10,18 @@ export const historyFileFlags: Flags = inGroup('History files', {
   ),
   format: withValue('NAME', `file format: ${formatNames.join(', ')} (default: detected from the first lines)`),
   init: withValue('JSON', 'initial value (default null)'),
-  'time-limit': withValue('TIME', 'time limit for reading and checking (default 60s, for checking only)'),
+  'time-limit': withValue(
+    'TIME',
+    'time limit, including reading the file (default: 60s, starting after the file is read)',
+  ),
   ties: withValue(
     'RULE',
     'treat events with equal timestamps as concurrent, or as ordered by line (default concurrent)',
   ),
   witness: toggle('show a valid order of the operations, if there is one'),
-  independent: toggle('EDN and JSON: read values as [key value] pairs; --no-independent does not (default: detected)'),
+  independent: toggle(
+    'EDN and JSON: read values as [key value] pairs; disable with --no-independent (default: detected)',
+  ),
   'nil-reads-match-anything': toggle('EDN and JSON: let a read of nil match any value, as in the test data of Knossos'),
   'allow-negative-balances': toggle('with --model bank: allow accounts to be overdrawn'),
 });

@@ -186,6 +186,9 @@ function saveShardResult({ store, rows }: TestCommand, result: ShardResult): voi
   try {
     writeShardResult(store, rows.id, result);
   } catch (error) {
-    rows.lose('result of this shard', `${messageOf(error)} Without it, harness merge cannot use this shard.`);
+    rows.lose(
+      'result of this shard',
+      `${messageOf(error)} Without the saved result, harness merge cannot use this shard.`,
+    );
   }
 }

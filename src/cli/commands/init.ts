@@ -32,7 +32,7 @@ export async function initCommand(terminal: Terminal): Promise<number> {
       '',
       `  ${program} test                   check that it is linearizable`,
       `  ${program} test --nemesis pause   check it while nodes are paused`,
-      `  ${program} test --nemesis kill    see it fail: it does not write to disk`,
+      `  ${program} test --nemesis kill    see it fail, because the example keeps its data in memory`,
       '',
       `Then describe your own store in ${configuration}.`,
     ].join('\n'),

@@ -48,7 +48,7 @@ export async function mergeCommand(flags: FlagValues, terminal: Terminal): Promi
   const moved = copyAll(stores, target);
   terminal.note(`Merged ${pluralize(stores.length, 'results folder')} into ${target}.`);
   if (groups.length === 0) {
-    terminal.note('None of them contains a result from --shard, so there is no verdict.');
+    terminal.note('None of the merged folders contains a result from --shard, so there is no verdict.');
     return 2;
   }
   const texts: string[] = [];

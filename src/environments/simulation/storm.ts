@@ -33,7 +33,7 @@ export class StormDetector {
     if (events - this.#before < this.#limit) return null;
     const text =
       `the nodes took ${this.#limit.toLocaleString('en')} steps within one second of virtual time, so the run was ` +
-      'aborted; they keep responding to messages with more messages';
+      'aborted; they are probably stuck in an endless message loop';
     return { kind: 'storm', node: '', at: now, text };
   }
 }
