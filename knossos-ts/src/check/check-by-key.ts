@@ -34,7 +34,7 @@ export async function checkByKey(history: LongHistory, options: CheckOptions): P
       milliseconds > 0
         ? await check(groups.eventsOf(from, to), { ...options, budget: { ...budget, milliseconds } })
         : undefined;
-    // Keys are missing if the time ran out while the events were being read.
+    // The analysis of the batch lacks some keys if the time ran out while its events were being read.
     if (found?.keys.length === to - from) for (const key of found.keys) keys.push(restorePositions(key, groups));
     else
       for (let key = from; key < to; key++)

@@ -259,8 +259,9 @@ function annotate(verdict: Verdict, dataType: DataType<unknown>, given: Value, h
   const named = dataType.name === 'key-value' ? withAnomaly(verdict.counterexample, given, on) : verdict.counterexample;
   const counterexample = withRecordingHint(named, given, (key) => on([key]).operations);
   const { initial } = counterexample;
-  // The counterexample may suggest an initial value, such as a map of accounts. If the data type also cannot interpret
-  // the rest of the history, it is probably the wrong type. Sets, queues and lists are exempt, since they start empty.
+  // If the counterexample suggests an initial value, such as a map of accounts, and the data type also cannot interpret
+  // some operations, then the data type is probably the wrong one and the verdict is `unknown`. This rule does not
+  // apply to sets, queues and lists, since they start empty.
   const isCollection = dataType.isRegister !== true && dataType.name !== 'key-value' && isList(initial ?? null);
   const doubt = initial === undefined || isCollection ? undefined : reading().doubt;
   return doubt === undefined ? { valid: false, counterexample } : unknown('error', doubt.why);

@@ -1,8 +1,8 @@
 /**
- * Determines which operations of a history a data type can check. An operation with an uninterpretable function or
- * result has an unknown effect, so nothing after it is evidence. The prefix before its invocation can still be checked,
- * because every legal order of the whole history starts with a legal order of that prefix. An uninterpretable operation
- * that is indeterminate may also have had no effect.
+ * Determines which operations of a history a data type can check. If the data type cannot interpret an operation's
+ * function or result, the operation's effect is unknown, so later operations cannot prove a violation. The prefix
+ * before its invocation can still be checked, because every legal order of the whole history starts with a legal order
+ * of that prefix. If the uninterpretable operation is indeterminate, it may also have had no effect at all.
  */
 import type { DataType } from '../data-types/data-type.ts';
 import { partition, partsOf, type Part } from '../data-types/parts.ts';
@@ -23,7 +23,8 @@ export interface Doubt {
   /** The first uninterpretable operation. */
   readonly since: Operation;
   /**
-   * Whether an uninterpretable operation was acknowledged. If not, the history is legal if it is legal without them.
+   * Whether some uninterpretable operation was acknowledged. If none was, they may all have had no effect, so a legal
+   * order of the remaining operations is enough to make the history legal.
    */
   readonly isAcknowledged: boolean;
 }
@@ -90,7 +91,10 @@ export function partsWithUnreadable(dataType: DataType<unknown>, operations: rea
   });
 }
 
-/** The number of operations to examine. A mismatched data type shows early in a history. */
+/**
+ * The number of operations to examine. If the data type does not match the history, that becomes apparent in the first
+ * operations.
+ */
 const maxOperations = 100_000;
 
 /**

@@ -44,8 +44,8 @@ export function* judgeListTransactions(
 }
 
 /**
- * Checks one group of keys. A large group reuses the columns of the whole history, unless duplicate elements leave it
- * undecided there.
+ * Checks one group of keys. A large group is first checked using the columns of the whole history. If duplicate
+ * elements leave that check undecided, the group is checked again on its own.
  */
 export function* judgeListGroup(
   dataType: DataType<unknown>,

@@ -198,7 +198,10 @@ export interface RegisterInput {
 interface Proof {
   /** The transactions that contradict each other. */
   readonly transactions: readonly number[];
-  /** The last to return among these transactions and the readers that show that they committed. */
+  /**
+   * The transaction that returned last, among `transactions` and the readers that prove that those transactions
+   * committed.
+   */
   readonly last: number;
   /** The indices of the keys involved. */
   readonly keys: ReadonlySet<number>;
@@ -335,9 +338,9 @@ const maxOperations = 20_000;
 const missedBySingleKey: ReadonlySet<Anomaly> = new Set(['G1a', 'G1b', 'internal', 'future-read']);
 
 /**
- * Adds the anomaly to a counterexample by checking its keys up to the return of the offending operation. An anomaly on
- * a subset of the keys is also an anomaly of the whole history. `on` must return at least all operations on the given
- * keys.
+ * Checks the keys of a counterexample up to the return of the offending operation, and adds the anomaly that this check
+ * finds to the counterexample. An anomaly on a subset of the keys is also an anomaly of the whole history. `on` must
+ * return at least all operations on the given keys.
  */
 export function withAnomaly(
   found: Counterexample,

@@ -16,7 +16,10 @@ import { before, interpretOperations, type Doubt } from './interpret-operations.
 
 export type Clock = () => number;
 
-/** The work between two clock checks. It takes a few tenths of a millisecond, however concurrent the key is. */
+/**
+ * The amount of search work between two readings of the clock. It takes a few tenths of a millisecond, no matter how
+ * many operations on the key are concurrent.
+ */
 const workPerStep = 4_000;
 
 /** The work limit for recovering a partial order after the deadline. Without an order the explanation is shorter. */
@@ -33,7 +36,7 @@ export class KeyTask {
   /** Set if the data type cannot interpret some operations. */
   #doubt: Doubt | undefined;
   #search: Search | undefined;
-  /** The history is known to be violated when this operation has returned. */
+  /** An operation whose return ends a prefix that is known to be violated. */
   #violatedAt: Operation | undefined;
   /** A violation that was found without a search. */
   #violation: DirectViolation | undefined;
@@ -245,7 +248,7 @@ export class Rounds {
     const { clock, deadline, bytes } = this.#limits;
     const { number, task } = numbered;
     const until = Math.min(clock() + this.#slice, deadline);
-    // A task stays in the list during its turn, because the caller may give up between two steps.
+    // Keep the task in the list while it runs, so that `giveUp` finds it if the caller gives up between two steps.
     this.#open.push(numbered);
     for (;;) {
       const verdict =

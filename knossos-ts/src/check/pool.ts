@@ -51,7 +51,8 @@ export async function checkInPool(
   };
   const isDone = (): boolean => batches.length === 0 || options.signal?.aborted === true || left() === 0;
   if (!isDone()) await Promise.all(Array.from({ length: workers }, runWorker));
-  // If threads died with batches left, start replacements. Each takes at least one batch, so the loop ends.
+  // If threads died while batches were left, start replacement threads. Each replacement takes at least one batch, so
+  // the loop terminates.
   while (!isDone()) await runWorker();
   if (options.signal?.aborted !== true) for (const { number } of batches.flat()) verdicts[number] = notStarted('time');
   return verdicts;
@@ -145,7 +146,8 @@ class PoolWorker {
         await yieldToEventLoop();
         if (this.#hasExited) return;
         if (sharedClock() < this.#deadline) continue;
-        // An incomplete batch is useless. Keys that were started earlier still get their verdicts.
+        // The thread cannot check a batch that was only partly sent. Keys from earlier batches still get their
+        // verdicts.
         this.#exitReason = ['time', 'not started'];
         this.#send({ kind: 'finish' });
         return;

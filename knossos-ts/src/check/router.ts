@@ -144,8 +144,9 @@ export class Router {
   }
 
   /**
-   * Checks list-append transactions, first all at once. Returns false if the history has unsupported operations. A
-   * group that remains undecided may still be refuted on a single key, and is searched otherwise.
+   * Checks list-append transactions, starting with one check of the whole history. Returns false if the history has
+   * unsupported operations. If a group of keys remains undecided, its keys are checked one by one for a violation; if
+   * none is found, the group is left to the search.
    */
   *#judgeListTransactions({
     transactions,
@@ -187,8 +188,8 @@ export class Router {
   }
 
   /**
-   * Checks each group of keys that transactions connect. A group that cannot be decided or refuted on one key is
-   * searched.
+   * Checks each group of keys that transactions connect. A group is left to the search if it cannot be decided as a
+   * whole and none of its keys shows a violation by itself.
    */
   *#judgeKeyGroups(): Generator<void> {
     const parts = partition(this.dataType, yield* this.#operations());
@@ -227,7 +228,7 @@ export class Router {
 
   *#refutePart(number: number, part: Part): Generator<void> {
     const { operations: read, doubt } = interpretOperations(this.dataType, part.operations);
-    // If some operations are uninterpretable, the others may still refute a single key.
+    // Even if some operations are uninterpretable, the remaining operations may prove a violation on a single key.
     const refutation = yield* this.#refute(doubt === undefined ? { ...part, operations: read } : part);
     if (refutation !== undefined) yield* this.#explain(number, refutation.engine, refutation);
   }
@@ -372,7 +373,8 @@ function registerPlace(
   const first = operations.source?.[from] ?? from;
   const dataType = ofHistory.isRegister === true ? ofHistory : ofHistory.narrowed?.([events.operation(first)]);
   if (dataType?.isRegister !== true) return undefined;
-  // The functions that the engine supports can be interpreted without the rest of the history.
+  // The reader gets an empty history, because it needs no other operations to interpret the functions that the engine
+  // supports.
   const read = dataType.reader?.([]);
   const operation = (number: number): Operation => {
     const recorded = events.operation(number);

@@ -74,7 +74,10 @@ function parse(argv: readonly string[]): { readonly values: Flags; readonly posi
   }
 }
 
-/** Returns the long form of a flag, which a value that starts with `-` needs: `--model=-5` works, `-m=-5` does not. */
+/**
+ * Returns the long form of a flag. A value that starts with `-` requires the long form: `--model=-5` works, but `-m=-5`
+ * does not.
+ */
 function longName(flag: string): string {
   const [name] = Object.entries(options).find(([, option]) => 'short' in option && `-${option.short}` === flag) ?? [];
   return name === undefined ? flag : `--${name}`;

@@ -75,8 +75,9 @@ function shorten(value: Value): string {
 const maxShownLength = 60;
 
 /**
- * Drops indeterminate appends and puts whose text occurs in no get. They can be assumed not to have happened: in a
- * legal order, no get comes between such an operation and the next put, which removes the text.
+ * Drops indeterminate appends and puts whose text occurs in the result of no get. They can be assumed not to have
+ * happened: in a legal order, a put must overwrite their text before the next get, so leaving them out changes no
+ * result.
  */
 function withoutUnseenTexts(operations: readonly Operation[]): readonly Operation[] {
   if (!operations.some(({ type }) => type === 'info')) return operations;
@@ -127,7 +128,10 @@ function textsSeen(operations: readonly Operation[]): readonly string[] {
 
 const byCodeUnits = (one: string, other: string): number => (one < other ? -1 : one > other ? 1 : 0);
 
-/** The first string in sorted order that is not less than `text`. If any of them starts with `text`, this one does. */
+/**
+ * Returns the first string in `sorted` that is not less than `text`. If any string in `sorted` starts with `text`, the
+ * returned string does.
+ */
 function firstFrom(sorted: readonly string[], text: string): string | undefined {
   let [low, high] = [0, sorted.length];
   while (low < high) {

@@ -32,7 +32,8 @@ export function microsOf(operation: Operation): readonly Micro[] {
   const { type, input, output } = operation;
   const reported = type === 'ok' ? partsIn(output) : undefined;
   const micros = parseMicros(operation, reported ?? input, reported !== undefined);
-  // A part that is missing from the result still took effect, so the result must match the input.
+  // The result must list the same parts as the input, because a part that the result omits would still have taken
+  // effect.
   if (reported !== undefined && isList(input) && !isSame(parseMicros(operation, input, false), micros))
     throw malformed(
       operation,
@@ -97,7 +98,7 @@ export const partFunction = (name: Value): Micro['f'] | undefined => functions.g
 export function keysOf(operation: Operation): readonly Value[] {
   if (operation.f !== 'txn') return [operation.key];
   const { input } = operation;
-  // Malformed operations are reported when they are checked. Here any key will do.
+  // A malformed operation is reported later, when it is checked, so it does not matter which key it gets here.
   const keys = isList(input) ? input.map((part) => (isList(part) ? (part[1] ?? null) : null)) : [null];
   return [...new Map(keys.map((key) => [valueKey(key), key])).values()];
 }

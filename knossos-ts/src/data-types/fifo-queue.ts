@@ -90,8 +90,8 @@ export function queueReader(history: readonly Operation[]): (operation: Operatio
   return (operation) => {
     const { f, type, output } = operation;
     if (f === 'drain' && type === 'ok' && (output === ':exhausted' || output === 'exhausted')) {
-      // Treat the drain as empty only if other drains list their values. Otherwise it may have taken values without
-      // listing them.
+      // Treat this drain as having taken no values only if other drains in the history list the values that they took.
+      // Otherwise it may have taken values without listing them.
       areListed ??= history.some((other) => other.f === 'drain' && isList(other.output) && other.output.length > 0);
       if (areListed) return { ...operation, output: [] };
     }

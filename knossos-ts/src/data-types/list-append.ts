@@ -122,8 +122,8 @@ function listsSeen(operations: readonly Operation[]): ReadonlyMap<ValueKey, Seen
       const list = value as readonly Value[];
       const seen = lists.get(valueKey(key)) ?? { longest: [], elements: new Set() };
       lists.set(valueKey(key), seen);
-      // A shorter list that is not a prefix of the longest one is rejected because of its order, regardless of its
-      // other elements.
+      // A shorter read that is not a prefix of the longest read will be rejected anyway, so it does not matter which
+      // other elements it contains.
       for (const element of list) seen.elements.add(valueKey(element));
       if (list.length > seen.longest.length) seen.longest = list;
     }

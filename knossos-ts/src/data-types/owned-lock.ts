@@ -76,8 +76,9 @@ function read(operation: Operation): Operation {
 }
 
 /**
- * Drops indeterminate operations whose owner has no successful counterpart. Such an acquire could only block other
- * owners, and such a release could only undo such an acquire.
+ * Drops indeterminate acquires whose owner never released successfully, and indeterminate releases whose owner never
+ * acquired successfully. Such an acquire could only block other owners, and such a release could only undo such an
+ * acquire.
  */
 function withoutUnmatched(operations: readonly Operation[], initial: Value): readonly Operation[] {
   const happened = operations.filter((operation) => operation.type === 'ok' && !wasRefused(operation));

@@ -26,7 +26,10 @@ export interface Passage {
   /** The value enters the queue after position `inCalled` and no later than `inReturned`. */
   readonly inCalled: number;
   readonly inReturned: number;
-  /** The same for leaving the queue; Infinity if the value never leaves. */
+  /**
+   * The value leaves the queue after position `outCalled` and no later than `outReturned`. Both are Infinity if the
+   * value never leaves.
+   */
   readonly outCalled: number;
   readonly outReturned: number;
 }

@@ -71,7 +71,10 @@ export function presenceSeen(operation: Operation): boolean | undefined {
   return f === 'add' ? !output : output;
 }
 
-/** Null counts as an element only if some read returned it. Otherwise the recorder probably omitted a zero. */
+/**
+ * Returns a function that normalizes results. A null input counts as an element only if some read returned null as a
+ * member of the set. Otherwise the program that recorded the history probably omitted a zero, and the function throws.
+ */
 function reader(history: readonly Operation[]): (operation: Operation) => Operation {
   const rename = renamer(vocabularies.set);
   let hasNull: boolean | undefined;

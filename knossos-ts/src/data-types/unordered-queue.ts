@@ -133,7 +133,8 @@ export function unorderedLookahead(
   };
   const takeUnreturned = (contents: Contents): Contents => {
     const index = contents.findIndex((value) => !isTaken(value));
-    // If every value is returned by a known dequeue, taking any of them is a dead end.
+    // If every value in the queue is returned by some other dequeue, removing any of them leads to a dead end, so
+    // simply remove the first.
     return contents.toSpliced(Math.max(index, 0), 1);
   };
   return {

@@ -11,7 +11,8 @@ export interface Core {
   /** A minimal set: without any one of these operations, the rest has an order. */
   readonly operations: readonly Operation[];
   /**
-   * The position at which the core starts. Operations that returned earlier matter only through the value they left.
+   * The position at which the core starts. Operations that returned earlier affect the core only through the value that
+   * they left in the register.
    */
   readonly since: number;
 }
@@ -60,7 +61,10 @@ function isLegal<S>(dataType: DataType<S>, state: S, operation: Operation, goesO
   return !(next instanceof Rejection) && goesOn(next);
 }
 
-/** Returns the updates outside the core. Of several pending updates with the same effect, it keeps only the first. */
+/**
+ * Returns the updates that are not in the core. If several pending updates have the same effect, only the first is
+ * included.
+ */
 function mutatorsBeside<S>(
   dataType: DataType<S>,
   core: readonly Operation[],

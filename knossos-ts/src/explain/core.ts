@@ -67,7 +67,10 @@ function minimize(members: readonly Step[], around: Surroundings): readonly Step
   return kept;
 }
 
-/** Orders operations for removal. Plain writes are removed last, because they observe no value that needs a source. */
+/**
+ * Ranks operations by the order in which to remove them. Plain writes are removed last: they observe no value, so
+ * keeping one does not require adding another write to the proof.
+ */
 const removalRank = ({ observed: met, written: left }: Step): number =>
   met === noValue ? 2 : left === noValue ? 1 : 0;
 
@@ -79,7 +82,7 @@ export interface Step {
   readonly operation: Operation;
   /** The value that the operation observed, or `noValue` if it observed none. */
   readonly observed: number;
-  /** A value that the register did not hold, if the operation reveals only that. Otherwise `noValue`. */
+  /** For an operation that reveals only that the register did not hold some value, that value. Otherwise `noValue`. */
   readonly excluded: number;
   /** The value that the operation wrote, or `noValue` if it changed nothing. */
   readonly written: number;
@@ -188,8 +191,8 @@ class CoreSearch {
   }
 
   /**
-   * Whether the partial order can be completed. `placed` is the bit mask of its members, and `value` is the register's
-   * value after them, or `noValue` if it is unknown.
+   * Whether the order built so far can be completed. `placed` is the bit mask of the members that are already in the
+   * order, and `value` is the register's value after them, or `noValue` if it is unknown.
    */
   extend(placed: number, value: number): boolean {
     if ((placed & this.#needed) === this.#needed) return true;
@@ -212,7 +215,10 @@ class CoreSearch {
     return false;
   }
 
-  /** Bounds the next operation: it must have returned after `since` and been called before `until`. */
+  /**
+   * Returns the interval that follows the members in `placed`. An operation can take effect next only if it returned
+   * after `since` and was called before `until`.
+   */
   #gapAfter(placed: number): { readonly since: number; readonly until: number } {
     let [since, until] = [-Infinity, Infinity];
     for (const [at, { operation }] of this.#members.entries()) {
@@ -222,7 +228,10 @@ class CoreSearch {
     return { since, until };
   }
 
-  /** Returns the values that non-members can derive from `value` between `since` and `until`. */
+  /**
+   * Returns the values that the register can reach from `value` between `since` and `until`, through operations that
+   * are not members of the core.
+   */
   #reachable(value: number, since: number, until: number): ReadonlySet<number> {
     const reached = new Set([value]);
     for (let size = 0; size < reached.size;) {
@@ -236,7 +245,10 @@ class CoreSearch {
   }
 }
 
-/** Deduplicates pending operations with the same effect. The earliest can take effect whenever a later one can. */
+/**
+ * Keeps only the earliest of several pending operations with the same effect, because the earliest can take effect
+ * whenever a later one can.
+ */
 function distinct(mutators: readonly Step[]): readonly Step[] {
   const known = new Set<string>();
   return mutators.filter(({ operation, observed: met, written: left }) => {
@@ -257,7 +269,8 @@ function withSources(
   history: readonly Operation[],
   offending: Operation,
 ): readonly Operation[] {
-  // The source is almost always the latest write of the value. If not, take the sources from a legal order.
+  // An operation almost always observed the latest write of its value, so try that write first. If that does not give a
+  // valid proof, look up the observed writes in a legal order.
   for (const mustPrecede of [true, false]) {
     const whole = closeUnderSources(core, (member) => latestSource(history, member, mustPrecede));
     if (isSelfContained(dataType, whole, offending)) return whole;

@@ -76,8 +76,8 @@ export function* explainFirst(
 
 /**
  * Finds a direct violation by an earlier operation that became certain only when the offending operation returned.
- * Until then, the pending offending operation could explain the earlier result: for example, a pending dequeue may have
- * removed any value.
+ * While the offending operation was pending, its possible effects could explain the earlier operation's result. For
+ * example, a pending dequeue may have removed any value.
  */
 function findBelatedViolation(
   dataType: DataType<unknown>,
@@ -192,8 +192,8 @@ export function explainProof(
 }
 
 /**
- * Removes operations that had no effect, as long as the proof stays valid: first updates that were refused after the
- * offending operation returned, then the reads that served only to rule them out.
+ * Removes operations that had no effect, as long as the proof stays valid. Tries non-ok operations first, because some
+ * reads serve only to rule those out.
  */
 function dropNoOps(
   dataType: DataType<unknown>,
@@ -283,7 +283,8 @@ function genericSentence(
   const these = operations.length <= bruteForceLimit ? 'these ' : '';
   const who = `process ${impossible.process}`;
   const state = words?.state ?? 'value';
-  // The state of an object with parts is described by its changes, so its initial state has no useful description.
+  // For an object with several parts, `describe` lists only the parts that have changed, so its description of the
+  // initial state would be useless.
   const hasParts = dataType.partsOf !== undefined;
   if (operations.length === 1) {
     const alone = `Nothing explains the result of the only operation${named}`;

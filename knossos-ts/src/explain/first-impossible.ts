@@ -22,9 +22,10 @@ export interface Bounds {
 }
 
 /**
- * Work limits. The limit per prefix suffices for a search that rarely backtracks, and the total amounts to a few
- * seconds. An undecided prefix counts as legal. Most legal prefixes are decided within the smaller first limit, which
- * is faster than looking for a direct violation.
+ * Limits on the work of the search. The limit per prefix is enough for a search that rarely backtracks, and the total
+ * limit amounts to a few seconds. A prefix that is not decided within its limit counts as legal. Each prefix is first
+ * searched with a smaller limit, because that decides most legal prefixes faster than looking for a direct violation
+ * would.
  */
 const workPerPrefix = { atLeast: 100_000, perOperation: 60 };
 const workAtFirst = { atLeast: 20_000, perOperation: 20 };

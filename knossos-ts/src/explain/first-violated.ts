@@ -2,9 +2,10 @@ import type { Operation } from '../history/operation.ts';
 import { completed, knownAt } from '../history/prefix.ts';
 
 /**
- * Finds the shortest violated prefix of a history. Every extension of a violated prefix is violated, so bisection would
- * work. However, a violation found in a long prefix usually completes much earlier, and is often the first. The search
- * therefore probes just before the last violation found, and bisects only on every third step.
+ * Finds the shortest violated prefix of a history. Every extension of a violated prefix is violated, so plain bisection
+ * would work. However, a violation that is found in a long prefix usually lies well before the end of that prefix, and
+ * is often the first violation in the history. The search therefore probes the prefix that ends just before the most
+ * recently found violation, and bisects only on every third step.
  */
 
 /** Bounds on the shortest violated prefix. A prefix is identified by the index of its end. */
@@ -64,7 +65,10 @@ export function* firstRefuted<Counterexample extends Shown>(
 ): Generator<void, Counterexample> {
   const ends = completed(history);
   const indices = new Map<number | 'initial', number>(ends.map(({ id }, index) => [id, index]));
-  /** Returns the index at which the violation is complete, or the last index if that is unknown. */
+  /**
+   * Returns the index of the shortest prefix that contains the whole violation, or the last index if the operations
+   * involved are unknown.
+   */
   const completionIndex = ({ involved }: Refuted<Counterexample>): number =>
     involved?.reduce<number>((last, id) => Math.max(last, indices.get(id) ?? 0), 0) ?? ends.length - 1;
   let first: Refuted<Counterexample> = { involved: found.operations.map(({ id }) => id), explain: () => found };

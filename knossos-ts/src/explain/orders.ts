@@ -69,7 +69,8 @@ export function analyzeExcerpt(
   const shown = new Set(operations.map(({ id }) => id));
   const steps = inSteps(dataType, until(offending, history));
   const found = operations.length > bruteForceLimit ? [] : findOrder(steps.dataType, steps.operations, offending);
-  // Indeterminate operations may lead to too many states to compute.
+  // Replay the order only if all of its operations are ok, because indeterminate operations may lead to too many states
+  // to compute.
   const isClear = found.length > 0 && found.every(({ type }) => type === 'ok');
   return {
     impossible: offending.id,
@@ -125,8 +126,8 @@ export interface Orders {
   /** The other maximal legal orders, longest first. */
   readonly deadEnds: readonly LegalOrder[];
   /**
-   * Pairs whose order is ruled out only by real time: `early` was legal at some point of an order, but had to wait for
-   * `late`, which returned before `early` was called.
+   * Pairs of operations whose order is ruled out only by real time. The data type would have allowed `early` to run
+   * before `late` in some order, but `late` returned before `early` was called.
    */
   readonly keptOut: readonly { readonly early: Operation; readonly late: Operation }[];
 }
@@ -193,8 +194,8 @@ const rank = ({ operations, refused }: LegalOrder, offending: Operation): number
   refused === offending ? 2 : operations.includes(offending) ? 1 : 0;
 
 /**
- * Cuts an order off before the offending operation. That operation may be legal at its position and still cause the
- * violation, such as a refused cas whose value was read.
+ * Truncates an order just before the offending operation. The offending operation may be legal at its position and
+ * still cause the violation. An example is a refused cas whose new value another operation read.
  */
 function endingAt(offending: Operation, order: LegalOrder, words?: Words): LegalOrder {
   const index = order.operations.indexOf(offending);
@@ -204,8 +205,8 @@ function endingAt(offending: Operation, order: LegalOrder, words?: Words): Legal
 }
 
 /**
- * Returns an unplaced operation that must precede `operation`. If there are several, it returns the last to return,
- * which is the closest.
+ * Returns an operation that is not yet placed and must precede `operation`. If there are several, it picks the one that
+ * returned last, which is the closest in time to `operation`.
  */
 function findBlocker(operations: readonly Operation[], placed: number, operation: Operation): Operation | undefined {
   let found: Operation | undefined;

@@ -51,8 +51,8 @@ const isInitial = ({ key, value }: Touch, initial: Value): boolean =>
   (isList(initial) && elementsOf(value).every((element) => initial.some((one) => sameValue(one, element))));
 
 /**
- * Whether an add appears to have returned the previous count. A counter that starts at 0 and only grows cannot be less
- * than the amount just added.
+ * Whether an add appears to have returned the count from before the add instead of the new count. If a counter starts
+ * at 0 and only grows, the new count cannot be less than the amount that was just added.
  */
 const returnsPreviousCount = ({ f, type, input, output }: Operation): boolean =>
   f === 'add' && type === 'ok' && isNumber(output) && output >= 0 && output < (isNumber(input) ? input : 1);
@@ -68,7 +68,7 @@ class SourceScan {
   #isContradicted = false;
   /** A written value that prints like the unexplained one but has a different type. */
   lookalike: Value | undefined;
-  /** The id of an operation that tried to write the value in time, but is recorded as failed. */
+  /** The id of an operation that is recorded as failed, but tried to write the value early enough to be its source. */
   failed: number | undefined;
 
   constructor(suspect: Touch, offending: Operation) {
@@ -128,8 +128,9 @@ export class FirstWrites {
     const [key, value] = [valueKey(written.key), valueKey(written.value)];
     let writes = this.#keys.get(key);
     if (writes === undefined) this.#keys.set(key, (writes = { changed: Infinity, attempts: new Map() }));
-    // An add counts from its call, because a counter read may include a pending add. Other writes count from their
-    // return, because a register read of a different value says nothing about a pending write.
+    // An add may change the key from its call on, because a read of a counter may include a pending add. Any other
+    // write is considered to change the key only once it has returned, because a read that sees a different value
+    // reveals nothing about a pending write.
     if (type !== 'fail') writes.changed = Math.min(writes.changed, f === 'add' ? called : returned);
     writes.attempts.set(value, Math.min(writes.attempts.get(value) ?? Infinity, called));
   }
@@ -138,7 +139,8 @@ export class FirstWrites {
   isInitialRead({ f, called, returned }: Operation, { key, value }: Touch): boolean {
     const writes = this.#keys.get(valueKey(key));
     if (writes === undefined) return true;
-    // `--init` applies to every key, so for a transaction, exclude values that are written to this key at any time.
+    // `--init` applies to every key. For a transaction, a value therefore counts as initial only if it is never written
+    // to this key, not even later.
     const isUnwritten = [value, ...elementsOf(value)].every((one) => {
       const attempt = writes.attempts.get(valueKey(one));
       return attempt === undefined || (f !== 'txn' && returned < attempt);

@@ -1,7 +1,8 @@
 /**
- * Shrinks a violated history while keeping it violated. It tries only removals that keep every legal history legal: a
- * value with all of its operations, or an operation that changes nothing. Removing a single write would leave reads of
- * a value that was never written. Removals are tried in the order of delta debugging (Zeller & Hildebrandt 2002).
+ * Shrinks a violated history while keeping it violated. It tries only removals that cannot make a legal history
+ * illegal: it removes either all operations that involve a certain value, or one operation that changes nothing.
+ * Removing a single write would not be safe, because it would leave reads of a value that was never written. Removals
+ * are tried in the order of delta debugging (Zeller & Hildebrandt 2002).
  */
 import type { DataType } from '../data-types/data-type.ts';
 import { seesAbsence, observedValue, producedValue } from '../data-types/register-values.ts';

@@ -1,7 +1,8 @@
 /**
- * Checks the events of a file in the order in which they happened. It assumes line order, and rereads and sorts the
- * file only if a line contradicts that. Indices are authoritative. Timestamps may come from different client clocks, so
- * a violation in timestamp order counts only if line order shows it too, or if no order at all explains the operations.
+ * Checks the events of a file in the order in which they happened. It assumes at first that the lines are in that
+ * order, and rereads and sorts the file only if a line is out of order. If the events have indices, the indices define
+ * the order. Timestamps are less reliable, because they may come from different client clocks. A violation in timestamp
+ * order is therefore reported only if it also occurs in line order, or if no order at all explains the operations.
  */
 import { filePieces } from '../formats/history-file.ts';
 import { readHistory, type HistoryReading, type ReadOptions } from '../formats/read-history.ts';
@@ -23,8 +24,8 @@ export interface HistoryCheck<Result> {
   readonly unread: (reading: Reading, counts: ReadCounts, reason: UnknownReason) => Result;
   readonly isViolated: (result: Result) => boolean;
   /**
-   * Makes a violation `unknown` if `other` does not confirm it. If `holds` is `doubted`, valid results become `unknown`
-   * as well.
+   * Downgrades a violation in `result` to `unknown` unless `other` confirms it. If `doubt.holds` is `doubted`, valid
+   * results become `unknown` as well.
    */
   readonly confirmed: (result: Result, other: Result, doubt: Doubt) => Result;
 }
@@ -61,8 +62,8 @@ export async function judgeInOrder<Result extends object>(
   if (counts.stopped !== undefined) return check.unread(file.open(), counts, counts.stopped);
   if (by === undefined) throw broken;
   if (by === 'index') return { ...(await check.judge(file.open)), ...readingFacts(first) };
-  // If the lines are in timestamp order, only tied events can have been out of order. If sorting does not fix that,
-  // report the original error.
+  // If the lines are already in timestamp order, the error can only come from the order of events with equal
+  // timestamps. Pass the original error along, to be reported if reordering those events does not help.
   const result = await judgeByTime(file, lines, check, disorder === undefined ? broken : undefined);
   return disorder === undefined ? result : { ...result, disorder };
 }

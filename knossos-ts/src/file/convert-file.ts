@@ -12,8 +12,8 @@ import { orderFile, type OrderedFile, type Reading, inLineOrder } from './ordere
 const chunkLength = 2 ** 16;
 export interface ConvertOptions extends ReadOptions {
   /**
-   * Number of characters to buffer before writing any. Output cannot be taken back, and an out-of-order line usually
-   * appears early. Default: 33,554,432.
+   * Number of characters to buffer before writing any output. Buffering helps because written output cannot be taken
+   * back, and a line that is out of order usually appears early in the file. Default: 33,554,432.
    */
   readonly held?: number;
 }

@@ -23,7 +23,7 @@ import type { FileAnalysis } from './file-options.ts';
 
 /**
  * Combines the analyses of the same events in two different orders. A violation becomes `unknown` unless `other`
- * confirms it. If `holds` is `doubted`, valid verdicts become `unknown` as well.
+ * confirms it. If `doubt.holds` is `doubted`, valid verdicts become `unknown` as well.
  */
 export function confirmAnalysis(analysis: Analysis, other: Analysis, { detail, holds }: Doubt): Analysis {
   const exact = new Map(other.keys.map(({ key, verdict }) => [valueKey(key), verdict.valid]));
@@ -38,8 +38,8 @@ export function confirmAnalysis(analysis: Analysis, other: Analysis, { detail, h
 }
 
 /**
- * Returns a key that ignores the order within a key group. Keys connected by transactions are listed in order of first
- * use, which may differ between the analyses.
+ * Returns an identifier for a group of keys that does not depend on the order of the keys. A group lists its keys in
+ * order of first use, and that order may differ between the two analyses.
  */
 const unorderedKey = (key: Value): ValueKey =>
   valueKey(isList(key) ? key.map((one) => String(valueKey([one]))).toSorted() : key);
@@ -98,7 +98,10 @@ function needsTime(analysis: ModelsAnalysis, level: IsolationLevel): boolean {
 export const isRuledOutByTime = (analysis: ModelsAnalysis): boolean =>
   isolationLevels.some((level) => needsTime(analysis, level));
 
-/** Keeps a real-time violation only if `other`, the analysis of a different event order, has it too. */
+/**
+ * Keeps a violation that depends on real time only if it also occurs in `other`, which is the analysis of the same
+ * events in a different order.
+ */
 export const confirmLevels = <A extends ModelsAnalysis>(analysis: A, other: ModelsAnalysis, doubt: Doubt): A =>
   downgradeLevels(analysis, doubt.detail, (level, valid) =>
     valid

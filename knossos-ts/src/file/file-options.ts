@@ -28,8 +28,9 @@ export interface Detection {
   /** The functions of the history, in the order of their first invocation. */
   readonly functions: readonly string[];
   /**
-   * `exact`: the model supports all operations. `partial`: it is only the closest match. `strict`: it matches, but
-   * requires linearizability of a type that is often only eventually consistent.
+   * How well the model fits. `exact`: the model supports all operations. `partial`: the model is only the closest
+   * match. `strict`: the model supports the operations, but requires linearizability of a data type that stores often
+   * make only eventually consistent.
    */
   readonly fit: 'exact' | 'partial' | 'strict';
 }

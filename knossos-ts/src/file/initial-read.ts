@@ -69,8 +69,8 @@ export class InitialReadFinder {
   }
 
   /**
-   * Records a write after `maxEvents`. If a file lists one session after another, a write may appear long after the
-   * read that saw it.
+   * Records a write that comes after the first `maxEvents` events. Such writes still matter: if a file lists one
+   * session after another, a write may appear long after the read that saw it.
    */
   #addLate(invocation: HistoryEvent, { key, value }: Touch): void {
     const operation = operationFrom(invocation);

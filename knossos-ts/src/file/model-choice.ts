@@ -45,9 +45,10 @@ export class ModelChoice {
   }
 
   /**
-   * Returns a function through which a check inside `settle` must pass every event. It feeds the detector, and renames
-   * the event's function to the data type's name for it. Invariants are checked side by side and do their own renaming,
-   * so a set and a counter need not be distinguished before the final read.
+   * Returns a function that a check inside `settle` must call on every event. The function passes the event to the
+   * model detector, and replaces the event's `f` with the name that the data type uses. Invariants do their own
+   * renaming and are all checked at the same time, so the detector need not distinguish a set from a counter before the
+   * final read.
    */
   watcher(): (event: HistoryEvent) => HistoryEvent {
     const guess = this.model;
@@ -68,8 +69,9 @@ export class ModelChoice {
     const detected = this.#detector.detection;
     const isRelated = this.#detector.sharesUpdatesWith(model);
     if (this.#named === undefined) {
-      // Writes or cas operations identify a register even if some functions are unknown, because the check ignores
-      // everything after an unknown operation.
+      // Writes or cas operations are enough to identify a register, even if the history also has unknown functions. The
+      // unknown functions cannot cause a false positive, because the check ignores everything after an unknown
+      // operation.
       const isRegister = model === 'cas-register' && isRelated && this.#detector.unknownTo(model).length > 0;
       const isCertain = detected.fit === 'exact' || isRegister;
       const why = `The model was detected automatically; if the store should satisfy it, use --model ${model}`;
@@ -129,14 +131,20 @@ interface View {
 
 const only = (kinds: number, allowed: number): boolean => (kinds & ~(allowed | kind.null)) === 0;
 
-/** If reads return only collections although none was written, the object is a set or a bank, not a register. */
+/**
+ * Whether the history fits a register. If reads return only collections but no operation wrote a collection, the object
+ * is a set or a bank, not a register.
+ */
 function fitsRegister({ of, part }: View): boolean {
   const read = (of('read').results | part('r').results) & ~kind.null;
   const written = of('write').inputs | of('insert').inputs | of('cas').inputs | part('w').inputs;
   return part('append').inputs === 0 && (read === 0 || !only(read, collection) || (written & collection) !== 0);
 }
 
-/** A string without appends is a register, unless a missing key is read as the empty string. */
+/**
+ * Whether the history fits a string with appends. If there are no appends, the object is treated as a register instead,
+ * unless a get returned the empty string although no put wrote it.
+ */
 const fitsText = ({ of }: View): boolean =>
   only(of('get').results | of('put').inputs | of('append').inputs, anyText) &&
   (of('append').inputs !== 0 || (of('get').results & ~of('put').inputs & kind.emptyText) !== 0);
@@ -286,9 +294,13 @@ function detectionDoubt(found: Counterexample, detected: Detected): string | und
   return why && `${why}. The model was detected automatically; to enforce it, use --model ${model}`;
 }
 
-/** Only a violation of the weakest isolation level is certain. */
+/**
+ * Returns why a violation by transactions may be a false positive. The store may guarantee any isolation level, so the
+ * violation is certain only if it rules out even the weakest level.
+ */
 function levelDoubt({ anomaly, initial }: Counterexample, model: FileModel): string | undefined {
-  // If values repeat, a read of an unwritten value has no anomaly name, but it sets `initial`.
+  // In a history with repeated values, a read of a value that was never written is not reported as a named anomaly. It
+  // can be recognized because the counterexample has `initial` set.
   if (anomaly?.level === 'read-uncommitted' || initial !== undefined) return undefined;
   const what =
     anomaly === undefined

@@ -1,6 +1,7 @@
 /**
- * Measures how much a history tests. If no operation succeeded, every order is legal. If no process observed another's
- * write, almost every order is. The search for such an observation stops at the first one, which usually comes early.
+ * Measures whether a history was able to reveal a violation. If no operation succeeded, every order is legal. If no
+ * process observed a write of another process, almost every order is legal. The scan for such an observation stops at
+ * the first one, which usually comes early.
  */
 import { partFunction } from '../data-types/cells.ts';
 import { elementsOf, seenBy, writtenBy } from '../data-types/touches.ts';
@@ -99,12 +100,12 @@ const writeKey = (key: Value, value: Value): ValueKey => valueKey([key, value]);
 
 // These predicates run for every event, and comparing names is faster than a set lookup.
 
-/** Whether the function's result says at most whether it took effect. */
+/** Whether the result of the function reveals nothing more than whether the call took effect. */
 const isBlind = (f: string): boolean =>
   f === 'write' || f === 'put' || f === 'delete' || f === 'append' || f === 'enqueue' || f === 'release';
 /** Whether the function may return state: a count, or whether the set changed. */
 const isReporting = (f: string): boolean => f === 'add' || f === 'remove';
-/** Whether the function grows a collection. Reads before the first such call cannot reveal a loss. */
+/** Whether the function adds to a collection. A read that precedes the first such call cannot reveal a lost element. */
 const isGrowing = (f: string): boolean => f === 'add' || f === 'append' || f === 'enqueue';
 
 /**

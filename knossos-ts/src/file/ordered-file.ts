@@ -259,7 +259,8 @@ export class ConcatenationDetector {
   }
 
   get isConcatenated(): boolean {
-    // The map is ordered by first event. `before` is the latest time in the blocks that have already ended.
+    // The map is ordered by each process's first event. `before` is the latest timestamp in the blocks of lines that
+    // precede the current block.
     let [last, from, to, before] = [-1, Infinity, -Infinity, -Infinity];
     for (const span of this.#spans.values()) {
       if (span.first > last) {

@@ -92,9 +92,9 @@ export async function partitionByKey(
 }
 
 /**
- * Writes each event to the temporary file of its key. Two events of one key with equal timestamps are also tied in the
- * whole history, unless time went backward between them. Each file therefore gets a marker before its first event after
- * such a jump.
+ * Writes each event to the temporary file of its key. If two events of one key have equal timestamps, they are also
+ * tied in the whole history, unless the timestamps jumped backward somewhere between them. To preserve that
+ * information, each file gets a marker before its first event after such a jump.
  */
 class Partitioner {
   readonly #groups: KeyGroups;
@@ -102,7 +102,10 @@ class Partitioner {
   readonly #open = new Map<number, Group>();
   #lastTime = Number.NaN;
   #isTie = false;
-  /** How often time has gone backward, in total and as of each bucket's last marker. */
+  /**
+   * The number of times that the timestamps have jumped backward: the total so far, and for each bucket the total at
+   * the time of its last marker.
+   */
   #setbacks = 0;
   readonly #markedSetbacks: Uint32Array;
   tied = 0;

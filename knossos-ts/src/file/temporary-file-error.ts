@@ -56,8 +56,8 @@ export async function withTemporaryFiles<T>(
 }
 
 /**
- * Whether the error concerns a temporary file. A failed write always does, because no other files are written. A
- * missing file may not, because the history can be in the same folder.
+ * Whether the error concerns a temporary file. A failed write always does, because no other files are written. An error
+ * about a missing file needs a closer look at its path, because the history file can be in the same parent folder.
  */
 function concernsTemporaryFile(error: unknown, parent: string): error is NodeJS.ErrnoException {
   if (!(error instanceof Error)) return false;

@@ -26,7 +26,8 @@ export const csv: Format = {
     yield 'client,op,key,value,result,status,error,node,call,return';
     for (const row of toRows(events, 'csv')) {
       const { client, op, key, value, result, status, error, node } = row;
-      // An empty cell is not accepted as the input of a write.
+      // Always write the value, even if it is null, because the reader does not accept an empty cell as the input of a
+      // write.
       const cells = [optional(client), formatCell(op), optional(key), formatCell(value), optional(result), status];
       yield [...cells, optional(error), optional(node), row.call, row.return ?? ''].join(',');
     }

@@ -57,8 +57,8 @@ function guessFormat(text: string): FormatName | undefined {
 const ednForm = /^(\{(?!\s*')|\^|#_|#[^\s"(){}[\]]+\s*[{[(])/;
 
 /**
- * Chooses between our JSON lines and Jepsen's JSON. Our lines always have a `key` field. Jepsen's tools put the key in
- * the value, so their events have that field only if it is null.
+ * Chooses between our JSON lines and Jepsen's JSON. Our lines always have a `key` field. Jepsen's format puts the key
+ * inside the value, so its events have a `key` field only if the key is null.
  */
 function jsonFormat(text: string): FormatName {
   const [first = ''] = text.split('\n', 1);
@@ -82,11 +82,12 @@ export function detectIndependent(name: FormatName, { text, piece }: Head): bool
   const events = readEvents(reader, piece);
   if (reader.hasKeylessEvents === true) return true;
   const invoked = events.filter(({ process, type, key }) => process !== 'nemesis' && type === 'invoke' && key === null);
-  // A transaction contains its own keys, so it is no evidence about the other operations.
+  // A transaction contains its own keys, so it does not show whether the values of the other operations are `[key
+  // value]`.
   const plain = invoked.filter(({ f, value }) => f !== 'txn' || !isTransaction(value));
   const isAboutOne = plain.map(isAboutSingleObject);
-  // If there is evidence for both, assume keys: the reader then rejects values that are not pairs, which is safer than
-  // checking pairs as plain values.
+  // If some events imply keys and others imply a single object, assume keys. The reader then rejects values that are
+  // not pairs, which is safer than checking pairs as plain values.
   if (isAboutOne.includes(false)) return true;
   if (isAboutOne.includes(true)) return false;
   const [pair] = plain;
@@ -111,7 +112,10 @@ function readEvents(reader: EventReader, piece: Piece): HistoryEvent[] {
   return events;
 }
 
-/** The error for a pair that occurs alongside transactions. Both readings are plausible and give different verdicts. */
+/**
+ * Returns the error for a pair in a history that also has transactions. The pair could be `[key value]` or a plain
+ * value, and the two interpretations give different verdicts.
+ */
 const ambiguous = ({ f, value }: HistoryEvent): HistoryError =>
   new HistoryError(
     `The ${f} of ${showValue(value).slice(0, 60)} is ambiguous: its value may be [key value] or a plain pair, and the first events do not show which; ` +
@@ -162,8 +166,8 @@ function areOurEvents(head: string): boolean | undefined {
     }
   }
   if (maps.some((map) => !('key' in map))) return false;
-  // A result may happen to equal the input, such as the count after a first add of 1. In that case the field order
-  // identifies the format.
+  // The completions repeat their inputs, as in Jepsen's format. But one of our results can equal its input by chance,
+  // such as the count after a first add of 1, so use the field order to identify the format.
   if (repeats) return hasKeyFirst(first);
   // In Jepsen's maps keys are part of the values, except for transactions.
   return maps.some(({ f, key = null }) => f !== 'txn' && key !== null) ? true : undefined;
@@ -216,7 +220,10 @@ function createEventReader(format: FormatName, head: string, options: ReaderOpti
   return formats[format].read(options);
 }
 
-/** A first line without a newline counts as one event, because it may be torn. */
+/**
+ * Whether the text has one event per line. A first line without a newline counts as one event, because it may have been
+ * truncated.
+ */
 function isOneEventPerLine(head: string): boolean {
   const text = stripBom(head).trimStart();
   if (text.startsWith('[')) return false;

@@ -24,10 +24,16 @@ export class ExactTimes {
   /** The time of the previous event; NaN until an event has one. */
   #last = Number.NaN;
   #origin: Decimal | undefined;
-  /** Whether any time was returned unchanged. Times close to it must then be returned unchanged too. */
+  /**
+   * Whether some time has been returned as written, without subtracting an origin. If so, times close to it must also
+   * be returned as written, so that they stay comparable.
+   */
   #isPlain = false;
 
-  /** Whether a time that parsed as an integer may have lost decimal places, judging by the first time in the file. */
+  /**
+   * Whether the file may have fractional times, judging by its first time. If so, a time that parsed as an integer may
+   * have lost its decimal places to rounding.
+   */
   get hasFractions(): boolean {
     return this.#origin === undefined ? !this.#isPlain : this.#origin.places > 0;
   }
@@ -65,8 +71,8 @@ export class ExactTimes {
       this.#origin = exact;
     }
     const since = difference(exact, this.#origin);
-    // A file may mix clocks that count from 1970 with clocks that count from their own start. Times from the latter are
-    // treated as earlier.
+    // A file may mix clocks that count from 1970 with clocks that count from their own start. Times that count from a
+    // clock's own start are treated as earlier than all times that count from 1970.
     if (this.#isPlain) return isFar ? since + originOffset : rounded;
     return isFar || Math.abs(since) <= Number.MAX_SAFE_INTEGER ? since : rounded - originOffset;
   }

@@ -1,7 +1,7 @@
 /**
- * Splits streamed EDN or JSON into its top-level forms without parsing them: it only counts brackets outside strings,
- * character literals and comments. If the whole text is one list, the forms are its items. Text between two forms
- * belongs to the second.
+ * Splits streamed EDN or JSON into its top-level forms without parsing them: it only counts the brackets that are
+ * outside strings, character literals and comments. If the whole text is one list, the forms are the items of that
+ * list. Any text between two forms is attached to the form that follows it.
  */
 import { HistoryError } from '../history/history-error.ts';
 import { maxValueDepth, maxEventLength } from './format.ts';

@@ -1,8 +1,8 @@
 /**
  * Converts Jepsen's maps to our events. Jepsen writes one map per event with `index`, `time`, `process`, `type`, `f`
- * and `value`, and uses the process `nemesis` for faults. In Jepsen a refused cas is a failure and completions repeat
- * the input; here it is an observation and a completion carries a result. The conversion is lossless in both
- * directions. EDN and JSON differ only in notation.
+ * and `value`, and uses the process `nemesis` for faults. In Jepsen's maps, a refused cas is a failure and a completion
+ * repeats the input. In our events, a refused cas is an observation and a completion carries a result. The conversion
+ * is lossless in both directions. EDN and JSON differ only in notation.
  */
 import { withAliases } from '../data-types/function-names.ts';
 import { HistoryError } from '../history/history-error.ts';
@@ -185,7 +185,8 @@ export class JepsenEvents {
     if (f === 'txn' && isPair(value) && isTransaction(value[1]))
       return { key: null, value: plainParts(value[1], value[0]) };
     const invocation = type === 'invoke' ? undefined : this.#inputs.get(process);
-    // A bare nil that completes a read could also mean a missing result, so it does not inherit the key.
+    // Decide whether the completion inherits the key of its invocation. A plain nil that completes a read does not
+    // inherit it, because that nil could also mean that the result is missing.
     const isKnown = isPair(value)
       ? sameValue(value[0], invocation?.key ?? null)
       : invocation?.value !== null || value !== null;
@@ -280,7 +281,8 @@ class OmittedInput {
   #bare: number | undefined;
 
   /**
-   * Records an invocation. Returns the line of an invocation, this or an earlier one, whose input is certainly missing.
+   * Records an invocation. If this invocation or an earlier one has certainly omitted its input, returns the line of
+   * that invocation.
    */
   findMissing(f: string, hasInput: boolean, line: number): number | undefined {
     if (writers.has(f)) return hasInput ? undefined : line;

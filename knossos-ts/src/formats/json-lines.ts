@@ -197,8 +197,8 @@ function withDefaults(written: Fields): Fields {
 }
 
 /**
- * Whether an event may omit its value. It may not if the value could be an omitted zero, because a correct store would
- * then appear to invent values.
+ * Whether an event may omit its value. An event must have a value if the missing value could be a zero that the writer
+ * omitted, because reading it as null would make a correct store appear to invent values.
  */
 function mayLackValue(type: unknown, f: string): boolean {
   if (type === 'invoke') return readers.has(f);

@@ -61,7 +61,8 @@ function impliedResult(error: Value, f: string, input: Value): Value | undefined
   if (f === 'read' || f === 'get') return null;
   if (f === 'write') return { written: false, current: null };
   if (f === 'delete') return { deleted: false, current: null };
-  // Some stores require an existing key for every cas, even for one from nil.
+  // Some stores reject every cas on a missing key, even a cas from nil, so this error is not treated as an observation
+  // for a cas from nil.
   const isFromNothing = !isList(input) || (input[0] ?? null) === null;
   return f === 'cas' && !isFromNothing ? { swapped: false, current: null } : undefined;
 }

@@ -69,15 +69,16 @@ export class OperationEvents {
       this.#assign(call, previous);
       if (call.isSpare && !this.#hasOverlap) yield this.#overlap(call.operation);
       yield this.#invocation(call);
-      // A failure without a return time ends at once, since it did not happen.
+      // A failed operation without a return time completes right after its invocation. That is safe, because it had no
+      // effect.
       if (call.operation.type === 'fail' && call.operation.returned === Infinity) yield this.#completion(call);
     }
     for (const one of returns.slice(next)) if (one.isOpen) yield this.#completion(one);
   }
 
   /**
-   * Rejects keyless records with unknown fields. If one of those held the key, all operations would seem to share one
-   * object.
+   * Rejects records that have no key but do have unknown fields. One of those fields might hold the key, and ignoring
+   * it would make all operations seem to share one object.
    */
   #checkKeys(): void {
     const { ignoredFields } = this;
@@ -145,7 +146,8 @@ export class OperationEvents {
 }
 
 /**
- * Whether a client id can serve as a process number. Larger ids are renumbered, so that unused numbers remain above.
+ * Whether a client id can serve as a process number. Ids that are too large are renumbered, so that there is room above
+ * the largest id for additional process numbers.
  */
 const isProcess = (client: RecordedOperation['client']): client is number =>
   Number.isInteger(client) && (client as number) >= 0 && (client as number) < 2 ** 48;

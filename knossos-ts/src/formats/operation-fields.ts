@@ -64,7 +64,10 @@ function classifyField(written: string): Meaning | undefined {
 
 export const roleOf = (name: string): Role | undefined => classifyField(name)?.role;
 
-/** Bounds the memory used for files that have data in their field names. */
+/**
+ * The maximum number of field names to remember. It bounds memory use for files whose field names contain data and
+ * therefore keep changing.
+ */
 const maxNames = 1_000;
 
 export class FieldNames {

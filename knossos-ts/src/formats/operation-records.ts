@@ -33,7 +33,10 @@ export interface RecordedOperation {
   readonly writtenReturn: WrittenTime;
 }
 
-/** `failed` and `error` are indeterminate, because programs also use them for timeouts. */
+/**
+ * Maps status words to outcomes. The words `failed` and `error` map to an indeterminate outcome, because programs also
+ * use them for timeouts.
+ */
 const outcomes: ReadonlyMap<string, Operation['type']> = new Map([
   ...['ok', 'success', 'succeeded', 'successful', 'true', 'yes', 'done', 'completed', 'committed'].map(
     (word) => [word, 'ok'] as const,

@@ -49,7 +49,8 @@ export class WellFormed {
     const named = f === written.f ? written : { ...written, f };
     if (type === 'invoke') {
       if (invocation !== undefined) throw busy(process, f, invocation, line);
-      // The readers of the other formats have already added the placeholders.
+      // Add the null placeholders to the reads of a transaction. Only our own format needs this, because the readers of
+      // the other formats have already added them.
       const isOwn = f === 'txn' && this.#format === 'jsonl';
       const normalized = isOwn ? withValue(named, withReadPlaceholders(named.value)) : named;
       this.#open.set(process, normalized);

@@ -110,7 +110,8 @@ const lastReasons = (reasons: readonly string[]): readonly string[] =>
     : [`${count(reasons.length - maxReasons)} more (--output json lists them)`, ...reasons.slice(-maxReasons)];
 
 /**
- * Whether the operations have real timestamps. Formats without them use positions, which add nothing to the timeline.
+ * Whether the operations have real timestamps. Formats without timestamps use event positions as times, and showing
+ * those would add nothing to the timeline.
  */
 const haveTimes = (operations: readonly Operation[]): boolean =>
   operations.some(({ invokedAt, called }) => Math.abs(invokedAt - called) > 1_000);

@@ -112,8 +112,8 @@ function withResult(operation: Operation): string {
 const returning: ReadonlySet<string> = new Set(['read', 'get', 'dequeue', 'contains']);
 
 /**
- * Whether to omit the input. A transaction's reads are shown with its results. A dequeue has no input of its own, but
- * may be a step of a drain.
+ * Whether to omit the input from the label. The reads of a transaction are shown with its results instead. The input of
+ * a dequeue is either empty or only identifies the drain that the dequeue belongs to.
  */
 const isBlank = (f: string, input: Value): boolean =>
   f === 'dequeue' || (f === 'txn' && isList(input) && input.length === 0);

@@ -18,8 +18,8 @@ type FileFacts = Pick<
   Partial<Pick<FileAnalysis, 'tied' | 'events' | 'realTime' | 'ignoredFields'>>;
 
 /**
- * Returns one line per note. `holds` is whether any model was found to hold, which enables the warnings that little was
- * tested.
+ * Returns one line per note. `holds` says whether any model was found to hold; only then do the notes warn that the
+ * history tested little.
  */
 export function readingNotes(analysis: FileFacts, holds: boolean, ties?: TieRule): readonly string[] {
   const { operations, observed, torn, disorder, tied = 0, events = 0 } = analysis;
@@ -89,7 +89,8 @@ const ignoredFieldsWarning = (names: readonly string[]): string =>
 export type Requested = Partial<Pick<ModelsAnalysis, 'verdicts' | 'levels'>>;
 
 /**
- * Notes that the history has no real-time order. Suggests another level only if everything requested needs that order.
+ * Notes that the history has no real-time order. Suggests another level only if all of the requested models and levels
+ * depend on real time.
  */
 function realTimeNote({ verdicts, levels }: Requested): string {
   const needsAdvice =

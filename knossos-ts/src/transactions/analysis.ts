@@ -39,7 +39,11 @@ export const timeLimitReached = 'the time limit was reached';
 /** The minimum time allowed for finding the first offending transaction. */
 const minOffenderSearchMs = 1_000;
 
-/** Returns a timeout test that lets the search for the first offending transaction take as long as the check took. */
+/**
+ * Returns a function that reports whether the search for the first offending transaction has run out of time. The
+ * search may take as long as the check has taken so far, or `minOffenderSearchMs` if that is longer, but must end by
+ * `deadline`.
+ */
 export function offenderSearchTimeout(started: number, deadline: number): () => boolean {
   const now = performance.now();
   const until = Math.min(deadline, now + Math.max(now - started, minOffenderSearchMs));

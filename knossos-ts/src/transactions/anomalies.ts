@@ -68,8 +68,9 @@ export interface TransactionCounterexample {
   /** The operations involved in the anomaly, ordered by invocation. */
   readonly operations: readonly Operation[];
   /**
-   * The id of the first offending operation, which is among `operations`. Once it has returned, the history violates
-   * the model whatever the pending operations do. If the search for it timed out, this is a later operation.
+   * The id of the first offending operation, which is among `operations`. Once that operation has returned, the history
+   * violates the model whatever the pending operations do. If the search for the first offending operation timed out,
+   * this may be the id of a later one.
    */
   readonly impossible?: number;
   /**
@@ -82,8 +83,9 @@ export interface TransactionCounterexample {
 }
 
 /**
- * Names a cycle by the kinds of its edges, as Adya and Elle do. `rules` lists the edges in cycle order. `premises` are
- * the orders that the cycle relies on, and determine the suffix.
+ * Names a cycle by the kinds of its edges, as Adya and Elle do. `rules` lists the edges in cycle order. `premises`
+ * lists the orders that the cycle relies on (process order or real time), which determine the `-process` or `-realtime`
+ * suffix.
  */
 export function nameCycle(
   rules: readonly TransactionEdgeRule[],

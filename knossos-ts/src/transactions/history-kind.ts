@@ -1,4 +1,7 @@
-/** Detects whether transactions operate on lists or registers, from the first write or else from the values read. */
+/**
+ * Detects whether transactions operate on lists or on registers. The first write decides; if the history has no writes,
+ * the values that were read decide.
+ */
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList } from '../history/value.ts';
 
@@ -40,7 +43,10 @@ const isAppend = (name: Value): boolean => name === 'append' || name === ':appen
 export const inferKindFromWrite = (event: HistoryEvent): Peeked['kind'] =>
   isAppend(event.f) || listPartNames(event).some(isAppend) ? 'lists' : 'registers';
 
-/** Classifies a read-only history. A list in a result is taken as the initial value of a list, not of a register. */
+/**
+ * Classifies a history without writes. If a read returned a list, the history is taken to operate on lists, rather than
+ * on registers whose initial value is a list.
+ */
 const inferKindFromReads = (events: readonly HistoryEvent[]): Peeked['kind'] =>
   events.some(returnsList) && events.every(({ process, f }) => process === 'nemesis' || f === 'read' || f === 'txn')
     ? 'lists'

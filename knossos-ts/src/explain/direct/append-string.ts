@@ -18,7 +18,8 @@ export function findStringViolation(
   const gets = history.filter((one) => one.f === 'get' && isOk(one));
   for (const subject of gets.filter(suspected)) {
     const seen = asString(subject.output);
-    // The position by which every put that may precede the subject had returned.
+    // The last return among the puts that may have taken effect before `subject`. No put can interfere after this
+    // position.
     const settled = Math.max(
       ...puts.filter(({ called }) => called <= subject.returned).map(({ returned }) => returned),
     );

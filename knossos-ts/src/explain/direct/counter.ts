@@ -6,7 +6,10 @@ import { describeCall } from '../phrases.ts';
 import { mayHaveHappened, type DirectViolation, type Suspected } from './violation.ts';
 
 interface Change {
-  /** The position of the add's call (it may count from then on) or of its return (it must count by then). */
+  /**
+   * A position in the history. It is either the add's call, from which the add may be included in the count, or the
+   * add's return, from which it must be included.
+   */
   readonly at: number;
   readonly amount: Count;
 }

@@ -51,7 +51,10 @@ function findPremature(
   };
 }
 
-/** Detects two operations in `some` that ran one after the other, with no operation of `others` in between. */
+/**
+ * Detects two operations in `some` that ran one after the other, although no operation in `others` can have taken
+ * effect between them.
+ */
 function findRepeated(
   some: readonly Operation[],
   others: readonly Operation[],
@@ -91,7 +94,7 @@ function findSurplus(
     .filter((one) => one.f === f && isOk(one) && !isRefusedAcquire(one))
     .toSorted((one, other) => one.returned - other.returned);
   const others = history.filter((one) => one.f !== f).toSorted((one, other) => one.called - other.called);
-  // An operation without effect still counts while it is pending.
+  // An operation that turns out to have had no effect still counts as possibly effective until it returns.
   const idle = others
     .filter((one) => !mayHaveHappened(one) || isRefusedAcquire(one))
     .toSorted((one, other) => one.returned - other.returned);
@@ -111,7 +114,10 @@ function findSurplus(
   return undefined;
 }
 
-/** Returns the only acquire whose process has not invoked a release since, unless that process is the subject's. */
+/**
+ * Returns the acquire that holds the lock: the only acquire whose process has not invoked a release since. Returns
+ * undefined if there is not exactly one such acquire, or if it belongs to the same process as `subject`.
+ */
 function findHolder(
   acquires: readonly Operation[],
   releases: readonly Operation[],

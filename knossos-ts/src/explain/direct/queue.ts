@@ -41,7 +41,8 @@ export function findQueueViolation(
   const passages = passagesOf(listInflows(traffic, initial), indeterminate);
   const empties = certain.filter((one) => foundEmpty(one) && suspected(one));
   const violation = (isOrdered ? findReordering(passages, suspected) : undefined) ?? findFalseEmpty(passages, empties);
-  // An indeterminate dequeue may have removed any value, until a later dequeue returns that value.
+  // The proof may need later results: an indeterminate dequeue may have removed any value, and only a later dequeue
+  // that returns the value rules this out.
   return violation && { ...violation, needsLaterResults: true };
 }
 
@@ -126,8 +127,8 @@ function findDuplicate(
 const formatTimes = (times: number): string => (times === 1 ? 'once' : times === 2 ? 'twice' : `${count(times)} times`);
 
 /**
- * Detects a value that was dequeued before an older one. For each value, it examines the definitely older value that
- * stayed in the queue longest.
+ * Detects a value that was dequeued before an older one. Among the values that were definitely enqueued before a given
+ * value, it is enough to examine the one that stayed in the queue longest.
  */
 function findReordering({ all, untaken }: Passages, suspected: Suspected): DirectViolation | undefined {
   const late = all.filter(({ rank }) => rank < 0).toSorted((one, other) => one.inCalled - other.inCalled);
@@ -200,7 +201,8 @@ function findCover({ called, returned }: Operation, { all, untaken }: Passages):
       if (slowest === undefined || (all[next] as Passage).outCalled > slowest.outCalled) slowest = all[next];
     }
     if (slowest === undefined) break;
-    // If several unreturned values stay in the queue until the end, pick the first, which has the shortest explanation.
+    // If several values were never returned by a dequeue and stay in the queue until the end, pick the first of them,
+    // which has the shortest explanation.
     cover.push(slowest.rank >= 0 && slowest.outCalled > returned ? (enough ?? slowest) : slowest);
     moment = slowest.outCalled;
   }
@@ -257,7 +259,8 @@ function describeFalseEmpty(
 const toList = (operation: Operation | undefined): readonly Operation[] => (operation === undefined ? [] : [operation]);
 
 /**
- * Returns the indeterminate dequeues that are needed to remove the unreturned values ahead of the one with this rank.
+ * Returns the indeterminate dequeues that are assigned to the first `rank` values in `untaken`. Those values must leave
+ * the queue before the value with this rank can.
  */
 const takersBefore = (rank: number, untaken: readonly Passage[]): readonly Operation[] =>
   untaken.slice(0, rank).flatMap(({ dequeue }) => toList(dequeue));

@@ -1,7 +1,7 @@
 /**
  * A direct violation is a pattern of a few operations that no legal history contains, so it can be found without a
- * search. Each rule applies only if the whole history guarantees that its sentence is true and that its operations have
- * no legal order.
+ * search. A rule reports a violation only if, given the whole history, the reported sentence is certainly true and the
+ * reported operations have no legal order.
  */
 import type { Operation } from '../../history/operation.ts';
 

@@ -1,9 +1,9 @@
 /**
- * Finds cycles in a dependency graph: a linear test for acyclicity, a filter for the vertices that may lie on a cycle,
- * and a search for a shortest cycle among them.
+ * Finds cycles in a dependency graph. This module has a linear-time test for acyclicity, a filter for the vertices that
+ * may lie on a cycle (called suspects), and a search for a shortest cycle among the suspects.
  *
- * Real time needs no edges. A cycle through real time exists if and only if other edges lead from some transaction to
- * one that returned before the first was invoked.
+ * Real-time order is not stored as edges. A cycle that uses real time exists if and only if the other edges form a path
+ * from a transaction A to a transaction B, and B returned before A was invoked.
  */
 import { IntColumn } from '../../intake/columns.ts';
 import { findComponents, type Successors } from './components.ts';
@@ -112,7 +112,10 @@ class TopologicalSort {
     return this.#within === undefined ? index : this.#within.vertices[index]!;
   }
 
-  /** Returns the state that an edge leads to, or `missing` if the edge is excluded. A group passes its rw state on. */
+  /**
+   * Returns the state that an edge leads to, or `missing` if the edge is excluded. If an auxiliary vertex was reached
+   * by an rw edge, its successors also count as reached by an rw edge.
+   */
   #target(state: number, vertex: number, edge: number): number {
     const { to, kind, size } = this.#graph;
     const target = to[edge]!;
@@ -179,7 +182,7 @@ function buildSubgraph(graph: DependencyGraph, kinds: number, chosen: Int32Array
 }
 
 /**
- * Marks each component that lies on a path from some transaction to another that returned before the first was invoked.
+ * Marks each component that lies on a path from a transaction A to a transaction B that returned before A was invoked.
  * Edges lead from higher to lower component numbers.
  */
 function markBackwards(
@@ -238,7 +241,7 @@ export interface Step {
   readonly to: number;
   /** One bit of `Dependency`. */
   readonly kind: number;
-  /** The version behind the edge, or `missing`. */
+  /** The version that gives rise to the dependency, or `missing`. */
   readonly version: number;
 }
 
@@ -246,8 +249,9 @@ export interface Step {
 const defaultBudget = 30_000_000;
 
 /**
- * Finds a shortest cycle by breadth-first search from each suspect, never deeper than the best cycle so far. A run of
- * process edges counts as one step. Returns undefined if there is no cycle, or if none was found within `budget` edges.
+ * Finds a shortest cycle by breadth-first search from each vertex that may lie on a cycle. No search goes deeper than
+ * the shortest cycle found so far. Consecutive process edges count as one step. Returns undefined if there is no cycle,
+ * or if none was found after visiting `budget` edges.
  */
 export const findShortestCycle = (
   graph: DependencyGraph,
@@ -260,7 +264,10 @@ class CycleSearch {
   readonly #graph: DependencyGraph;
   readonly #rules: Rules;
   readonly #among: Selection;
-  /** For each state (see `Rules.isSnapshot`), the last search that reached it and the edge that it used. */
+  /**
+   * For each state (see `Rules.isSnapshot`), the last search that reached the state, and the edge by which it was
+   * reached.
+   */
   readonly #round: Int32Array;
   readonly #parent: Int32Array;
   readonly #kind: Uint8Array;

@@ -34,8 +34,8 @@ export interface DependencyGraph {
   /** For each transaction, the next committed transaction of its process, or `missing`. */
   readonly next: Int32Array;
   /**
-   * Output buffers of `edgesFrom`: the target of each edge, its `Dependency` (0 for an edge from an auxiliary vertex),
-   * and the version behind it or `missing`.
+   * Output buffers that `edgesFrom` fills. For each edge they hold its target, its `Dependency` (0 for an edge from an
+   * auxiliary vertex), and the version that gives rise to it or `missing`.
    */
   readonly to: readonly number[];
   readonly kind: readonly number[];

@@ -52,7 +52,10 @@ export const strictestRules = ({ strong }: KnownHistory): Rules => ({
   isSnapshot: false,
 });
 
-/** `floor` is the weakest base level that direct anomalies rule out. `isLate` is polled between passes. */
+/**
+ * Decides the levels. `floor` is the weakest base level that direct anomalies have already ruled out. `isLate` is
+ * called between passes to check whether the time is up.
+ */
 export function judgeLevels(
   graph: VersionGraph,
   known: KnownHistory,
@@ -62,7 +65,8 @@ export function judgeLevels(
   if (isAcyclic(graph, strictestRules(known))) return { levels: levelsBy(({ base }) => base < floor), cycles: [] };
   const verdicts: LevelVerdict[][] = [];
   const cycles: LevelCycle[] = [];
-  // Only the first search visits all transactions. Its result includes the suspects of every form.
+  // Only the first search for vertices that may lie on a cycle visits all transactions. Its result is a superset of
+  // those vertices for every form of a level, so later searches are restricted to it.
   let widest: readonly number[] | undefined;
   const suspectsIn = (order: number): Selection =>
     findSuspects(
@@ -91,8 +95,8 @@ export function judgeLevels(
       const steps = findShortestCycle(graph, rules, among);
       const found = steps === undefined ? findWriteConflictCycle(graph, rules, among) : { steps };
       if (found !== undefined) cycles.push({ level: levelAt({ form, base }), ...found });
-      // Snapshot isolation may be ruled out only by the version orders of several keys together, with no single cycle
-      // to show. In that case, report the cycle that violates serializability.
+      // Snapshot isolation can be violated without any single cycle that shows it, because only the combination of
+      // several keys' version orders is impossible. In that case, report a cycle that violates serializability instead.
       const skew =
         found === undefined && isSnapshot
           ? findShortestCycle(graph, { ...rules, isSnapshot: false }, among)
@@ -128,9 +132,10 @@ const maxPairs = 100;
 const maxEdgesPerOrder = 300_000;
 
 /**
- * Finds a cycle that rules out snapshot isolation because of a write conflict. Two writers of the same key cannot
- * overlap, so one precedes the other even if their writes were never read. If both orders lead to a cycle, the two
- * cycles without the assumed edges join into one cycle of known dependencies.
+ * Finds a cycle that rules out snapshot isolation because of a write conflict. Under snapshot isolation, two writers of
+ * the same key cannot overlap, so one must precede the other even if their writes were never read. The function assumes
+ * each of the two orders in turn. If both lead to a cycle, it removes the assumed edge from each cycle and joins the
+ * two remaining paths into one cycle of known dependencies.
  */
 function findWriteConflictCycle(graph: VersionGraph, rules: Rules, among: Selection): WriteConflictCycle | undefined {
   const pairs = graph.versions.groups.flatMap((group) => {
@@ -169,8 +174,9 @@ function pathBetween(
 const maxTries = 1_000;
 
 /**
- * Whether some order of the unread appends is acyclic. Snapshot isolation depends on this order although no read
- * reveals it, so the possible orders among the suspects are enumerated.
+ * Whether the appends that no read observed can be ordered without creating a cycle. Snapshot isolation depends on
+ * their order although no read reveals it, so this function tries the possible orders of the transactions that may lie
+ * on a cycle.
  */
 function canOrderUnreadWrites(graph: VersionGraph, rules: Rules, within: Selection): LevelVerdict {
   const groups = graph.versions.groups

@@ -12,14 +12,18 @@ import type { TransactionReader } from './transaction-reader.ts';
 export interface Positions {
   readonly called: Int32Array;
   readonly returned: Int32Array;
-  /** 1 for each transaction to check. The others must share no key with them. Default: all are checked. */
+  /**
+   * 1 for each transaction to check. Unchecked transactions must not share a key with checked ones. Default: all are
+   * checked.
+   */
   readonly isJudged?: Uint8Array;
   /** Whether the strong levels need explicit process edges. With tied times, real time does not imply process order. */
   readonly addsProcessOrder?: boolean;
 }
 
 /**
- * Returns the positions for deciding isolation levels. Ties follow the columns' rule, but process order always holds.
+ * Returns the event positions to use for deciding isolation levels. Events with equal times follow the tie rule of the
+ * columns, but the transactions of one process always stay in order.
  */
 export const levelPositions = ({ called, returned, tied }: EventColumns): Positions => ({
   called,

@@ -1,7 +1,8 @@
 /**
- * Isolation levels (Adya 1999; Daudjee & Salem 2004 for sessions). Each of four levels has three forms: plain, with the
- * order of each process (`strong-session-`), and with real time (`strong-`). A stronger level or form implies the weaker
- * ones. The strong form of serializable is strict serializability.
+ * Isolation levels (Adya 1999; Daudjee & Salem 2004 for sessions). Each of the four base levels has three forms: the
+ * plain form, a form that also respects the order of each process (`strong-session-`), and a form that also respects
+ * real time (`strong-`). A stronger level or form implies the weaker ones. The strong form of serializable is strict
+ * serializability.
  */
 
 import type { Operation } from '../../history/operation.ts';
@@ -108,8 +109,8 @@ export interface IsolationAnomaly {
    */
   readonly cycle: readonly TransactionEdge[];
   /**
-   * If `cycle` assumes which of two transactions wrote a key first, this is the cycle for the opposite order. The edges
-   * state the assumption.
+   * If `cycle` assumes which of two transactions wrote a key first, this is the cycle for the opposite order. In both
+   * cycles, the descriptions of the edges mention the order that is assumed.
    */
   readonly otherwise?: readonly TransactionEdge[];
   /** Whether an independent verifier confirmed the anomaly from the operations alone. */

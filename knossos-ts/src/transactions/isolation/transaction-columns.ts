@@ -176,7 +176,7 @@ export interface KeyGroup {
  */
 export function groupByKeys(columns: TransactionColumns): readonly KeyGroup[] {
   const { size, firstPart, key, keys } = columns;
-  // The extra slot is for histories without keys.
+  // Allocate one extra slot, so that the array is not empty for a history without keys.
   const parents = new Int32Array(keys.length + 1).map((_, number) => number);
   for (let one = 0; one < size; one++) {
     const first = firstPart.cells[one]!;

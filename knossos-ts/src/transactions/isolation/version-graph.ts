@@ -16,8 +16,9 @@ export interface Versions {
   /** The version that each part wrote or read, or `missing`. */
   readonly version: Int32Array;
   /**
-   * The writer of each version. Each key starts with its initial version, whose writer is `missing` and which also
-   * terminates the previous key. A final `missing` entry terminates the last key.
+   * The writer of each version. The versions of each key start with its initial version, whose writer is `missing`.
+   * That entry also marks the end of the previous key's versions. One more `missing` entry marks the end of the last
+   * key's versions.
    */
   readonly writer: Int32Array;
   /** 1 for each version that comes after the last observed version of its key. */
@@ -105,8 +106,9 @@ export class VersionGraph implements DependencyGraph {
   }
 
   /**
-   * Adds the ww edges from a version. Under snapshot isolation and above, a transaction that read the last version and
-   * wrote the key created the next version. Under weaker levels, unread writes are unordered among themselves.
+   * Adds the ww edges from the writer of a version. Under snapshot isolation and stronger levels, a transaction that
+   * read the last observed version and wrote the key must have created the next version. Under weaker levels, the
+   * writes that no read observed are not ordered relative to each other.
    */
   #addReplaced(vertex: number, version: number, kinds: number): void {
     const { writer, isUnread } = this.versions;

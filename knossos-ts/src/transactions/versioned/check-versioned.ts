@@ -71,7 +71,10 @@ export function judgeTransactions(
   return answer(judgeCycles(new VersionedGraph(sources), sources, operations, { initial, isLate }));
 }
 
-/** Replaces each counterexample with that of the shortest violated prefix, and marks its offending transaction. */
+/**
+ * Replaces each counterexample with the counterexample of the shortest violated prefix, and marks the offending
+ * transaction in it.
+ */
 export function markOffenders(verdicts: Verdicts, operations: readonly Operation[], judging: Judging): Verdicts {
   const known = new Map<number, Verdicts>();
   const verdictsAt = (last: Operation, prefix: readonly Operation[]): Verdicts => {
@@ -147,8 +150,9 @@ function findCycle(graph: VersionedGraph, order: number): readonly Step[] | unde
     const rules = { kinds: kinds | order, isSnapshot: false };
     const among = findSuspects(graph, rules.kinds);
     if (among.vertices.length === 0) continue;
-    // The search can exhaust its budget in a large component. A single search from the last suspect takes linear time
-    // and always succeeds, because that suspect either lies on a cycle or reaches a transaction that returned before it.
+    // In a large component, the search can exhaust its budget. The fallback searches only from the last vertex that may
+    // lie on a cycle, which takes linear time. It always succeeds, because that vertex either lies on a cycle or has a
+    // path to a transaction that returned before the vertex's own transaction was invoked.
     const last = { ...among, vertices: among.vertices.slice(-1) };
     const steps =
       findShortestCycle(graph, rules, among, 24 * graph.edges) ?? findShortestCycle(graph, rules, last, Infinity);

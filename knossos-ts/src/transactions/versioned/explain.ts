@@ -103,7 +103,10 @@ export interface ExplainedCycle {
   readonly operations: readonly Operation[];
 }
 
-/** A dependency edge with its transactions and the version behind it. `version` is null for process and real time. */
+/**
+ * A dependency edge with its transactions and the version that gives rise to it. `version` is null for process and
+ * real-time edges.
+ */
 interface Link extends TransactionEdge {
   readonly first: Transaction;
   readonly second: Transaction;
@@ -177,8 +180,8 @@ function describeNonMonotonicRead(links: readonly Link[]): string | null {
 }
 
 /**
- * Returns the transactions of the cycle, plus an observer for each unacknowledged transaction to show that it
- * committed. An observer that is unacknowledged itself gets an observer too.
+ * Returns the transactions of the cycle. For each unacknowledged transaction it adds a transaction that observed its
+ * writes, as evidence that it committed. If that observer is unacknowledged too, it gets an observer of its own.
  */
 function withObservers(cycle: readonly Step[], { transactions, seen }: Sources): readonly number[] {
   const shown = new Set(cycle.map(({ from }) => from));

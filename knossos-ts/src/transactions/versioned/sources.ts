@@ -28,7 +28,10 @@ export interface Sources {
   readonly seen: readonly (readonly MatchedRead[])[];
   /** The observations that match no write. */
   readonly unexplained: readonly Unexplained[];
-  /** Reasons why the absence of anomalies proves nothing, such as an ambiguous observation or a blind write. */
+  /**
+   * Reasons why the history cannot be declared valid even if no anomaly is found, such as an ambiguous observation or a
+   * blind write.
+   */
   readonly ambiguities: readonly string[];
   readonly index: VersionIndex;
 }
@@ -77,7 +80,7 @@ export class VersionIndex {
 
   /**
    * Returns the versions that match an observation. The observer's own writes are excluded, because a transaction reads
-   * the state before it.
+   * the state from before its own writes.
    */
   candidates({ key, value, version }: Observation, observer: number): readonly Version[] {
     const found =
@@ -182,8 +185,9 @@ class Tracer {
   }
 
   /**
-   * Resolves observations of a numbered version to a candidate that is known to have committed. Any other choice would
-   * mean that two writes overwrote the same version, which no legal history allows. Returns whether any was resolved.
+   * Resolves ambiguous observations that have a version number, by choosing the candidate writer that is known to have
+   * committed. Any other choice would mean that two writes overwrote the same version, which no legal history allows.
+   * Returns whether any observation was resolved.
    */
   #resolveAmbiguous(): boolean {
     const left = this.#ambiguous;

@@ -85,8 +85,8 @@ export function parseTransaction(operation: Operation): Transaction {
 }
 
 /**
- * Parses the result of a rejected transaction, which may report the current versions of some keys. At least one
- * compared version must differ, though the result may omit it.
+ * Parses the result of a rejected transaction, which may report the current versions of some keys. A rejection means
+ * that at least one compared key had a different version than expected, but the result need not include that key.
  */
 function parseRejection(
   operation: Operation,

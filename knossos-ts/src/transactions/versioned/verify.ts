@@ -140,8 +140,9 @@ class Verifier {
   }
 
   /**
-   * Whether the observer saw the write of `source`. This holds if `source` is the only possible writer, or if it
-   * committed and the observation has a version number, which only one transaction can have created.
+   * Whether the observer saw the write of `source`. This holds if `source` is the only possible writer. It also holds
+   * if `source` committed and the observation has a version number, because only one transaction can have created that
+   * version.
    */
   #saw(observer: Operation, source: Operation, key: Value, visiting: readonly Operation[] = []): boolean {
     const seen = seenBy(observer, key);

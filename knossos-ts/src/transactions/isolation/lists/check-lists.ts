@@ -201,7 +201,7 @@ export class OffenderSearch {
   readonly #prefixes: JudgedPrefixes;
   readonly #level: IsolationLevel;
   #proof: Proof;
-  /** The index in `ends` at which the shortest known violation is complete. */
+  /** The index in `ends` at which the shortest prefix that is known to be violated ends. */
   #last: number;
 
   /** `proof` must show that the whole history violates the level. */

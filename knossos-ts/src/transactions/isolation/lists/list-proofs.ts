@@ -77,8 +77,8 @@ export class ListProofs {
     keys: readonly number[],
   ): Anomaly {
     const rules = cycle.map(({ rule }) => rule);
-    // A ww edge from an unread append is known only because the first transaction missed the next append, so it counts
-    // as rw.
+    // If no read observed an append, a ww edge that starts at it is known only because its transaction read the list
+    // without seeing the next append. That is an anti-dependency, so the edge counts as rw when naming the cycle.
     const { isUnread } = this.#found.versions;
     const observed = rules.map((rule, index) => (rule === 'ww' && isUnread[steps[index]!.version] === 1 ? 'rw' : rule));
     const isOnOneKey = steps.length === 2 && keys[0] === keys[1];
@@ -94,7 +94,7 @@ export class ListProofs {
     return `; ${one} and ${other} wrote the same key, so one of them must precede the other`;
   }
 
-  /** Returns a reader that shows that an indeterminate transaction committed, or `missing`. */
+  /** Returns a transaction whose read proves that the given indeterminate transaction committed, or `missing`. */
   #witnessOf(transaction: number): number {
     const { columns } = this.#lists;
     if (this.#known.isOk[transaction] === 1) return missing;
@@ -108,7 +108,7 @@ export interface Reason {
   readonly edge: TransactionEdge;
   /** Another transaction whose read is the evidence for the edge, or `missing`. */
   readonly witness: number;
-  /** The index of the key behind the edge, or `missing`. */
+  /** The index of the key that gives rise to the edge, or `missing`. */
   readonly key: number;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Reads list-append transactions into columns. Each list read is compared with the longest read of its key. It is
- * usually a prefix of that read, so only its length is stored.
+ * Reads list-append transactions into columns. Each read of a list is compared with the longest read of the same key.
+ * Most reads are a prefix of the longest read, and for those only the length is stored.
  */
 import type { Value, Operation } from '../../../history/operation.ts';
 import { isList, sameValue, showValue } from '../../../history/value.ts';
@@ -13,7 +13,7 @@ import { TransactionReader } from '../transaction-reader.ts';
 export interface Fork {
   readonly part: number;
   readonly list: readonly Value[];
-  /** The length of their common prefix. */
+  /** The length of the prefix that this read shares with the longest read. */
   readonly shared: number;
 }
 
@@ -34,7 +34,10 @@ export class ListTransactions extends TransactionReader {
   readonly forks: Fork[] = [];
   /** Reads that contradict earlier parts of the same transaction. */
   readonly contradictions: number[] = [];
-  /** For each key, the last transaction to access it, the length that it read, and its number of appends since. */
+  /**
+   * For each key: the last transaction that accessed the key, the length of the list that this transaction read, and
+   * the number of appends that it has made since that read.
+   */
   readonly #touchedBy: number[] = [];
   readonly #known: number[] = [];
   readonly #own: number[] = [];
@@ -91,7 +94,10 @@ export class ListTransactions extends TransactionReader {
     return shared === common;
   }
 
-  /** Whether a read shows the transaction's previous read of the list, followed by its own appends since then. */
+  /**
+   * Whether a read returned the same list as the transaction's previous read of the key, extended by the appends that
+   * the transaction has made since then.
+   */
   #isExpected(part: number, key: number, list: readonly Value[]): boolean {
     const { columns } = this;
     const own = this.#own[key] as number;

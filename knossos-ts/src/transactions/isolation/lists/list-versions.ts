@@ -1,7 +1,7 @@
 /**
- * Infers the version order of all lists. The longest read of a key orders the appends that it contains. Committed
- * appends that were never read follow: first those by the writer of the last version, then those by readers of the last
- * version, then all others in no particular order.
+ * Infers the version order of all lists. The longest read of a key determines the order of the appends that it
+ * contains, and ends with the last observed version. Committed appends that were never read come after that version:
+ * first the appends by its writer, then the appends by its readers, and then all others in no particular order.
  */
 import type { Value } from '../../../history/operation.ts';
 import { missing, never } from '../../graph/dependency-graph.ts';
@@ -111,7 +111,7 @@ class Numbering {
       else if (at === 0 && happened[owner.cells[write] as number] === 1) unread.push(write);
     }
     const aborted: number[] = [];
-    /** The length of the shortest list that shows the last version. */
+    /** The length of the shortest prefix of the longest read that includes the last version. */
     let whole = 0;
     for (let at = 0; at < end; at++) {
       const write = ordered[at] as number;
@@ -299,7 +299,8 @@ class ListOrder {
   }
 
   /**
-   * Indexes the appends to a key by element. If two appends are equal and one failed, the other is the source of reads.
+   * Indexes the appends to a key by element. If the same element was appended twice and one of the appends failed,
+   * reads of the element are attributed to the other append.
    */
   #indexAppends(key: number): void {
     const { value, owner, outcome } = this.#lists.columns;

@@ -58,7 +58,10 @@ export class ListVerifier {
     return operations.some((other) => keysOf(observer).some((key) => this.#isWrong(anomaly, key, observer, other)));
   }
 
-  /** `other` may be the observer itself. */
+  /**
+   * Whether the observer's reads of this key show the anomaly. `other` is the other transaction involved, and may be
+   * the observer itself.
+   */
   #isWrong(anomaly: FindingName, key: ValueKey, observer: Operation, other: Operation): boolean {
     const lists = listsRead(observer, key);
     const elements = lists.flat();
@@ -118,8 +121,9 @@ export class ListVerifier {
   }
 
   /**
-   * Verifies a ww edge. It holds if some read contains an element of `first` and has an element of `second` later or
-   * not at all. It also holds if `first` appended to the key and missed an element of `second`.
+   * Verifies a ww edge. The edge holds if some read contains an element that `first` appended, and an element that
+   * `second` appended either comes later in that read or is absent from it. The edge also holds if `first` appended to
+   * the key and read it without seeing an element of `second`.
    */
   #isReplaced(first: Operation, second: Operation, key: ValueKey, isMissed: boolean): boolean {
     const [earlier, later] = [this.#ownedBy(first, key), this.#ownedBy(second, key)];

@@ -111,8 +111,9 @@ class LevelJudge {
 }
 
 /**
- * Guesses the version order again for the weaker levels, ignoring the times of the transactions that violate real time.
- * Their times would otherwise distort the windows of their neighbors.
+ * Guesses the version order again before the weaker levels are checked. The new guess ignores the times of the
+ * transactions that violate real time, because those times would distort the estimates of when nearby transactions took
+ * effect.
  */
 function guessWithoutOffenders(orders: RegisterOrders, first: readonly number[]): void {
   const strictest = strictestRules(orders.known);

@@ -94,7 +94,8 @@ export class RegisterAnomalies {
       ({ kind }) => (formDependencies(this.#known)[form]! & kind) !== 0,
     );
     const precedes: Precedes = (one, other) => orders.some((order) => order.precedes(one, other));
-    // Include the writers of the values read: they committed, and their position decides whether each read is legal.
+    // Also try with the writers of the values that were read. Those writers must have committed, and their position in
+    // the order decides whether each read is legal.
     const related = this.#sources.withWriters(transactions).map((one) => this.#operation(one));
     const verified = [operations, related].some((some) => hasNoOrder(this.#initial, some, precedes));
     const cycles = new RegisterCycles(this.#sources, orders, this.#operation);
@@ -168,9 +169,10 @@ const severities = ['G0', 'G1c', 'G-single', 'G-nonadjacent', 'G2-item'] as cons
 const mildness = (cycle: RegisterCycle): number => severities.indexOf(classifyCycle(cycleRules(cycle)));
 
 /**
- * Finds the shortest cycle through a few register transactions that holds in every version order. As in Elle, a write
- * is known to overwrite a value if that is the initial value, or if its writer precedes the write. If no cycle is
- * certain, each order of two writers may have its own cycle, as in a read skew.
+ * Finds the shortest cycle through a few register transactions that exists in every version order. As in Elle, a write
+ * is known to come after a value if that value is the initial one, or if the value's writer precedes the write. If no
+ * cycle exists in every order, each of the two orders of a pair of writers may still lead to a cycle of its own, as in
+ * a read skew.
  */
 class RegisterCycles {
   readonly #sources: RegisterSources;
@@ -203,8 +205,9 @@ class RegisterCycles {
   }
 
   /**
-   * Returns a cycle for each order of two writers of one key, or an empty list. The milder cycle comes first, because
-   * the history proves nothing worse. On a tie, the cycle with the writers in invocation order comes first.
+   * Looks for two writers of one key such that both of their orders lead to a cycle. Returns the two cycles, or an
+   * empty list if there is no such pair. The less severe cycle comes first, because the history does not prove the more
+   * severe anomaly. If they are equally severe, the cycle with the writers in invocation order comes first.
    */
   byFirstWriter(transactions: readonly number[], level: IsolationLevel): readonly RegisterCycle[] {
     if (transactions.length > maxForCases) return [];

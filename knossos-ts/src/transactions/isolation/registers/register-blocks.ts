@@ -1,7 +1,7 @@
 /**
- * Groups versions that must be adjacent in the version order. Under snapshot isolation and above, a transaction that
- * reads a version and writes the same key creates the next version. A block is such a run of versions, with their
- * writers and readers.
+ * Groups versions that must be adjacent in the version order. Under snapshot isolation and stronger levels, a
+ * transaction that reads a version and then writes the same key creates the very next version. A block is a sequence of
+ * versions that are linked in this way, together with their writers and readers.
  */
 import { IntColumn } from '../../../intake/columns.ts';
 import { missing } from '../../graph/dependency-graph.ts';

@@ -1,7 +1,8 @@
 /**
- * Guesses the version order by simulating the transactions, earliest deadline first. A transaction waits if it would
- * overwrite a version that still has pending readers, or overtake a block that must come first. If all transactions
- * would wait, the most urgent one runs anyway and the order is repaired later.
+ * Guesses the version order by simulating the transactions. Each transaction has a time window in which it can take
+ * effect (see `narrow`), and the transaction whose window ends first runs first. A transaction waits if it would
+ * overwrite a version whose readers have not all run, or overtake a block (see register-blocks.ts) that must come
+ * first. If all transactions would wait, the one whose window ends first runs anyway, and the order is repaired later.
  */
 import { never } from '../../graph/dependency-graph.ts';
 import type { RegisterBlocks } from './register-blocks.ts';
@@ -59,7 +60,8 @@ class Guess {
     let [started, ended] = [0, 0];
     for (;;) {
       while (ended < byEnd.length && this.#isDone[byEnd[ended]!] === 1) ended++;
-      // A transaction whose window starts after the earliest end has to wait.
+      // A transaction cannot run yet if its window starts after the earliest window end among the remaining
+      // transactions.
       const horizon = ended < byEnd.length ? to[byEnd[ended]!]! : Infinity;
       while (started < byStart.length && (from[byStart[started]!]! < horizon || this.#active.length === 0))
         this.#activate(byStart[started++]!);
@@ -131,7 +133,10 @@ class Guess {
     return waiting <= 0 && this.#isFree(write, key);
   }
 
-  /** Whether no unstarted block of the key must precede the block that the write starts. */
+  /**
+   * Whether the block that begins with this write may start, because every block of the key that must precede it has
+   * started.
+   */
   #isFree(write: number, key: number): boolean {
     const block = this.#blocks.startedBy[write]!;
     if (block < 0) return true;
@@ -248,8 +253,8 @@ class Narrowing implements BlockTimes {
   }
 
   /**
-   * Propagates bounds between blocks. One block must precede another if its earliest end is not after the other's
-   * latest start.
+   * Propagates bounds between blocks. Block A must precede block B if the earliest window end in A is not after the
+   * latest window start in B.
    */
   #between(firstBlock: number, end: number): void {
     const { members, start, isFirst } = this.#blocks;
@@ -301,7 +306,10 @@ class Narrowing implements BlockTimes {
     }
   }
 
-  /** Propagates bounds within a block, in which a writer precedes its readers and they precede the next writer. */
+  /**
+   * Propagates bounds within a block. Each writer precedes the readers of its version, and those readers precede the
+   * next writer.
+   */
   #inside(block: number): void {
     const { readers, firstReader, registers } = this.#sources;
     const { owner } = registers.columns;

@@ -1,7 +1,8 @@
 /**
- * Searches for an acyclic version order. It guesses an order, tests it with one topological pass, and solves the
- * regions with cycles exactly. Overlapping regions are merged, since their repairs could undo each other. If the guess
- * is too far off, as happens without real time, the whole history is solved at once.
+ * Searches for a version order that makes the dependency graph acyclic. It guesses an order and tests the guess with
+ * one topological pass. Each region of the history that contains a cycle is then repaired by an exact search.
+ * Overlapping regions are merged, since their repairs could undo each other. If the guess is too inaccurate, as happens
+ * without real time, the exact search runs on the whole history.
  */
 import { Ties } from '../../../data-types/parts.ts';
 import { findSuspects, isAcyclic, type Rules } from '../../graph/cycles.ts';
@@ -94,8 +95,8 @@ export class RegisterOrders {
   }
 
   /**
-   * Solves the whole history at once. Process order prunes most choices, so it is tried first even if the rules do not
-   * require it. If that fails, it still provides an estimate of when each transaction committed.
+   * Solves the whole history at once. Process order prunes most choices, so the first attempt assumes it even if the
+   * rules do not require it. Even if that attempt fails, it provides an estimate of when each transaction committed.
    */
   #solveWhole(rules: Rules): Repair {
     const name = `${rules.kinds} ${rules.isSnapshot}`;
@@ -104,7 +105,7 @@ export class RegisterOrders {
     const isPlain = (rules.kinds & (Dependency.process | Dependency.realtime)) === 0;
     const stronger = isPlain ? this.#solveWhole({ ...rules, kinds: rules.kinds | Dependency.process }) : undefined;
     if (stronger?.kind === 'solved') return stronger;
-    // Half of the time is left for the other levels.
+    // Use at most half of the remaining time, saving the rest for the other isolation levels.
     const until = (performance.now() + this.#deadline) / 2;
     const isExhausted = (work: number): boolean => (until === Infinity ? work > maxWork : performance.now() > until);
     const { happened } = this.sources;
@@ -123,8 +124,8 @@ export class RegisterOrders {
       repaired.add(one).add(other);
       ties.tie([one, other]);
     };
-    // The vertices to search for cycles, or undefined for all. A later full round catches cycles that a local round
-    // misses.
+    // The vertices to search for cycles, or undefined for all. If a round that is restricted to some vertices misses a
+    // cycle, a later round over all vertices finds it.
     let among: Int32Array | undefined;
     for (let round = 0; round < maxRounds; round++) {
       if (among === undefined && this.isAcyclic(rules)) return true;
@@ -207,8 +208,8 @@ function findSessions({ size, previous }: TransactionColumns): Int32Array {
 
 const maxTransactions = 1_200;
 /**
- * A set with more transactions than this is first reduced to the core of its refutation. That is faster, but may miss a
- * smaller contradiction.
+ * If a contradictory set has more transactions than this, it is first reduced to the transactions that the solver's
+ * refutation used. That shortcut is faster, but may miss a smaller contradiction.
  */
 const maxWithoutCore = 100;
 

@@ -13,7 +13,10 @@ export type Repair =
   | { readonly kind: 'solved'; readonly writes: ReadonlyMap<number, readonly number[]> }
   | {
       readonly kind: 'impossible';
-      /** Returns a subset that has no legal order either, once the writers that it reads from are added. */
+      /**
+       * Returns a subset of the transactions. Together with the writers of the values that it read, this subset has no
+       * legal order either.
+       */
       readonly core: () => readonly number[];
       readonly estimate: Estimate;
     }
@@ -98,8 +101,8 @@ const neighbors = ({ keys }: Polygraph, position: Int32Array): readonly Pair[] =
   });
 
 /**
- * Applies a repair to the version order. Returns the transactions whose writes were moved or overtaken, because other
- * repairs may move the same writes.
+ * Applies a repair to the version order. Returns the transactions whose writes were moved, or were overtaken by a moved
+ * write. The caller needs them because other repairs may move the same writes.
  */
 export function applyRepair(
   found: ReadonlyMap<number, readonly number[]>,

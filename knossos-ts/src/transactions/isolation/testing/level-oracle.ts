@@ -52,7 +52,10 @@ export function isSerializable({ transactions, keys }: TinyHistory, before: Befo
 
 const initial = (keys: number): State => Array.from({ length: keys }, () => []);
 
-/** Whether each transaction can read from a snapshot after which no other transaction wrote the keys that it writes. */
+/**
+ * Whether the history satisfies snapshot isolation: each transaction reads from one snapshot, and no other transaction
+ * writes any of the keys that it writes between that snapshot and its commit.
+ */
 export function isSnapshotIsolated({ transactions, keys }: TinyHistory, before: Before, shape: Shape): boolean {
   const needed = certain(transactions);
   const committed = transactions.map(() => -1);

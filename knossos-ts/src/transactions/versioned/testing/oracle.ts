@@ -45,7 +45,8 @@ const isIn = (set: number, position: number): boolean => (set & (1 << position))
 
 /** Whether running `next` now would violate its required order relative to `other`. */
 function violatesOrder(model: TransactionModel, other: Operation, next: Operation, isDone: boolean): boolean {
-  // An indeterminate transaction may be left out, but must not run too late.
+  // An indeterminate transaction may be left out, so `next` need not wait for it. If it does run, it must still come
+  // before the transactions that it is required to precede.
   return isDone ? mustPrecede(model, next, other) : other.type !== 'info' && mustPrecede(model, other, next);
 }
 

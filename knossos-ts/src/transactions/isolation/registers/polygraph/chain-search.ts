@@ -1,8 +1,8 @@
 /**
- * Orders the chains that pruning left unordered, by conflict-driven clause learning (Marques-Silva & Sakallah 1999)
- * with cycles as conflicts. A literal states that one chain precedes another. Only chains that overlap in the current
- * topological order get a variable, so the quadratic number of pairs is never listed. If no chains overlap, that order
- * is a solution.
+ * Orders the chains of writes (see `Chain`) that pruning left unordered. It uses conflict-driven clause learning
+ * (Marques-Silva & Sakallah 1999), with cycles as conflicts. A literal states that one chain precedes another. A pair
+ * of chains gets a variable only if the chains overlap in the current topological order, which avoids listing a
+ * quadratic number of pairs. If no chains overlap, the topological order is a solution.
  */
 import { everyEdge, type Chain, type Polygraph } from './polygraph.ts';
 
@@ -49,8 +49,8 @@ export class ChainSearch {
   }
 
   /**
-   * Searches for a solution, trying the `preferred` orders first. If it is solved, the graph's positions are the
-   * solution.
+   * Searches for a solution, trying the `preferred` orders first. If the search succeeds, the graph's topological order
+   * is the solution.
    */
   run(preferred: readonly Pair[], isExhausted: () => boolean): 'solved' | 'impossible' | 'unknown' {
     const untried = preferred.toReversed();
@@ -200,7 +200,8 @@ export class ChainSearch {
       this.#trail.length === this.#decisions.at(-1)!.trail + 1 &&
       conflict.literals[0] === (this.#trail.at(-1)! ^ 1)
     ) {
-      // The decision itself closed a cycle. That is cheap to rediscover, so keep the earlier decisions.
+      // The latest decision closed a cycle by itself. Such a conflict is cheap to find again, so undo only that
+      // decision and keep the earlier ones.
       this.#backtrack(level - 1);
       this.#assign(conflict.literals[0], conflict);
       return;

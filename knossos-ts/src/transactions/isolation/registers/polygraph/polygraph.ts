@@ -20,7 +20,10 @@ export interface Problem {
   readonly isOk: Uint8Array;
 }
 
-/** Writes to one key that follow each other directly, because each writer read the previous one. */
+/**
+ * A sequence of writes to one key that must be adjacent in the version order, because each writer read the value of the
+ * previous write.
+ */
 export interface Chain {
   /** The writes in version order. Only the chain of the initial value can be empty. */
   readonly writes: readonly number[];
@@ -51,7 +54,10 @@ export class Polygraph {
   readonly transactions: readonly number[];
   readonly graph: PrecedenceGraph;
   readonly keys: KeyChains[] = [];
-  /** The number of leading edges that come from process order, real time, or a start and its commit. */
+  /**
+   * The number of edges, at the start of the edge list, that represent process order or real time, or that link a
+   * transaction's start to its commit.
+   */
   readonly orderEdges: number;
   /** The number of vertices per transaction. The vertices after the transactions are points in time. */
   readonly #width: 1 | 2;
@@ -89,8 +95,8 @@ export class Polygraph {
   }
 
   /**
-   * Builds the real-time edges. A time vertex links each run of returns to the next invocations, which keeps the edge
-   * count linear.
+   * Builds the real-time edges. To keep the number of edges linear, consecutive returns share an auxiliary vertex that
+   * represents a point in time, and that vertex leads to the invocations that follow.
    */
   #realTime(windows: Windows | undefined): { vertices: number; edges: readonly (readonly [number, number])[] } {
     const first = this.#width * this.transactions.length;

@@ -20,7 +20,7 @@ export class PrecedenceGraph {
   readonly nextOut: number[] = [];
   readonly #firstIn: Int32Array;
   readonly #nextIn: number[] = [];
-  /** For each vertex, the last search that visited it and the edge that it used. */
+  /** For each vertex, the last search that visited the vertex, and the edge by which it was reached. */
   readonly #visited: Int32Array;
   readonly #via: Int32Array;
   #search = 0;

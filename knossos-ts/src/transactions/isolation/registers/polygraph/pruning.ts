@@ -10,9 +10,12 @@ import { everyEdge, type Chain, type KeyChains, type Polygraph } from './polygra
 interface Cause {
   readonly first: Chain;
   readonly second: Chain;
-  /** The ends of the path that forbids the other order; undefined if the first chain starts with the initial value. */
+  /**
+   * The two ends of the path that would form a cycle if the chains were in the opposite order. Undefined if the first
+   * chain starts with the initial value.
+   */
   readonly path: readonly [from: number, to: number] | undefined;
-  /** The number of edges when the path was known to exist. */
+  /** The number of edges that the graph had when the path was found. The path uses only those edges. */
   readonly edges: number;
 }
 
@@ -85,7 +88,8 @@ export class Pruning {
     for (const first of [initial, ...sorted]) {
       if (isExhausted()) return false;
       graph.work += sorted.length;
-      // An edge to a chain that already follows a linked chain would be redundant.
+      // The chains to which this loop has added edges from `first`. A chain that already follows one of them needs no
+      // edges of its own.
       const linked: Chain[] = [];
       for (const second of sorted) {
         if (second === first || everyEdge(first, second, this.#leads)) continue;
@@ -138,7 +142,10 @@ export class Pruning {
     return cycles.toSorted((one, other) => cost(one) - cost(other))[0] ?? [];
   }
 
-  /** Returns the vertices needed to derive these edges, excluding the writers that they read from. */
+  /**
+   * Returns the vertices that are needed to derive these edges. The result does not include the writers of the values
+   * that those transactions read.
+   */
   premises(edges: Iterable<number>): ReadonlySet<number> {
     const { graph, orderEdges } = this.#polygraph;
     const vertices = new Set<number>();
