@@ -25,8 +25,9 @@ import { addVerdicts, judgeTransactional, notForTransactions, transactionOptions
 import { type ModelsAnalysis, type ModelVerdict, Verdicts, withoutSessions } from './verdict.ts';
 
 /**
- * Checks the history against the requested models. `signal` is polled between models. Failures other than those below
- * yield the verdict `unknown`.
+ * Checks the history against the requested models. `signal` is polled between models. Any error that is not listed
+ * below results in the verdict `unknown`.
+ *
  * @throws HistoryError if the part of the history that was read within the budget is malformed.
  * @throws Error if a model name is unknown.
  */
@@ -58,9 +59,9 @@ export function checkModelsSync(history: Iterable<HistoryEvent>, options: Models
 }
 
 // Runs one check of consistency models. Linearizability is delegated to `check`. The other models are checked on a
-// shared history index, weakest first. A violation of a model also refutes all stronger models, and a model that holds
-// proves all weaker ones. Before the expensive checks, a fast path looks for a sequential order of all operations,
-// which would make them unnecessary.
+// shared history index, weakest first. If a model is violated, so are all stronger models, and if a model holds, so do
+// all weaker ones. Before the expensive checks, a fast path looks for a sequential order of all operations. If it finds
+// one, those checks are skipped.
 
 export class ModelsCheck {
   readonly #options: ModelsOptions;
@@ -73,11 +74,14 @@ export class ModelsCheck {
   /** Whether some events have equal timestamps that the linearizability check may treat as concurrent. */
   #hasTies = false;
   #tied = 0;
-  /** Whether each process is a session. False if calls of one client overlapped. */
+  /**
+   * Whether the operations of each process form a session, that is, run one after another. False if calls of one client
+   * overlapped.
+   */
   #hasSessions = true;
   /** Whether the history is linearizable only if tied events are treated as concurrent. */
   #onlyWithTies = false;
-  /** The history index or, if it cannot be built, the verdict for all models that need it. */
+  /** The history index. If the index cannot be built, this instead holds the verdict for all models that need it. */
   #indexed: Indexed | { readonly kind: 'none'; readonly verdict: ModelVerdict } | undefined;
   #analysis: Analysis | undefined;
   #transactions: TransactionAnalysis | undefined;
@@ -221,8 +225,9 @@ export class ModelsCheck {
   }
 
   /**
-   * Whether linearizability is still undecided and needs checking. Besides being requested, it may decide an isolation
-   * level, or prove the weaker models when writers are ambiguous or sessions are unknown.
+   * Whether the linearizability check still has to run. It can be useful even if linearizability was not requested: it
+   * may decide an isolation level, and it may prove the weaker models when they cannot be checked directly, because
+   * writers are ambiguous or sessions are unknown.
    */
   wantsLinearizability(): boolean {
     const isUseful = this.#wanted.has('linearizable') || this.#indexed?.kind === 'ambiguous' || !this.#hasSessions;
@@ -244,9 +249,10 @@ export class ModelsCheck {
   }
 
   /**
-   * Yields the tie rules to try. A history that is linearizable in event order is also sequentially consistent. With
-   * concurrent ties it need not be, because a read that ties with its process's own write may return the older value.
-   * Event order is therefore tried first, and concurrent ties only if that fails.
+   * Yields the rules to try for ordering events with equal timestamps (ties). A history that is linearizable with its
+   * events in the listed order is also sequentially consistent. That need not be true if ties count as concurrent,
+   * because a read that ties with its own process's write may then return the older value. The listed order is
+   * therefore tried first, and concurrent ties only if that fails.
    */
   *tieRules(): Generator<TieRule> {
     yield 'ordered';
@@ -264,7 +270,7 @@ export class ModelsCheck {
       this.#onlyWithTies = true;
       return;
     }
-    // With concurrent ties the history may still be legal.
+    // The history may still be linearizable if events with equal timestamps count as concurrent.
     if (ties === 'ordered' && this.#hasTies) return;
     const { sentence, operations, verified, impossible } = verdict.counterexample;
     const counterexample = { model: 'linearizable', sentence, operations, cycle: [], verified, impossible } as const;
@@ -274,7 +280,8 @@ export class ModelsCheck {
   /** Checks the remaining models and refines the counterexamples. Yields between steps. Call `finish` afterward. */
   *judgeRest(): Generator<void> {
     const indexed = this.#indexed;
-    // If linearizability is undecided, a violation of a weaker model decides it.
+    // If linearizability is undecided, check sequential consistency even if it was not requested, because a violation
+    // of it also refutes linearizability.
     const isOpen = this.#wanted.has('linearizable') && typeof this.#verdicts.get('linearizable')?.valid !== 'boolean';
     if (indexed?.kind === 'indexed' && (this.#wanted.has('sequential') || isOpen)) {
       const deciders = this.#deciders(indexed.index);
@@ -318,8 +325,8 @@ export class ModelsCheck {
   }
 
   /**
-   * Decides a history that is linearizable only with concurrent ties. It passes if it is also sequentially consistent,
-   * which shows that the order within each process can be respected.
+   * Decides a history that is linearizable only if events with equal timestamps count as concurrent. The history passes
+   * if it is also sequentially consistent, because that shows that the order within each process can be respected.
    */
   #judgeTies(): void {
     const known = this.#verdicts.get('linearizable')?.valid;
@@ -341,13 +348,16 @@ export class ModelsCheck {
 
 type Staged = Exclude<ConsistencyModel, 'sequential' | 'linearizable'>;
 
-/** `sessions` models need one pass over the operations of each process. `causal` models need the causal order. */
+/**
+ * Models in the `sessions` stage need one pass over the operations of each process. Models in the `causal` stage need
+ * the causal order.
+ */
 type Stage = 'sessions' | 'causal';
 
 /**
- * The stage of each model, in the order in which they are checked. PRAM comes after causal memory, which usually
- * decides it. The type makes a missing model a compile error. Sequential consistency and linearizability need their own
- * searches, which run last.
+ * The stage of each model. The models are listed in the order in which they are checked. PRAM comes after causal
+ * memory, because PRAM needs no check of its own if causal memory holds. The type makes a missing model a compile
+ * error. Sequential consistency and linearizability need their own searches, which run last.
  */
 const stages: { readonly [model in Staged]: Stage } = {
   'read-your-writes': 'sessions',
@@ -388,8 +398,8 @@ export class TimeLimit {
   }
 
   /**
-   * Returns the `isLate` function for the search for the first impossible operation. That search may take as long as
-   * the check has taken so far.
+   * Returns a function that reports whether the search for the first impossible operation has run out of time. That
+   * search may take as long as the check has taken so far, and at least `minRefinementMs`.
    */
   refinementDeadline(): () => boolean {
     const until = clock() + Math.max(clock() - this.startedAt, minRefinementMs);

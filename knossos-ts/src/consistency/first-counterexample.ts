@@ -37,8 +37,8 @@ export function* useFirstCounterexamples(
 }
 
 /**
- * Explains a violation of sequential consistency by two cas operations that replaced the same value, unless another
- * violation came earlier.
+ * If two cas operations replaced the same value, uses that pair as the counterexample for sequential consistency,
+ * unless another violation came earlier.
  */
 export function preferDoubleSwap(verdicts: Verdicts, index: HistoryIndex, history: readonly Operation[]): void {
   const verdict = verdicts.get('sequential');
@@ -50,8 +50,8 @@ export function preferDoubleSwap(verdicts: Verdicts, index: HistoryIndex, histor
 }
 
 /**
- * Narrows `found`, a counterexample for the whole history, to the shortest violating prefix. Yields after each prefix
- * that it tries.
+ * Given `found`, a counterexample for the whole history, finds a counterexample for the shortest prefix that violates
+ * the model. Yields after each prefix that it tries.
  */
 export const firstCounterexample = (
   found: ModelCounterexample & { readonly model: DecidedModel },

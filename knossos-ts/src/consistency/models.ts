@@ -15,7 +15,7 @@ export type ConsistencyModel =
   | 'monotonic-writes'
   | 'writes-follow-reads';
 
-/** The models that each model directly implies. Every key comes after all models that imply it. */
+/** The models that each model directly implies. Each model is listed after all models that imply it. */
 export const implies: { readonly [model in ConsistencyModel]: readonly ConsistencyModel[] } = {
   linearizable: ['sequential'],
   sequential: ['causal-memory', 'causal-convergence'],

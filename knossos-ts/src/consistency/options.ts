@@ -6,7 +6,10 @@ import { impliesLevel, isolationLevels, type IsolationLevel } from '../transacti
 import { consistencyModels, type ConsistencyModel } from './models.ts';
 
 export interface ModelsOptions {
-  /** The consistency models and isolation levels to check. Other models are checked only if these depend on them. */
+  /**
+   * The consistency models and isolation levels to check. A model that is not listed is checked only if that helps to
+   * decide a listed one.
+   */
   readonly models: 'all' | readonly (ConsistencyModel | IsolationLevel)[];
   /** The initial value of every key. Default: null. Lists start empty. */
   readonly initial?: Value;

@@ -1,6 +1,6 @@
 /**
- * Checks transactions as a stream, without storing the events. This decides most transactional histories. The rest must
- * be read again and passed to `checkModels`.
+ * Checks transactions as a stream, without storing the events. This decides most transactional histories. A history
+ * that remains undecided must be read again and passed to `checkModels`.
  */
 import { defaultBudget } from '../check/options.ts';
 import { HistoryError } from '../history/history-error.ts';
@@ -21,7 +21,7 @@ import { type ModelsAnalysis, type ModelVerdict, Verdicts } from './verdict.ts';
 
 export interface Streamed {
   readonly analysis: ModelsAnalysis;
-  /** Whether `checkModels` would return the same result. If false, it may decide more models. */
+  /** Whether `checkModels` would return the same result. If false, `checkModels` may be able to decide more models. */
   readonly isFinal: boolean;
 }
 

@@ -46,7 +46,8 @@ export function addVerdicts(verdicts: Verdicts, analysis: TransactionAnalysis): 
   ] as const) {
     const verdict = analysis.verdicts.get(name);
     if (verdict !== undefined && verdict.valid !== 'unknown') verdicts.set(model, asModel(model, verdict));
-    // Without real time, the search cannot decide the model either.
+    // If the history has no real-time order, the fallback search cannot decide the model either, so record the verdict
+    // now.
     else if (verdict?.detail === needsRealTime) verdicts.set(model, { ...verdict, reason: 'error' });
   }
 }
@@ -54,7 +55,8 @@ export function addVerdicts(verdicts: Verdicts, analysis: TransactionAnalysis): 
 function asModel(model: ConsistencyModel, verdict: Exclude<TransactionVerdict, { valid: 'unknown' }>): ModelVerdict {
   if (verdict.valid) return { valid: true };
   const { sentence, operations, verified, impossible } = verdict.counterexample;
-  // The sentence already lists the steps. `cycle` stays empty because its edges describe single operations.
+  // `cycle` stays empty, because its edges can describe only single operations, not transactions. The sentence already
+  // lists the steps of the cycle.
   const counterexample = { model, sentence, operations, cycle: [], verified };
   return {
     valid: false,

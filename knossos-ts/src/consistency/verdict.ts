@@ -18,18 +18,24 @@ export type UnknownModelReason = UnknownReason | 'ambiguous' | 'absence' | 'ties
 export type ModelVerdict =
   | {
       readonly valid: true;
-      /** The stronger model that holds and implies this one, if this one was not decided separately. */
+      /** Set if this model was not checked separately: a stronger model that holds and therefore implies this one. */
       readonly impliedBy?: ConsistencyModel;
     }
   | {
       readonly valid: false;
       readonly counterexample: ModelCounterexample;
-      /** The weaker model that is already violated, if this one was not decided separately. */
+      /**
+       * Set if this model was not checked separately: a weaker model whose violation implies that this one is violated
+       * too.
+       */
       readonly impliedBy?: ConsistencyModel;
     }
   | { readonly valid: 'unknown'; readonly reason: UnknownModelReason; readonly detail: string };
 
-/** Why an isolation level is ruled out. `anomaly` is absent if the violation was found without naming one. */
+/**
+ * The reason why an isolation level is violated. `anomaly` is absent if the violation was not classified as a named
+ * anomaly.
+ */
 export type LevelCounterexample = Omit<IsolationAnomaly, 'anomaly'> & Partial<Pick<IsolationAnomaly, 'anomaly'>>;
 
 export type IsolationVerdict =
@@ -40,7 +46,10 @@ export type IsolationVerdict =
 export interface ModelsAnalysis {
   /** The verdict for each requested model. */
   readonly verdicts: ReadonlyMap<ConsistencyModel, ModelVerdict>;
-  /** For each isolation level that was requested by name, strongest first. Absent if none was. */
+  /**
+   * The verdict for each isolation level that was requested by name, strongest first. Absent if no level was requested
+   * by name.
+   */
   readonly levels?: ReadonlyMap<IsolationLevel, IsolationVerdict>;
   /** The strongest models that hold. */
   readonly holds: readonly ConsistencyModel[];
@@ -97,7 +106,7 @@ export class Verdicts {
     return this.#verdicts.get(model);
   }
 
-  /** Sets this verdict only, without its consequences. */
+  /** Sets the verdict of one model without propagating it to other models. */
   put(model: ConsistencyModel, verdict: ModelVerdict): void {
     this.#verdicts.set(model, verdict);
   }
@@ -117,7 +126,9 @@ export class Verdicts {
     }
   }
 
-  /** Replaces the counterexample of a violated model, also for the models that it refutes. */
+  /**
+   * Replaces the counterexample of a violated model, and of the stronger models whose verdicts were derived from it.
+   */
   explain(model: ConsistencyModel, counterexample: ModelCounterexample): void {
     for (const [other, verdict] of this.#verdicts) {
       if (verdict.valid === false && (other === model || verdict.impliedBy === model)) {

@@ -1,4 +1,7 @@
-/** Tries the order that the data type guesses. A legal guess saves the search, and a wrong one costs little. */
+/**
+ * Tries the order that the data type guesses. If the guess is legal, no search is needed. If it is not, little time is
+ * lost.
+ */
 import type { Operation } from '../history/operation.ts';
 import { Rejection, type DataType, type Lookahead } from '../data-types/data-type.ts';
 
@@ -24,7 +27,8 @@ export function* tryGuessedOrder(
   for (const operation of order) {
     const next = lookahead?.after?.(state, operation) ?? dataType.step(state, operation);
     if (next instanceof Rejection) return undefined;
-    // Only unobserved effects lead to several possible states.
+    // Lookahead may represent several possible states at once. That happens only after an indeterminate operation,
+    // whose result was not observed, so pick the simplest state there.
     state = operation.type === 'info' ? (lookahead?.simplest?.(next) ?? next) : next;
     yield workPerStep;
   }

@@ -22,7 +22,10 @@ export interface Search {
   order(work?: number): Operation[] | undefined;
 }
 
-/** The progress of a search: `events` out of `of` return events have a legal order, and `next` returns next. */
+/**
+ * The progress of a search. The history has `of` return events, and the first `events` of them have a legal order.
+ * `next` is the operation that returns after those.
+ */
 export interface Reached {
   readonly events: number;
   readonly of: number;

@@ -1,17 +1,18 @@
 /**
  * Growable typed arrays for the columns of a history, and their allocation.
  *
- * Large columns use shared memory, although they are never shared. Ordinary off-heap allocations trigger the garbage
- * collector, which would then traverse all events of the history: several seconds for ten million operations, with
- * nothing to collect. Shared memory does not count toward that trigger, so repeated checks would accumulate it.
- * `notifyCollector` therefore triggers a collection between checks.
+ * Large columns are allocated in shared memory, although no other thread uses them. The reason is that ordinary
+ * off-heap allocations trigger the garbage collector, which would then traverse all events of the history. That takes
+ * several seconds for ten million operations and frees nothing. Shared memory does not trigger the collector. The
+ * drawback is that the columns of repeated checks would accumulate, so `notifyCollector` triggers a collection between
+ * checks.
  */
 
 const large = 2 ** 16;
 
 /**
- * A collection traverses the whole heap, so it is triggered only once the shared memory exceeds both this many bytes
- * and this multiple of the used heap.
+ * A collection traverses the whole heap, so it is triggered only once the allocated shared memory exceeds two
+ * thresholds: a fixed number of bytes, and a multiple of the used heap.
  */
 const minBytesToCollect = 2 ** 26;
 const minHeapRatioToCollect = 2;

@@ -1,7 +1,8 @@
 /**
  * Stores a history in columns. For each operation, in invocation order, it records the positions of its two events and
- * its key as a small integer. Events given as an array stay there; for streamed events the relevant fields are stored
- * in columns too. `Operation` objects are created on demand, since very few operations are ever displayed.
+ * its key as a small integer. If the events are given as an array, their other fields are read from that array. If they
+ * are streamed, the relevant fields are copied into columns too. `Operation` objects are created on demand, since very
+ * few operations are ever displayed.
  *
  * Invocations are paired with completions by Jepsen's rules: a process has at most one operation in progress, and never
  * acts again after an `info`, because that operation may still be running.
@@ -15,7 +16,10 @@ import { KeyColumn } from './key-column.ts';
 import { createOperation, PackedOperations, type OperationValues } from './packed-operations.ts';
 import { TimeTies, type TieRule } from './time-ties.ts';
 
-/** States of a process without an operation in progress: it may act again (`idle`) or never (`retired`). */
+/**
+ * The states of a process that has no operation in progress. An `idle` process may invoke another operation, and a
+ * `retired` process may not.
+ */
 const retired = -2;
 const idle = -1;
 
@@ -32,7 +36,10 @@ export interface OperationReader {
   invoked(f: string, input: Value, event: HistoryEvent): void;
   /** Not called for operations that never complete. */
   completed(operation: number, f: string, type: Operation['type'], output: Value): void;
-  /** Whether the reader stores this function's values itself, so that streamed values need not be stored twice. */
+  /**
+   * Whether the reader itself stores the values of operations with function `f`. If so, the columns do not store a
+   * second copy of streamed values.
+   */
   holds?(f: string): boolean;
   /** Returns the values of an operation for which `holds` is true. */
   valuesOf?(operation: number): OperationValues | undefined;
@@ -54,7 +61,7 @@ export class EventColumns {
   readonly #largeProcesses = new Map<number, number>();
   #timing: Timing;
   readonly #ties = new TimeTies();
-  /** Caches `returned` for concurrent ties, because every `operation` call needs it. */
+  /** Caches the result of `returned` when ties are concurrent, because every call to `operation` needs it. */
   #ends: Int32Array | undefined;
   #read = 0;
   #lastIndex = -1;
@@ -62,12 +69,16 @@ export class EventColumns {
   #lastTime = Number.NaN;
   #lastPosition = -1;
   #breaks = 0;
-  /** False once the `noRealTime` marker has been seen. All later events then form one concurrent tie. */
+  /**
+   * False once the `noRealTime` marker has been seen. All later events are then treated as if they had the same time,
+   * so their operations are concurrent.
+   */
   hasRealTime = true;
 
   /**
    * `events` is the whole history, to be read with `advance`, or undefined if events will be passed to `add` one by
-   * one. `packed` stores streamed events; the default keeps enough to rebuild operations, but not events.
+   * one. `packed` is the storage for streamed events. By default it keeps enough fields to rebuild the operations, but
+   * not the original events.
    */
   constructor(
     events: readonly HistoryEvent[] | undefined,
@@ -107,8 +118,8 @@ export class EventColumns {
   }
 
   /**
-   * The position at which each operation returned, or -1 if it never did. If ties are concurrent, this is the end of
-   * the tie. Valid once all events are processed.
+   * The position at which each operation returned, or -1 if it never did. If ties are concurrent, this is the position
+   * of the last event with the same time as the completion. Valid once all events are processed.
    */
   get returned(): Int32Array {
     if (this.#timing.ties === 'ordered') return this.#returned.all;
@@ -167,7 +178,10 @@ export class EventColumns {
     this.#read++;
   }
 
-  /** Discards the time of the previous event if there is a break after it. */
+  /**
+   * If `Timing.breaks` lists the current event, forgets the time of the previous event, so that the two do not count as
+   * a tie.
+   */
   #break(breaks: readonly number[]): void {
     for (; (breaks[this.#breaks] ?? Infinity) <= this.#read; this.#breaks++) this.#lastTime = Number.NaN;
   }
@@ -226,7 +240,10 @@ export class EventColumns {
     this.#reader?.completed(operation, event.f, event.type as Operation['type'], event.value);
   }
 
-  /** Maps processes beyond 31 bits to negative numbers, from -1 downwards. */
+  /**
+   * Returns a 32-bit number for a process. A process id that is a non-negative 31-bit integer is its own number. Other
+   * ids are numbered from -1 downward.
+   */
   #number(process: number): number {
     if ((process | 0) === process && process >= 0) return process;
     const known = this.#largeProcesses.get(process) ?? -1 - this.#largeProcesses.size;

@@ -13,13 +13,13 @@ import { FloatColumn, IntColumn, NarrowColumn } from './columns.ts';
  */
 const limit = 2 ** 30;
 
-/** Marks a duration whose end time is stored in `#otherEnds`. */
+/** Marks an operation whose duration does not fit in `#durations`. Its end time is stored in `#otherEnds` instead. */
 const other = -1;
 
 /** The most common cas results. */
 const resultsOfCas: readonly Value[] = [{ swapped: true }, { swapped: false }];
 
-/** Types of completions. Their position in this list is stored in the lowest two bits, next to the kind. */
+/** The completion types. `#types` stores an index into this list in the lowest two bits of each entry. */
 const types = ['invoke', 'ok', 'fail', 'info'] as const;
 
 export interface OperationValues {
@@ -35,9 +35,12 @@ export class PackedOperations {
    */
   readonly #offsets: { readonly from: number; readonly offset: number }[] = [];
   readonly #processes = new NarrowColumn();
-  /** Processes beyond 31 bits, by operation. */
+  /** The process ids that do not fit in a signed 32-bit integer, by operation number. */
   readonly #largeProcesses = new Map<number, number>();
-  /** The kind number times four, plus the index of the completion type in `types` (`invoke` if not yet completed). */
+  /**
+   * For each operation, the number of its kind (see `KindTable`) times four, plus the index of its completion type in
+   * `types`. The type is `invoke` until the operation completes.
+   */
   readonly #types = new NarrowColumn();
   readonly #kinds = new KindTable();
   readonly #inputs = new NarrowColumn();
@@ -51,7 +54,10 @@ export class PackedOperations {
   readonly #otherEnds = new Map<number, number>();
   #offset = 0;
   readonly #pairs = new IntColumn();
-  /** All other values, the most common ones first. */
+  /**
+   * The values that are neither small integers nor pairs of them. The most common ones come first, so that they get
+   * small codes.
+   */
   readonly #others: Value[] = [null, ...resultsOfCas];
   readonly #keepsEvents: boolean;
 
@@ -212,7 +218,9 @@ export class PackedOperations {
 const isSmall = (value: Value | undefined): value is number =>
   typeof value === 'number' && (value | 0) === value && value < limit && value >= 0 && !Object.is(value, -0);
 
-/** Returns the flag of exactly `{swapped: true}` or `{swapped: false}`, and undefined for any other value. */
+/**
+ * Returns the `swapped` field if the value is exactly `{swapped: true}` or `{swapped: false}`, and undefined otherwise.
+ */
 function swappedIn(value: Value): boolean | undefined {
   if (typeof value !== 'object' || value === null || isList(value)) return undefined;
   for (const name in value) if (name !== 'swapped') return undefined;
@@ -224,7 +232,7 @@ interface Kind {
   readonly f: string;
   /** The node recorded in the completion. */
   readonly node: string | undefined;
-  /** The node recorded in the invocation, which is rare. */
+  /** The node recorded in the invocation. Few invocations record one. */
   readonly invocationNode: string | undefined;
   readonly error: HistoryEvent['error'];
 }
@@ -232,8 +240,8 @@ interface Kind {
 const maxLinearSearch = 4;
 
 /**
- * Interns the fields that many operations have in common: the function, the node and the error. One column of these
- * numbers replaces three references per operation.
+ * Numbers the kinds of operation. A kind is a combination of function, node and error, which many operations have in
+ * common. One column of kind numbers replaces three references per operation.
  */
 class KindTable {
   readonly #kinds: Kind[] = [];
@@ -302,7 +310,10 @@ export function createOperation(
   });
 }
 
-/** Lists every field, because object spread took most of the time when checking small histories. */
+/**
+ * Returns the operation with its node set. It copies each field explicitly, because object spread used to dominate the
+ * time for checking small histories.
+ */
 function withNode(node: string | undefined, operation: Omit<Operation, 'node'>): Operation {
   if (node === undefined) return operation;
   const { id, process, f, key, input, type, output, called, returned, invokedAt, completedAt } = operation;

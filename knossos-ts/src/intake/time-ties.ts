@@ -1,8 +1,8 @@
 /**
  * Handles events with the same time. Their order is unknown, so they count as concurrent. A tie is a run of consecutive
- * events with the same time, ignoring nemesis events. An operation returns at the end of the tie that contains its
- * completion, so within a tie calls come before returns, as in Porcupine. If time goes backward, the order of events
- * decides.
+ * events with the same time, ignoring nemesis events. An operation is considered to return at the end of the tie that
+ * contains its completion, so within a tie all calls come before all returns, as in Porcupine. If timestamps go
+ * backward, the events keep the order in which they are listed.
  */
 import { cellsOf, IntColumn } from './columns.ts';
 

@@ -15,7 +15,7 @@ export class ValueCodes {
   readonly #others = new Map<ValueKey, number>();
   #next = limit;
 
-  /** Returns a code that is equal for two values exactly if they are equal. */
+  /** Returns the code of a value. Two values have the same code if and only if they are equal. */
   codeOf(value: Value): number {
     if (typeof value === 'number' && (value | 0) === value && value < limit && value >= -limit) return value;
     return typeof value === 'string' ? this.#number(this.#texts, value) : this.#codeOfKey(valueKey(value));

@@ -1,11 +1,11 @@
 /**
- * Vector clocks over the causal order (session order and reads-from). They decide with one comparison whether a write
+ * Vector clocks over the causal order (session order and reads-from). With them, one comparison decides whether a write
  * precedes an operation.
  *
  * Textbook vector clocks have one entry per session, but every indeterminate operation ends its session, so a long run
- * has thousands of sessions. Here each entry belongs to a *chain*, a sequence of causally ordered writes. Each session
- * is a chain, and a session that starts after another has ended extends that chain (a greedy path cover). An unread
- * write at the end of its session precedes nothing and needs no chain.
+ * has thousands of sessions. Here each entry belongs to a *chain*, a sequence of causally ordered writes. The writes of
+ * a session form a chain, and a session can continue an existing chain whose last write causally precedes its own write
+ * (a greedy path cover). A write that ends its session and is never read precedes no operation, so it needs no chain.
  */
 import { nothing, countSessions, type HistoryIndex } from '../index/history-index.ts';
 import { buildGraph, topologicalSort } from '../index/graph.ts';
@@ -89,7 +89,7 @@ class ClockBuilder {
     this.#chain = new Int32Array(index.vertices).fill(-1);
     this.#position = new Int32Array(index.vertices);
     this.#latest = new Int32Array(index.sessionStart.length).fill(-1);
-    // Each session that starts with a write starts a chain.
+    // Estimate the number of chains: a session whose first operation is a blind write always starts a new chain.
     const initialChains = index.sessionStart.reduce(
       (count, first) => count + (index.writes[first] === 1 && index.source[first] === nothing ? 1 : 0),
       0,

@@ -1,7 +1,8 @@
 /**
- * Checks causal memory and PRAM for lists. Each process needs a view: an order of all appends and its own reads in
- * which every read follows exactly the appends that it returned, and appends appear in list order. For lists, no
- * further edges have to be derived. The view exists if and only if these edges and the base order are acyclic.
+ * Checks causal memory and PRAM for lists. Each process needs a view, which is an order of all appends and of that
+ * process's reads. In a view, each read must come after exactly the appends that it returned, and those appends must be
+ * in list order. These requirements translate directly into edges, and for lists no further edges have to be derived.
+ * The view exists if and only if these edges form no cycle with the base order (see view.ts).
  */
 import { DerivedEdges, buildGraph, topologicalSort } from '../index/graph.ts';
 import { countSessions, type HistoryIndex } from '../index/history-index.ts';
@@ -13,7 +14,8 @@ import { unwatched, type Watch } from '../../check/watch.ts';
 import { elementsIn } from './lists.ts';
 
 /**
- * Checks PRAM if `isPram` is set, where the reads of other processes impose no order. Otherwise checks causal memory.
+ * Checks PRAM if `isPram` is set, and causal memory otherwise. Under PRAM, the reads of other processes impose no order
+ * on a process's view.
  */
 export function checkViewsOfLists(index: HistoryIndex, isPram: boolean, watch: Watch = unwatched): Outcome {
   for (let session = 0; session < countSessions(index); session++) {

@@ -50,7 +50,7 @@ export function readerOfVersions({ source, versions, operations }: HistoryIndex)
     const version = (source[vertex] as number) - operations.length;
     if (version >= 0) reader[version] = vertex;
   }
-  // A version has a lower number than its extensions.
+  // Iterate backward, so that each version is visited after the versions that extend it, which have higher numbers.
   for (let version = versions.count - 1; version >= 0; version--) {
     const parent = (versions.parent[version] as number) - operations.length;
     if (parent >= 0 && reader[parent] === -1) reader[parent] = reader[version] as number;

@@ -50,8 +50,9 @@ export function checkCausalRegisters(index: HistoryIndex, clocks: Clocks, watch:
 }
 
 /**
- * Calls `visit` with each chain's last write to the read's key that precedes the read. Skips the read itself, its
- * source and, in most chains, writes that precede the source.
+ * For each chain, finds the last write that has the read's key and precedes the read, and calls `visit` with it. Never
+ * visits the read itself or its source (the write that it observed). Usually also skips writes that precede the source,
+ * but callers cannot rely on that.
  */
 export function visitPrecedingWrites(
   { source, key }: HistoryIndex,
@@ -65,7 +66,7 @@ export function visitPrecedingWrites(
   for (let number = 0; number < chains.length; number++) {
     const chain = chains[number] as number;
     const limit = at[read * stride + chain] as number;
-    // Skip the chain if its writes that precede the read also precede the read's source.
+    // Skip the chain if every write in it that precedes the read also precedes the read's source.
     if (limit === 0 || (own >= 0 && limit === at[own * stride + chain])) continue;
     const writes = writesOf[of]![number] as ChainWrites;
     let last = countUpTo(writes, limit) - 1;

@@ -22,7 +22,10 @@ import { countUpTo, type ChainWrites } from './clocks.ts';
 export interface CausalFindings {
   /** The conflict edges, sorted by read. Each leads from a write that precedes the read to the read's source. */
   readonly conflicts: DerivedEdges;
-  /** The position of each write in an order that respects the base order and the conflict edges, if one exists. */
+  /**
+   * The position of each write in an order that respects the base order and the conflict edges. Absent if there is no
+   * such order.
+   */
   readonly rank?: Int32Array;
 }
 
@@ -73,7 +76,10 @@ export class View {
     return this.#contradicts || this.initialRead !== undefined;
   }
 
-  /** Copies the conflict edges of this session's reads, which are contiguous. */
+  /**
+   * Copies the conflict edges that were derived from this session's reads. The edges are sorted by read, so these form
+   * one range.
+   */
   #adopt({ read, count, from, to }: DerivedEdges): void {
     let edge = firstAtLeast(read, count, this.#first);
     for (; edge < count && (read[edge] as number) < this.#end; edge++) {
@@ -85,8 +91,9 @@ export class View {
   }
 
   /**
-   * Derives the edges of every read. Writes that precede the previous read of the key already precede that read's
-   * source, so a single edge between the two sources covers them.
+   * Derives the edges of every read in the session. If the session has read the key before, the writes that precede
+   * that earlier read are already ordered before its source. One edge from that source to the current read's source
+   * therefore covers all of them.
    */
   #scanAll(): void {
     const { source, key } = this.#index;
@@ -112,7 +119,8 @@ export class View {
     const columns = this.#base.columnsOf(of);
     const row = (read - this.#first) * this.#columns;
     const rowBefore = (before - this.#first) * this.#columns;
-    // A cas does not precede itself, but it precedes the next read.
+    // Never skip the column of `before`. If `before` is a cas, its own write was not considered when it was scanned,
+    // but that write does precede this read.
     const columnBefore = before < 0 ? nothing : this.#base.columnOf(before);
     for (let number = 0; number < columns.length; number++) {
       const column = columns[number] as number;
@@ -130,7 +138,7 @@ export class View {
     if (last >= 0) this.#add(writes.vertices[last] as number, read);
   }
 
-  /** Records that the write precedes the read. */
+  /** Given that `write` precedes `read`, orders `write` before the write that `read` observed. */
   #add(write: number, read: number): void {
     const own = this.#index.source[read] as number;
     if (write === own) return;
@@ -148,8 +156,8 @@ export class View {
   }
 
   /**
-   * Updates the clocks so that every operation after an edge's target also follows its origin. Returns false if no
-   * clock changed.
+   * Updates the clocks so that, for each edge, every operation that follows `to` also follows `from`. Returns false if
+   * no clock changed.
    */
   #propagate(): boolean {
     const columns = this.#columns;
@@ -161,7 +169,8 @@ export class View {
       const end = this.#firstWith(this.#base.columnOf(from), position[from] as number);
       const to = this.edges.to[edge] as number;
       for (let at = this.#firstWith(this.#base.columnOf(to), position[to] as number); at < end; at++) {
-        // Rows only grow along a session, so later operations include this already.
+        // Clocks only grow along a session. If this clock already includes `from`, so do the clocks of all later
+        // operations.
         if (!this.#base.join(this.#rows, at * columns, from)) break;
         changed.add(at);
       }
@@ -202,8 +211,8 @@ function firstAtLeast(numbers: Int32Array, count: number, min: number): number {
 }
 
 /**
- * The order that is known before any read is considered, from which the view of each session starts. It is stored as
- * vector clocks: each column is a chain of totally ordered writes, and each row is the clock of an operation.
+ * The order from which each session's view starts, before any edges are derived from the session's reads. It is stored
+ * as vector clocks: each column is a chain of totally ordered writes, and each row is the clock of an operation.
  */
 export interface BaseOrder {
   /**
@@ -229,9 +238,9 @@ export interface BaseOrder {
   reaches(write: number, other: number): boolean;
 }
 
-// Checks whether the edges of a view form a cycle with its base order. Only the endpoints of the edges are considered.
-// Endpoints in one column are totally ordered, so each endpoint needs a link only from its last predecessor in every
-// other column.
+// Checks whether the edges of a view form a cycle with its base order. The graph contains only the endpoints of the
+// edges. Endpoints in the same column are totally ordered, so from each other column, only the last endpoint that
+// precedes a given endpoint needs a link to it.
 
 function formsCycle(edges: EdgeColumns, base: BaseOrder, watch: Watch): boolean {
   const ends = new EndpointGraph(base);

@@ -187,8 +187,8 @@ function judgeKey(
   }
   const late = findDifferingPair(all)?.find(({ replica }) => isCatchingUp(replica));
   if (late !== undefined) {
-    // A lagging replica may pass through the values of failed writes, but never through a value that no operation tried
-    // to write.
+    // A lagging replica may temporarily hold the value of a failed write, but it must never hold a value that no
+    // operation tried to write.
     for (const peek of onlyCompare ? [] : all) {
       const invented = findUnwritten(peek.value, writes, writes.tried, initial);
       if (invented === undefined) continue;
@@ -261,7 +261,8 @@ function lostWrites(writes: Writes, final: Value): Operation[] {
     return !isReplaced && !writes.replaced.has(producedKey(write));
   });
   if (lost.length > 0 || writes.isList || writes.all.some(({ type }) => type === 'info')) return lost;
-  // The final value may have been written several times, so compare with the last of those writes to return.
+  // Several operations may have written the final value. Only a write that was called after all of them had returned is
+  // certain to be newer.
   const left = Math.max(...writes.all.map((write) => (surviving.has(producedKey(write)) ? write.returned : -Infinity)));
   const newer = writes.all.filter((write) => write.called > left && !writes.replaced.has(producedKey(write)));
   return newer.toSorted((one, other) => other.returned - one.returned).slice(0, 1);

@@ -46,10 +46,11 @@ function withWitnesses(index: HistoryIndex, involved: readonly Operation[]): Ope
 }
 
 /**
- * For each indeterminate operation, finds the next observer on the shortest path to a successful operation. An
- * arbitrary observer is not enough, because indeterminate operations may observe each other in a cycle. One backward
- * search from the successful operations finds all paths at once, since a long counterexample may consist entirely of
- * indeterminate operations.
+ * For each indeterminate operation, finds an observer that shows that the operation took effect. This is the first step
+ * on the shortest path of observers that ends in a successful operation. An arbitrary observer is not enough, because
+ * indeterminate operations may observe each other in a cycle. All paths are found in one backward search from the
+ * successful operations. A separate search per operation would be too slow for a long counterexample that consists
+ * entirely of indeterminate operations.
  */
 function findWitnesses({ source, operations, versions }: HistoryIndex): Int32Array {
   const witnesses = new Int32Array(operations.length).fill(-1);

@@ -15,7 +15,10 @@ export type EdgeRule =
   | 'in-list'
   /** The initial value precedes every write. */
   | 'initial'
-  /** `from` is a write that precedes a read of `to`'s value on the same key, so `from` is the older write. */
+  /**
+   * `from` and `to` wrote the same key, and `from` precedes a read that returned the value of `to`. Therefore `from`
+   * must be the older write.
+   */
   | 'seen-before-source'
   /** `from` observed a value that `to` overwrote. */
   | 'read-before-overwrite'
@@ -31,7 +34,7 @@ export interface Edge {
   readonly rule: EdgeRule;
   /** A human-readable reason, as a clause without a final period. */
   readonly why: string;
-  /** The id of the read that a derived edge follows from. */
+  /** For a derived edge, the id of the read from which it was derived. */
   readonly read?: number;
   /** The path that a derived edge depends on. See `EdgeRule`. */
   readonly because: readonly Edge[];
@@ -44,9 +47,9 @@ export interface ModelCounterexample {
   /** The operations involved in the violation, sorted by invocation. */
   readonly operations: readonly Operation[];
   /**
-   * The id of the first impossible operation, which is one of `operations`. Once it returns, the history violates the
-   * model, regardless of how the pending operations end. If the search for it timed out, this is a later impossible
-   * operation.
+   * The id of the first impossible operation, which is one of `operations`. Once this operation returns, the history
+   * violates the model, regardless of how the pending operations end. If the search for the first one timed out, this
+   * may be a later impossible operation.
    */
   readonly impossible?: number;
   /**

@@ -31,7 +31,8 @@ export class Explainer {
   readonly #successors: Successors;
   readonly #derived: DerivedEdges | undefined;
   /**
-   * Whether derived edges may depend on earlier derived edges. False if the model derives from the causal order alone.
+   * Whether derived edges may depend on earlier derived edges. False if the model derives its edges from the causal
+   * order alone.
    */
   readonly #cumulative: boolean;
   readonly #edges = new Map<number, Edge>();
@@ -88,8 +89,8 @@ export class Explainer {
   }
 
   /**
-   * Builds the path from a write to its observer, and from there to `later`, which is the observer or a later operation
-   * of the same process.
+   * Builds the path from `write` to `observer`, and from there along the observer's session to `later`. `later` may be
+   * the observer itself.
    */
   pathViaObserver(write: number, observer: number, later: number): Edge[] {
     const observed = this.#causalEdge(write, observer, true);

@@ -51,8 +51,9 @@ function staleSentence(edge: Edge, cycle: readonly Edge[], byId: OperationsById)
 }
 
 /**
- * Follows a chain of `seen-before-source` edges and returns the last one. Such chains arise when a write precedes a cas
- * only because it precedes a read of that cas's value.
+ * Follows nested `seen-before-source` edges, each the only reason for the one before, and returns the innermost. Such
+ * nesting arises when a write is ordered before a cas only because the write precedes a read of the value that the cas
+ * wrote.
  */
 function throughSwaps(edge: Edge): Edge {
   let last = edge;
@@ -77,7 +78,7 @@ function swapSentence(cycle: readonly Edge[], byId: OperationsById): string | un
     return `Two cas operations both replaced ${old}${formatKey(swap, 'on')}, although the register held that value only once: ${both.join(', and ')}.`;
   }
   if (back.rule !== 'seen-before-source') return undefined;
-  // Any of the three operations may be at fault.
+  // The fault may lie with the cas, the other write or the read, so the sentence blames none of them.
   const read = describeEndpoint(back.read ?? 'initial', byId);
   return `${describeOperation(rival).replace(/^p/, 'P')} cannot be ordered before or after ${describeOperation(swap)}: if it came first, it would have overwritten the ${old} that the cas saw; if it came second, it would have overwritten the ${showValue(writtenBy(swap) ?? null)} that ${read} saw later.`;
 }

@@ -31,8 +31,8 @@ export function shortestCycle(
 }
 
 /**
- * Yields start vertices for the search. Origins of derived edges come first, because every cycle contains a derived
- * edge unless the causal order itself is cyclic.
+ * Yields the vertices from which to search for a cycle. Vertices with an outgoing derived edge come first, because
+ * every cycle contains a derived edge unless the causal order itself is cyclic.
  */
 function* candidates(core: Uint8Array, derived: DerivedEdges | undefined): Generator<number> {
   const tried = new Set<number>();

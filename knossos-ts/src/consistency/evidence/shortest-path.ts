@@ -1,8 +1,8 @@
 /**
  * Finds shortest paths in the graph of a history. Any number of consecutive operations in one session count as one
- * step, because the explanation states them as one fact: "process 3 executed them in this order". Each vertex is
- * therefore visited at most twice, once along its session and once via another edge. After a step along a session, the
- * search follows only other edges.
+ * step, because the explanation states them as one fact: "process 3 executed them in this order". A step along a
+ * session is therefore never followed by another such step. Each vertex is visited at most twice: once by a step along
+ * its session, and once by another edge.
  */
 import type { HistoryIndex } from '../index/history-index.ts';
 import type { Successors } from '../index/graph.ts';
@@ -33,8 +33,8 @@ class Search {
   readonly #successors: Successors;
   readonly #limit: number;
   /**
-   * The previous state and the path length of each state. A state is `2 * vertex`, plus 1 if the vertex was reached
-   * along its session.
+   * For each search state, the previous state and the length of the path to it. A state is `2 * vertex`, plus 1 if the
+   * vertex was reached along its session.
    */
   readonly #previous: Int32Array;
   readonly #length: Int32Array;

@@ -251,7 +251,7 @@ export class KeyNumbers {
 function toDraft(operation: Operation, keys: KeyNumbers, isOfLists: boolean): Draft | undefined {
   const { type, f } = operation;
   if (type === 'fail' || (f === 'read' && type !== 'ok')) return undefined;
-  // The effect of a write or a cas on a list that others append to is undefined.
+  // A write or cas has no defined meaning in a history of append-only lists.
   if (isOfLists && f !== 'read' && f !== 'append') {
     throw new Error(`Expected read or append in a history of lists, found ${f} in operation ${operation.id}`);
   }
@@ -269,7 +269,7 @@ function casToDraft(operation: Operation, key: number): Draft {
   const [from, to] = casInput(operation);
   const result = casResult(operation);
   if (result?.swapped !== false) {
-    // A swap of a value for itself changes nothing, so it is a read.
+    // A cas from a value to itself changes nothing, so it counts as a read.
     const produced = sameValue(from, to) ? undefined : to;
     return { operation, key, observed: from, produced, absent: undefined };
   }
@@ -360,8 +360,9 @@ function writtenBy({ f, input }: Operation): Value[] {
   return f === 'cas' ? [(input as readonly Value[])[1] ?? null] : [];
 }
 
-// The lists that were read, as a tree of prefixes. If all reads agree, the tree is one path per key. A list is matched
-// from the root, along the path of the previous reader for as long as possible.
+// Stores the lists that were read as a tree of prefixes. Each node is a version of a list. If all reads agree, the tree
+// has one path per key. A list is added by following its elements from the root of its key, and creating a node
+// wherever none exists yet.
 
 interface Node {
   readonly parent: number;
@@ -414,7 +415,9 @@ export class VersionTree {
     return node;
   }
 
-  /** Converts draft numbers to vertices, and places the versions after the first `operations` vertices. */
+  /**
+   * Converts draft numbers to vertex numbers. The versions are numbered after the operations, starting at `operations`.
+   */
   finish(vertexOf: Int32Array, operations: number): Versions {
     const nodes = this.#nodes;
     return {

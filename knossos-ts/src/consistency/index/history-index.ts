@@ -25,13 +25,13 @@ export interface HistoryIndex {
   readonly vertices: number;
   /** The session of each operation. Sessions are numbered by first appearance. */
   readonly session: Int32Array;
-  /** The first vertex of each session, followed by the number of operations. */
+  /** The first vertex of each session. One extra entry at the end holds the total number of operations. */
   readonly sessionStart: Int32Array;
   readonly key: Int32Array;
   readonly keys: readonly Value[];
   /**
-   * The source of each operation's observed value: the vertex of a write (registers) or of a version (lists),
-   * `initially` or `nothing`.
+   * For each operation, its source, which is where the value that it observed came from. This is the vertex of a write
+   * (for registers), the vertex of a version (for lists), `initially` or `nothing`.
    */
   readonly source: Int32Array;
   /** 1 for an operation that wrote a value. */

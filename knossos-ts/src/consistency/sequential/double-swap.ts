@@ -1,6 +1,7 @@
 /**
  * Finds two cas operations that both replaced the value of the same write. Sequential consistency forbids this. Weaker
- * models allow it and are violated only later, when a process sees both results, by a cycle that obscures the cause.
+ * models allow it until some process sees both results, and the cycle that they report at that point obscures the
+ * original cause.
  */
 import type { Operation } from '../../history/operation.ts';
 import { buildCounterexample } from '../evidence/counterexample.ts';
@@ -10,8 +11,8 @@ import { buildGraph } from '../index/graph.ts';
 import { initially, nothing, type HistoryIndex } from '../index/history-index.ts';
 
 /**
- * Returns a counterexample for the earliest such pair that had returned by event `until`. `history` is the full
- * history.
+ * Returns a counterexample for the earliest two cas operations that replaced the same value and had both returned by
+ * position `until`. `history` is the full history, including operations that the index omits.
  */
 export function findDoubleSwap(
   index: HistoryIndex,
@@ -37,7 +38,7 @@ function firstPair({ operations, source, writes, key }: HistoryIndex, until: num
     .toSorted((one, other) => returned(one) - returned(other));
   const winners = new Map<number, number>();
   for (const swap of swaps) {
-    // Each key has an initial value of its own.
+    // `initially` is the same for all keys, so give the initial value of each key a separate number.
     const replaced = source[swap] === initially ? operations.length + (key[swap] as number) : (source[swap] as number);
     const winner = winners.get(replaced);
     if (winner !== undefined) return [winner, swap];

@@ -1,8 +1,8 @@
 /**
  * The fast path of the sequential consistency check: a bounded search for an order of the whole history, without
  * deriving constraints first. Most stores that claim more than causal consistency use a single log, so an order is
- * found quickly. The search needs no vector clocks. Success proves sequential consistency and all weaker models, and
- * failure proves nothing.
+ * found quickly. The search needs no vector clocks. Finding an order proves sequential consistency and all weaker
+ * models. Failing to find one proves nothing.
  */
 import type { Watch } from '../../check/watch.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -48,8 +48,8 @@ function orderOfRegisters(index: HistoryIndex, watch: Watch): Int32Array | undef
 }
 
 /**
- * Derives edges from session order: the value that a process last observed or wrote on a key precedes the next value
- * that it observes there.
+ * Derives edges from session order. If a process observed or wrote a value of a key and next observes a different value
+ * of that key, the first value must have been written before the second.
  */
 function deriveSessionEdges(index: HistoryIndex): DerivedEdges {
   const { sessionStart, key, source, writes } = index;

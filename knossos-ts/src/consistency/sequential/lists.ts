@@ -34,8 +34,9 @@ export function checkListOrders(index: HistoryIndex, watch: Watch): ListDecision
 }
 
 /**
- * Adds an edge from each read to the next append to its list. Reads of the longest list precede all unobserved appends.
- * For those, it is enough to link each session's last such read to each session's first such append.
+ * Adds an edge from each read to the append that next extends the list that it returned. A read of the longest list has
+ * no such append, and instead precedes all appends that were never observed. To express that, it is enough to link each
+ * session's last read of the longest list to each session's first unobserved append.
  */
 function addOverwrites(index: HistoryIndex, edges: DerivedEdges, watch: Watch): void {
   const { source, operations, key, session, versions } = index;

@@ -84,7 +84,7 @@ export function insertAbsences(index: HistoryIndex, order: Int32Array): Operatio
   for (const queue of queues.get(-1) ?? []) open.add(queue);
   placeReady();
   for (const vertex of order) {
-    // This operation must follow the pending absences of its session, but they could not be placed.
+    // Fail if this operation must follow an absence in its session that has not been placed yet.
     for (const queue of open) if (queue[0]?.until === vertex) return undefined;
     const operation = operations[vertex] as Operation;
     result.push(operation);

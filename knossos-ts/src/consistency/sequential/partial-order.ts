@@ -1,12 +1,13 @@
 /**
  * A prefix of a sequential order, which grows one operation at a time and supports backtracking. A write may be added
- * only when no reads of its key's current value remain, so the state is determined by the number of operations taken
- * from each session (Biswas & Enea 2019).
+ * only after all reads of its key's current value have been added. The state is therefore determined by the number of
+ * operations taken from each session (Biswas & Enea 2019).
  *
- * Three kinds of operation are added without a choice: ready reads; a cas that is the last reader of the current value,
- * because nothing else may replace that value; and unread writes, because adding them early rules out no order. The
- * only choice is which observed write comes next. The heuristic picks the write that took effect earliest in real time,
- * which is rarely wrong for real stores.
+ * An operation is ready once all of its predecessors are in the order. Three kinds of ready operation are added without
+ * a choice: a read; a cas that is the last reader of the current value, because nothing else may replace that value;
+ * and a write that is never read, because adding it early rules out no order. The only choice is which observed write
+ * comes next. The heuristic picks the write that took effect earliest in real time, which is rarely wrong for real
+ * stores.
  */
 import type { Operation } from '../../history/operation.ts';
 import { initially, type HistoryIndex } from '../index/history-index.ts';
@@ -35,13 +36,16 @@ export class PartialOrder {
   readonly #waiting: Int32Array;
   /** The index of each vertex in the order, or -1. */
   readonly #position: Int32Array;
-  /** The value that each step replaced, to undo it. */
+  /** The value that each step replaced, kept so that the step can be undone. */
   readonly #replaced: Int32Array;
   /** The number of remaining readers of each write, followed by one entry per key for its initial value. */
   readonly #readers: Int32Array;
   readonly #observed: Uint8Array;
   readonly #heap: WriteHeap;
-  /** Writes that are ready, but whose key has a value that still has to be read. */
+  /**
+   * For each key, the parked writes. These are ready, but must wait until the remaining reads of the key's current
+   * value are in the order.
+   */
   readonly #parked: number[][];
   readonly #ready: number[] = [];
 
@@ -159,7 +163,8 @@ export class PartialOrder {
     if (from >= initially) this.#changeReaders(from, of, -1);
     if (writes[vertex] === 1) {
       this.current[of] = vertex;
-      // Writes to this key in the heap are checked again when they are taken.
+      // This may disallow other writes to the key that are already in the heap. `#nextChoice` checks each write again
+      // when it removes it from the heap.
       if (this.#observed[vertex] === 0) this.#unpark(of);
     } else if (from >= initially) this.#unpark(of);
     const { start, to } = this.#successors;
@@ -176,7 +181,8 @@ export class PartialOrder {
   }
 
   /**
-   * Requeues the parked writes of a key once at most one reader of its value remains, because a cas may be that reader.
+   * Requeues the parked writes of a key if its current value has at most one reader left. It does not wait for zero
+   * readers, because the last reader may itself be a parked cas.
    */
   #unpark(of: number): void {
     const current = this.current[of] as number;
@@ -208,7 +214,7 @@ export class PartialOrder {
   }
 }
 
-/** Ranks each write by the earliest return of the write itself or any of its readers. */
+/** Computes the rank of each write: the earliest position at which the write or any of its readers returned. */
 function ranks({ operations, source }: HistoryIndex): Float64Array {
   const rank = new Float64Array(operations.length).fill(Infinity);
   for (let vertex = 0; vertex < operations.length; vertex++) {

@@ -102,13 +102,14 @@ class Saturation {
     }
   }
 
-  /** Every write before a read precedes the source of the read. */
+  /** If a read observed write w, orders before w every other write to that key that precedes the read. */
   #orderWritesBeforeSources(): void {
     const { source } = this.#index;
     let read = 0;
     let own = 0;
     const visit = (write: number): void => {
-      // Reads of the initial value are skipped: they already have an edge to the write, which closes a cycle.
+      // The loop below skips reads of the initial value. Such a read already has an edge to every write to its key, so
+      // a write that precedes it forms a cycle without a further edge.
       if (!isBefore(this.#clocks, write, own)) this.#add(write, own, read, 'seen-before-source');
     };
     for (read = 0; read < source.length; read++) {
@@ -121,8 +122,8 @@ class Saturation {
   }
 
   /**
-   * Orders each read before the writes that follow its source. Only the earliest such writes need an edge, and the rest
-   * follow by transitivity.
+   * If a read observed write w, orders the read before every write to that key that follows w. Only the earliest such
+   * writes need an edge, and the rest follow by transitivity.
    */
   #orderReadsBeforeOverwrites(): void {
     const { key, writesOf } = this.#index;
@@ -164,7 +165,8 @@ class Saturation {
       if (!isImplied) this.#add(read, write, read, 'read-before-overwrite');
       return;
     }
-    // A cas is itself the first write after its source, so skip it and order it before the next write.
+    // The reader is a cas, and is itself the first write after its source. It cannot precede itself, so order it before
+    // the next write in each chain instead.
     for (const column of this.#clocks.writesOf[this.#index.key[own] as number] ?? []) {
       const position = this.#firstAfter(column, own);
       const later = column.vertices[column.vertices[position] === read ? position + 1 : position];
@@ -223,7 +225,7 @@ function readersOf({ source }: HistoryIndex): { start: Int32Array; list: Int32Ar
   return { start, list };
 }
 
-/** The first write of each session among the writes to one key, which are grouped by session. */
+/** Yields each session's first write to a key. The writes must be grouped by session. */
 function* firstOfSessions({ session }: HistoryIndex, writes: Int32Array): Generator<number> {
   let last = -1;
   for (const write of writes) {

@@ -1,8 +1,9 @@
 /**
- * Backtracking search for a sequential order of a whole history. Choices are greedy. When the order gets stuck, the
- * cycle of blocked operations identifies a set of choices that cannot all be right. The search assumes the reverse of
- * one of them and backtracks to that point. If every reversal fails, it jumps back to the latest assumption involved
- * (conflict-directed backjumping; Prosser 1993). The search is complete: it finds an order if one exists.
+ * Backtracking search for a sequential order of a whole history. Choices are greedy. When the order cannot be extended,
+ * the blocked operations form a cycle (a conflict), which identifies a set of choices that cannot all be right. The
+ * search assumes the opposite of one of these choices (a resolution) and undoes the order back to that choice. If every
+ * resolution fails, it jumps back to the latest assumption involved (conflict-directed backjumping; Prosser 1993). The
+ * search is complete: it finds an order if one exists.
  */
 import type { Successors } from '../index/graph.ts';
 import { type HistoryIndex, initially, nothing } from '../index/history-index.ts';
@@ -14,7 +15,7 @@ export type Scheduled =
   | { readonly kind: 'none' }
   | { readonly kind: 'stopped'; readonly taken: number };
 
-/** A decision level: a conflict for which one resolution is assumed. Levels and assumptions have the same indices. */
+/** A decision level: a conflict for which one resolution is currently assumed. Level i corresponds to assumption i. */
 interface Level {
   /** The untried resolutions, most likely last. */
   readonly resolutions: Precedence[];
@@ -70,10 +71,10 @@ function tryNext(partial: PartialOrder, levels: Level[]): boolean {
   return false;
 }
 
-// Conflict analysis: explains why a partial order cannot be extended. Every remaining operation is blocked by another,
-// either because it must follow that operation, or because it would overwrite a value that the operation still has to
-// read. The blocked operations therefore form a cycle. Each block of the second kind results from a choice to order the
-// write of that value before the blocked write. Every legal order must reverse at least one of these choices.
+// Conflict analysis: explains why a partial order cannot be extended. Every remaining operation A is blocked by some
+// other operation B, for one of two reasons: A must follow B, or A would overwrite a value that B still has to read.
+// The blocked operations therefore form a cycle. The second reason results from a choice, namely to order the write of
+// that value before A. Every legal order must reverse at least one of the choices on the cycle.
 
 export interface Conflict {
   /**
@@ -141,7 +142,7 @@ export class Conflicts {
           if (parents.has(blocker.by)) continue;
           parents.set(blocker.by, { blocked, blocker });
           if (blocker.by === end) return traceCycle(parents, end);
-          // Steps without a choice are followed first.
+          // Follow blockers that involve no choice first, so that the cycle has as few choices as possible.
           (blocker.resolution === undefined ? layer : next).push(blocker.by);
         }
       }
@@ -180,8 +181,9 @@ export class Conflicts {
   }
 
   /**
-   * Yields the remaining readers of the key's current value. They block the write because of a choice, unless the
-   * current value had to precede the write.
+   * Yields the operations that still have to read the key's current value, and therefore block the write `blocked`. If
+   * `blocked` could have been ordered before the write of the current value, each blocker carries that ordering as its
+   * resolution.
    */
   *#readersBefore(partial: PartialOrder, blocked: number): Generator<Blocker, undefined> {
     const { key, source, operations } = this.#index;
@@ -198,8 +200,8 @@ export class Conflicts {
   }
 
   /**
-   * Returns the first write of a cas chain. A cas directly follows the write that it replaces, so an operation that
-   * precedes the cas must precede the whole chain.
+   * Returns the first write of the cas chain that contains `write`. Nothing can be written to the key between a cas and
+   * the write that it replaces, so another write that precedes the cas must precede the whole chain.
    */
   #firstOfChain(write: number): number {
     let first = write;

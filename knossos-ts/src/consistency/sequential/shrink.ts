@@ -15,8 +15,8 @@ import { saturate } from './saturation.ts';
 import { schedule } from './schedule.ts';
 
 /**
- * Whether no remaining operation observes the removed one, and every remaining indeterminate operation is still
- * observed.
+ * Whether an operation can be removed: no remaining operation may observe it, and every remaining indeterminate
+ * operation must still have an observer.
  */
 function canRemove(rest: readonly Operation[], removed: Operation): boolean {
   const isObserved = (writer: Operation): boolean => {

@@ -87,7 +87,10 @@ export function checkReadYourWritesOfLists(index: HistoryIndex, watch: Watch = u
     const early = findReadOfOwnFuture(index, of);
     if (early !== undefined) return violation(early);
     const appends = new Map<number, number[]>();
-    /** For each of the process's appends, its earlier reads of that key, except reads that a later read extends. */
+    /**
+     * Maps each append of the process to the reads of that key that the process made before it. A read is omitted if a
+     * later read returned an extension of its list.
+     */
     const readBefore = new Map<number, readonly number[]>();
     const reads = new Map<number, readonly number[]>();
     for (let vertex = sessionStart[of] as number; vertex < (sessionStart[of + 1] as number); vertex++) {

@@ -19,7 +19,10 @@ interface Stale {
   readonly read: number;
   /** A write that precedes the read and follows the read's source. */
   readonly newer: number;
-  /** If another process wrote the returned value, this is the newest write of that process observed before `newer`. */
+  /**
+   * Set if another process wrote the value that `read` returned. It is the newest write of that other process that the
+   * reading process had observed before it wrote `newer`.
+   */
   readonly observed: number | undefined;
 }
 
@@ -27,8 +30,8 @@ export function checkReadYourWrites(index: HistoryIndex): Outcome {
   const { sessionStart, key, source, session, writes } = index;
   for (let of = 0; of + 1 < sessionStart.length; of++) {
     /**
-     * By key: the process's last write, the newest write that it has seen from each session, and a snapshot of the
-     * latter at its last write.
+     * For each key, `ownWrite` is the process's last write, `seen` is the newest write that the process has observed
+     * from each other session, and `covered` is a copy of `seen` from the time of `ownWrite`.
      */
     const ownWrite = new Map<number, number>();
     const seen = new Map<number, Map<number, number>>();
@@ -58,7 +61,10 @@ export function checkReadYourWrites(index: HistoryIndex): Outcome {
 export function checkMonotonicReads(index: HistoryIndex): Outcome {
   const { sessionStart, key, source, session } = index;
   for (let of = 0; of + 1 < sessionStart.length; of++) {
-    /** By key: the read that first saw the latest value, and the newest write seen from each session. */
+    /**
+     * For each key, `last` is the read with which the process first observed its most recent value, and `seen` is the
+     * newest write that the process has observed from each session.
+     */
     const last = new Map<number, number>();
     const seen = new Map<number, Map<number, number>>();
     for (let vertex = sessionStart[of] as number; vertex < (sessionStart[of + 1] as number); vertex++) {

@@ -15,7 +15,10 @@ import { Explainer } from '../evidence/explainer.ts';
 import { holds, type Outcome } from '../verdict.ts';
 import { unwatched, type Watch } from '../../check/watch.ts';
 
-/** The appends that must precede a given append, grouped by key. Appends with the same requirements share one map. */
+/**
+ * The appends that must precede a given append, grouped by key. Appends that have the same required predecessors share
+ * one map.
+ */
 type Required = ReadonlyMap<number, ReadonlySet<number>>;
 
 const noneRequired: Required = new Map();

@@ -76,7 +76,7 @@ const isObservation = (operation: Operation): boolean =>
 interface Point {
   readonly operation: Operation;
   readonly time: number;
-  /** At equal times, starts come before ends, and then the order of the history decides. */
+  /** Used for sorting. Points with equal times are sorted with starts before ends, and then by history position. */
   readonly isEnd: boolean;
   readonly position: number;
 }

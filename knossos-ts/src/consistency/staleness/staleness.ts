@@ -64,7 +64,8 @@ function measureKey(operations: readonly Operation[], initial: Value, visit: Rea
     key.observations.push(operation);
     key.seen.push(write);
     const source = key.writes[write];
-    // A read from the future does not show when its source took effect, and no write is newer than itself.
+    // A write has taken effect by the time a read of its value returns. If that read returned before the write was even
+    // called, use the write's call instead, so that the write does not count as newer than itself.
     if (source !== undefined && operation.returned < source.effectiveBy)
       source.effectiveBy = Math.max(operation.returned, source.called);
   }
@@ -73,8 +74,8 @@ function measureKey(operations: readonly Operation[], initial: Value, visit: Rea
 }
 
 /**
- * Returns the value that a read or failed cas observed. For an append-only list this is the last element, but a
- * register that holds a list is treated as a whole. A successful cas cannot be stale and yields undefined.
+ * Returns the value that a read or failed cas observed. For an append-only list this is the last element. For a
+ * register that holds a list, it is the whole list. Returns undefined for a successful cas, which cannot be stale.
  */
 function seenBy(operation: Operation, { isWritten }: Key): ValueKey | typeof emptyList | undefined {
   if (operation.f === 'read') {
@@ -127,7 +128,8 @@ function measureObservations({ writes, observations, seen }: Key, visit: ReadVis
   for (const [index, operation] of observations.entries()) {
     const write = seen[index] as number;
     for (let next = byReturn[taken]; next !== undefined && next.returned < operation.called; next = byReturn[++taken]) {
-      // Indexed from the end, so that later invocations are a prefix.
+      // The trees are indexed in reverse invocation order, so that the writes invoked after a given position form a
+      // prefix.
       for (let at = writes.length - next.rank; at <= writes.length; at += at & -at) {
         counts[at] = (counts[at] as number) + 1;
         earliest[at] = Math.min(earliest[at] as number, next.completedAt);

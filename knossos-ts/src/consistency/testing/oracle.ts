@@ -328,8 +328,9 @@ function followsReads(small: SmallHistory): boolean {
 export type Oracle = (model: Exclude<ConsistencyModel, 'linearizable'>) => boolean;
 
 /**
- * Returns an oracle for the history. A failed cas without the current value counts only for sequential consistency. In
- * weaker models a larger causal order could put any value before it, so it imposes no constraint.
+ * Returns an oracle for the history. A failed cas that did not report the current value is considered only for
+ * sequential consistency. It imposes no constraint in weaker models, where the causal order could always be extended so
+ * that the cas sees some other value.
  */
 export function createOracle(operations: readonly Operation[], initial: Value): Oracle {
   const possible = (all: readonly Operation[]): SmallHistory[] =>

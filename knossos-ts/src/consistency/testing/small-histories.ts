@@ -17,7 +17,8 @@ export interface Shape {
 }
 
 export function randomShape(random: Random): Shape {
-  // Chains of derived edges need histories this long, with two processes and three keys.
+  // Chains of derived edges arise only in longer histories, so sometimes generate one, with two processes and three
+  // keys.
   if (random() < 0.3) return { operations: 6 + below(random, 4), processes: 2, keys: 3, cas: false, info: false };
   return {
     operations: 3 + below(random, 6),
@@ -44,7 +45,7 @@ export function smallRegisters(random: Random): Operation[] {
   const replicas = new Replicas(shape.processes, random);
   const isWild = random() < 0.5;
   const observe = ({ process, key }: Draft): number => {
-    // 99 was never written.
+    // Occasionally return 99, a value that no operation writes.
     if (random() < 0.005) return 99;
     const all = written.get(key) ?? [0];
     return isWild || random() < 0.1 ? (all[below(random, all.length)] as number) : replicas.read(process, key);

@@ -1,7 +1,8 @@
 /**
- * Generates histories in which the consequences of one read order a write before an earlier read. One process writes to
- * three keys. The other overwrites one key and reads the first process's writes in order, but sometimes returns its own
- * value or an old one. Purely random histories almost always contain a simpler violation first.
+ * Generates histories in which the edges derived from a later read force a write to precede an earlier read. One
+ * process writes to three keys. A second process overwrites one of the keys and reads the first process's writes in
+ * order, but sometimes reads its own value or an old one instead. Purely random histories rarely test this case,
+ * because they almost always contain a simpler violation.
  */
 import type { Operation, Value } from '../../history/operation.ts';
 import { below, pick, type Random } from '../../testing/seeded.ts';

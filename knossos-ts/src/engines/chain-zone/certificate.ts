@@ -1,8 +1,10 @@
 /**
  * Turns a violation into a minimal proof: a few operations that have no legal order, the writes that they read from,
- * and the cas operations in between. A long cas chain below these operations is cut off. The lowest remaining cas is
- * then treated as a plain write, which only allows more orders, and the rest of the chain is dropped like a separate
- * block.
+ * and the cas operations in between.
+ *
+ * If a long chain of cas operations leads up to these operations, the start of the chain is cut off, and the first
+ * remaining cas is treated as a plain write. This is sound because a write is legal in every state, so the change can
+ * only add legal orders.
  */
 import type { RegisterViolation, ChainZone } from './chain-zone.ts';
 import { absent, never, before } from './register-log.ts';
@@ -13,17 +15,18 @@ export interface Certificate {
   readonly operations: readonly number[];
   /** The cas operations that are treated as plain writes. */
   readonly cut: readonly number[];
-  /** The operation that completes the proof: the last to return among the operations that observed a value. */
+  /** The offending operation. Among the proof's operations that observed a value, it is the last to return. */
   readonly offender: number;
   /**
-   * The central operations of the proof. For `order`, these are an operation that was called late and an operation on a
-   * higher level that returned before that call. For zone conflicts, they are [early, late] of one block and then of
-   * the other, with `absent` for the initial write.
+   * The central operations of the proof. For an `order` violation, these are two operations of one cas chain: the
+   * second comes later in the chain, but returned before the first was called. For a conflict between two zones, they
+   * are `early` and `late` (see `Pair`) of the first block, followed by those of the second block. `absent` stands for
+   * the initial write.
    */
   readonly pivots: readonly number[];
 }
 
-/** The largest proof that is still readable and can be verified by brute force. */
+/** The maximum number of operations in a proof that is still readable and can be verified by brute force. */
 const maxProofSize = 12;
 
 export function buildCertificate(zone: ChainZone, violation: RegisterViolation): Certificate {
@@ -75,7 +78,7 @@ function lostUpdate(zone: ChainZone, one: number, other: number): Proof {
   const { log } = zone;
   const value = log.observed[one] as number;
   const certain = (cas: number): number => (log.returned[cas] === never ? (causeOf(zone, cas).at(-1) as number) : cas);
-  // The value may be derived from itself.
+  // The replaced value may itself come from a cycle of cas operations. In that case, report the cycle instead.
   const cycle = cycleBelow(zone, certain(one));
   if (cycle !== undefined) return cycle;
   const operations = [one, other, ...causeOf(zone, one), ...causeOf(zone, other)];
@@ -97,8 +100,8 @@ function casCycle(zone: ChainZone): Proof {
 }
 
 /**
- * Follows the reads-from chain down from a completed operation until a writer repeats. Returns undefined if the chain
- * ends.
+ * Looks for a cycle of cas operations. Starting at a completed operation, it repeatedly steps to the writer of the
+ * observed value until a writer repeats. Returns undefined if it reaches a blind write or the initial value.
  */
 function cycleBelow({ log, producer }: ChainZone, start: number): Proof | undefined {
   const path = [start];
@@ -135,8 +138,8 @@ function coveredValues({ log, producer, nextCas }: ChainZone): Uint8Array {
 }
 
 /**
- * Builds the proof for an operation that returned too early, by pairing it with the nearest operation on a lower level
- * that was called after that return.
+ * Builds the proof for an operation that returned too early. Pairs it with the nearest operation that comes earlier in
+ * the cas chain but was called after that return.
  */
 function outOfOrder(zone: ChainZone, value: number, isWriter: boolean): Proof {
   const { log, producer, readsCalled } = zone;
@@ -188,8 +191,8 @@ function overlap(zone: ChainZone, kind: RegisterViolation['kind'], one: number, 
 }
 
 /**
- * Returns the shortest chain of observers that shows that an indeterminate operation took effect. It ends in a
- * completed operation.
+ * Returns the shortest evidence that an indeterminate operation took effect: a sequence of operations in which each
+ * observed the value of the previous one, and the last one completed.
  */
 function causeOf(zone: ChainZone, operation: number): number[] {
   const { log } = zone;
@@ -226,8 +229,8 @@ function effectiveSwaps({ log, effective }: ChainZone): ReadonlyMap<number, read
 }
 
 /**
- * Adds the writers of all values between the given levels, and the cas chains below them. The chains are cut off if the
- * proof would become too large.
+ * Adds to the proof the writers of all values from `low` to `high` in each cas chain, and the earlier writers of those
+ * chains. If the proof would become too large, the earlier writers are left out and the chains are marked as cut.
  */
 function addWriters(
   zone: ChainZone,
@@ -255,7 +258,9 @@ function addWriters(
   return { operations: [...all], cut: roots };
 }
 
-/** Returns the chain of writers that the cas derives from, or undefined if it is longer than `max`. */
+/**
+ * Returns the writers that come before `cas` in its chain, nearest first, or undefined if there are more than `max`.
+ */
 function chainBelow({ log, producer }: ChainZone, cas: number, max: number): number[] | undefined {
   const chain: number[] = [];
   for (let value = log.observed[cas] as number; value !== absent && value !== log.initial;) {
@@ -267,17 +272,21 @@ function chainBelow({ log, producer }: ChainZone, cas: number, max: number): num
   return chain;
 }
 
-// Selects the operations of a block that go into a certificate. A level is a value's distance from the head of its
-// block, in cas steps. Operations that are few levels apart give the shortest proof.
+// The code below selects the operations of a block that go into a certificate. The level of a value is the number of
+// cas operations between the block's first value and that value. The closer the levels of the selected operations, the
+// shorter the proof.
 
-/** Two operations of one block. `early` is `absent` for the virtual write of the initial value. */
+/**
+ * Two operations of one block. `early` returned before some call in a conflicting block, and `late` was called after
+ * some return in that block. `early` is `absent` for the virtual write of the initial value.
+ */
 export interface Pair {
   readonly early: number;
   readonly late: number;
-  /** The values at the lower and the higher level. */
+  /** The values of the two operations. `low` comes no later than `high` in the cas chain. */
   readonly low: number;
   readonly high: number;
-  /** `late` is on the higher level, so `early` does not prove that `late` took effect. */
+  /** Whether `late` comes after `early` in the cas chain. If so, `early` does not prove that `late` took effect. */
   readonly endsLate: boolean;
 }
 
@@ -288,8 +297,9 @@ interface Candidate {
 }
 
 /**
- * Finds an operation of the block that returned before `call` and one that was called after `ret`, as few levels apart
- * as possible. Both must exist. Prefers writes to reads, because the proof needs the writes anyway.
+ * Finds two operations in the block that starts with `head`: one that returned before position `call`, and one that was
+ * called after position `ret`. Both must exist. Picks the pair that is closest together in the cas chain, and prefers
+ * writes to reads, because the proof needs the writes anyway.
  */
 function closestPair(zone: ChainZone, head: number, call: number, ret: number): Pair {
   const { log, producer, nextCas, readsCalled, readsReturned } = zone;
@@ -329,11 +339,11 @@ function closestPair(zone: ChainZone, head: number, call: number, ret: number): 
   };
 }
 
-/** The read of the value that returned first. */
+/** Among the reads of `value`, finds the first to return. */
 const firstRead = (zone: ChainZone, value: number): number =>
   readOf(zone, value, (read) => zone.log.returned[read] === zone.readsReturned[value]);
 
-/** The read of the value that was called last. */
+/** Among the reads of `value`, finds the last to be called. */
 const lastRead = (zone: ChainZone, value: number): number =>
   readOf(zone, value, (read) => zone.log.called[read] === zone.readsCalled[value]);
 

@@ -1,18 +1,23 @@
 /**
  * Checks whether the history of one register is linearizable, in O(n log n), if each value is written once. Based on
  * Gibbons & Korach, "Testing shared memories" (1997), for reads and writes; the closest published work for cas is Fan &
- * Golab, "Linearizability of registers with read-modify-write" (2018). Unique values connect every operation to the one
- * that produced its value. A blind write, its reads, the cas from its value, the reads of the new value and so on
- * therefore form a block, and no other operation can come in between. It remains to order whole blocks: one must
- * precede another if one of its operations returned before one of the other's was called.
+ * Golab, "Linearizability of registers with read-modify-write" (2018).
  *
- * Checking pairs of blocks is enough. Let f be a block's earliest return and s its latest call, so that A must precede
- * B if and only if f(A) < s(B). In any cycle, let A be the block with the smallest f, P its predecessor, and Q the
- * predecessor of P. Then f(A) <= f(Q) < s(P), so A must also precede P, and these two blocks already conflict.
+ * Because values are unique, each observed value identifies its writer. A blind write (a write that does not depend on
+ * the previous value) starts a cas chain: the write, the reads of its value, the cas that replaces the value, the reads
+ * of the new value, and so on. These operations form a block, and no other operation can be linearized between them. It
+ * remains to order whole blocks: block A must precede block B if an operation of A returned before an operation of B
+ * was called.
  *
- * If some values are not unique, removing them and everything derived from them keeps a legal history legal. The rest
- * can therefore refute the history, but not prove it legal. The same holds for operations that only observed that some
- * value was absent; they are inserted afterward (see witness.ts).
+ * It is enough to check pairs of blocks, because every longer cycle contains a conflicting pair. Let f be a block's
+ * earliest return and s its latest call, so that A must precede B if and only if f(A) < s(B). In any cycle, let A be
+ * the block with the smallest f, P its predecessor, and Q the predecessor of P. Then f(A) <= f(Q) < s(P), so A must
+ * also precede P, and these two blocks already conflict.
+ *
+ * If some values are not unique, the engine ignores the operations on those values and on all values derived from them.
+ * Removing these operations cannot make a legal history illegal, so a violation among the remaining operations is real.
+ * However, finding no violation then proves nothing. The engine also ignores operations that observed only that the
+ * register did not hold some value; witness.ts tries to insert them afterward.
  */
 import { bytesOf, cellsOf, floatsOf, nextCapacity, larger } from '../../intake/columns.ts';
 import { absent, before, never, type RegisterLog } from './register-log.ts';
@@ -21,8 +26,8 @@ import { absent, before, never, type RegisterLog } from './register-log.ts';
 const perPiece = 2 ** 16;
 
 /**
- * If `isComplete` is set, no operation was ignored, so the absence of a violation means that the history is
- * linearizable.
+ * The result of checking one register. `isComplete` means that no operation was ignored. Only then does a result
+ * without a violation prove that the history is linearizable.
  */
 export interface Finding {
   readonly violation: RegisterViolation | undefined;
@@ -60,7 +65,8 @@ export class ChainZone {
     yield;
     this.ambiguity = isUnique ? undefined : findAmbiguous(log);
     if (!isUnique) {
-      // `findAmbiguous` has renumbered the unobserved duplicates.
+      // `findAmbiguous` gave new numbers to the duplicate values that were never observed, so rebuild the per-value
+      // arrays.
       this.#resetValues();
       this.#assignUnambiguous();
     }
@@ -128,7 +134,10 @@ export class ChainZone {
     }
   }
 
-  /** Marks completed operations as effective, and transitively the writers of the values that they observed. */
+  /**
+   * Marks the operations that took effect: every completed operation and, transitively, the writer of each value that a
+   * marked operation observed.
+   */
   #markEffective(from: number, to: number): void {
     const { returned, observed, initial } = this.log;
     const { producer, effective, ambiguity } = this;
@@ -177,7 +186,7 @@ export class ChainZone {
     }
   }
 
-  /** Checks the blocks that start with these values. A read counts as covered if its value is. */
+  /** Checks each block whose first value has a number from `from` up to, but excluding, `to`. */
   #walk(from: number, to: number): void {
     const { initial, observed } = this.log;
     const { producer, effective } = this;
@@ -193,7 +202,10 @@ export class ChainZone {
     }
   }
 
-  /** Walks a block level by level. No operation may return before an operation on a lower level is called. */
+  /**
+   * Walks the cas chain of a block from its first value. It is a violation if an operation returned before an operation
+   * that comes earlier in the chain was called.
+   */
   #walkBlock(head: number): void {
     const { called, returned, produced, initial } = this.log;
     const { producer, nextCas, readsCalled, readsReturned } = this;
@@ -225,23 +237,23 @@ export class ChainZone {
 
 /** A violation, in terms of the log's operation and value indices. certificate.ts turns it into a proof. */
 export type RegisterViolation =
-  /** A cas failed although it reported its expected value. */
+  /** A cas failed, although the current value that it reported equals its expected value. */
   | { readonly kind: 'contradiction' }
   /**
-   * `operation` observed a value that was never written. It took effect because the completed operation `ok` depends on
-   * it.
+   * `operation` observed a value that was never written. `operation` must have taken effect, because the completed
+   * operation `ok` is the same operation or depends on it.
    */
   | { readonly kind: 'thin-air'; readonly operation: number; readonly ok: number }
-  /** Two cas operations from the same value both took effect. */
+  /** Two cas operations both replaced the same value. */
   | { readonly kind: 'lost-update'; readonly one: number; readonly other: number }
   /** Several cas operations depend on each other in a cycle. */
   | { readonly kind: 'cas-cycle' }
   /**
-   * Within one block, the writer (`isWriter`) or a reader of `value` returned before an operation on a lower level was
-   * called.
+   * The writer of `value` (if `isWriter` is set) or one of its readers returned before an operation that comes earlier
+   * in the same cas chain was called.
    */
   | { readonly kind: 'order'; readonly value: number; readonly isWriter: boolean }
-  /** The blocks that start with these values would each have to precede the other completely. */
+  /** Two blocks, identified by their first values, conflict: each would have to precede the other. */
   | { readonly kind: 'two-forward' | 'backward-in-forward'; readonly one: number; readonly other: number };
 
 // The zone of a block (Gibbons & Korach 1997) is the interval between its earliest return and its latest call. If the

@@ -104,10 +104,7 @@ const asWrite = (cas: Operation): Operation => ({
   output: null,
 });
 
-/**
- * The codes of the values of these operations. Each value must be produced once by the operations of the proof, or
- * observed by one of them.
- */
+/** Returns the codes of all values that the operations at `indices` observed or wrote. */
 function codesAt({ operations: { observed, produced } }: RegisterSlice, indices: readonly number[]): IntTable {
   const codes = new IntTable(indices.length * 2);
   for (const index of indices) {
@@ -119,7 +116,8 @@ function codesAt({ operations: { observed, produced } }: RegisterSlice, indices:
 /** Returns all operations on the certificate's values, including failed attempts to write them. */
 function related(slice: RegisterSlice, resolved: ResolvedCertificate, codes: IntTable): Operation[] {
   const { observed, produced } = slice.operations;
-  // Whether a cas should have failed depends on every operation that may have changed the value.
+  // If the proof contains a failed cas and a write of its expected value, include every operation, because any of them
+  // may have changed the value and so explain the failure.
   const all = resolved.operations.some((operation) => {
     const expected = refusal(operation) === undefined ? undefined : expectedValue(operation);
     return expected !== undefined && resolved.operations.some((other) => writesValue(other, expected));
@@ -145,7 +143,7 @@ const observedCodes = (
 };
 
 /**
- * Whether no operation outside the proof can have written any of these values before the offending operation returned.
+ * Returns true if only operations in the proof can have written these values before the offending operation returned.
  */
 function hasNoOtherWriters(slice: RegisterSlice, { indices, end }: ProofLocation, values: readonly number[]): boolean {
   const { operations, from, to } = slice;
@@ -270,7 +268,10 @@ const describePrecedence = (early: Operation, late: Operation): string =>
 const formatKey = ({ offender: { key } }: ResolvedCertificate): string =>
   key === null ? '' : ` on key ${showKey(key)}`;
 
-/** Returns the value that identifies an operation's block: the value that it wrote or, failing that, observed. */
+/**
+ * Returns the value that identifies an operation's block: the value that it wrote or, if it wrote nothing, the value
+ * that it observed.
+ */
 const touched = (operation: Operation): Value | undefined => producedValue(operation) ?? observedValue(operation);
 
 const formatValue = (value: Value | undefined): string => showValue(value ?? null);

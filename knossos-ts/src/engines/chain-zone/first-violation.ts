@@ -25,11 +25,11 @@ export class FirstViolation implements Violation {
   readonly #zone: ChainZone;
   readonly #greedy: GreedySearch;
   readonly #prefixes: LogPrefixes;
-  /** The earliest proof so far. */
+  /** The proof of the earliest violation found so far. */
   #proof: Certificate;
   /** The end of the longest prefix that the engine left undecided. */
   #undecidedEnd: number | undefined;
-  /** The explanation of a violation that only the search found. */
+  /** The counterexample, if it came from the fallback search instead of the engine. */
   #searched: Counterexample | undefined;
 
   /** `zone` must have just found the violation. This object reuses `zone` and `greedy` to check prefixes. */
@@ -48,7 +48,8 @@ export class FirstViolation implements Violation {
     if (this.#undecidedEnd !== undefined) this.#searched = yield* this.#searchUntil(this.#undecidedEnd);
     if (this.#searched !== undefined) return;
     if (this.#proof.operations.includes(offender)) this.#proof = { ...this.#proof, offender };
-    // The proof lacks the offending operation if that is a cas that failed after its value was observed.
+    // The offending operation can be missing from the proof. This happens when it is a cas that failed after another
+    // operation had observed the value that it tried to write.
     else this.#searched = yield* explainFirst(...this.#operations(), this.#object(offender));
   }
 
@@ -126,16 +127,19 @@ export class LogPrefixes {
     this.#absences = log.absences;
   }
 
-  /** Returns the end of the prefix whose last completed operation is `operation`. Later returns have larger ends. */
+  /**
+   * Returns a number that identifies the prefix that ends with the return of `operation`. This number is called the end
+   * of the prefix, and it is larger for later returns.
+   */
   endOf(operation: number): number {
     const { operations, from } = this.#slice;
     return (operations.returned[from + operation] as number) * this.#size + operation;
   }
 
   /**
-   * Returns the end of a prefix that is certain to be violated, given a proof that this operation completes. The prefix
-   * may extend past that operation, because the proof can rely on a concurrent operation having no effect, which is
-   * known only once it returns.
+   * Given the offending operation of a proof, returns the end of a prefix that is certain to contain the violation. The
+   * prefix may extend past the return of `offender`: the proof can rely on a concurrent operation having had no effect,
+   * and that is known only once the concurrent operation returns.
    */
   endOfProof(offender: number): number {
     const { operations, from } = this.#slice;
@@ -210,7 +214,7 @@ export class LogPrefixes {
     produced[operation] = left;
   }
 
-  /** Returns the values that an operation without effect would have expected and written. */
+  /** For an operation that had no effect, returns the value that it expected and the value that it tried to write. */
   #attemptOf(operation: number): readonly [expected: number, written: number] {
     const { from, codeOf } = this.#slice;
     const { expected, attempted } = attemptOf(operationAt(this.#slice, from + operation));

@@ -10,17 +10,17 @@ import { noValue, ValueCodes } from '../../intake/value-codes.ts';
 
 /** How an operation constrains the order. */
 export const Kind = {
-  /** Took effect: it wrote `produced`, after observing `observed` if that is set. */
+  /** Took effect and wrote `produced`. If `observed` is set, the operation also observed that value first. */
   mutator: 0,
-  /** Observed `observed` and changed nothing. For a failed cas, `produced` is the value that it would have written. */
+  /** Saw the value `observed` and changed nothing. For a failed cas, `produced` is the value that it tried to write. */
   observer: 1,
   /** Indeterminate. If it took effect, it behaves like a mutator. */
   info: 2,
-  /** No constraint: it failed, or the result of a read is unknown. */
+  /** Imposes no constraint, because the operation failed or is a read with an unknown result. */
   dropped: 3,
-  /** Observed some value other than `observed`. */
+  /** Shows only that the register did not hold the value `observed`. */
   absence: 4,
-  /** A cas that failed although it reported its expected value. */
+  /** A cas that failed, although the current value that it reported equals its expected value. */
   contradiction: 5,
   /** Not an operation of this register, or malformed. The data type reports the reason. */
   foreign: 6,

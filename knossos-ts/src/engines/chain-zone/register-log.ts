@@ -24,7 +24,7 @@ export class RegisterLog {
   from = 0;
   /** The number of values. */
   values = 0;
-  /** The number of the initial value. */
+  /** The number that identifies the initial value. */
   readonly initial: number = 0;
   called: Int32Array = new Int32Array(0);
   returned: Int32Array = new Int32Array(0);
@@ -32,7 +32,7 @@ export class RegisterLog {
   observed: Int32Array = new Int32Array(0);
   /** The value that the operation wrote, or `absent`. */
   produced: Int32Array = new Int32Array(0);
-  /** The code of each value, if it came from the columns. */
+  /** Maps the number of each value to its code in the columns. */
   codes: Int32Array = new Int32Array(0);
   /** The column indices of the operations that observed only the absence of a value. */
   absences: number[] = [];
@@ -79,14 +79,17 @@ export class RegisterLog {
     }
   }
 
-  /** The number of the value with this code. Creates one if necessary. */
+  /** Returns the number that identifies the value with this code. Assigns a new number if the code is new. */
   numberOf(code: number): number {
     const number = this.#table.numberOf(code);
     if (number === this.values) this.addValue(code);
     return number;
   }
 
-  /** Adds an unobserved value and returns its number. `numberOf` will not find it. */
+  /**
+   * Assigns a new number to a value, even if its code already has one. This makes an unobserved duplicate unique.
+   * `numberOf` does not return numbers that were assigned only by this method.
+   */
   addValue(code: number): number {
     if (this.values === this.codes.length) this.codes = larger(this.codes, this.values * 2 + 16);
     this.codes[this.values] = code;

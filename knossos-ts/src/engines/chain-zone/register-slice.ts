@@ -89,7 +89,7 @@ export function groupColumns(
 
 // Converts the operations of one register, from any source, to columns.
 
-/** Also returns the code of the initial value of the data type. */
+/** Returns the operations as a slice of columns, along with the code of the data type's initial value. */
 export function toRegisterSlice(
   dataType: DataType<Value>,
   functions: RegisterFunctions,
@@ -120,7 +120,7 @@ export function toRegisterSlice(
   };
 }
 
-/** Equal positions get equal ranks. */
+/** Maps each position to its rank in ascending order. Equal positions get the same rank. */
 function ranksOf(positions: readonly number[]): Map<number, number> {
   const sorted = Float64Array.from(new Set(positions)).toSorted();
   return new Map(Array.from(sorted, (position, rank) => [position, rank]));

@@ -9,7 +9,9 @@ import type { RegisterViolation } from './chain-zone.ts';
 
 export interface Proof {
   readonly kind: RegisterViolation['kind'];
-  /** Cut cas operations appear here as writes. */
+  /**
+   * The operations of the proof. A cas at which the chain was cut off (see `Certificate.cut`) appears here as a write.
+   */
   readonly operations: readonly Operation[];
   /** See `Certificate.pivots`. Undefined stands for the initial write. */
   readonly pivots: readonly (Operation | undefined)[];
@@ -119,7 +121,9 @@ class Blocks {
     return seen !== undefined && valueKey(seen) !== this.initialRoot && this.sourceOf(operation) === undefined;
   }
 
-  /** Yields the operation and then follows reads-from down to a blind write or the initial value. */
+  /**
+   * Yields the operation, then the writer of the value that it observed, and so on back to the start of the cas chain.
+   */
   *#downFrom(operation: Operation): Generator<Operation> {
     const seen = new Set<Operation>();
     let at: Operation | undefined = operation;
@@ -139,7 +143,7 @@ class Blocks {
     return made === undefined ? undefined : valueKey(made);
   }
 
-  /** Whether `one` must precede `other` because it is on a lower level of the same block. */
+  /** Whether `one` must precede `other` because it comes earlier in the same cas chain. */
   isBelow(one: Operation, other: Operation): boolean {
     const [level, isRead] = levelOf(one);
     let steps = 0;

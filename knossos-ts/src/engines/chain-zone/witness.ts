@@ -1,7 +1,7 @@
 /**
- * Builds a linearization of a history without violations: block by block, and level by level within each block. The
- * initial block comes first. If two blocks have the same linearization point, a backward block precedes a forward
- * block.
+ * Builds a linearization of a history without violations. It lists the blocks one after another, and the operations of
+ * each block in the order of its cas chain. The block of the initial value comes first. If two blocks have the same
+ * linearization point, a block with a backward zone precedes a block with a forward zone (see chain-zone.ts).
  */
 import type { ChainZone } from './chain-zone.ts';
 import type { GroupedColumns } from './register-slice.ts';
@@ -45,7 +45,9 @@ function blocksInOrder({ zones }: ChainZone): Float64Array {
   return keys.toSorted().map((key) => key % size);
 }
 
-/** The reads of value v are `reads` from `starts[v]` to `starts[v + 1]`. */
+/**
+ * Groups the reads by value. The reads of value v are `reads[starts[v]]` up to, but excluding, `reads[starts[v + 1]]`.
+ */
 function readsByValue({ log, effective }: ChainZone): { readonly starts: Int32Array; readonly reads: Int32Array } {
   const isRead = (operation: number): boolean =>
     effective[operation] === 1 && log.produced[operation] === absent && log.observed[operation] !== absent;
@@ -69,14 +71,15 @@ function readsByValue({ log, effective }: ChainZone): { readonly starts: Int32Ar
   return { starts, reads };
 }
 
-// Inserts absences into a witness for the other operations. An absence is an operation that observed only that the
-// register did not hold a certain value. Each goes into the first gap that real time allows and in which the register
-// holds a different value. If all of them fit, the history is linearizable. Otherwise the result is undecided, because
-// a different witness might fit them.
+// Inserts absences into a witness (a legal order) of the other operations. An absence is an operation that observed
+// only that the register did not hold a certain value. A gap is a place before, between or after the operations of the
+// witness. Each absence goes into the first gap that real time allows and in which the register holds a different
+// value. If all absences fit, the history is linearizable. Otherwise the result is undecided, because they might fit
+// into a different witness.
 
 export interface Placed {
   readonly index: number;
-  /** The number of witness operations that precede it. */
+  /** The number of operations in the witness that precede the absence. */
   readonly gap: number;
 }
 
@@ -124,7 +127,7 @@ export function placeAbsences(
 
 interface Ranked {
   readonly operation: number;
-  /** Its index in the witness. */
+  /** The index of the operation in the witness. */
   readonly rank: number;
 }
 
@@ -152,7 +155,10 @@ function statesOf(
   return { codeAt: (gap) => codes[gap] as number, endOf: (gap) => ends[gap] as number };
 }
 
-/** Returns a function that maps a position to the last gap before all operations called after it. */
+/**
+ * Returns a function that maps a history position to the last gap that still precedes every operation called after that
+ * position.
+ */
 function earliestGapByCall({ log }: ChainZone, witness: Int32Array): (position: number) => number {
   const byCall = rankedBy(witness, (operation) => log.called[operation] as number);
   const first = new Int32Array(byCall.length + 1).fill(witness.length);

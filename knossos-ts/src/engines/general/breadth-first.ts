@@ -1,9 +1,9 @@
 /**
  * A breadth-first search over return events that advances all configurations together (Lowe, "Testing for
  * linearizability", 2017, and Knossos's `linear`). It visits more configurations than a depth-first search that rarely
- * backtracks. However, it prunes dominated configurations at each event before advancing any, so it never explores a
- * subtree first with many indeterminate operations used and again with fewer. That pays off for histories that are
- * illegal or have few legal orders.
+ * backtracks. In exchange, it prunes the dominated configurations at each event before it advances any of them. A
+ * depth-first search may explore the same subtree twice, the second time with fewer indeterminate operations used; this
+ * search never does. That pays off for histories that are illegal or have few legal orders.
  */
 import type { Operation } from '../../history/operation.ts';
 import type { Reached, Search, SearchResult } from '../resumable-search.ts';
@@ -67,8 +67,8 @@ export class BreadthFirst implements Search {
       if (next >= 0) this.#next.push(next);
       return;
     }
-    // Intermediate configurations get their own level, because they are not comparable with those that arrive at the
-    // event.
+    // Configurations that are reached while expanding an event cannot be compared with the configurations that arrive
+    // at the event, so they are stored under a separate level.
     this.#expansion = new Expansion(moves, event, levelOf(event) + 1, configuration, this.#marks);
   }
 

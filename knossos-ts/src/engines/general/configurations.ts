@@ -29,14 +29,15 @@ export interface Candidate {
   readonly free: Int32Array;
   readonly seen: Int32Array;
   /**
-   * The state before the last operation, as long as no operation has depended on the last operation's effect. Once one
-   * has, this is `busy`. It is `hiding` if none has but the last operation freed others, which any blind operation in
-   * its position would also have done.
+   * Tracks whether the last linearized operation has been needed so far. If no operation has depended on its effect,
+   * this is the state before that operation. Otherwise it is `busy`. The special value `hiding` means that the last
+   * operation is indeterminate and has served only to free other operations (rule R6), as any other blind operation
+   * would have done.
    */
   idle: number;
   /**
-   * The previous configuration and the step from it: an operation index, -1 - class for an indeterminate operation, or
-   * `noStep`.
+   * `parent` is the previous configuration, and `via` is the step that led from there to this one. A step is the index
+   * of an operation, `-1 - c` for an indeterminate operation of class c, or `noStep`.
    */
   parent: number;
   via: number;
@@ -69,7 +70,10 @@ export class Configurations {
   #heads = new Int32Array(64);
   #lists = 0;
 
-  /** `absorbs` must be set if configurations can have free operations, which requires a blind operation or a window. */
+  /**
+   * Set `absorbs` if configurations can have free operations (rule R6). That is the case if the history has a blind
+   * operation, or if the search covers only a window of the history.
+   */
   constructor(
     widths: { readonly mutators: number; readonly readers: number },
     absorbs: boolean,
@@ -182,7 +186,7 @@ export class Configurations {
   }
 
   #write({ state, used, idle, parent, via, done, free, seen }: Candidate, level: number, next: number): number {
-    // 0 means none, so numbers start at 1.
+    // Configurations are numbered from 1, because 0 stands for no configuration.
     const number = ++this.#size;
     this.#ensureCapacity(number);
     const chunk = this.#chunks[number >>> chunkBits] as Int32Array;
@@ -232,7 +236,8 @@ export class Configurations {
         continue;
       }
       const [myFree, yourFree] = [chunk[at + mutators + word] as number, free[word] as number];
-      // The other configuration may differ in operations that are free here. The rest must agree.
+      // A configuration can dominate another only if the two agree on every mutator that is not free in the dominating
+      // one.
       if ((((mine ^ yours) | yourFree) & ~myFree) !== 0) better = false;
       if ((((mine ^ yours) | myFree) & ~yourFree) !== 0) worse = false;
     }

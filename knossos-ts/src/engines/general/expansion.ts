@@ -16,8 +16,8 @@ export const none = 0;
 export const later = -1;
 
 /**
- * Flags for the kinds of operation that have been tried for an effect: one that must still be linearized, or a free
- * one.
+ * Flags that record which operations with a given effect have been tried: `owed` for an operation that must still be
+ * linearized, and `free` for an operation that may be skipped (rule R6).
  */
 const owed = 1;
 const free = 2;
@@ -25,7 +25,9 @@ const free = 2;
 export class Expansion {
   readonly #moves: Moves;
   readonly #event: number;
-  /** The level on which intermediate configurations are compared. */
+  /**
+   * The level under which intermediate configurations are stored. Only configurations with the same level are compared.
+   */
   readonly #level: number;
   readonly #returning: number;
   readonly #readOnly: boolean;
@@ -40,12 +42,14 @@ export class Expansion {
   #at = 0;
   /** Whether the returning operation was tried right after the current configuration. */
   #tried = false;
-  /** The next alternative to try: first the pending mutators, then the classes. */
+  /**
+   * The next alternative to try. The pending mutators are numbered first, then the classes of indeterminate operations.
+   */
   #option = 0;
 
   /**
-   * `start` must be loaded and at this event, with the returning operation not yet linearized. The timeline must be at
-   * this event, here and whenever `next` is called. `marks` must be all zero.
+   * The configuration `start` must be loaded into `moves` and be at `event`, with the returning operation not yet
+   * linearized. The timeline must be at `event` too, both now and whenever `next` is called. `marks` must be all zero.
    */
   constructor(moves: Moves, event: number, level: number, start: number, marks: Uint8Array) {
     const { returns, readOnly } = moves.timeline.plan;
@@ -55,8 +59,8 @@ export class Expansion {
     this.#returning = returns[event] as number;
     this.#readOnly = readOnly[this.#returning] === 1;
     this.#marks = marks;
-    // A free operation can be skipped. The search also tries to linearize it, because another operation may need its
-    // state.
+    // A free operation may be skipped. The search also tries to linearize it, because another operation may need the
+    // state that it produces.
     if (!this.#readOnly && moves.isFree(this.#returning)) this.#find(moves.pass(start, event, this.#returning));
     if (this.#canBeEnabled()) this.#queue = [start];
     else if (!this.#readOnly) this.#return(start);
@@ -88,9 +92,9 @@ export class Expansion {
   }
 
   /**
-   * Pruning: if mutators overwrite the state, the mutator directly before the returning operation must leave the state
-   * that it needs. If no remaining mutator does, no sequence of them will. Without this check, a stale read would make
-   * the search try every subset of the pending operations.
+   * Returns false if no remaining mutator produces a state in which the returning operation is legal. If mutators
+   * overwrite the state, only the last mutator of a sequence matters, so no sequence of mutators can help either.
+   * Without this check, a stale read would make the search try every subset of the pending operations.
    */
   #canBeEnabled(): boolean {
     const { timeline, states, meter, used, from } = this.#moves;
@@ -145,8 +149,9 @@ export class Expansion {
   }
 
   /**
-   * Symmetry reduction: of pending operations with the same effect, only the first to return is tried, because they are
-   * interchangeable (rule R7). A free operation does not stand in for one that must be linearized.
+   * Whether the operation need not be tried. Pending operations with the same effect are interchangeable, so only the
+   * first of them to return is tried (rule R7). The exception is that an operation that must be linearized is still
+   * tried after a free operation with the same effect.
    */
   #isRedundant(operation: number): boolean {
     if (this.#moves.isDone(operation)) return true;
@@ -161,7 +166,8 @@ export class Expansion {
   #tryClass(current: number, kind: number): void {
     const { timeline, used, meter, from } = this.#moves;
     const { effectOf, classes } = timeline.plan;
-    // A pending operation has the same effect. Prefer it, because it can only be used until it returns.
+    // Skip the class if a pending operation has the same effect. The pending operation is the better choice, because it
+    // can be used only until it returns, whereas an indeterminate operation stays available.
     if (this.#marks[effectOf[classes[kind]?.[0] as number] as number] !== 0) return;
     meter.work += used.length(from.used) >>> 3;
     if ((timeline.available[kind] as number) > used.times(from.used, kind)) this.#reach(current, -1 - kind);

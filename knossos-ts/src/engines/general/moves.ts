@@ -2,22 +2,26 @@
  * The transitions between the configurations of a search. Each move reads `from` and writes `to`. Both are allocated
  * once, so moves do not allocate.
  *
- * Every move is a step of a legal order, so the search cannot invent an order. The pruning rules cannot lose one
- * either: for every legal order, some configuration at each event can continue as that order does.
+ * A mutator is an operation that may change the state. It is total if it is legal in every state, and blind if its
+ * outcome also does not depend on the previous state, as with a write (see `DataType`).
  *
- * - R1, eager reads. A read-only operation is linearized as soon as the state allows. It changes no state, and moving
- *   it earlier within its interval respects real time.
+ * Every move is a legal step, so any order that the search finds is legal. The pruning rules below never make it miss a
+ * legal history: for every legal order, some configuration at each event can continue as that order does.
+ *
+ * - R1, eager reads. A read-only operation is linearized as soon as the state allows. This is safe because it changes
+ *   no state, and moving it earlier within its interval respects real time.
  * - R2, lazy mutators. A mutator is linearized only when a return requires it, after any sequence of other pending
- *   mutators. Every legal order can be cut into such sequences at its returning operations.
+ *   mutators. Every legal order can be split into such sequences, each of which ends with a returning operation.
  * - R3, classes. Indeterminate operations never return, so those with the same effect are interchangeable once they are
- *   invoked. The search only counts them.
- * - R4, dominance. A configuration is dropped if another has all of its continuations (see configurations.ts).
- * - R5, no useless indeterminate operations. If mutators overwrite, an indeterminate operation is dropped when nothing
- *   depends on its state before the next mutator, which has the same effect without it. An operation that freed others
- *   (R6) is kept.
- * - R6, hiding. A pending total operation may have taken effect unobserved directly before a blind one. After a blind
- *   operation, all such operations are therefore free: they may still be linearized, but need not be. When a free
- *   operation returns, the search tries both.
+ *   invoked. They form a class, and the search only counts how many members of each class it has used.
+ * - R4, dominance. A configuration is dropped if another configuration allows all of its continuations (see
+ *   configurations.ts).
+ * - R5, no useless indeterminate operations. If mutators overwrite the state, an indeterminate operation is not used
+ *   when no operation observes the state that it produces and the next mutator would be legal without it. It is still
+ *   used if it freed other operations (R6).
+ * - R6, hiding. A pending total operation may have taken effect directly before a blind operation, which then hid its
+ *   effect. After a blind operation, all pending total operations are therefore free: they may still be linearized, but
+ *   need not be. When a free operation returns, the search tries both linearizing and skipping it.
  * - R7, symmetry. Of two pending operations with the same effect, the first to return is linearized first. They can be
  *   swapped in any legal order, because each is pending at both positions.
  * - R8, unread states. An operation that leads to a state that no read can observe is delayed until it returns or a
@@ -123,10 +127,12 @@ export class Moves {
   }
 
   /**
-   * Builds `to` by linearizing a mutator. `via` is the operation, or -1 - class. Returns false if the move is illegal
-   * or pruned. A move is pruned if it makes the previous operation pointless, because nothing has depended on that
-   * operation's effect. This applies to an indeterminate operation if mutators overwrite (rule R5), and to a total
-   * operation followed by a blind one, which would free it anyway (rule R6).
+   * Builds `to` by linearizing a mutator. `via` is the index of the operation, or `-1 - c` for an indeterminate
+   * operation of class c. Returns false if the move is illegal or pruned.
+   *
+   * A move is pruned if it would overwrite the effect of the previous operation before anything has depended on that
+   * effect. There are two such cases: the previous operation is indeterminate and mutators overwrite the state (rule
+   * R5), or the previous operation is total and this one is blind, so this move would have freed it anyway (rule R6).
    */
   tryMove(via: number): boolean {
     const { from, states, used } = this;
@@ -243,7 +249,10 @@ export class Moves {
   }
 }
 
-/** The level on which configurations that arrive at an event are compared. */
+/**
+ * Returns the level of the configurations that arrive at an event. Only configurations with the same level are compared
+ * for dominance.
+ */
 export const levelOf = (event: number): number => 2 * event;
 
 const has = (set: Int32Array, slot: number): boolean => ((set[slot >>> 5] as number) & (1 << slot)) !== 0;

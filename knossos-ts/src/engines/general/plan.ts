@@ -14,8 +14,8 @@ export interface Plan {
   readonly lookahead: Lookahead<unknown> | undefined;
   readonly readOnly: Uint8Array;
   /**
-   * The effect of each operation. Operations share an effect if they behave the same in every state, or if no operation
-   * observes the difference.
+   * The number of each operation's effect. Two operations have the same effect if they behave the same in every state,
+   * or if no operation in the history can tell them apart.
    */
   readonly effectOf: Int32Array;
   /** For each effect, a representative operation and whether it is total and blind (see `DataType`). */
@@ -28,7 +28,10 @@ export interface Plan {
   readonly returns: Int32Array;
   /** The return event of each operation. Operations that never return get a number beyond the last event. */
   readonly returnOf: Int32Array;
-  /** The calls between return events e - 1 and e are those from callsBefore[e] to callsBefore[e + 1]. */
+  /**
+   * Offsets into `calls`. The calls between return events e - 1 and e have the indices from `callsBefore[e]` up to, but
+   * excluding, `callsBefore[e + 1]`.
+   */
   readonly callsBefore: Int32Array;
   /** The slot of each operation that returns. Read-only operations and mutators have separate slots. */
   readonly slotOf: Int32Array;
@@ -164,7 +167,10 @@ function classify(
   return { classOf, classes };
 }
 
-/** At the same position calls come before returns, because equal positions are concurrent. */
+/**
+ * Merges the calls into the sequence of returns. A call and a return at the same position count as concurrent, so the
+ * call is placed first.
+ */
 function mergeCalls(
   calls: Int32Array,
   called: Float64Array,

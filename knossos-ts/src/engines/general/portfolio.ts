@@ -73,8 +73,8 @@ export class PortfolioSearch implements Search {
   }
 
   /**
-   * Reports the violation at the last return. With lookahead, the operation that ruled out a state may come after the
-   * point where the search got stuck.
+   * Returns a violation that names the last operation to return. The point where the search got stuck cannot be used,
+   * because lookahead may have ruled out a state on account of a later operation.
    */
   #violationAtEnd(): SearchResult {
     const { returns, operations } = this.#plan;

@@ -20,7 +20,9 @@ export class States {
   readonly #sizes: number[] = [];
   readonly #numbers = new Map<ValueKey, number>();
   readonly #after = new PairMap();
-  /** The state that each effect leaves, if mutators overwrite. -1 until it is computed. */
+  /**
+   * The state that each effect produces, for data types whose mutators overwrite the state. -1 until it is computed.
+   */
   readonly #left: Int32Array;
   readonly initial: number;
 

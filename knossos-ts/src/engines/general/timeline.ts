@@ -1,6 +1,6 @@
 /**
- * The operations that are pending at the current return event of a search. Moving forward or back costs as much as the
- * calls between two returns, and nothing is copied per event.
+ * Tracks the operations that are pending at the current return event of a search. The cost of moving one event forward
+ * or back is proportional to the number of calls between the two events. Nothing is copied per event.
  */
 import type { Plan } from './plan.ts';
 
@@ -31,7 +31,7 @@ export class Timeline {
     this.#call(event + 1);
   }
 
-  /** Moves from the event after `event` back to it. */
+  /** Undoes `forward(event)`. */
   back(event: number): void {
     const { calls, callsBefore, classOf, returns } = this.plan;
     const from = callsBefore[event + 1] as number;

@@ -1,7 +1,7 @@
 /**
- * Records how many operations an order uses from each class of indeterminate operations. An order uses few of the many
- * classes, so this is a short list of (class, count) pairs, sorted by class. Lists are interned, so equal lists have
- * the same number.
+ * Records how many operations a linearization has used from each class of indeterminate operations. A linearization
+ * typically uses few of the classes, so the counts are stored as a short list of (class, count) pairs, sorted by class.
+ * Lists are interned, so equal lists are identified by the same number.
  */
 export class UsedClasses {
   readonly #lists: (readonly number[])[] = [[]];
@@ -41,7 +41,7 @@ export class UsedClasses {
     return number;
   }
 
-  /** Whether `one` uses no class more often than `other`. */
+  /** Whether, for every class, the count in `one` is at most the count in `other`. */
   atMost(one: number, other: number): boolean {
     if (one === other || one === 0) return true;
     const few = this.#lists[one] as readonly number[];

@@ -1,7 +1,8 @@
 /**
- * Reconstructs the linearization that leads to a configuration. The path of configurations records only the choices.
- * Replaying it adds the read-only operations, each as early as possible, and the freed operations that were never used,
- * each directly before the blind operation that hid it.
+ * Reconstructs the linearization that leads to a configuration. The path of configurations records only the search's
+ * choices, so replaying it must add two kinds of operation. Each read-only operation is added as early as possible.
+ * Each operation that was freed (rule R6 in moves.ts) but never linearized is added directly before the blind operation
+ * that hid its effect.
  */
 import type { Operation } from '../../history/operation.ts';
 import { noStep } from './configurations.ts';
@@ -25,7 +26,9 @@ export function reconstructOrder(end: number, moves: Moves, work: number): Opera
   return replay.order().map((operation) => timeline.plan.operations[operation] as Operation);
 }
 
-/** An operation in the order, and the operations that it hides, which come before it. */
+/**
+ * An operation in the order. `hidden` lists the operations that go directly before it and whose effects it overwrites.
+ */
 interface Entry {
   readonly operation: number;
   hidden: number[] | undefined;
@@ -95,7 +98,10 @@ class Replay {
     return this.#entries.flatMap(({ operation, hidden = [] }) => [...hidden, operation]);
   }
 
-  /** An operation that was freed but not linearized by the time it returns is hidden. */
+  /**
+   * Handles the return of an operation. If the operation was freed but never linearized, places it directly before the
+   * blind operation that freed it.
+   */
   #return(operation: number): void {
     const entry = this.#open.get(operation);
     this.#open.delete(operation);

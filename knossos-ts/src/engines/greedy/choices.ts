@@ -1,7 +1,8 @@
 /**
- * Generates the choices at the return of an operation that is not linearized yet: linearize it now, treat it as hidden
- * by a later write, or linearize another operation first. Likely choices come first. Every choice keeps the order
- * legal, so omitting some only lowers the chance of finding an order.
+ * Generates the choices that the search has when an operation returns before it has been linearized: linearize it now,
+ * treat it as hidden (overwritten before anything observed it), or linearize another operation first. Likely choices
+ * come first. Every choice keeps the order legal, so omitting a choice can only make the search miss an order, never
+ * accept an illegal one.
  */
 import { larger } from '../../intake/columns.ts';
 import { absent } from '../chain-zone/register-log.ts';
@@ -12,7 +13,7 @@ import type { Linearization } from './linearization.ts';
  * below -1 encodes a class of indeterminate operations (see `kindOf`).
  */
 export const hiding: number = -1;
-/** There is no obvious choice, so the caller must try `all`. */
+/** Returned by `first` if there is no obvious choice. The caller must then call `all`. */
 export const unclear: number = -(2 ** 31);
 
 export const kindOf = (choice: number): number => -2 - choice;
@@ -69,7 +70,8 @@ export class Choices {
   }
 
   /**
-   * Whether linearizing the operation first can help. A write that no operation observes can be hidden later instead.
+   * Whether it can help to linearize `operation` before the returning operation. It does not help for a write whose
+   * value no operation needs, because such a write can be hidden later.
    */
   #isUseful(operation: number, wanted: number): boolean {
     const { log, value } = this.#linearization;
@@ -137,7 +139,7 @@ export class Choices {
     }
   }
 
-  /** Adds the classes that write a value that another operation needs, except the wanted one. */
+  /** Adds the classes of indeterminate operations that write a value other than `wanted` that some operation needs. */
   #pushOtherClasses(wanted: number): void {
     const { classes, value } = this.#linearization;
     this.#linearization.inspected += classes.members.length;

@@ -208,7 +208,7 @@ export class EventList {
     let moves = 0;
     for (let operation = 0; operation < size; operation++) {
       const call = called[operation] as number;
-      // At the same position calls come before returns, because equal positions are concurrent.
+      // A call and a return at the same position count as concurrent, so the call is placed first.
       while (head < tail && (returned[open[head] as number] as number) < call) {
         events[length++] = (open[head++] as number) * 2 + 1;
       }

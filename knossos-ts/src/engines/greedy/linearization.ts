@@ -112,7 +112,7 @@ export class Linearization {
     return this.log.observed[operation] === absent && this.blind >= (this.#called[operation] as number);
   }
 
-  /** Whether it is the only pending operation and there are no indeterminate operations to consider. */
+  /** Whether `operation` is the only pending operation and there are no indeterminate operations to consider. */
   isAlone(operation: number): boolean {
     const { pending, classes } = this;
     return (

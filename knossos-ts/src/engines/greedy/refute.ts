@@ -1,4 +1,7 @@
-/** Tries to prove a violation at the point where the greedy search got stuck, which saves the general search. */
+/**
+ * Tries to prove a violation at the point where the greedy search got stuck. If that succeeds, the general search does
+ * not have to run.
+ */
 import { coreProof } from '../../explain/core.ts';
 import { explainProof } from '../../explain/explain.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -10,9 +13,9 @@ import type { Violation } from '../judgement.ts';
 const perPiece = 5_000;
 
 /**
- * `at` is the index of the operation at whose return the greedy search got stuck. All earlier returns have a legal
- * order, so if this prefix has none, that operation is the first impossible one. Returns undefined if no proof is
- * found.
+ * Returns a counterexample for the operation at index `at`, or undefined if no proof is found. The greedy search got
+ * stuck at this operation's return, so the operations that returned earlier have a legal order. If the history up to
+ * this return has no legal order, this operation is therefore the first impossible one.
  */
 export function* refute(slice: RegisterSlice, at: number): Generator<void, Violation | undefined> {
   const { dataType, key, from, to } = slice;

@@ -24,7 +24,8 @@ export function explainListViolation(slice: ListSlice, found: ListViolation): Co
   const subject = byNumber.get(offender) as Operation;
   const proof = truncateProof(slice.dataType, operations, subject);
   const isFew = operations.length <= bruteForceLimit;
-  // If appends are omitted, another read may look impossible within this excerpt.
+  // If the excerpt omits some appends, a different read may wrongly appear impossible in it, so such an excerpt is
+  // analyzed differently.
   const {
     found: _,
     alternatives,
@@ -106,8 +107,8 @@ function selectOperations({ history, initial }: ListSlice, violation: ListViolat
 }
 
 /**
- * The maximum number of concurrent appends to show. More, which is typical of indeterminate appends, have too many
- * orders to list.
+ * The maximum number of concurrent appends to show. Larger groups, which are typical of indeterminate appends, have too
+ * many possible orders to list.
  */
 const maxConcurrentAppends = 5;
 

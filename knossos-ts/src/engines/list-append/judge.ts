@@ -87,7 +87,8 @@ export class ListPrefixes {
   }
 
   /**
-   * Returns the end of the prefix whose last completed operation is `members[index]`. Later returns have larger ends.
+   * Returns a number that identifies the prefix that ends with the return of `members[index]`. This number is called
+   * the end of the prefix, and it is larger for later returns.
    */
   endOf(index: number): number {
     const { returned, members } = this.#history;

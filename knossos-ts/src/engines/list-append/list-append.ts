@@ -2,11 +2,12 @@
  * Checks whether the history of one list is linearizable, provided that each element is appended once. The time is
  * linear in the number of operations and the length of the reads.
  *
- * The idea is Elle's (Kingsbury & Alvaro 2020): the longest read reveals the order of all observed appends, and every
- * other read must be a prefix of it. This assigns each operation a level. The p-th append is below the reads of p
- * elements, which are below the next append. Unobserved appends are above everything else, and indeterminate ones among
- * them need not have taken effect. The levels form a legal order unless an operation returned before an operation on a
- * lower level was called.
+ * The idea comes from Elle (Kingsbury & Alvaro 2020): the longest read reveals the order of all observed appends, and
+ * every other read must be a prefix of it. This gives each operation a level, which is its place in the only possible
+ * order. From lowest to highest, the levels are the reads of the initial list, the first append, the reads that end
+ * with its element, the second append, and so on. Appends that were never observed are on the highest level, and may be
+ * left out if they are indeterminate. The levels form a legal order unless an operation returned before an operation on
+ * a lower level was called.
  */
 import { IntTable, none } from '../../intake/int-table.ts';
 import { ListKind, type ListColumns } from './list-columns.ts';
@@ -29,7 +30,7 @@ export type ListFinding =
   /** An element was appended twice, or an operation is not supported. */
   | { readonly kind: 'undecided' };
 
-/** The appends, from the lowest level up. */
+/** The appends, in the order in which they must have taken effect. */
 export interface Levels {
   /** The append of each element of the longest read, or -1 for an initial element. */
   readonly appends: Int32Array;
@@ -138,7 +139,10 @@ function assignLevels(
   return { appends, unseen: Array.from(members.filter(isUnseen)) };
 }
 
-/** Checks the levels from the bottom up. No operation may return before an operation on a lower level is called. */
+/**
+ * Checks the levels from lowest to highest. It is a violation if an operation returned before an operation on a lower
+ * level was called.
+ */
 function* sweep(
   history: ListHistory,
   { appends, unseen }: Levels,
@@ -208,10 +212,12 @@ export type ListViolation =
   | { readonly kind: 'duplicate'; readonly read: number; readonly at: number }
   /** Neither of two reads is a prefix of the other: they differ at this index. */
   | { readonly kind: 'incompatible'; readonly read: number; readonly longest: number; readonly at: number }
-  /** `early` returned before `late` was called, but is on a higher level. `longest` establishes the levels. */
+  /**
+   * `early` returned before `late` was called, but the read `longest` shows that `late` must have taken effect first.
+   */
   | { readonly kind: 'order'; readonly late: number; readonly early: number; readonly longest: number };
 
-/** Returns the read that completes a violation: the last to return among the reads involved. */
+/** Returns the offending read, which is the last to return among the reads involved in the violation. */
 export function findOffendingRead({ columns, returned }: ListHistory, violation: ListViolation): number {
   if (violation.kind !== 'incompatible' && violation.kind !== 'order') return violation.read;
   const isRead = (operation: number): boolean => columns.kind.cells[operation] === ListKind.read;

@@ -11,7 +11,7 @@ export const ListKind = {
   read: 1,
   /** An indeterminate append. */
   info: 2,
-  /** It failed, or the result of the read is unknown. */
+  /** An operation that failed, or a read whose result is unknown. */
   dropped: 3,
   /** Not an operation of a single list, or malformed. */
   foreign: 4,

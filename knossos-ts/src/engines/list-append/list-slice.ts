@@ -1,4 +1,4 @@
-/** The input of the list engine, and its violations in terms of operations. */
+/** Defines the input of the list engine, and resolves the operation numbers in a violation to operations. */
 import type { DataType, Words } from '../../data-types/data-type.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import type { ListHistory, ListViolation } from './list-append.ts';

@@ -53,8 +53,8 @@ export class Refutation implements Violation {
     const known = operations.find(({ id }) => id === this.#found.impossible);
     const refute = (some: readonly Operation[]): Generator<void, Operation | undefined> => this.#findOffender(some);
     const last = yield* firstImpossible(this.#dataType, operations, { to: known }, { refute });
-    // Rebuild an unverified proof even if the offending operation is unchanged, because it may need results that
-    // arrived later.
+    // If the proof is unverified, rebuild it even for the same offending operation, because verification may need
+    // results that arrived later.
     if (last === undefined || (last === known && this.#found.verified)) return;
     const found = yield* findViolatedKey(this.#dataType, this.#initial, knownAt(last, operations));
     this.#found = found?.impossible === last.id ? found : yield* explainFirst(this.#dataType, key, operations, last);

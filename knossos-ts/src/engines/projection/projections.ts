@@ -44,7 +44,10 @@ export function projectByKey(history: readonly Operation[], project: Projector):
 const partsOn = (key: Value, transaction: Operation): readonly Micro[] =>
   microsOf(transaction).filter((micro) => valueKey(micro.key) === valueKey(key));
 
-/** Keeps the last write and a read that precedes all writes. If there are both, they form a cas. */
+/**
+ * Reduces a transaction's micro-operations on a key to one register operation. Only the last write and a read that
+ * precedes all writes matter. If the transaction has both, they become a cas.
+ */
 export const asRegister: Projector = (micros, isOk) => {
   if (micros.some(({ f }) => f === 'append')) return undefined;
   const [first] = micros;
