@@ -28,7 +28,7 @@ export function* tryGuessedOrder(
     const next = lookahead?.after?.(state, operation) ?? dataType.step(state, operation);
     if (next instanceof Rejection) return undefined;
     // Lookahead may represent several possible states at once. That happens only after an indeterminate operation,
-    // whose result was not observed, so pick the simplest state there.
+    // whose result was not observed, so simplify the state only there.
     state = operation.type === 'info' ? (lookahead?.simplest?.(next) ?? next) : next;
     yield workPerStep;
   }
