@@ -137,7 +137,7 @@ export interface StalenessReport {
   readonly undecided: number;
   /** For each read, the number of newer writes that had completed when the read was invoked. */
   readonly writes: Distribution;
-  /** For each read, how long before its invocation the first of those writes completed, in nanoseconds. */
+  /** For each read, the nanoseconds from the completion of the first newer write to the read's invocation. */
   readonly age: Distribution;
   readonly delta: DeltaReport;
 }

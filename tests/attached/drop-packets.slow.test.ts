@@ -18,7 +18,7 @@ const withConnection = `
   });`;
 
 /**
- * Runs a command in which `$cut` is the script. A fake `ping` makes the peer send data while the script is watching.
+ * Runs a shell command with `$cut` set to the path of drop-packets.sh. A fake `ping` makes the peer send data while the script is watching.
  */
 async function run(command: string, tools: { readonly [name: string]: string } = {}) {
   using place = new TempProject();
