@@ -1,14 +1,16 @@
 /**
- * Tries the order that the data type guesses. If the guess is legal, no search is needed. If it is not, little time is
- * lost.
+ * Checks the order that the data type proposes (`DataType.guess`). A legal guess makes the search unnecessary, and a
+ * wrong guess costs little time.
  */
 import type { Operation } from '../history/operation.ts';
 import { Rejection, type DataType, type Lookahead } from '../data-types/data-type.ts';
 
-/** The maximum number of operations. Guessing for more would exceed one time slice. */
+/** The size limit for guessing, in operations. For a longer history, the guess would exceed one time slice. */
 const maxOperations = 200_000;
 
-/** The work charged per step, in the units of the search. Some steps copy a large state. */
+/**
+ * The work charged per step, in the units of the search's `Meter`. It is above 1 because some steps copy a large state.
+ */
 const workPerStep = 10;
 
 /**
@@ -27,8 +29,8 @@ export function* tryGuessedOrder(
   for (const operation of order) {
     const next = lookahead?.after?.(state, operation) ?? dataType.step(state, operation);
     if (next instanceof Rejection) return undefined;
-    // Lookahead may represent several possible states at once. That happens only after an indeterminate operation,
-    // whose result was not observed, so simplify the state only there.
+    // With lookahead, one state may stand for several possible states. Such states arise only from indeterminate
+    // operations, whose results are unknown, so only those steps need simplifying.
     state = operation.type === 'info' ? (lookahead?.simplest?.(next) ?? next) : next;
     yield workPerStep;
   }

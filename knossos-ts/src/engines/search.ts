@@ -14,7 +14,7 @@ import { tryGuessedOrder } from './guessed-order.ts';
 import type { SearchResult, Search, Reached } from './resumable-search.ts';
 
 export function searchFor<S>(dataType: DataType<S>, history: readonly Operation[]): Search {
-  // The search never inspects a state; only the data type does.
+  // The search treats states as opaque, so the state type `S` can be dropped here.
   return new LazySearch(dataType, history);
 }
 

@@ -1,14 +1,17 @@
 /**
- * Tries every order of a few operations. It is deliberately slow and simple, and shares only the data type with the
- * engines, so that their results can be verified with it (the search of Wing & Gong 1993, with memoized failures).
+ * Tries every order of a few operations (the search of Wing & Gong 1993, with memoized failures). It is used to verify
+ * the engines' results, so it is deliberately simple and shares only the data type with them.
  */
 import type { Operation } from '../history/operation.ts';
 import { Rejection, type DataType } from '../data-types/data-type.ts';
 
-/** The maximum number of operations. */
+/** The maximum number of operations in a proof that is verified by brute force. */
 export const bruteForceLimit = 12;
 
-/** Limit on visited states, which takes a few tenths of a second to reach. Concurrent appends have many orders. */
+/**
+ * The limit on visited states, which takes a few tenths of a second to reach. It is needed because even a few
+ * concurrent appends have very many orders.
+ */
 const maxStates = 20_000;
 
 /** Whether brute force proves that the operations have no legal order. False if there are too many to try. */

@@ -1,14 +1,14 @@
 /**
- * Verifies a core (see core.ts) using only the data type. It tries every order of the core's operations, with every
- * value that other operations can write in between. It is deliberately simple, and shares no code with the search that
- * found the core.
+ * Verifies a core: a few operations that have no legal order, whatever the other operations did (see core.ts). It tries
+ * every order of the core's operations, with every value that other operations can write in between. It is deliberately
+ * simple, uses only the data type, and shares no code with the search that found the core.
  */
 import type { Operation } from '../history/operation.ts';
 import type { ValueKey } from '../history/value.ts';
 import { Rejection, type DataType } from '../data-types/data-type.ts';
 
 export interface Core {
-  /** A minimal set: without any one of these operations, the rest has an order. */
+  /** The operations of the core. The set is minimal: if any operation is removed, the rest have a legal order. */
   readonly operations: readonly Operation[];
   /**
    * The position at which the core starts. Operations that returned earlier affect the core only through the value that

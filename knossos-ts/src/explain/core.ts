@@ -2,9 +2,9 @@
  * Finds a small proof of a violation on a register, regardless of the length of the history and the number of distinct
  * values.
  *
- * The proof is built around a core: a few operations near the offending one that have no legal order, whatever the
- * other operations did. core-verifier.ts checks the core independently. The writes that the core's operations observed
- * are then added, so that only the offending operation is impossible.
+ * The proof is built around a core: a few operations near the offending operation that have no legal order, whatever
+ * the other operations did. core-verifier.ts checks the core independently. Finally, the writes that the core's
+ * operations observed are added, so that the offending operation is the only impossible operation in the proof.
  */
 import type { DataType } from '../data-types/data-type.ts';
 import { expectedValue, observedValue, producedValue, seesAbsence } from '../data-types/register-values.ts';
@@ -14,8 +14,8 @@ import { findOrder, isSelfContained } from './orders.ts';
 import { isRefuted, type Core } from './core-verifier.ts';
 
 /**
- * Returns a few operations that have no legal order, but have one if the result of `offending` is ignored. Returns
- * undefined if there is no small proof. `known` is the violated history as of the return of `offending`, sorted by
+ * Returns a few operations that have no legal order, but would have one if the result of `offending` were ignored.
+ * Returns undefined if there is no small proof. `known` is the history as of the return of `offending`, sorted by
  * invocation.
  */
 export function* coreProof(
@@ -31,7 +31,10 @@ export function* coreProof(
   return withSources(dataType, core.operations, history, offending);
 }
 
-/** Candidate sizes to try, in order: the number of earlier operations, concurrent operations and writers. */
+/**
+ * The candidate sets to try, smallest first. Each entry gives the number of operations to take from `earlier`,
+ * `concurrent` and `writers` (see `Surroundings`).
+ */
 const candidateSizes = [
   [1, 0, 0],
   [2, 0, 0],
@@ -40,7 +43,10 @@ const candidateSizes = [
   [14, 5, 5],
 ] as const;
 
-/** Returns a core of the violated `history`, which is sorted by invocation, or undefined if there is no small core. */
+/**
+ * Returns a core, or undefined if there is no small core. `history` must have no legal order and be sorted by
+ * invocation.
+ */
 export function findCore(history: readonly Operation[], offending: Operation, initial: Value): Core | undefined {
   const around = new Surroundings(history, offending, initial);
   for (const [earlier, concurrent, writers] of candidateSizes) {
@@ -68,8 +74,8 @@ function minimize(members: readonly Step[], around: Surroundings): readonly Step
 }
 
 /**
- * Ranks operations by the order in which to remove them. Plain writes are removed last: they observe no value, so
- * keeping one does not require adding another write to the proof.
+ * Returns the priority for removing an operation from the core; lower ranks are tried first. Plain writes are tried
+ * last, because they are the cheapest to keep: they observe no value, so they pull no other write into the proof.
  */
 const removalRank = ({ observed: met, written: left }: Step): number =>
   met === noValue ? 2 : left === noValue ? 1 : 0;
@@ -82,7 +88,7 @@ export interface Step {
   readonly operation: Operation;
   /** The value that the operation observed, or `noValue` if it observed none. */
   readonly observed: number;
-  /** For an operation that reveals only that the register did not hold some value, that value. Otherwise `noValue`. */
+  /** If the operation shows only that the register did not hold some value, this is that value. Otherwise `noValue`. */
   readonly excluded: number;
   /** The value that the operation wrote, or `noValue` if it changed nothing. */
   readonly written: number;
@@ -246,8 +252,8 @@ class CoreSearch {
 }
 
 /**
- * Keeps only the earliest of several pending operations with the same effect, because the earliest can take effect
- * whenever a later one can.
+ * Among pending operations with the same effect, keeps only the earliest. It can take effect whenever the later ones
+ * can, so they add nothing.
  */
 function distinct(mutators: readonly Step[]): readonly Step[] {
   const known = new Set<string>();
@@ -259,9 +265,9 @@ function distinct(mutators: readonly Step[]): readonly Step[] {
 }
 
 /**
- * Adds the writes whose values the core's operations observed; without them, those operations would be impossible too.
- * Like `history`, the result has a legal order if the result of `offending` is ignored. `history` is sorted by
- * invocation.
+ * Adds the writes whose values the core's operations observed. Without those writes, the observing operations would
+ * look impossible too. The result has a legal order if the result of `offending` is ignored. `history` must be sorted
+ * by invocation.
  */
 function withSources(
   dataType: DataType<unknown>,
@@ -293,8 +299,8 @@ function closeUnderSources(
 }
 
 /**
- * Returns the latest operation that can have written the value that `operation` observed. With `mustPrecede`, it must
- * have returned before `operation` was called.
+ * Returns the latest operation that can have written the value that `operation` observed. If `mustPrecede` is set, only
+ * writers that returned before `operation` was called are considered.
  */
 function latestSource(
   history: readonly Operation[],

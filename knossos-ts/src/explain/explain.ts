@@ -38,8 +38,8 @@ interface Progress {
 }
 
 /**
- * Finds and explains the first impossible operation. `history` must be violated; see `firstImpossible`. Yields after
- * each bounded unit of work.
+ * Finds and explains the first impossible operation. `history` must have no legal order; see `firstImpossible`. Yields
+ * after each bounded unit of work.
  */
 export function* explainViolation(
   dataType: DataType<unknown>,
@@ -112,7 +112,10 @@ export function* searchEarlier(
   return first && (yield* explainFirst(dataType, key, history, first));
 }
 
-/** Returns the first impossible step of an operation that has several, such as the dequeues of a drain. */
+/**
+ * Returns the first impossible step of an operation. Some operations consist of several steps; a drain, for example, is
+ * a series of dequeues.
+ */
 function* firstImpossibleStep(
   dataType: DataType<unknown>,
   known: readonly Operation[],
@@ -164,7 +167,10 @@ interface KeyProof {
   readonly proof: readonly Operation[];
 }
 
-/** Describes a proof. `isVerified` means that an independent check has confirmed that it refutes the whole history. */
+/**
+ * Builds the counterexample for a proof. Set `isVerified` if an independent check has confirmed that the proof refutes
+ * the whole history.
+ */
 export function explainProof(
   dataType: DataType<unknown>,
   key: Value,
@@ -192,8 +198,8 @@ export function explainProof(
 }
 
 /**
- * Removes operations that had no effect, as long as the proof stays valid. Tries non-ok operations first, because some
- * reads serve only to rule those out.
+ * Removes read-only operations from the proof, as long as it stays valid. Operations without a known result are tried
+ * first, because some reads are needed only to rule out their possible effects.
  */
 function dropNoOps(
   dataType: DataType<unknown>,
@@ -244,8 +250,8 @@ export function explainDirectViolation(
 }
 
 /**
- * Builds an unreduced counterexample: the whole history of the key up to the return of `at`, where every order fails.
- * `order` is the longest legal order, if there was time to compute it.
+ * Builds a counterexample without shrinking. It contains the key's whole history up to the return of `at`, which has no
+ * legal order. `order` is the longest legal order, if there was time to compute it.
  */
 export function bareCounterexample(
   dataType: DataType<unknown>,

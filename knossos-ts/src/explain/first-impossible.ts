@@ -1,6 +1,6 @@
 /**
- * Finds the first operation whose result no legal order explains. The history up to its return is legal without that
- * result and violated with it.
+ * Finds the first operation whose result no legal order explains. The history up to that operation's return has a legal
+ * order if the result is ignored, and none otherwise.
  */
 import { inSteps, type DataType } from '../data-types/data-type.ts';
 import { advanceInSlices } from '../engines/resumable-search.ts';
@@ -22,25 +22,29 @@ export interface Bounds {
 }
 
 /**
- * Limits on the work of the search. The limit per prefix is enough for a search that rarely backtracks, and the total
- * limit amounts to a few seconds. A prefix that is not decided within its limit counts as legal. Each prefix is first
- * searched with a smaller limit, because that decides most legal prefixes faster than looking for a direct violation
- * would.
+ * The work limit for one prefix, which is enough for a search that rarely backtracks. A prefix that is still undecided
+ * at this limit counts as legal.
  */
 const workPerPrefix = { atLeast: 100_000, perOperation: 60 };
+/**
+ * The work limit for the first attempt at a prefix, before looking for a direct violation. For most legal prefixes,
+ * this short search is the faster of the two.
+ */
 const workAtFirst = { atLeast: 20_000, perOperation: 20 };
+/** The work limit for all prefixes together, which amounts to a few seconds. */
 const totalWork = 40_000_000;
 
 interface Options {
   /** Called with the last operation of each prefix that is found to be violated, longest prefix first. */
   readonly onCloser: (last: Operation) => void;
-  /** Tries to refute a prefix without a search. Returns the operation that completes the proof, if any. */
+  /** Tries to prove a violation in a prefix without a search. Returns the offending operation, or undefined. */
   readonly refute: (operations: readonly Operation[]) => Generator<void, Operation | undefined>;
 }
 
 /**
- * Returns the first impossible operation, or undefined if no operation has a result. `history` must be violated and as
- * recorded, with drains as single operations. Yields after each bounded unit of work.
+ * Returns the first impossible operation, or undefined if no operation has a result. `history` must have no legal
+ * order. Pass it as recorded: operations such as drains must not be split into steps. Yields after each bounded unit of
+ * work.
  */
 export function* firstImpossible(
   dataType: DataType<unknown>,
@@ -125,9 +129,10 @@ class Prefixes {
   }
 
   /**
-   * Converts operations to prefix bounds. The operations before `from` have a legal order, and the operations called
-   * before `to` returned have none. That violation may depend on results that arrived after `to` returned, such as the
-   * refusal of a cas whose value had already been read.
+   * Converts two operations to bounds on the shortest violated prefix. The operations that returned before `from` have
+   * a legal order, and the operations that were called before `to` returned have none. The upper bound may lie beyond
+   * `to`, because the violation may depend on results that arrived later. For example, a cas may be refused after its
+   * new value has already been read.
    */
   violated(from: Operation | undefined, to: Operation | undefined): Violated {
     const low = this.indexOf(from) ?? 0;

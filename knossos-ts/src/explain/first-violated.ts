@@ -2,17 +2,17 @@ import type { Operation } from '../history/operation.ts';
 import { completed, knownAt } from '../history/prefix.ts';
 
 /**
- * Finds the shortest violated prefix of a history. Every extension of a violated prefix is violated, so plain bisection
- * would work. However, a violation that is found in a long prefix usually lies well before the end of that prefix, and
- * is often the first violation in the history. The search therefore probes the prefix that ends just before the most
- * recently found violation, and bisects only on every third step.
+ * Finds the shortest violated prefix of a history, that is, the shortest prefix without a legal order. Every extension
+ * of a violated prefix is violated, so plain bisection would work. However, the violation that a check reports is often
+ * already the first in the history. The search therefore usually probes the prefix that ends just before that
+ * violation, and bisects only on every third step.
  */
 
 /** Bounds on the shortest violated prefix. A prefix is identified by the index of its end. */
 export interface Violated {
   /** The prefix that ends here is violated. */
   readonly to: number;
-  /** No shorter prefix than this one is violated. Default: 0. */
+  /** All prefixes that end before this index are legal. Default: 0. */
   readonly from?: number;
   /** The prefix to probe next. Default: `to - 1`. */
   readonly next?: number;
@@ -50,12 +50,12 @@ interface Shown {
 }
 
 /**
- * Finds the shortest violated prefix for a model without real time. In such a model an operation may observe a later
- * write, so each prefix also includes all later calls, as indeterminate operations.
+ * Finds the shortest violated prefix for a consistency model that ignores real time. In such a model an operation may
+ * observe a later write, so each prefix also includes all later calls, as indeterminate operations.
  *
- * `found` is the violation of the whole history. `refute` checks the prefix that ends with `last`, and returns
- * undefined if it is legal or undecided. If time runs out, the result is the earliest violation found so far. Yields
- * after each prefix.
+ * `found` is the counterexample for the whole history. `refute` checks the prefix that ends with `last`, and returns
+ * undefined if it is legal or undecided. Once `isLate` returns true, the search gives up and returns the earliest
+ * violation found so far. Yields after each prefix.
  */
 export function* firstRefuted<Counterexample extends Shown>(
   history: readonly Operation[],
@@ -86,7 +86,10 @@ export function* firstRefuted<Counterexample extends Shown>(
   return impossible === undefined ? found : markOffending(impossible, first.explain(), history);
 }
 
-/** Replaces the counterexample's operations with the recorded ones, and marks the one that completes the violation. */
+/**
+ * Replaces the counterexample's operations with their recorded versions, and marks `impossible` as the offending
+ * operation.
+ */
 function markOffending<Counterexample extends Shown>(
   impossible: Operation,
   found: Counterexample,

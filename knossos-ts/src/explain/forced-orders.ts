@@ -1,4 +1,4 @@
-/** Lists the pairs of operations that have only one possible order, each with the two instants that force it. */
+/** Lists the pairs of operations that can be ordered only one way, each with an explanation. */
 import type { Operation } from '../history/operation.ts';
 import { sameValue, showValue } from '../history/value.ts';
 import { observedValue } from '../data-types/register-values.ts';
@@ -8,7 +8,10 @@ import type { ValueIndex } from './value-index.ts';
 import { createNamer, noun } from './phrases.ts';
 import { capitalize, duration, instant } from '../text/format.ts';
 
-/** Limit on operations and on pairs. More would not help the reader. */
+/**
+ * The maximum number of pairs to list, and the maximum size of a proof to list them for. More would not help the
+ * reader.
+ */
 const maxForced = 60;
 
 /** `valueIndex` is given only for registers. For other data types, only real time forces an order. */

@@ -22,7 +22,7 @@ export type OrderAnalysis = Pick<Counterexample, 'impossible' | 'order' | 'rejec
 export interface Proof {
   /** The operations as recorded. */
   readonly operations: readonly Operation[];
-  /** The operations as checked: those still pending when the offending operation returned have no result. */
+  /** The operations as of the offending operation's return. Operations that were still pending then have no result. */
   readonly known: readonly Operation[];
 }
 
@@ -43,8 +43,8 @@ export function analyzeOrders(
 }
 
 /**
- * Truncates `operations`, which have no legal order, at the offending operation's return, unless the proof needs later
- * results.
+ * Builds a proof from `operations`, which have no legal order. `known` is cut off at the offending operation's return,
+ * unless the violation depends on later results.
  */
 export function truncateProof(
   dataType: DataType<unknown>,
@@ -57,7 +57,7 @@ export function truncateProof(
 }
 
 /**
- * Like `analyzeOrders`, for operations that depend on others that are not shown, such as reads without their writes. It
+ * Like `analyzeOrders`, but for an excerpt that depends on omitted operations, such as reads without their writes. It
  * orders all of `history` up to the offending operation's return, but lists only `operations`.
  */
 export function analyzeExcerpt(
@@ -119,8 +119,8 @@ export interface LegalOrder {
 
 export interface Orders {
   /**
-   * The legal order that ends before the offending operation, with the most ok operations and no more info operations
-   * than necessary.
+   * The best legal order that ends before the offending operation. It has the most ok operations, and no more info
+   * operations than necessary.
    */
   readonly longest: LegalOrder;
   /** The other maximal legal orders, longest first. */
@@ -144,7 +144,8 @@ interface Node<S> {
 
 /**
  * Enumerates all legal orders of a few operations. Returns undefined if there are too many operations or orders, or if
- * no order reaches a dead end. Where several operations are illegal, it reports `offending`.
+ * no order reaches a dead end. If several operations are illegal at a dead end, `offending` is preferred as the refused
+ * operation.
  */
 function legalOrders<S>(
   dataType: DataType<S>,
@@ -205,8 +206,8 @@ function endingAt(offending: Operation, order: LegalOrder, words?: Words): Legal
 }
 
 /**
- * Returns an operation that is not yet placed and must precede `operation`. If there are several, it picks the one that
- * returned last, which is the closest in time to `operation`.
+ * Returns an unplaced operation that must precede `operation` in real time. If there are several, returns the last to
+ * return, which is the closest in time to `operation`.
  */
 function findBlocker(operations: readonly Operation[], placed: number, operation: Operation): Operation | undefined {
   let found: Operation | undefined;
@@ -245,8 +246,8 @@ function searchOrder(dataType: DataType<unknown>, operations: readonly Operation
 }
 
 /**
- * Handles the case where other operations depend on the offending operation's effect. The order is cut off where that
- * effect occurs.
+ * Finds an order for the case in which other operations depend on the offending operation's effect. Treats the
+ * offending operation as pending, and returns the part of the order that precedes it.
  */
 function orderUntilEffect(
   dataType: DataType<unknown>,

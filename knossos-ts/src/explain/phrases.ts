@@ -1,6 +1,6 @@
 /**
- * Builds the phrases that describe operations in sentences. Values are printed unchanged, because they are identifiers.
- * Counts and measurements get thousands separators.
+ * Builds the phrases that describe operations in sentences. Counts and measurements get thousands separators. Values do
+ * not, because they serve as identifiers.
  */
 import type { Operation, Value } from '../history/operation.ts';
 import { isList, showKey, showValue } from '../history/value.ts';
@@ -73,8 +73,8 @@ const describeCurrent = ({ current }: Refusal): string =>
   current === undefined ? '' : ` and found the value ${showValue(current)}`;
 
 /**
- * Whether the operation is a register's insert. A custom data type without `words` may have an insert with other
- * results.
+ * Whether the operation is a register's insert. The result is checked too, because a custom data type may have an
+ * unrelated function named `insert`.
  */
 const isInsert = ({ f, type, output }: Operation): boolean =>
   f === 'insert' &&

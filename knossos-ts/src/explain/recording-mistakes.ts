@@ -1,7 +1,11 @@
 /**
- * Detects three recording mistakes that make a store appear to invent values: a client returns the string "4" where the
- * number 4 was written, the object was not initially empty, or a write that got no response is recorded as failed. Each
- * can be recognized from the unexplained value.
+ * Detects recording mistakes that make a store appear to invent values:
+ * - A client returns a different type than it wrote, such as the string "4" for the number 4.
+ * - The object was not initially empty.
+ * - A write that got no response is recorded as failed.
+ * - An add returns the previous count instead of the new count.
+ *
+ * Each mistake can be recognized from the unexplained value.
  */
 import { initialOf } from '../data-types/key-value.ts';
 import { elementsOf, seenBy, writtenBy, type Touch } from '../data-types/touches.ts';
@@ -128,9 +132,8 @@ export class FirstWrites {
     const [key, value] = [valueKey(written.key), valueKey(written.value)];
     let writes = this.#keys.get(key);
     if (writes === undefined) this.#keys.set(key, (writes = { changed: Infinity, attempts: new Map() }));
-    // An add may change the key from its call on, because a read of a counter may include a pending add. Any other
-    // write is considered to change the key only once it has returned, because a read that sees a different value
-    // reveals nothing about a pending write.
+    // A counter read may include a pending add, so an add counts as a change from its call. Any other write counts only
+    // from its return, because until then a read can still return the initial value.
     if (type !== 'fail') writes.changed = Math.min(writes.changed, f === 'add' ? called : returned);
     writes.attempts.set(value, Math.min(writes.attempts.get(value) ?? Infinity, called));
   }

@@ -1,7 +1,7 @@
 /**
- * Describes a violation on a register in one sentence. Each kind of explanation applies only if the whole history of
- * the key guarantees that its sentence is true. Violations that match no kind get a generic sentence (see explain.ts).
- * A flicker is the overlap of two forward zones in Gibbons & Korach, "Testing shared memories" (1997).
+ * Describes a violation on a register in one sentence. Each function below detects one pattern, and matches only if its
+ * sentence is true of the key's whole history. Violations that match no pattern get a generic sentence (see
+ * explain.ts).
  */
 import type { Operation, Value } from '../history/operation.ts';
 import { isList, sameValue, showKey, showValue, valueKey } from '../history/value.ts';
@@ -38,8 +38,8 @@ export const withLater = (
 const maxPairwise = 100;
 
 /**
- * Explains why `offending`, which returned after the other operations, is impossible. Returns undefined if no kind
- * matches.
+ * Explains why `offending` is impossible. It must have returned after the other operations. Returns undefined if no
+ * pattern matches.
  */
 export function explainRegister(
   valueIndex: ValueIndex,
@@ -234,7 +234,10 @@ function seenThoughRefused(
   return { kind: 'seen-though-refused', sentence };
 }
 
-/** Detects two unique values, each of which was observed both before and after the other. */
+/**
+ * Detects two unique values, each of which was observed both before and after the other. Gibbons & Korach, "Testing
+ * shared memories" (1997), describe this as the overlap of two forward zones.
+ */
 function flicker(
   valueIndex: ValueIndex,
   operations: readonly Operation[],

@@ -1,6 +1,6 @@
 /**
- * Shrinks a violated history while keeping it violated. It tries only removals that cannot make a legal history
- * illegal: it removes either all operations that involve a certain value, or one operation that changes nothing.
+ * Shrinks a history that has no legal order to a smaller history that has none either. Only removals that cannot make a
+ * legal history illegal are tried: all operations that involve a certain value, or an operation that changes nothing.
  * Removing a single write would not be safe, because it would leave reads of a value that was never written. Removals
  * are tried in the order of delta debugging (Zeller & Hildebrandt 2002).
  */
@@ -16,7 +16,9 @@ const workPerCandidate = 1_000_000;
 /** Work limit for all candidates, which amounts to a few seconds. Shrinking stops when it is reached. */
 const totalWork = 60_000_000;
 
-/** Suffix lengths to try first, because a long history usually fails near its end. */
+/**
+ * The numbers of trailing operations that `keepLast` tries to keep. The cause of a violation is usually near the end.
+ */
 const lastCalls = [50, 1_000, 20_000];
 
 /**
@@ -55,7 +57,10 @@ function* dropAll(oracle: Oracle, history: readonly Operation[]): Generator<void
   return yield* dropUnits(oracle, kept, kept.filter(oracle.isReadOnly), itself);
 }
 
-/** Keeps only the values used by the last calls and the offending operation, if that history is still violated. */
+/**
+ * Tries to remove the operations on all values that neither the trailing operations nor the offending operation use.
+ * Returns `history` unchanged if the violation would be lost.
+ */
 function* keepLast(oracle: Oracle, history: readonly Operation[]): Generator<void, readonly Operation[]> {
   for (const calls of lastCalls) {
     if (calls * 2 > history.length) return history;
@@ -72,7 +77,10 @@ function* keepLast(oracle: Oracle, history: readonly Operation[]): Generator<voi
 
 const itself = (operations: readonly Operation[]): ReadonlySet<Operation> => new Set(operations);
 
-/** Removes as many units as possible: first halves, then quarters, down to single ones. */
+/**
+ * Removes as many units as possible, where a unit is an operation or a value. It first tries to remove half of the
+ * units at a time, then a quarter, and so on down to single units.
+ */
 function* dropUnits<Unit>(
   oracle: Oracle,
   history: readonly Operation[],
@@ -136,10 +144,9 @@ class Oracle {
 }
 
 /**
- * Groups the operations that can only be removed together. In a legal order, the operations that see one value form
- * contiguous runs. Each run starts with a write of the value, and ends with an operation that overwrites it or derives
- * another value from it. Removing a value with all of its operations, and recursively the values derived from it, leaves
- * a legal order.
+ * Groups operations by value, so that they can be removed together. In a legal order, the operations on one value form
+ * contiguous runs. Each run starts with a write of the value, and ends when the value is overwritten or replaced by a
+ * cas. An order therefore stays legal after removing all operations on a value and on the values derived from it.
  */
 export class ValueBlocks {
   readonly #touching = new Map<ValueKey, Operation[]>();

@@ -1,6 +1,6 @@
 /**
- * Indexes the history of a key by value: which operations may have written each value, and when it was definitely
- * present.
+ * Indexes the history of a key by value. For each value, it records the operations that may have written it and the
+ * operations that observed it.
  */
 import type { Operation, Value } from '../history/operation.ts';
 import { sameValue, valueKey, type ValueKey } from '../history/value.ts';
@@ -19,7 +19,7 @@ export class ValueIndex {
   readonly #writers = new Map<ValueKey, Operation[]>();
   readonly #witnesses = new Map<ValueKey, Operation[]>();
   readonly #all: readonly Operation[];
-  /** Cached per operation, because recomputing them for each query would take quadratic time. */
+  /** Caches `#writesBefore` by operation and value. Recomputing it for each query would take quadratic time. */
   readonly #writes = new Map<Operation, Map<ValueKey, Writes>>();
 
   /** Only the values of the operations in `about` are indexed and can be queried. */

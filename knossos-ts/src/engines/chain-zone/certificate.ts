@@ -9,24 +9,28 @@
 import type { RegisterViolation, ChainZone } from './chain-zone.ts';
 import { absent, never, before } from './register-log.ts';
 
-/** A proof of a violation, in terms of the log's operation indices. */
+/** A proof of a violation. Operations are identified by their indices in the `RegisterLog`. */
 export interface Certificate {
   readonly kind: RegisterViolation['kind'];
   readonly operations: readonly number[];
-  /** The cas operations that are treated as plain writes. */
+  /** The cas operations at which a chain was cut off. They are treated as plain writes. */
   readonly cut: readonly number[];
   /** The offending operation. Among the proof's operations that observed a value, it is the last to return. */
   readonly offender: number;
   /**
-   * The central operations of the proof. For an `order` violation, these are two operations of one cas chain: the
-   * second comes later in the chain, but returned before the first was called. For a conflict between two zones, they
-   * are `early` and `late` (see `Pair`) of the first block, followed by those of the second block. `absent` stands for
-   * the initial write.
+   * The central operations of the proof, by kind of violation:
+   * - `thin-air`: the operation that observed the unwritten value.
+   * - `lost-update` and `cas-cycle`: the cas operations involved.
+   * - `order`: two operations of one cas chain. The second comes later in the chain, but returned before the first was
+   *   called.
+   * - A conflict between two blocks: `early` and `late` (see `Pair`) of the first block, then those of the second.
+   *
+   * `absent` stands for the initial write.
    */
   readonly pivots: readonly number[];
 }
 
-/** The maximum number of operations in a proof that is still readable and can be verified by brute force. */
+/** The size limit for a proof, in operations. A proof of this size is readable and can be verified by brute force. */
 const maxProofSize = 12;
 
 export function buildCertificate(zone: ChainZone, violation: RegisterViolation): Certificate {
@@ -138,8 +142,8 @@ function coveredValues({ log, producer, nextCas }: ChainZone): Uint8Array {
 }
 
 /**
- * Builds the proof for an operation that returned too early. Pairs it with the nearest operation that comes earlier in
- * the cas chain but was called after that return.
+ * Builds the proof for an operation that returned too early. Walks back along the cas chain to the nearest operation
+ * that was called after that return. These two operations are the pivots.
  */
 function outOfOrder(zone: ChainZone, value: number, isWriter: boolean): Proof {
   const { log, producer, readsCalled } = zone;
@@ -162,8 +166,8 @@ const isCalledAfter = ({ log }: ChainZone, operation: number, position: number):
   operation !== absent && (log.called[operation] as number) > position;
 
 /**
- * Builds the proof for conflicting zones. From each block it needs an operation that returned before a call in the
- * other block, and an operation that was called after a return in the other block.
+ * Builds the proof for two blocks that would each have to precede the other. The proof needs two operations from each
+ * block: one that returned before a call in the other block, and one that was called after a return there.
  */
 function overlap(zone: ChainZone, kind: RegisterViolation['kind'], one: number, other: number): Proof {
   const { log, zones } = zone;
@@ -191,8 +195,9 @@ function overlap(zone: ChainZone, kind: RegisterViolation['kind'], one: number, 
 }
 
 /**
- * Returns the shortest evidence that an indeterminate operation took effect: a sequence of operations in which each
- * observed the value of the previous one, and the last one completed.
+ * Returns the shortest evidence that an indeterminate operation took effect. The evidence is a sequence of operations
+ * that ends with a completed operation. The first observed the value that `operation` wrote, and each of the others
+ * observed the value that its predecessor wrote. Returns an empty list if `operation` itself completed.
  */
 function causeOf(zone: ChainZone, operation: number): number[] {
   const { log } = zone;
@@ -229,8 +234,9 @@ function effectiveSwaps({ log, effective }: ChainZone): ReadonlyMap<number, read
 }
 
 /**
- * Adds to the proof the writers of all values from `low` to `high` in each cas chain, and the earlier writers of those
- * chains. If the proof would become too large, the earlier writers are left out and the chains are marked as cut.
+ * Adds writers to the proof. Each entry of `levels` is a section of a cas chain, from value `low` to value `high`. The
+ * writers of these sections are always added. The writers that come before `low` are added only if the proof stays
+ * within `maxProofSize`; otherwise the chains are cut at `low`.
  */
 function addWriters(
   zone: ChainZone,
@@ -283,7 +289,7 @@ function chainBelow({ log, producer }: ChainZone, cas: number, max: number): num
 export interface Pair {
   readonly early: number;
   readonly late: number;
-  /** The values of the two operations. `low` comes no later than `high` in the cas chain. */
+  /** The earlier (`low`) and the later (`high`) of the two operations' values in the cas chain. */
   readonly low: number;
   readonly high: number;
   /** Whether `late` comes after `early` in the cas chain. If so, `early` does not prove that `late` took effect. */

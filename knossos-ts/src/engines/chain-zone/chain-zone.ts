@@ -5,9 +5,9 @@
  *
  * Because values are unique, each observed value identifies its writer. A blind write (a write that does not depend on
  * the previous value) starts a cas chain: the write, the reads of its value, the cas that replaces the value, the reads
- * of the new value, and so on. These operations form a block, and no other operation can be linearized between them. It
- * remains to order whole blocks: block A must precede block B if an operation of A returned before an operation of B
- * was called.
+ * of the new value, and so on. These operations form a block, and no other operation can be linearized between them.
+ * That leaves only the order of the blocks: block A must precede block B if an operation of A returned before an
+ * operation of B was called. The history is linearizable if these constraints have no cycle.
  *
  * It is enough to check pairs of blocks, because every longer cycle contains a conflicting pair. Let f be a block's
  * earliest return and s its latest call, so that A must precede B if and only if f(A) < s(B). In any cycle, let A be
@@ -16,8 +16,9 @@
  *
  * If some values are not unique, the engine ignores the operations on those values and on all values derived from them.
  * Removing these operations cannot make a legal history illegal, so a violation among the remaining operations is real.
- * However, finding no violation then proves nothing. The engine also ignores operations that observed only that the
- * register did not hold some value; witness.ts tries to insert them afterward.
+ * However, finding no violation then proves nothing. The engine also ignores any operation that only shows that the
+ * register did not hold some value, such as a failed cas that does not report the current value. witness.ts tries to
+ * insert such operations afterward.
  */
 import { bytesOf, cellsOf, floatsOf, nextCapacity, larger } from '../../intake/columns.ts';
 import { absent, before, never, type RegisterLog } from './register-log.ts';
@@ -40,14 +41,16 @@ export class ChainZone {
   producer: Int32Array = new Int32Array(0);
   /** For each value, the cas that replaced it. */
   nextCas: Int32Array = new Int32Array(0);
-  /** For each value, the latest call and the earliest return among its reads. */
+  /** For each value, the position of the latest call among its reads. */
   readsCalled: Int32Array = new Int32Array(0);
+  /** For each value, the position of the earliest return among its reads. */
   readsReturned: Int32Array = new Int32Array(0);
   /** For each operation, 1 if it took effect: it completed, or its value was observed. */
   effective: Uint8Array = new Uint8Array(0);
   readonly zones: Zones = new Zones();
   /** The operations and values that are ignored because values are not unique. */
   ambiguity: Ambiguity | undefined;
+  /** The number of effective operations in the blocks so far. Any that remain at the end imply a cas cycle. */
   #covered = 0;
   #effectiveCount = 0;
   #violation: RegisterViolation | undefined;
@@ -186,7 +189,7 @@ export class ChainZone {
     }
   }
 
-  /** Checks each block whose first value has a number from `from` up to, but excluding, `to`. */
+  /** Checks the blocks whose first value is in the range [`from`, `to`). */
   #walk(from: number, to: number): void {
     const { initial, observed } = this.log;
     const { producer, effective } = this;
@@ -203,8 +206,8 @@ export class ChainZone {
   }
 
   /**
-   * Walks the cas chain of a block from its first value. It is a violation if an operation returned before an operation
-   * that comes earlier in the chain was called.
+   * Walks the cas chain of a block from its first value, and records the block's zone. Reports a violation if the chain
+   * contradicts real time: an operation returned before one of its predecessors in the chain was called.
    */
   #walkBlock(head: number): void {
     const { called, returned, produced, initial } = this.log;
@@ -240,8 +243,8 @@ export type RegisterViolation =
   /** A cas failed, although the current value that it reported equals its expected value. */
   | { readonly kind: 'contradiction' }
   /**
-   * `operation` observed a value that was never written. `operation` must have taken effect, because the completed
-   * operation `ok` is the same operation or depends on it.
+   * `operation` observed a value that was never written. `ok` is a completed operation that shows that `operation` took
+   * effect: either `operation` itself, or an operation that depends on its write.
    */
   | { readonly kind: 'thin-air'; readonly operation: number; readonly ok: number }
   /** Two cas operations both replaced the same value. */
@@ -249,8 +252,8 @@ export type RegisterViolation =
   /** Several cas operations depend on each other in a cycle. */
   | { readonly kind: 'cas-cycle' }
   /**
-   * The writer of `value` (if `isWriter` is set) or one of its readers returned before an operation that comes earlier
-   * in the same cas chain was called.
+   * An operation returned before one of its predecessors in the cas chain was called. That operation is the writer of
+   * `value` if `isWriter` is set, and a read of `value` otherwise.
    */
   | { readonly kind: 'order'; readonly value: number; readonly isWriter: boolean }
   /** Two blocks, identified by their first values, conflict: each would have to precede the other. */
@@ -266,7 +269,9 @@ const nothing = new Int32Array(0);
 export class Zones {
   /** The first value of each block. */
   heads: Int32Array = new Int32Array(64);
+  /** The earliest return of each block. */
   first: Int32Array = new Int32Array(64);
+  /** The latest call of each block. */
   last: Int32Array = new Int32Array(64);
   size = 0;
   /** The forward zones, ordered by start. */
@@ -355,9 +360,10 @@ export class Zones {
   }
 }
 
-// Finds the operations that the engine must ignore because values are not unique. These are the operations on any
-// observed value that was written more than once (the initial value counts as one write), and on any value derived from
-// it by cas. Duplicates that were never observed are harmless, and each is treated as a distinct value.
+// Finds the operations that the engine must ignore because values are not unique. A value is ambiguous if it was
+// observed and was written more than once (the initial value counts as one write). A value that a cas derived from an
+// ambiguous value is ambiguous too. All operations on ambiguous values are ignored. Duplicates that were never observed
+// are harmless, and each is treated as a distinct value.
 
 export interface Ambiguity {
   /** For each operation, 1 if it is ignored. */
@@ -367,7 +373,8 @@ export interface Ambiguity {
 }
 
 /**
- * Returns undefined if no duplicate value was observed. Renumbers unobserved duplicates in the log to make them unique.
+ * Finds the ambiguous values and their operations, or returns undefined if there are none. As a side effect, gives each
+ * unobserved duplicate a new value number in the log.
  */
 function findAmbiguous(log: RegisterLog): Ambiguity | undefined {
   const { size, produced, observed } = log;

@@ -33,7 +33,10 @@ interface ProofLocation {
   readonly end: number;
 }
 
-/** `slice` must return the same object every time that it is asked for the same operation. */
+/**
+ * Builds the counterexample for a certificate. Operations are compared by identity, so `slice` must be memoized (see
+ * `memoizeOperations`).
+ */
 export function explainCertificate(slice: RegisterSlice, certificate: Certificate): Counterexample {
   const toIndex = (operation: number): number => slice.from + operation;
   const object = (operation: number): Operation => operationAt(slice, toIndex(operation));
@@ -116,8 +119,8 @@ function codesAt({ operations: { observed, produced } }: RegisterSlice, indices:
 /** Returns all operations on the certificate's values, including failed attempts to write them. */
 function related(slice: RegisterSlice, resolved: ResolvedCertificate, codes: IntTable): Operation[] {
   const { observed, produced } = slice.operations;
-  // If the proof contains a failed cas and a write of its expected value, include every operation, because any of them
-  // may have changed the value and so explain the failure.
+  // If the proof contains a failed cas and a write of the value that the cas expected, return all operations of the
+  // register. Any of them may have overwritten that value, which would explain the failure.
   const all = resolved.operations.some((operation) => {
     const expected = refusal(operation) === undefined ? undefined : expectedValue(operation);
     return expected !== undefined && resolved.operations.some((other) => writesValue(other, expected));
@@ -143,7 +146,8 @@ const observedCodes = (
 };
 
 /**
- * Returns true if only operations in the proof can have written these values before the offending operation returned.
+ * Whether every operation that may have written one of `values` before the offending operation returned is part of the
+ * proof.
  */
 function hasNoOtherWriters(slice: RegisterSlice, { indices, end }: ProofLocation, values: readonly number[]): boolean {
   const { operations, from, to } = slice;
@@ -152,7 +156,7 @@ function hasNoOtherWriters(slice: RegisterSlice, { indices, end }: ProofLocation
   for (const value of values) seen.set(value, 0);
   const mayWrite = (at: number): boolean => {
     if (kind[at] === Kind.mutator || kind[at] === Kind.info) return true;
-    // A cas that fails after `end` is still pending in this prefix, so it may have taken effect.
+    // A cas that is rejected only after `end` is still pending at `end`, so it counts as a possible writer.
     const isOpen = kind[at] !== Kind.dropped && (returned[at] as number) > end;
     return isOpen && attemptOf(operationAt(slice, at)).attempted !== undefined;
   };
@@ -171,8 +175,8 @@ function writesValue(operation: Operation, value: Value): boolean {
   return written !== undefined && sameValue(written, value);
 }
 
-// Explains the violations that match none of the common patterns, because cas or indeterminate operations link the
-// observations.
+// Fallback descriptions for violations that match none of the patterns in explain/register-sentences.ts. Such
+// violations involve cas or indeterminate operations.
 
 /** A `Certificate` whose indices have been resolved to operations. */
 export interface ResolvedCertificate {

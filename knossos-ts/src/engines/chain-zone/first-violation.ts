@@ -1,6 +1,7 @@
 /**
- * Finds the first impossible operation of a register that is known to have a violation, by checking prefixes of its
- * history. If the engine cannot decide a prefix because values are not unique, a search takes over.
+ * Finds the first impossible operation of a register that is known to have a violation. That is the operation whose
+ * return ends the shortest non-linearizable prefix of the history. If the engine cannot decide a prefix because values
+ * are not unique, the general search checks that prefix.
  */
 import type { DataType } from '../../data-types/data-type.ts';
 import { explainFirst, searchEarlier } from '../../explain/explain.ts';
@@ -27,7 +28,7 @@ export class FirstViolation implements Violation {
   readonly #prefixes: LogPrefixes;
   /** The proof of the earliest violation found so far. */
   #proof: Certificate;
-  /** The end of the longest prefix that the engine left undecided. */
+  /** The end (see `LogPrefixes.endOf`) of the longest prefix that the engine left undecided. */
   #undecidedEnd: number | undefined;
   /** The counterexample, if it came from the fallback search instead of the engine. */
   #searched: Counterexample | undefined;
@@ -48,8 +49,9 @@ export class FirstViolation implements Violation {
     if (this.#undecidedEnd !== undefined) this.#searched = yield* this.#searchUntil(this.#undecidedEnd);
     if (this.#searched !== undefined) return;
     if (this.#proof.operations.includes(offender)) this.#proof = { ...this.#proof, offender };
-    // The offending operation can be missing from the proof. This happens when it is a cas that failed after another
-    // operation had observed the value that it tried to write.
+    // The proof does not contain the offending operation, so a different explanation is needed. This happens when the
+    // offending operation is a failed cas, and another operation had already observed the value that the cas tried to
+    // write.
     else this.#searched = yield* explainFirst(...this.#operations(), this.#object(offender));
   }
 
@@ -75,7 +77,7 @@ export class FirstViolation implements Violation {
     return undefined;
   }
 
-  /** Whether a legal order can be found for a prefix in which the engine had to ignore some operations. */
+  /** Tries to find a legal order for the current prefix, including the operations that the engine had to ignore. */
   *#hasOrder(): Generator<void, boolean> {
     const { log, ambiguity } = this.#zone;
     if (ambiguity === undefined) {
@@ -137,9 +139,9 @@ export class LogPrefixes {
   }
 
   /**
-   * Given the offending operation of a proof, returns the end of a prefix that is certain to contain the violation. The
-   * prefix may extend past the return of `offender`: the proof can rely on a concurrent operation having had no effect,
-   * and that is known only once the concurrent operation returns.
+   * Returns the end of a prefix that is certain to contain the violation whose offending operation is `offender`. The
+   * prefix may extend past the return of `offender`. The reason is that the proof may assume that a concurrent
+   * operation had no effect, which is known only once that operation returns.
    */
   endOfProof(offender: number): number {
     const { operations, from } = this.#slice;
@@ -187,7 +189,7 @@ export class LogPrefixes {
     }
   }
 
-  /** The number of operations that were called by this position. */
+  /** Counts the operations that were called at or before `position`. */
   #calledUntil(position: number): number {
     const { called } = this.#log;
     let [low, high] = [0, this.#size];

@@ -40,8 +40,8 @@ export class RegisterJudge {
   }
 
   /**
-   * Runs the greedy search, and looks for a violation where it gets stuck. Call this after `judge` has left the same
-   * register undecided.
+   * Runs the greedy search for a legal order. If the search gets stuck, tries to prove a violation at that point. Call
+   * this only after `judge` has returned `undecided` for the same register.
    */
   *tryOrder(slice: RegisterSlice): Generator<void, Judgement> {
     const log = this.#log;

@@ -1,6 +1,6 @@
 /**
- * A columnar encoding of register operations: the value that each must have observed, and the value that it writes.
- * Operations of all keys are added one at a time, in invocation order.
+ * Stores register operations in columns (one typed array per field). For each operation, the columns hold the value
+ * that it observed and the value that it wrote. Operations of all keys are added one at a time, in invocation order.
  */
 import { reportsNotFound, reportsNoEffect } from '../../history/results.ts';
 import type { Operation, Value } from '../../history/operation.ts';
@@ -22,11 +22,14 @@ export const Kind = {
   absence: 4,
   /** A cas that failed, although the current value that it reported equals its expected value. */
   contradiction: 5,
-  /** Not an operation of this register, or malformed. The data type reports the reason. */
+  /** The operation is malformed, or this register type does not support it. The data type reports the reason. */
   foreign: 6,
 } as const;
 
-/** Functions besides read and write. A delete is a write of null, and an insert is a cas from null. */
+/**
+ * The functions that a register supports in addition to read and write. A delete is treated as a write of null, and an
+ * insert as a cas from null.
+ */
 export type RegisterFunctions = ReadonlySet<'delete' | 'cas' | 'insert'>;
 
 /** The extra functions of each register data type. */
@@ -39,8 +42,9 @@ export const registerFunctions: { readonly [dataType: string]: RegisterFunctions
 
 export class RegisterColumns {
   readonly codes: ValueCodes = new ValueCodes();
-  /** Codes of values, or `noValue`. */
+  /** The code of the value that each operation observed, or `noValue`. */
   readonly observed: IntColumn;
+  /** The code of the value that each operation wrote or tried to write, or `noValue`. */
   readonly produced: IntColumn;
   readonly kind: ByteColumn;
   readonly #functions: RegisterFunctions;
@@ -87,7 +91,8 @@ export class RegisterColumns {
   }
 
   /**
-   * Classifies a write or delete that returned a result. The result is usually the previous value, which is ignored.
+   * Classifies a write or delete that returned a result. The result is usually the previous value, which is ignored. It
+   * can also report that the operation had no effect.
    */
   #blindKind(operation: number, f: string, output: Value): number {
     const isRecord = typeof output === 'object' && output !== null && !isList(output);

@@ -1,8 +1,10 @@
 /**
- * The operations of one register as the engine sees them: history positions, and values numbered from 0 within the key.
- * One log is reused for all keys, so a thousand keys allocate no more than the largest one. Log indices map one-to-one
- * to the register's range in the columns. Operations that impose no constraint are kept as placeholders that never
- * return, observe nothing and write nothing.
+ * The operations of one register, in the form that the chain-zone engine uses. Times are positions in the history, and
+ * the register's values are numbered from 0. One log is reused for all keys, so memory use depends only on the largest
+ * key.
+ *
+ * Operation i of the log is at index `from + i` of the columns. To preserve this mapping, operations that impose no
+ * constraint stay in the log as placeholders that never return, observe nothing and write nothing.
  */
 import { cellsOf, larger } from '../../intake/columns.ts';
 import { IntTable } from '../../intake/int-table.ts';
@@ -34,7 +36,7 @@ export class RegisterLog {
   produced: Int32Array = new Int32Array(0);
   /** Maps the number of each value to its code in the columns. */
   codes: Int32Array = new Int32Array(0);
-  /** The column indices of the operations that observed only the absence of a value. */
+  /** The column indices of the operations that show only that the register did not hold some value. */
   absences: number[] = [];
   /** The column index of an operation that is impossible by itself, or `absent`. */
   contradiction: number = absent;
@@ -87,8 +89,8 @@ export class RegisterLog {
   }
 
   /**
-   * Assigns a new number to a value, even if its code already has one. This makes an unobserved duplicate unique.
-   * `numberOf` does not return numbers that were assigned only by this method.
+   * Assigns a new number to a value, even if its code already has a number. This is how an unobserved duplicate becomes
+   * unique. `numberOf` keeps returning the original number for that code.
    */
   addValue(code: number): number {
     if (this.values === this.codes.length) this.codes = larger(this.codes, this.values * 2 + 16);

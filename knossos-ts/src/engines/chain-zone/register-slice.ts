@@ -1,4 +1,4 @@
-/** The part of the grouped columns that belongs to one register. */
+/** A register slice is the range of the columns that holds the operations of one key. */
 import type { DataType } from '../../data-types/data-type.ts';
 import { attemptedValue, expectedValue } from '../../data-types/register-values.ts';
 import type { Operation, Value } from '../../history/operation.ts';
@@ -23,7 +23,10 @@ export interface RegisterSlice {
 export const operationAt = ({ operations, operation }: RegisterSlice, index: number): Operation =>
   operation(operations.source === undefined ? index : (operations.source[index] as number));
 
-/** The values that an operation would replace and write if it took effect. Both are undefined if it changes nothing. */
+/**
+ * Returns the value that an operation expects and the value that it tries to write. Both are undefined if the operation
+ * cannot change the register.
+ */
 export function attemptOf(operation: Operation): {
   readonly expected: Value | undefined;
   readonly attempted: Value | undefined;
@@ -48,7 +51,8 @@ export function memoizeOperations(slice: RegisterSlice): RegisterSlice {
 // five cache misses per operation, so the columns are reordered once up front.
 
 /**
- * The operations of key k occupy the indices from `starts[k]` to `starts[k + 1]` of the partition, in invocation order.
+ * Columns in which each key's operations are contiguous and in invocation order. Key k occupies the index range
+ * [`starts[k]`, `starts[k + 1]`), where `starts` belongs to the `Partition`.
  */
 export interface GroupedColumns {
   readonly called: Int32Array;
@@ -87,9 +91,7 @@ export function groupColumns(
   };
 }
 
-// Converts the operations of one register, from any source, to columns.
-
-/** Returns the operations as a slice of columns, along with the code of the data type's initial value. */
+/** Converts the operations of one register to a slice. Also returns the code of the data type's initial value. */
 export function toRegisterSlice(
   dataType: DataType<Value>,
   functions: RegisterFunctions,
@@ -104,7 +106,7 @@ export function toRegisterSlice(
   const rank = (position: number): number => ranks.get(position) ?? 0;
   const operations: GroupedColumns = {
     called: Int32Array.from(history, ({ called }) => rank(called)),
-    // As in a history read from a file, the return position of an indeterminate operation is arbitrary.
+    // The return position matters only for `ok` operations, so 0 serves as a placeholder for the others.
     returned: Int32Array.from(history, ({ type, returned }) => (type === 'ok' ? rank(returned) : 0)),
     observed: columns.observed.all,
     produced: columns.produced.all,

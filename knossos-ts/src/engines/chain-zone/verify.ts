@@ -1,6 +1,7 @@
 /**
- * Verifies a proof rule by rule, independently of the engine that found it. Used for proofs that are too long for brute
- * force. It assumes that each value is written once in the key's history, which `hasNoOtherWriters` checks.
+ * Verifies a proof independently of the engine that found it, with one rule per kind of violation. It is used for
+ * proofs that are too long for brute force. The rules assume that no operation outside the proof writes the proof's
+ * values, which `hasNoOtherWriters` checks.
  */
 import type { Operation, Value } from '../../history/operation.ts';
 import { valueKey, type ValueKey } from '../../history/value.ts';
@@ -18,7 +19,7 @@ export interface Proof {
   readonly initial: Value;
 }
 
-/** True if the proof holds for a history in which each value of its operations is produced once. */
+/** Whether the operations demonstrate a violation of the given kind. Returns false if they write any value twice. */
 export function verifyProof({ kind, operations, pivots, initial }: Proof): boolean {
   const blocks = new Blocks(operations, initial);
   if (blocks.hasDuplicates) return false;
@@ -110,7 +111,7 @@ class Blocks {
     return this.#effective.has(operation) && this.#members.has(operation);
   }
 
-  /** The producer of the value that the operation observed. */
+  /** Returns the operation that wrote the value that `operation` observed. */
   sourceOf(operation: Operation): Operation | undefined {
     const seen = observedValue(operation);
     return seen === undefined ? undefined : this.#writers.get(valueKey(seen));

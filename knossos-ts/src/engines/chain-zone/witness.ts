@@ -29,9 +29,9 @@ export function buildWitness(zone: ChainZone): Int32Array {
 }
 
 /**
- * Sorts the blocks by linearization point: the earliest return for a forward block, and the latest call for a backward
- * block. This respects real time, because one block must precede another only if it has a return before a call of the
- * other, and no backward zone lies inside a forward zone. Each point is packed with its block number into one float,
+ * Sorts the blocks by linearization point. That point is the earliest return for a block with a forward zone, and the
+ * latest call for a block with a backward zone. The resulting order respects real time, because forward zones do not
+ * overlap and no backward zone lies inside a forward zone. Each point is packed with its block number into one float,
  * because plain numbers sort fastest.
  */
 function blocksInOrder({ zones }: ChainZone): Float64Array {
@@ -71,11 +71,11 @@ function readsByValue({ log, effective }: ChainZone): { readonly starts: Int32Ar
   return { starts, reads };
 }
 
-// Inserts absences into a witness (a legal order) of the other operations. An absence is an operation that observed
-// only that the register did not hold a certain value. A gap is a place before, between or after the operations of the
-// witness. Each absence goes into the first gap that real time allows and in which the register holds a different
-// value. If all absences fit, the history is linearizable. Otherwise the result is undecided, because they might fit
-// into a different witness.
+// Inserts absences into a witness (a legal order) of the other operations. An absence is an operation that shows only
+// that the register did not hold a certain value. A gap is a position before, between or after the operations of the
+// witness. Each absence goes into the first gap that real time allows and in which the register does not hold that
+// value. If all absences fit, the history is linearizable. Otherwise the result is undecided, because the absences
+// might fit into a different witness.
 
 export interface Placed {
   readonly index: number;

@@ -1,9 +1,11 @@
 /**
  * A breadth-first search over return events that advances all configurations together (Lowe, "Testing for
- * linearizability", 2017, and Knossos's `linear`). It visits more configurations than a depth-first search that rarely
- * backtracks. In exchange, it prunes the dominated configurations at each event before it advances any of them. A
- * depth-first search may explore the same subtree twice, the second time with fewer indeterminate operations used; this
- * search never does. That pays off for histories that are illegal or have few legal orders.
+ * linearizability", 2017, and Knossos's `linear`). See configurations.ts for the terms "configuration" and "dominated".
+ *
+ * This search visits more configurations than a depth-first search that rarely backtracks. Its advantage is that it
+ * prunes the dominated configurations at each event before it advances any of them. A depth-first search may instead
+ * explore a subtree, later reach the same point with fewer indeterminate operations used, and explore the subtree
+ * again. Early pruning pays off for histories that are illegal or have few legal orders.
  */
 import type { Operation } from '../../history/operation.ts';
 import type { Reached, Search, SearchResult } from '../resumable-search.ts';
@@ -23,7 +25,10 @@ export class BreadthFirst implements Search {
   #expansion: Expansion | undefined;
   #result: SearchResult | undefined;
 
-  /** Starts with these configurations at the current event of the timeline, and ends before event `end`. */
+  /**
+   * Creates a search that starts from the configurations `starts` at `event` and stops before event `end`. The timeline
+   * of `moves` must be at `event`.
+   */
   constructor(
     moves: Moves,
     event: number,
@@ -67,8 +72,8 @@ export class BreadthFirst implements Search {
       if (next >= 0) this.#next.push(next);
       return;
     }
-    // Configurations that are reached while expanding an event cannot be compared with the configurations that arrive
-    // at the event, so they are stored under a separate level.
+    // The intermediate configurations of an expansion must not be compared for dominance with the configurations that
+    // arrived at this event, so they get a level of their own.
     this.#expansion = new Expansion(moves, event, levelOf(event) + 1, configuration, this.#marks);
   }
 

@@ -1,21 +1,23 @@
 /**
- * Stores the configurations of a search as integer records in typed arrays. A configuration describes the search just
- * before a return event:
+ * Stores the configurations of a search as integer records in typed arrays. A configuration is a snapshot of the search
+ * just before a return event. It consists of:
  * - the state of the data type;
- * - the pending mutators that are linearized (`done`), and those that may count as linearized or not (`free`, rule R6);
- * - the pending read-only operations that are linearized (`seen`);
- * - the number of operations used from each class of indeterminate operations.
+ * - `done`: the pending mutators (operations that may change the state) that are already linearized;
+ * - `free`: the pending mutators that may still be linearized but need not be (rule R6 in moves.ts);
+ * - `seen`: the pending read-only operations that are already linearized;
+ * - `used`: the number of operations used from each class of indeterminate operations (rule R3).
  *
- * A configuration dominates another with the same state if it has seen at least the same reads, leaves at least the
- * same choices for the mutators, and has used no more indeterminate operations (rule R4). Dominated configurations are
- * pruned.
+ * Configuration A dominates configuration B if both have the same state, and A has linearized all the reads that B has,
+ * leaves at least the same choices for the mutators, and has used no more indeterminate operations of any class. A can
+ * then continue in every way that B can, so B is pruned (rule R4).
  */
 import { hashPair } from './pair-map.ts';
 import type { UsedClasses } from './used-classes.ts';
 
 /**
- * Counts work in inspected slots, classes and memoized configurations, each of which costs some tens of nanoseconds.
- * Time slices are measured in this unit, because the cost of a single search step is unbounded.
+ * Counts the work that a search has done. One unit is the inspection of one pending operation, class or stored
+ * configuration, which takes some tens of nanoseconds. Time slices are measured in work rather than in steps, because
+ * the cost of a single step is unbounded.
  */
 export interface Meter {
   work: number;
@@ -29,17 +31,19 @@ export interface Candidate {
   readonly free: Int32Array;
   readonly seen: Int32Array;
   /**
-   * Tracks whether the last linearized operation has been needed so far. If no operation has depended on its effect,
-   * this is the state before that operation. Otherwise it is `busy`. The special value `hiding` means that the last
-   * operation is indeterminate and has served only to free other operations (rule R6), as any other blind operation
-   * would have done.
+   * Records whether anything depends on the last linearized mutator, so that `Moves.tryMove` can prune useless moves:
+   * - `busy`: the mutator is needed.
+   * - A state number: nothing depends on the mutator yet, and this was the state before it.
+   * - `hiding`: the mutator is indeterminate and has only freed other operations (rule R6), which any other blind
+   *   operation would also have done.
    */
   idle: number;
-  /**
-   * `parent` is the previous configuration, and `via` is the step that led from there to this one. A step is the index
-   * of an operation, `-1 - c` for an indeterminate operation of class c, or `noStep`.
-   */
+  /** The previous configuration. */
   parent: number;
+  /**
+   * The step from `parent` to this configuration: the index of an operation, `-1 - c` for an indeterminate operation
+   * of class c, or `noStep`.
+   */
   via: number;
 }
 
@@ -54,7 +58,7 @@ const fields = 7;
 /** Marks a dominated configuration, which has been unlinked from its list. */
 const redundant = -1;
 
-/** Records per chunk. One large array would need twice its memory while it grows. */
+/** Records are stored in chunks, because a single large array would need twice its memory while it grows. */
 const chunkBits = 12;
 const chunkSize = 2 ** chunkBits;
 
@@ -66,7 +70,10 @@ export class Configurations {
   readonly #meter: Meter;
   readonly #chunks: Int32Array[] = [];
   #size = 0;
-  /** A hash table with the head of each list of comparable configurations. 0 marks an empty slot. */
+  /**
+   * A hash table of linked lists, each holding configurations that may dominate one another. A slot contains the head
+   * of a list, or 0 if it is empty.
+   */
   #heads = new Int32Array(64);
   #lists = 0;
 
@@ -210,7 +217,7 @@ export class Configurations {
     return number;
   }
 
-  /** The first chunk starts small, because most searches are small. */
+  /** Makes room for record `number`. The first chunk starts small and grows, because most searches are small. */
   #ensureCapacity(number: number): void {
     const [first] = this.#chunks;
     if (first === undefined) this.#chunks.push(new Int32Array(32 * this.#stride));
@@ -236,8 +243,7 @@ export class Configurations {
         continue;
       }
       const [myFree, yourFree] = [chunk[at + mutators + word] as number, free[word] as number];
-      // A configuration can dominate another only if the two agree on every mutator that is not free in the dominating
-      // one.
+      // A can dominate B only if each mutator is either free in A or has the same status in both.
       if ((((mine ^ yours) | yourFree) & ~myFree) !== 0) better = false;
       if ((((mine ^ yours) | myFree) & ~yourFree) !== 0) worse = false;
     }

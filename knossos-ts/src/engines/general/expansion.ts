@@ -7,7 +7,8 @@
 import type { Moves } from './moves.ts';
 
 /**
- * Limits the work per call, because expanding one configuration can take too long with thousands of pending operations.
+ * The work limit for one call of `next`. With thousands of pending operations, expanding a configuration in a single
+ * call would take too long.
  */
 const workPerPiece = 2_000;
 
@@ -16,8 +17,8 @@ export const none = 0;
 export const later = -1;
 
 /**
- * Flags that record which operations with a given effect have been tried: `owed` for an operation that must still be
- * linearized, and `free` for an operation that may be skipped (rule R6).
+ * Flags for `#marks`. `owed` means that the search has tried an operation with this effect that must be linearized.
+ * `free` means that it has tried an operation with this effect that may be skipped (rule R6).
  */
 const owed = 1;
 const free = 2;
@@ -33,10 +34,9 @@ export class Expansion {
   readonly #readOnly: boolean;
   /** The `owed` and `free` flags of each effect. Used only while a configuration is being expanded. */
   readonly #marks: Uint8Array;
-  /**
-   * The configurations to expand. Those in `#later` have used one more indeterminate operation than those in `#queue`.
-   */
+  /** The configurations to expand now. */
   #queue: number[] = [];
+  /** The configurations to expand after `#queue`. They have used one more indeterminate operation. */
   #later: number[] = [];
   readonly #found: number[] = [];
   #at = 0;
@@ -92,9 +92,9 @@ export class Expansion {
   }
 
   /**
-   * Returns false if no remaining mutator produces a state in which the returning operation is legal. If mutators
-   * overwrite the state, only the last mutator of a sequence matters, so no sequence of mutators can help either.
-   * Without this check, a stale read would make the search try every subset of the pending operations.
+   * Whether any remaining mutator may produce a state in which the returning operation is legal. Single mutators are
+   * enough to check: if mutators overwrite the state, a sequence ends in the state of its last mutator. Without this
+   * check, a stale read would make the search try every subset of the pending operations.
    */
   #canBeEnabled(): boolean {
     const { timeline, states, meter, used, from } = this.#moves;
@@ -149,9 +149,10 @@ export class Expansion {
   }
 
   /**
-   * Whether the operation need not be tried. Pending operations with the same effect are interchangeable, so only the
-   * first of them to return is tried (rule R7). The exception is that an operation that must be linearized is still
-   * tried after a free operation with the same effect.
+   * Whether the operation can be skipped, because it is already linearized or an equivalent operation has been tried.
+   * Pending operations with the same effect are interchangeable, so only the first to return is tried (rule R7).
+   * However, trying a free operation does not rule out an equivalent operation that must be linearized. Updates
+   * `#marks`.
    */
   #isRedundant(operation: number): boolean {
     if (this.#moves.isDone(operation)) return true;
@@ -175,7 +176,8 @@ export class Expansion {
 
   #reach(current: number, via: number): void {
     const moves = this.#moves;
-    // If nothing reads its effect, the operation can wait until it returns or a blind operation hides it (rule R8).
+    // If no operation reads the resulting state, postpone this move until the operation returns or a blind operation
+    // hides it (rule R8).
     if (!moves.tryMove(via) || moves.isUnread) return;
     const reached = moves.keep(current, this.#level);
     if (reached < 0) return;

@@ -47,9 +47,9 @@ export class Moves {
   readonly #isWindow: boolean;
 
   /**
-   * Set `isWindow` if the search starts in the middle of the history. Earlier operations are then unknown, and
-   * indeterminate operations may take effect any number of times. This can miss a violation, but causes no false
-   * positives.
+   * Set `isWindow` if the search starts in the middle of the history (see windows.ts). The search then does not know
+   * which indeterminate operations were used earlier, so it lets each take effect any number of times. This can miss a
+   * violation, but causes no false positives.
    */
   constructor(dataType: DataType<unknown>, plan: Plan, states: States, used: UsedClasses, isWindow: boolean = false) {
     this.#plan = plan;
@@ -64,8 +64,9 @@ export class Moves {
   }
 
   /**
-   * Creates a start configuration in the middle of the history, with the given state and an arbitrary past. A pending
-   * operation that was called before the previous return may or may not be linearized already.
+   * Creates a start configuration with the given state at an event in the middle of the history. Operations that were
+   * already pending at the previous return may have been linearized before this point. Such mutators are therefore
+   * marked as free, and such reads as seen.
    */
   startAt(event: number, state: number): number {
     const start = this.configurations.blank();
@@ -159,7 +160,7 @@ export class Moves {
     return true;
   }
 
-  /** Whether nothing reads the state of `to` (see `Lookahead.isUnread`). */
+  /** Whether no operation reads the state of `to` (see `Lookahead.isUnread`). */
   get isUnread(): boolean {
     return this.states.isUnread(this.#to.state);
   }
@@ -229,8 +230,8 @@ export class Moves {
   }
 
   /**
-   * Rule R1: linearizes every pending read-only operation that is legal in the new state. Returns true if there was
-   * any.
+   * Rule R1: linearizes every pending read-only operation that is legal in the new state. Returns true if at least one
+   * was linearized.
    */
   #linearizeReads(): boolean {
     const { states, meter } = this;

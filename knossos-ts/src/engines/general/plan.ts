@@ -1,16 +1,20 @@
 /**
- * Preprocesses a history for the search: sorts the return events, groups the calls between them, assigns a slot to each
- * pending operation, and groups indeterminate operations into classes. It runs incrementally, because sorting a million
- * operations takes too long for one time slice.
+ * Preprocesses a history for the search. It sorts the return events, groups the calls between them, and groups
+ * indeterminate operations into classes. It also assigns each operation a slot, which is the operation's bit in a
+ * configuration's bit sets while it is pending. The work is incremental, because sorting a million operations takes too
+ * long for one time slice.
  */
 import type { Operation } from '../../history/operation.ts';
 import { valueKey } from '../../history/value.ts';
 import type { DataType, Lookahead } from '../../data-types/data-type.ts';
 
 export interface Plan {
-  /** Excludes `fail` operations and read-only `info` operations, which impose no constraint. */
+  /**
+   * The operations to order. `fail` operations and read-only `info` operations are left out, because they impose no
+   * constraint.
+   */
   readonly operations: readonly Operation[];
-  /** Lookahead pruning, based on what the operations reveal about the possible states. */
+  /** The data type's pruning hints, which it derives from the whole history. */
   readonly lookahead: Lookahead<unknown> | undefined;
   readonly readOnly: Uint8Array;
   /**
@@ -18,9 +22,11 @@ export interface Plan {
    * or if no operation in the history can tell them apart.
    */
   readonly effectOf: Int32Array;
-  /** For each effect, a representative operation and whether it is total and blind (see `DataType`). */
+  /** A representative operation for each effect. */
   readonly effects: readonly Operation[];
+  /** For each effect, 1 if it is legal in every state (see `DataType.total`). */
   readonly total: Uint8Array;
+  /** For each effect, 1 if its outcome does not depend on the previous state (see `DataType.blind`). */
   readonly blind: Uint8Array;
   /** The operations in invocation order. */
   readonly calls: Int32Array;
@@ -44,8 +50,8 @@ export interface Plan {
 }
 
 /**
- * Builds the plan, yielding the amount of work done after each step. Uses plain loops, because it runs for hundreds of
- * small histories.
+ * Builds the plan, yielding the amount of work done after each step. It uses plain loops to keep the overhead low,
+ * because one check may build plans for hundreds of small histories.
  */
 export function* buildPlan(history: readonly Operation[], dataType: DataType<unknown>): Generator<number, Plan> {
   const isReadOnly = (operation: Operation): boolean => dataType.readOnly?.(operation) ?? false;
@@ -143,7 +149,7 @@ function sort(indices: Int32Array, position: Float64Array): void {
   if (next < indices.length) indices.sort((one, other) => at(one) - at(other));
 }
 
-/** Info operations with the same effect are interchangeable once they are invoked (rule R3). */
+/** Groups `info` operations by effect. The members of a class are interchangeable once they are invoked (rule R3). */
 function classify(
   operations: readonly Operation[],
   calls: Int32Array,

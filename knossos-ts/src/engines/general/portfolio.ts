@@ -1,8 +1,7 @@
 /**
  * Combines three search strategies. Depth-first search runs alone at first, which is nearly always enough for a legal
- * history. Then three strategies take turns until one reaches a verdict: windows around the point where the search got
- * stuck, breadth-first search, and depth-first search. The total cost is a small multiple of the cost of the best
- * strategy.
+ * history. After that, the window search (windows.ts), breadth-first search and depth-first search take turns until one
+ * of them reaches a verdict. The total cost is a small multiple of the cost of the best strategy.
  */
 import type { Operation } from '../../history/operation.ts';
 import type { DataType } from '../../data-types/data-type.ts';
@@ -107,7 +106,7 @@ export class PortfolioSearch implements Search {
     return this.#further.order(work);
   }
 
-  /** The search that has progressed further. If either search has found a complete order, that one is returned. */
+  /** Whichever of the depth-first and breadth-first searches has passed more events. */
   get #further(): DepthFirst | BreadthFirst {
     const [depth, breadth] = [this.#depth, this.#breadth];
     return breadth !== undefined && breadth.reached.events > depth.reached.events ? breadth : depth;

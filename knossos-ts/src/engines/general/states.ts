@@ -27,7 +27,8 @@ export class States {
   readonly initial: number;
 
   /**
-   * With `lookahead`, states that cannot lead to a legal order are pruned, and equivalent states are merged.
+   * `examples` holds a representative operation for each effect. If `lookahead` is given, states that cannot lead to a
+   * legal order are pruned, and equivalent states are merged.
    */
   constructor(dataType: DataType<unknown>, examples: readonly Operation[], lookahead?: Lookahead<unknown>) {
     this.#lookahead = lookahead;
@@ -37,7 +38,7 @@ export class States {
     this.initial = this.#number(dataType.init);
   }
 
-  /** An estimate from the number of states and cached steps. */
+  /** The memory use, estimated from the number of states and cached transitions. */
   get bytes(): number {
     return this.#states.length * 200 + this.#after.bytes;
   }
@@ -59,18 +60,21 @@ export class States {
     return this.after(state, effect) >= 0;
   }
 
-  /** Whether no operation reads this state, or any state that follows it before the next blind operation. */
+  /** Whether no operation reads this state or a state derived from it. A blind operation starts a new derivation. */
   isUnread(state: number): boolean {
     return this.#lookahead?.isUnread?.(this.#states[state]) === true;
   }
 
-  /** Whether the effect may directly follow the mutator. True if the data type does not define this. */
+  /** Whether `effect` is legal directly after `mutator`. Returns true if the state after `mutator` is unknown. */
   canFollow(mutator: number, effect: number): boolean {
     const left = this.leftBy(mutator);
     return left === undefined || this.allows(left, effect);
   }
 
-  /** The state after the mutator, regardless of the previous state; undefined if the data type does not define it. */
+  /**
+   * Returns the state that the mutator produces from any previous state. Returns undefined unless the data type's
+   * mutators overwrite the state and it defines `leaves`.
+   */
   leftBy(mutator: number): number | undefined {
     if (this.#dataType.overwrites !== true || this.#dataType.leaves === undefined) return undefined;
     const known = this.#left[mutator] as number;

@@ -1,8 +1,8 @@
 /**
- * Searches for local violations. In most illegal histories, the last few operations before the violation have no legal
- * order, whatever preceded them. This search checks only such a window, starting from every possible state and with
- * every pending operation either linearized or not. A legal order of the whole history would contain a legal order of
- * the window, so an illegal window refutes the history.
+ * Searches for a violation within a window: a short run of return events that ends where the main search got stuck. In
+ * most illegal histories, these last few operations have no legal order, whatever preceded them. The search starts the
+ * window from every possible state, and allows each pending operation to be already linearized or not. A legal order of
+ * the whole history would contain a legal order of the window, so an illegal window proves a violation.
  *
  * The cost does not depend on the length of the history. The data type's mutators must overwrite the state, so that the
  * possible start states can be enumerated.
@@ -69,8 +69,8 @@ export class Windows {
       const result = this.#search.advance(Math.min(until - this.work, maxWork - this.#search.work));
       if (result?.legal === false) return result;
       if (result === undefined && this.#search.work < maxWork) continue;
-      // If the window was legal, try the next size. If it hit its work limit, stop, because larger windows would hit
-      // theirs too.
+      // If the window was legal, try the next size. If the search hit its work limit, skip the larger sizes, which
+      // would cost even more.
       this.#size = result === undefined ? this.#sizes.length : this.#size + 1;
       this.#spent += this.#search.work;
       this.#search = undefined;

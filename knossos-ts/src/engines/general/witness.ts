@@ -37,7 +37,10 @@ interface Entry {
 class Replay {
   readonly #moves: Moves;
   readonly #readers = new Set<number>();
-  /** The pending total operations that are not linearized, each with the entry that can hide it. */
+  /**
+   * The pending total operations that are not linearized. Each maps to the entry of the latest blind operation that can
+   * hide it, if any.
+   */
   readonly #open = new Map<number, Entry | undefined>();
   readonly #used: number[] = [];
   readonly #entries: Entry[] = [];
@@ -53,8 +56,8 @@ class Replay {
   }
 
   /**
-   * Advances to the next return event and processes the operations called since the previous one. Earlier operations
-   * have already been checked against the current state.
+   * Advances to the next return event and processes the operations that were called since the previous event. Reads
+   * that were called earlier have already been checked against the current state.
    */
   arrive(): void {
     const { plan } = this.#moves.timeline;

@@ -9,8 +9,8 @@ import { absent } from '../chain-zone/register-log.ts';
 import type { Linearization } from './linearization.ts';
 
 /**
- * The choice to hide the returning operation. A choice of 0 or more is the operation to linearize next, and a choice
- * below -1 encodes a class of indeterminate operations (see `kindOf`).
+ * The choice to hide the returning operation. Choices are encoded as numbers: a number >= 0 is the operation to
+ * linearize next, and a number below -1 is a class of indeterminate operations (see `kindOf`).
  */
 export const hiding: number = -1;
 /** Returned by `first` if there is no obvious choice. The caller must then call `all`. */
@@ -63,15 +63,17 @@ export class Choices {
     this.#pushOtherClasses(wanted);
   }
 
-  /** Whether any operation can still write the wanted value. */
+  /**
+   * Whether another pending or indeterminate operation can still write `wanted`, the value that `returning` observed.
+   */
   #canStillWrite(wanted: number, returning: number): boolean {
     const { log, classes } = this.#linearization;
     return this.#somePending((one) => one !== returning && log.produced[one] === wanted) || classes.hasWriter(wanted);
   }
 
   /**
-   * Whether it can help to linearize `operation` before the returning operation. It does not help for a write whose
-   * value no operation needs, because such a write can be hidden later.
+   * Whether linearizing `operation` before the returning operation can help. A write whose value no operation needs
+   * does not help, because that write can still be hidden later.
    */
   #isUseful(operation: number, wanted: number): boolean {
     const { log, value } = this.#linearization;
@@ -80,7 +82,7 @@ export class Choices {
     return log.observed[operation] !== absent || this.#isNeeded(left, wanted);
   }
 
-  /** Whether the value is needed by a pending operation, or by an indeterminate cas that writes the wanted value. */
+  /** Whether a pending operation observed `value`, or an unused indeterminate cas changes `value` to `wanted`. */
   #isNeeded(value: number, wanted: number): boolean {
     const { log, classes } = this.#linearization;
     if (this.#somePending((one) => log.observed[one] === value)) return true;
@@ -88,8 +90,8 @@ export class Choices {
   }
 
   /**
-   * Adds the pending mutators that can be linearized next and satisfy `isCandidate`, sorted by return. Of equivalent
-   * mutators, only the first to return is added.
+   * Adds the pending mutators that can be linearized next and satisfy `isCandidate`, sorted by return. If several
+   * mutators are equivalent, only the first to return is added.
    */
   #pushPending(isCandidate: (operation: number) => boolean): void {
     const linearization = this.#linearization;
@@ -139,7 +141,9 @@ export class Choices {
     }
   }
 
-  /** Adds the classes of indeterminate operations that write a value other than `wanted` that some operation needs. */
+  /**
+   * Adds the usable classes of indeterminate operations whose value is not `wanted` but is needed (see `#isNeeded`).
+   */
   #pushOtherClasses(wanted: number): void {
     const { classes, value } = this.#linearization;
     this.#linearization.inspected += classes.members.length;

@@ -1,11 +1,10 @@
 /**
  * A bounded, greedy search for a linearization of a register whose values are not unique. It runs before the general
- * search. When few operations are concurrent, as when many keys share the load, a greedy order needs little
- * backtracking. The search works on typed arrays that are reused from key to key, so small keys have almost no
- * overhead.
+ * search. It needs little backtracking if few operations are concurrent, which is typical when the load is spread over
+ * many keys. Its typed arrays are reused from key to key, so small keys have almost no overhead.
  *
- * It is a depth-first search over return events (after Lowe, "Testing for linearizability", 2017). It is incomplete:
- * failing to find an order proves nothing.
+ * The algorithm is a depth-first search over return events (after Lowe, "Testing for linearizability", 2017). It is
+ * incomplete: failing to find an order proves nothing.
  */
 import { cellsOf, larger } from '../../intake/columns.ts';
 import { absent, never, type RegisterLog } from '../chain-zone/register-log.ts';
@@ -81,8 +80,8 @@ export class GreedySearch {
   }
 
   /**
-   * After `find` has returned false, the operation at whose return the furthest attempt got stuck. The operations that
-   * returned earlier have a legal order. `absent` if the search did not run.
+   * The operation at whose return the search got stuck on its furthest attempt, or `absent` if it never got stuck. The
+   * operations that returned earlier have a legal order. Only meaningful after `find` has returned false.
    */
   get stuckAt(): number {
     return this.#stuck === 0 ? absent : (this.#events.events[this.#stuck] as number) >> 1;
@@ -186,7 +185,7 @@ export class GreedySearch {
 // The call and return events of one register, in order. Operations are already sorted by call, so only the returns of
 // the pending operations need sorting.
 
-/** The maximum number of concurrent operations. Comparing this many pairwise takes about a millisecond. */
+/** The maximum number of concurrent operations. Sorting them is quadratic, and this many take about a millisecond. */
 const maxConcurrency = 500;
 
 export class EventList {

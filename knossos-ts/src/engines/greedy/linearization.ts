@@ -1,8 +1,9 @@
 /**
- * The linearization under construction: the operations ordered so far, and the pending ones. An undo log supports
- * backtracking without copying. It uses the pruning rules of the general search (../general/moves.ts): a read is
- * linearized as early as possible (R1), equivalent indeterminate operations are only counted (R3), and a write may be
- * hidden by the next write (R6).
+ * The linearization under construction: the operations ordered so far, and the pending operations. An undo log supports
+ * backtracking without copying. Three pruning rules of the general search (../general/moves.ts) apply here too:
+ * - R1: a read is linearized as early as possible.
+ * - R3: equivalent indeterminate operations form a class, and only the number of used members is tracked.
+ * - R6: a write may be hidden, that is, placed directly before a blind write that overwrites it.
  */
 import { cellsOf } from '../../intake/columns.ts';
 import { absent, before, type RegisterLog, never } from '../chain-zone/register-log.ts';
@@ -196,7 +197,7 @@ export class Linearization {
 // in reverse order (dancing links; Knuth, "The Art of Computer Programming" 4B, section 7.2.2.1).
 
 export class PendingList {
-  /** The successor of each operation. The entry after the last operation is the sentinel. */
+  /** The successor of each operation. The last operation's successor is the sentinel, `end`. */
   next: Int32Array = new Int32Array(1);
   #previous: Int32Array = new Int32Array(1);
   /** The sentinel. Iteration starts here and ends when `next` leads back to it. */
@@ -252,14 +253,13 @@ export class InfoClasses {
   first: Int32Array = new Int32Array(0);
   /** For each class, the next class that writes the same value. */
   readonly next: number[] = [];
-  /** The value that each class expects, and the value that it writes. */
+  /** The value that each class expects, or `absent` for blind writes. */
   readonly observed: number[] = [];
+  /** The value that each class writes. */
   readonly produced: number[] = [];
-  /**
-   * For each class, the number of members that have been called and the number that are linearized. Members are used in
-   * invocation order.
-   */
+  /** For each class, the number of members that have been called. */
   readonly called: number[] = [];
+  /** For each class, the number of members that are linearized. Members are used in invocation order. */
   readonly used: number[] = [];
   /** The members of each class, in invocation order. */
   readonly members: number[][] = [];

@@ -13,7 +13,7 @@ import { findOffendingRead, type ListHistory, type ListViolation } from './list-
 import { ListKind } from './list-columns.ts';
 import { verifyListViolation } from './verify.ts';
 
-/** `found` must be the first violation, so that no earlier operation is impossible. */
+/** Builds the counterexample for `found`, which must be the earliest violation in the history. */
 export function explainListViolation(slice: ListSlice, found: ListViolation): Counterexample {
   const violation = withLaterAppend(slice, found);
   const offender = findOffendingRead(slice.history, violation);
@@ -24,8 +24,8 @@ export function explainListViolation(slice: ListSlice, found: ListViolation): Co
   const subject = byNumber.get(offender) as Operation;
   const proof = truncateProof(slice.dataType, operations, subject);
   const isFew = operations.length <= bruteForceLimit;
-  // If the excerpt omits some appends, a different read may wrongly appear impossible in it, so such an excerpt is
-  // analyzed differently.
+  // If the selected operations omit some appends, a valid read among them may look impossible. `analyzeExcerpt` handles
+  // that case.
   const {
     found: _,
     alternatives,
@@ -44,7 +44,10 @@ export function explainListViolation(slice: ListSlice, found: ListViolation): Co
   };
 }
 
-/** If an element was read before it was appended, the append is part of the explanation. */
+/**
+ * If a `thin-air` element was in fact appended after the read, converts the violation to an `order` violation, so that
+ * the explanation includes the append.
+ */
 function withLaterAppend({ history }: ListSlice, violation: ListViolation): ListViolation {
   if (violation.kind !== 'thin-air') return violation;
   const { columns, members } = history;
@@ -75,8 +78,8 @@ function resolveViolation(
 }
 
 /**
- * Selects the operations to show: those involved in the violation and, if few enough, the appends of all elements that
- * they read.
+ * Selects the operations to show. These are the operations involved in the violation, plus the appends of all elements
+ * that they read. If that is too many, only the appends of the offending elements are included.
  */
 function selectOperations({ history, initial }: ListSlice, violation: ListViolation): ReadonlySet<number> {
   const { columns } = history;

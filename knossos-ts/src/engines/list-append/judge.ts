@@ -29,7 +29,7 @@ export class FirstListViolation implements Violation {
   #found: ListViolation;
   /** The end of the longest prefix that the engine left undecided. */
   #undecidedEnd: number | undefined;
-  /** The explanation of a violation that only the search found. */
+  /** The counterexample, if it came from the fallback search instead of the engine. */
   #searched: Counterexample | undefined;
 
   constructor(slice: ListSlice, violation: ListViolation) {
@@ -74,8 +74,8 @@ export class FirstListViolation implements Violation {
   }
 }
 
-// Restricts a list to a prefix of its history. An append that returns after the end of the prefix becomes
-// indeterminate, and such a read is dropped. The columns are modified in place and restored, which is cheap because few
+// Restricts a list's history to a prefix. Among the operations that return after the end of the prefix, appends become
+// indeterminate and reads are dropped. The columns are modified in place and restored, which is cheap because few
 // operations are pending at any time.
 
 export class ListPrefixes {
@@ -111,7 +111,7 @@ export class ListPrefixes {
     return kind === ListKind.append || kind === ListKind.read;
   }
 
-  /** Call `restore` after the last prefix. */
+  /** Returns the prefix with the given end. This modifies the columns, so call `restore` after the last prefix. */
   cut(end: number): ListHistory {
     this.restore();
     const { columns, called, members } = this.#history;

@@ -1,12 +1,12 @@
 /**
- * Checks whether the history of one list is linearizable, provided that each element is appended once. The time is
- * linear in the number of operations and the length of the reads.
+ * Checks whether the history of one list is linearizable, provided that each element is appended once. The running time
+ * is linear in the number of operations and the total length of the reads.
  *
  * The idea comes from Elle (Kingsbury & Alvaro 2020): the longest read reveals the order of all observed appends, and
- * every other read must be a prefix of it. This gives each operation a level, which is its place in the only possible
- * order. From lowest to highest, the levels are the reads of the initial list, the first append, the reads that end
- * with its element, the second append, and so on. Appends that were never observed are on the highest level, and may be
- * left out if they are indeterminate. The levels form a legal order unless an operation returned before an operation on
+ * every other read must be a prefix of it. This assigns each operation a level, which is its rank in any legal order.
+ * The reads of the initial list are on the lowest level. Next comes the first append, then the reads that end with its
+ * element, then the second append, and so on. Appends that no read observed are on the highest level, or are left out
+ * if they are indeterminate. Sorting by level gives a legal order, unless an operation returned before an operation on
  * a lower level was called.
  */
 import { IntTable, none } from '../../intake/int-table.ts';
@@ -34,7 +34,7 @@ export type ListFinding =
 export interface Levels {
   /** The append of each element of the longest read, or -1 for an initial element. */
   readonly appends: Int32Array;
-  /** The unobserved appends, in invocation order. */
+  /** The successful appends that no read observed, in invocation order. */
   readonly unseen: readonly number[];
 }
 
@@ -140,8 +140,8 @@ function assignLevels(
 }
 
 /**
- * Checks the levels from lowest to highest. It is a violation if an operation returned before an operation on a lower
- * level was called.
+ * Checks that the levels agree with real time, from lowest to highest. Returns a violation if an operation returned
+ * before an operation on a lower level was called.
  */
 function* sweep(
   history: ListHistory,
@@ -204,13 +204,13 @@ export function levelOrder({ columns, members, initial }: ListHistory, { appends
 
 /** A violation, in terms of operation numbers. explanation.ts turns it into a counterexample. */
 export type ListViolation =
-  /** At this index the read contains an element that was never appended. */
+  /** The read contains an element, at index `at`, that was never appended. */
   | { readonly kind: 'thin-air'; readonly read: number; readonly at: number }
   /** The read does not start with the initial elements. */
   | { readonly kind: 'lost-beginning'; readonly read: number; readonly at: number }
   /** The read contains an element twice, although it was appended once. */
   | { readonly kind: 'duplicate'; readonly read: number; readonly at: number }
-  /** Neither of two reads is a prefix of the other: they differ at this index. */
+  /** Neither `read` nor `longest` is a prefix of the other: they differ at index `at`. */
   | { readonly kind: 'incompatible'; readonly read: number; readonly longest: number; readonly at: number }
   /**
    * `early` returned before `late` was called, but the read `longest` shows that `late` must have taken effect first.

@@ -13,7 +13,7 @@ export const ListKind = {
   info: 2,
   /** An operation that failed, or a read whose result is unknown. */
   dropped: 3,
-  /** Not an operation of a single list, or malformed. */
+  /** The operation is malformed, or is neither an append nor a read of a single list. */
   foreign: 4,
 } as const;
 
@@ -24,7 +24,7 @@ export class ListColumns {
   readonly kind: ByteColumn;
   /** The code of the appended element. */
   readonly element: IntColumn;
-  /** The lists that were read. */
+  /** The list that each operation read. It is empty for all operations except successful reads. */
   readonly lists: (readonly Value[])[] = [];
 
   constructor(expected?: number) {

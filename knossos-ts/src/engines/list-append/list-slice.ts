@@ -1,4 +1,4 @@
-/** Defines the input of the list engine, and resolves the operation numbers in a violation to operations. */
+/** The input types of the list engine, and the conversion of a list's operations to that input. */
 import type { DataType, Words } from '../../data-types/data-type.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import type { ListHistory, ListViolation } from './list-append.ts';
@@ -14,23 +14,23 @@ export interface ListSlice {
   readonly operation: (number: number) => Operation;
 }
 
-/** A violation whose indices have been resolved to operations. */
+/** A violation whose operation numbers have been resolved to operations. */
 export interface ResolvedViolation {
   readonly violation: ListViolation;
-  /** The operation that the sentence is about. */
+  /** The operation that the counterexample's sentence describes. */
   readonly offender: Operation;
   /** The other operation involved, if any. */
   readonly other: Operation | undefined;
   /** The longest read, if it is needed to establish the order. */
   readonly longest: Operation | undefined;
-  /** The operation that completes the violation. Operations called after it returned are irrelevant. */
+  /**
+   * The read whose return makes the violation certain. Operations that were called after that return are irrelevant.
+   */
   readonly last: Operation;
   readonly words: Words | undefined;
 }
 
-// Converts the operations of one list, from any source, to columns.
-
-/** `dataType` must be list-append with the initial value `initial`. */
+/** Converts the operations of one list to a slice. `dataType` must be list-append with the initial value `initial`. */
 export function toListSlice(dataType: DataType<unknown>, initial: Value, history: readonly Operation[]): ListSlice {
   const columns = new ListColumns(history.length);
   for (const [number, { f, input, type, output }] of history.entries()) {
@@ -48,7 +48,7 @@ export function toListSlice(dataType: DataType<unknown>, initial: Value, history
     history: {
       columns,
       called: Int32Array.from(history, ({ called }) => ranks.get(called) ?? 0),
-      // As in a history read from a file, the return position of an indeterminate operation is arbitrary.
+      // The return position matters only for `ok` operations, so 0 serves as a placeholder for the others.
       returned: Int32Array.from(history, ({ type, returned }) => (type === 'ok' ? (ranks.get(returned) ?? 0) : 0)),
       members: Int32Array.from(history.keys()),
       initial: initialElements.map((value) => columns.codes.codeOf(value)),

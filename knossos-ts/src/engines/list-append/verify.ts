@@ -1,4 +1,4 @@
-/** Verifies a list violation from the definition of its rule, independently of the sweep that found it. */
+/** Verifies a list violation directly from the definition of its kind, independently of the engine that found it. */
 import type { Operation, Value } from '../../history/operation.ts';
 import { isList, sameValue } from '../../history/value.ts';
 import type { ListSlice, ResolvedViolation } from './list-slice.ts';
@@ -52,7 +52,7 @@ function isAbove(slice: ListSlice, early: Operation, late: Operation, { longest,
   return lateIndex >= 0 && (earlyIndex < 0 || earlyIndex > lateIndex);
 }
 
-/** The appends that may have taken effect before `last` returned. */
+/** Returns the appends of `element` that may have taken effect before `last` returned. */
 function appendsOf({ history, operation }: ListSlice, element: Value, last: Operation): Operation[] {
   const { columns, members } = history;
   const code = columns.codes.codeOf(element);

@@ -1,4 +1,4 @@
-/** Refutes a transactional history in linear time by checking each key on its own. */
+/** Looks for a violation in a transactional history by checking each key separately, which takes linear time. */
 import type { DataType } from '../../data-types/data-type.ts';
 import type { Part } from '../../data-types/parts.ts';
 import { explainFirst, explainDirectViolation } from '../../explain/explain.ts';
@@ -15,8 +15,8 @@ import { judgeListAppend } from '../list-append/judge.ts';
 import { asList, asRegister, narrowedTo, projectByKey, type Projection } from './projections.ts';
 
 /**
- * `dataType` must be key-value, or list-append with the initial value `initial`. Returns undefined if no single key has
- * a violation, which does not prove that the whole history is legal.
+ * Returns a violation that is visible on a single key, or undefined if there is none. Undefined does not prove that the
+ * whole history is legal. `dataType` must be key-value, or list-append with the initial value `initial`.
  */
 export function* refuteByKey(
   dataType: DataType<unknown>,
@@ -53,8 +53,8 @@ export class Refutation implements Violation {
     const known = operations.find(({ id }) => id === this.#found.impossible);
     const refute = (some: readonly Operation[]): Generator<void, Operation | undefined> => this.#findOffender(some);
     const last = yield* firstImpossible(this.#dataType, operations, { to: known }, { refute });
-    // If the proof is unverified, rebuild it even for the same offending operation, because verification may need
-    // results that arrived later.
+    // Keep the current proof only if it is verified and has the same offending operation. An unverified proof is
+    // rebuilt, because verification may need results that arrived later.
     if (last === undefined || (last === known && this.#found.verified)) return;
     const found = yield* findViolatedKey(this.#dataType, this.#initial, knownAt(last, operations));
     this.#found = found?.impossible === last.id ? found : yield* explainFirst(this.#dataType, key, operations, last);

@@ -1,7 +1,8 @@
 /**
- * Projects transactions onto one key, as single operations with the same call and return times. A legal order of the
- * whole history is also legal for each key (locality; Herlihy & Wing 1990), so a key without a legal order refutes the
- * history. The converse does not hold, because the orders of different keys may conflict.
+ * Projects transactions onto one key: a transaction's micro-operations on that key become plain operations with the
+ * transaction's call and return times. A legal order of the whole history is also legal for each key (locality; Herlihy
+ * & Wing 1990), so a key without a legal order proves a violation. The converse does not hold, because the orders of
+ * different keys may conflict.
  */
 import type { Operation, Value } from '../../history/operation.ts';
 import { valueKey, type ValueKey } from '../../history/value.ts';
@@ -9,14 +10,14 @@ import { keysOf, microsOf, type Micro } from '../../data-types/cells.ts';
 
 export interface Projection {
   readonly key: Value;
-  /** The projected operations. Each one's `id` is its index. */
+  /** The projected operations. The `id` of each is its index in this array. */
   readonly operations: readonly Operation[];
   /** The original operation for each projected one. */
   readonly sources: readonly Operation[];
 }
 
 /**
- * Reduces a transaction's micro-operations on one key to single operations. Returns undefined if that is not possible.
+ * Converts a transaction's micro-operations on one key to plain operations. Returns undefined if that is not possible.
  */
 export type Projector = (micros: readonly Micro[], isOk: boolean) => readonly Call[] | undefined;
 
@@ -45,8 +46,8 @@ const partsOn = (key: Value, transaction: Operation): readonly Micro[] =>
   microsOf(transaction).filter((micro) => valueKey(micro.key) === valueKey(key));
 
 /**
- * Reduces a transaction's micro-operations on a key to one register operation. Only the last write and a read that
- * precedes all writes matter. If the transaction has both, they become a cas.
+ * Reduces a transaction's micro-operations on a key to at most one register operation. Only two of them matter: the
+ * first, if it is a read, and the last write. If the transaction has both, they become a cas.
  */
 export const asRegister: Projector = (micros, isOk) => {
   if (micros.some(({ f }) => f === 'append')) return undefined;

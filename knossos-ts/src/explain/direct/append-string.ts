@@ -1,4 +1,7 @@
-/** Detects a string that lost an append or became shorter, although no put can have changed it. */
+/**
+ * Detects a get that misses an acknowledged append, or that does not extend the result of an earlier get, although no
+ * put can have replaced the string in between.
+ */
 import type { Operation } from '../../history/operation.ts';
 import type { Words } from '../../data-types/data-type.ts';
 import { describeCall, describeGap } from '../phrases.ts';

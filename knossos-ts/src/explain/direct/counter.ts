@@ -1,4 +1,4 @@
-/** Detects a counter value that no subset of the adds can have produced by then. */
+/** Detects an observed count that is higher or lower than the adds so far can explain. */
 import type { Operation } from '../../history/operation.ts';
 import { amountOf, countSeen, sum, type Count } from '../../data-types/counter.ts';
 import type { Words } from '../../data-types/data-type.ts';
@@ -7,16 +7,17 @@ import { mayHaveHappened, type DirectViolation, type Suspected } from './violati
 
 interface Change {
   /**
-   * A position in the history. It is either the add's call, from which the add may be included in the count, or the
-   * add's return, from which it must be included.
+   * The history position of the add's call or return. After its call, the add may be included in the count. After its
+   * return, it must be included.
    */
   readonly at: number;
   readonly amount: Count;
 }
 
 /**
- * Checks each observed count against its bounds. The upper bound includes all positive adds that had started, but only
- * the negative adds that had finished. The lower bound is the reverse.
+ * Checks each observed count against an upper and a lower bound. The upper bound includes the positive adds that had
+ * started and the negative adds that had finished. The lower bound includes the negative adds that had started and the
+ * positive adds that had finished.
  */
 export function findCounterViolation(
   history: readonly Operation[],
@@ -48,8 +49,8 @@ export function findCounterViolation(
 }
 
 /**
- * Returns the adds that the proof needs. Without negative amounts, a count that is too high needs no adds, and a count
- * that is too low needs only the finished adds.
+ * Selects the adds to show in the proof. All adds are kept if there are few or if any is negative. Otherwise a count
+ * that is too high needs no adds, and a count that is too low needs only the finished adds.
  */
 function needed(adds: readonly Operation[], subject: Operation, isTooHigh: boolean): readonly Operation[] {
   if (adds.length <= maxUnreduced || adds.some((one) => amountOf(one) < 0)) return adds;
@@ -64,8 +65,8 @@ interface PrefixSums {
 }
 
 /**
- * Builds prefix sums of the positive and the negative changes. `isInclusive`: whether a sum includes changes at the
- * queried position.
+ * Builds prefix sums of the positive changes (`up`) and the negative changes (`down`). If `isInclusive` is set, a sum
+ * includes the changes at the queried position.
  */
 function prefixSums(changes: readonly Change[], isInclusive: boolean): PrefixSums {
   const sorted = changes.toSorted((one, other) => one.at - other.at);

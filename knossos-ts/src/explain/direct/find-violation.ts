@@ -15,7 +15,7 @@ import { findQueueViolation } from './queue.ts';
 import { findSetViolation } from './set.ts';
 import { findStringViolation } from './append-string.ts';
 
-/** Longer histories are skipped, because scanning them would exceed one unit of work. */
+/** Longer histories are skipped, because scanning them would take longer than one time slice. */
 const maxOperations = 200_000;
 
 /**

@@ -33,7 +33,10 @@ export function findMutexViolation(
   );
 }
 
-/** Detects an acquire or release that succeeded before any call that could enable it had started. */
+/**
+ * Detects an acquire or release that succeeded too early: the lock's initial state did not allow it, and no opposite
+ * operation had started.
+ */
 function findPremature(
   some: readonly Operation[],
   others: readonly Operation[],
@@ -80,8 +83,9 @@ function findRepeated(
 }
 
 /**
- * Compares counts. Acquires and releases alternate, so successful calls of `f` may outnumber invocations of the
- * opposite function by at most `lead`. This rule also works under contention, where calls overlap.
+ * Detects too many successful calls of `f`. Acquires and releases must alternate, so successful calls of `f` may
+ * outnumber invocations of the opposite function by at most `lead`. Unlike `findRepeated`, this rule also works when
+ * many calls overlap.
  */
 function findSurplus(
   history: readonly Operation[],
@@ -94,7 +98,7 @@ function findSurplus(
     .filter((one) => one.f === f && isOk(one) && !isRefusedAcquire(one))
     .toSorted((one, other) => one.returned - other.returned);
   const others = history.filter((one) => one.f !== f).toSorted((one, other) => one.called - other.called);
-  // An operation that turns out to have had no effect still counts as possibly effective until it returns.
+  // An operation that fails or is refused counts as possibly effective until it returns.
   const idle = others
     .filter((one) => !mayHaveHappened(one) || isRefusedAcquire(one))
     .toSorted((one, other) => one.returned - other.returned);
@@ -124,13 +128,16 @@ function findHolder(
   subject: Operation,
 ): Operation | undefined {
   const released = new Map(releases.filter(mayHaveHappened).map(({ process, called }) => [process, called]));
-  // If processes release the lock for each other, the current holder is unknown.
+  // If processes release the lock for each other, several acquires remain open, and the holder is unknown.
   const open = acquires.filter(({ process, called }) => (released.get(process) ?? -1) < called);
   const [holder] = open;
   return open.length === 1 && holder?.process !== subject.process ? holder : undefined;
 }
 
-/** An acquire, and the call position of the first release that may end it (Infinity if there is none). */
+/**
+ * A period in which the lock is held. `until` is the call position of the first release that may end it, or Infinity if
+ * there is none.
+ */
 interface Hold {
   readonly acquire: Operation;
   readonly until: number;

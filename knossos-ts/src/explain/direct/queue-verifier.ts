@@ -1,18 +1,19 @@
 /**
- * Verifies a proof of a queue violation that is too large for brute force. It relies on three counting rules, and
- * shares no code with the rules that find proofs. For values that were enqueued once:
+ * Verifies a proof of a queue violation that is too large for brute force. It shares no code with queue.ts, which finds
+ * the proofs. It applies three rules, the last two only to values that were enqueued once:
  *
- * - A value is not dequeued more often than it can have been enqueued by then.
- * - If a value was in the queue before the enqueue of another value started, it leaves first. If a dequeue returned it,
- *   that dequeue must have started before the other value left. Otherwise an indeterminate dequeue must have removed
- *   it, and each such dequeue removes at most one value.
- * - A queue that was found empty was empty at some moment between call and return. A moment is ruled out if a value is
- *   definitely in the queue and the dequeue that returned it has not started. It is also ruled out if the values that
- *   no dequeue returned outnumber the indeterminate dequeues that have started.
+ * - A value cannot be dequeued more often than it has been enqueued.
+ * - If value A was in the queue before the enqueue of value B started, A must leave first. So a dequeue that returned A
+ *   must have started before B's dequeue returned. If no dequeue returned A, an indeterminate dequeue must have removed
+ *   it, and each indeterminate dequeue removes at most one value.
+ * - If a dequeue found the queue empty, the queue must have been empty at some moment during that call. A moment is
+ *   ruled out if a value has definitely been enqueued and the dequeue that returned it has not started. A moment is
+ *   also ruled out if the enqueued values that no dequeue returned outnumber the indeterminate dequeues that have
+ *   started.
  *
- * Moments include the time between positions: a value is definitely in the queue after its enqueue returns, and may
- * leave as soon as its dequeue is called. The ruled-out moments therefore form open intervals. If any moment remains,
- * the earliest is the call of the offending operation or of a dequeue.
+ * The last rule needs to test only a few moments. A value is definitely in the queue only after its enqueue returns,
+ * and may leave as soon as a dequeue is called. So the earliest moment at which the queue can be empty is the call of
+ * the offending operation or of another dequeue.
  */
 import type { Operation, Value } from '../../history/operation.ts';
 import { valueKey, type ValueKey } from '../../history/value.ts';
@@ -27,7 +28,7 @@ interface ValueHistory {
   readonly dequeues: Operation[];
   /** How often the value occurs in the initial queue. */
   initially: number;
-  /** The index of its first occurrence there. */
+  /** The index of the value's first occurrence in the initial queue. */
   index: number;
 }
 

@@ -47,8 +47,8 @@ export function findQueueViolation(
 }
 
 /**
- * Returns the values that were in the queue exactly once, as proven by an acknowledged enqueue, a dequeue or the
- * initial contents. Initial values come first, in queue order.
+ * Returns the values that definitely entered the queue exactly once. The evidence for a value is an acknowledged
+ * enqueue, a dequeue that returned it, or the initial contents. Initial values come first, in queue order.
  */
 function listInflows(traffic: readonly Traffic[], initial: Contents): readonly Inflow[] {
   const byName = new Map(traffic.map((one) => [valueKey(one.value), one]));
@@ -127,8 +127,8 @@ function findDuplicate(
 const formatTimes = (times: number): string => (times === 1 ? 'once' : times === 2 ? 'twice' : `${count(times)} times`);
 
 /**
- * Detects a value that was dequeued before an older one. Among the values that were definitely enqueued before a given
- * value, it is enough to examine the one that stayed in the queue longest.
+ * Detects a value that was dequeued before an older value. For each dequeued value, only one older value needs
+ * checking: the last to leave among those that were definitely enqueued before it.
  */
 function findReordering({ all, untaken }: Passages, suspected: Suspected): DirectViolation | undefined {
   const late = all.filter(({ rank }) => rank < 0).toSorted((one, other) => one.inCalled - other.inCalled);
@@ -201,8 +201,8 @@ function findCover({ called, returned }: Operation, { all, untaken }: Passages):
       if (slowest === undefined || (all[next] as Passage).outCalled > slowest.outCalled) slowest = all[next];
     }
     if (slowest === undefined) break;
-    // If several values were never returned by a dequeue and stay in the queue until the end, pick the first of them,
-    // which has the shortest explanation.
+    // Several values that no dequeue returned may stay in the queue until the call ends. Pick the oldest of them,
+    // because it has the shortest explanation.
     cover.push(slowest.rank >= 0 && slowest.outCalled > returned ? (enough ?? slowest) : slowest);
     moment = slowest.outCalled;
   }
@@ -259,8 +259,8 @@ function describeFalseEmpty(
 const toList = (operation: Operation | undefined): readonly Operation[] => (operation === undefined ? [] : [operation]);
 
 /**
- * Returns the indeterminate dequeues that are assigned to the first `rank` values in `untaken`. Those values must leave
- * the queue before the value with this rank can.
+ * Returns the indeterminate dequeues that are assumed to have removed the first `rank` values in `untaken`. Those
+ * values must leave the queue before `untaken[rank]` can.
  */
 const takersBefore = (rank: number, untaken: readonly Passage[]): readonly Operation[] =>
   untaken.slice(0, rank).flatMap(({ dequeue }) => toList(dequeue));

@@ -52,8 +52,8 @@ export function findSetViolation(
 }
 
 /**
- * Returns `all` without `some`, which must be a subsequence of it. Avoids a hash table, because long reads make this
- * the slowest step.
+ * Returns `all` without the operations in `some`, which must be a subsequence of `all`. It avoids a hash table for
+ * speed, because this is the slowest step when reads are long.
  */
 function without(some: readonly Operation[], all: readonly Operation[]): readonly Operation[] {
   let next = 0;
@@ -76,8 +76,9 @@ interface Element {
   readonly adds: readonly Operation[];
   readonly removes: readonly Operation[];
   readonly failed: readonly Operation[];
-  /** The operations that saw the element, and those that saw its absence. */
+  /** The operations that found the element in the set. */
   readonly present: readonly Operation[];
+  /** The operations that found the element missing. */
   readonly absent: readonly Operation[];
   readonly isInitial: boolean;
 }

@@ -1,12 +1,12 @@
 /**
  * A direct violation is a pattern of a few operations that no legal history contains, so it can be found without a
- * search. A rule reports a violation only if, given the whole history, the reported sentence is certainly true and the
- * reported operations have no legal order.
+ * search. Each rule in this folder must guarantee two things: its sentence is true of the whole history, and the
+ * operations that it reports have no legal order.
  */
 import type { Operation } from '../../history/operation.ts';
 
 export interface DirectViolation {
-  /** One English sentence. */
+  /** A one-sentence description of the violation. */
   readonly sentence: string;
   /** A few operations without a legal order. */
   readonly operations: readonly Operation[];
@@ -14,7 +14,7 @@ export interface DirectViolation {
   readonly subject: Operation;
   /** Whether the proof may depend on results that arrived after the subject returned. Default: false. */
   readonly needsLaterResults?: boolean;
-  /** A later operation whose result made the subject impossible, if any. */
+  /** Set if the violation became certain only when a later operation returned. This is that operation. */
   readonly since?: Operation;
 }
 
