@@ -31,7 +31,7 @@ class Bank implements KeyChecker {
   readonly #allowsNegative: boolean;
   readonly #accounts: ReadonlySet<string> | undefined;
   #total: Count | undefined;
-  /** The read that determined the total, if no total was given. */
+  /** The read from which the expected total was taken, if no initial total was given. */
   #firstRead: Operation | undefined;
   #wrong: WrongTotal | undefined;
   #wrongReads = 0;
@@ -39,7 +39,7 @@ class Bank implements KeyChecker {
   #hasBalances = false;
   #lastReadReturned = -1;
   #firstTransferCalled = Infinity;
-  /** The first read with an invalid balance, regardless of its total. */
+  /** The first read with an invalid balance, whether or not the total was correct. */
   #badBalance: { readonly read: Operation; readonly what: string } | undefined;
 
   constructor({ initial, allowNegativeBalances }: InvariantOptions) {
@@ -63,7 +63,7 @@ class Bank implements KeyChecker {
     const balances = parseBalances(output ?? []);
     if (balances === undefined)
       throw malformed(operation, 'the result of a read', 'a map or a list of whole numbers', output);
-    // The accounts may not have been created yet.
+    // Ignore an early empty read, because the accounts may not have been created yet.
     if (balances.length === 0 && called < (this.#firstRead?.returned ?? (this.#total === undefined ? Infinity : -1)))
       return;
     this.#reads++;
@@ -123,8 +123,8 @@ const describeRead = (read: Operation): string =>
   `Process ${read.process} read ${showValue(read.output)}${describeLocation(read)}`;
 
 /**
- * Parses a map by account, a list of `[account, balance]` pairs or a list of balances. Returns undefined for other
- * values.
+ * Parses balances from a map keyed by account, a list of `[account, balance]` pairs, or a plain list. Returns undefined
+ * for any other value.
  */
 function parseBalances(value: Value): Balances | undefined {
   if (typeof value !== 'object' || value === null) return undefined;

@@ -27,7 +27,7 @@ export const fileModels: readonly FileModel[] = [...dataTypeNames, ...invariantN
 export const vocabularyOf = (model: FileModel): Vocabulary =>
   isInvariant(model) ? invariants[model].vocabulary : vocabularies[model];
 
-/** Returns an error message if the model cannot start with this value. */
+/** Returns an error message if the initial value is invalid for the model. */
 export function initialProblem(model: FileModel, initial: Value): string | undefined {
   try {
     if (isInvariant(model)) invariants[model].checker({ initial, allowNegativeBalances: true, precedes: () => false });

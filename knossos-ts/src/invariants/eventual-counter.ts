@@ -1,7 +1,7 @@
 /**
  * An eventually consistent counter, as in the g-counter and pn-counter workloads of Maelstrom. A read may include any
- * of the adds that were invoked before it returned. The final read must include every add that was acknowledged before
- * it. Only the lower and upper bounds of these sums are checked.
+ * add that was invoked before the read returned. The final read must include every add that was acknowledged before the
+ * read started. The checker tests only the lower and upper bounds of the possible sums.
  */
 import { amountOf, counter, countSeen, sum, type Count } from '../data-types/counter.ts';
 import { vocabularies } from '../data-types/function-names.ts';
@@ -26,7 +26,7 @@ interface Counted {
 
 type Bounds = readonly [min: Count, max: Count];
 
-/** Widens the bounds by an add that may or may not be included. */
+/** Widens the bounds to allow for an add that a read may or may not include. */
 const widened = ([min, max]: Bounds, amount: Count): Bounds =>
   amount < 0 ? [sum(min, amount), max] : [min, sum(max, amount)];
 
@@ -58,7 +58,7 @@ class EventualCounter implements KeyChecker {
     return this.#invented(adds) ?? this.#lost(adds);
   }
 
-  /** Finds a read that the adds invoked so far cannot explain. `adds` must be ordered by invocation. */
+  /** Finds a read whose result is impossible given the adds invoked so far. `adds` must be ordered by invocation. */
   #invented(adds: readonly Counted[]): Verdict | undefined {
     let bounds: Bounds = [this.#initial, this.#initial];
     let invoked = 0;

@@ -1,7 +1,7 @@
 /**
  * An eventually consistent grow-only set, as in the `set-full` checker of Jepsen and the broadcast and g-set workloads
- * of Maelstrom. Reads may be stale. An element is invented if a read shows it and no add can have put it there. It is
- * lost if it was acknowledged or read, and the final read misses it.
+ * of Maelstrom. Reads may be stale. An element is invented if it appears in a read although no add could have inserted
+ * it. An element is lost if it was acknowledged or read earlier, but is missing from the final read.
  */
 import { membersSeen, missingElement, set } from '../data-types/set.ts';
 import { growOnlySet } from '../data-types/function-names.ts';
@@ -23,7 +23,7 @@ export const eventualSet: Invariant = {
 interface Element {
   readonly value: Value;
   readonly adds: Operation[];
-  /** The first read that returned the element. Its result, which may be large, is reduced to this element. */
+  /** The first read that returned the element. To save memory, the stored output contains only this element. */
   firstRead?: Operation;
 }
 
@@ -87,7 +87,7 @@ class EventualSet implements KeyChecker {
     return adds.every((add) => add.type === 'fail' || this.#precedes(firstRead, add));
   }
 
-  /** Returns an operation that shows that the element was in the set before `read` started. */
+  /** Returns an add or a read that proves that the element was in the set before `read` started. */
   #evidence({ adds, firstRead }: Element, read: Operation): Operation | undefined {
     const acknowledged = adds.find(
       (add) => add.type === 'ok' && !reportsNoEffect(add.output) && this.#precedes(add, read),

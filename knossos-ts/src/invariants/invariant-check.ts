@@ -1,4 +1,4 @@
-/** Checks an invariant on events that arrive one by one. Each key has its own checker. */
+/** Checks an invariant on a stream of events. Each key has its own checker. */
 import { buildAnalysis } from '../check/summary.ts';
 import { unknownFunction } from '../data-types/malformed.ts';
 import { renamer } from '../data-types/function-names.ts';
@@ -24,7 +24,8 @@ export class InvariantCheck {
   readonly #open = new Map<number, { readonly invocation: HistoryEvent; readonly called: number }>();
   readonly #keys = new Map<ValueKey, { readonly key: Value; checker?: KeyChecker; operations: number }>();
   /**
-   * The error of the first uninterpretable operation. That operation may have changed any key, so all keys are unknown.
+   * The error message for the first operation that could not be interpreted. That operation may have changed any key,
+   * so the verdict of every key is `unknown`.
    */
   #problem: string | undefined;
   #position = 0;
@@ -55,7 +56,7 @@ export class InvariantCheck {
       this.#dispatch(createOperation(open.invocation, event, { called: open.called, returned: position }));
   }
 
-  /** Returns the analysis. Call it after the last event. */
+  /** Returns the analysis. Call this after adding the last event. */
   judge(): Analysis {
     for (const { invocation, called } of this.#open.values())
       this.#dispatch(createOperation(invocation, undefined, { called, returned: Infinity }));

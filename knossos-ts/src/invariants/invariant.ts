@@ -1,6 +1,6 @@
 /**
- * Invariants are the checks of workloads that allow stale reads, such as Jepsen's bank. They are weaker than
- * linearizability and need no search, so they are checked in one pass while a history is read.
+ * An invariant is a check for a workload that allows stale reads, such as Jepsen's bank. Invariants are weaker than
+ * linearizability and need no search, so they are checked in one pass while the history is read.
  */
 import type { Vocabulary } from '../data-types/function-names.ts';
 import type { Operation, Value } from '../history/operation.ts';
@@ -10,7 +10,7 @@ export interface Invariant {
   readonly vocabulary: Vocabulary;
   /** A human-readable clause that states the invariant. */
   readonly rule: string;
-  /** Creates the checker of one key. @throws Error when the initial value is invalid. */
+  /** Creates a checker for one key. @throws Error when the initial value is invalid. */
   readonly checker: (options: InvariantOptions) => KeyChecker;
 }
 
@@ -31,7 +31,8 @@ export interface KeyChecker {
 }
 
 /**
- * Builds a violation. `others` are the operations that `offending` contradicts, and `hints` suggest recording errors.
+ * Builds the verdict for a violation. `others` are the operations that `offending` contradicts. `hints` point to
+ * possible mistakes in how the history was recorded.
  */
 export function violation(
   sentence: string,

@@ -11,7 +11,10 @@ export interface TransactionOptions {
   readonly initial?: Value;
   /** How events with equal times are ordered; see `check`. Process order always holds. Default: `concurrent`. */
   readonly ties?: TieRule;
-  /** The levels for which the checker searches for a version order. Others may stay `unknown`. Default: all. */
+  /**
+   * The isolation levels for which the checker searches for a version order. Other levels may stay `unknown`. Default:
+   * all.
+   */
   readonly levels?: readonly IsolationLevel[];
   /** The time limit. Default: 60,000. */
   readonly milliseconds?: number;
@@ -40,8 +43,8 @@ export const timeLimitReached = 'the time limit was reached';
 const minOffenderSearchMs = 1_000;
 
 /**
- * Returns a function that reports whether the search for the first offending transaction has run out of time. The
- * search may take as long as the check has taken so far, or `minOffenderSearchMs` if that is longer, but must end by
+ * Returns a function that reports whether the search for the first offending transaction has timed out. The search gets
+ * as much time as the check has used since `started`, and at least `minOffenderSearchMs`. The search never runs past
  * `deadline`.
  */
 export function offenderSearchTimeout(started: number, deadline: number): () => boolean {
@@ -51,8 +54,8 @@ export function offenderSearchTimeout(started: number, deadline: number): () => 
 }
 
 /**
- * Adjusts an analysis for a history without real time. Its transactions were checked as if they all overlapped, so
- * violations stand, but the levels that depend on real time become `unknown` instead of valid.
+ * Adjusts the analysis of a history that has no real-time order. Such a history is checked as if all transactions
+ * overlapped. Violations therefore remain valid, but a pass becomes `unknown` for each level that depends on real time.
  */
 export function withoutRealTime(analysis: TransactionAnalysis): TransactionAnalysis {
   const verdicts = new Map(analysis.verdicts);

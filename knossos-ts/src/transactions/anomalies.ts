@@ -16,11 +16,11 @@ export type DirectAnomaly =
   | 'incompatible-version'
   /** Two acknowledged transactions overwrote the same version, so one of the writes is lost. */
   | 'lost-update'
-  /** A lost update in which one of the transactions was observed but never acknowledged. */
+  /** Two transactions overwrote the same version. One of them was never acknowledged, but its write was observed. */
   | 'duplicate-version'
   /** The reads of a transaction are inconsistent with its own earlier reads or writes. */
   | 'internal'
-  /** A list contains an element twice that was appended only once. */
+  /** A list contains two copies of an element that was appended only once. */
   | 'duplicate'
   /** A list contains two appends of one transaction in the wrong order, or only the later append. */
   | 'reordered'
@@ -32,8 +32,13 @@ export type DirectAnomaly =
   | 'no-order';
 
 /**
- * Dependency cycles by their edges: only ww (G0), ww and wr (G1c), exactly one rw (G-single), several rw of which no
- * two are adjacent (G-nonadjacent), and adjacent rw edges (G2-item).
+ * The kinds of dependency cycle, classified by their data dependencies:
+ *
+ * - G0 has only ww edges.
+ * - G1c has only ww and wr edges.
+ * - G-single has exactly one rw edge.
+ * - G-nonadjacent has several rw edges, no two of which are adjacent.
+ * - G2-item has two adjacent rw edges.
  */
 export type CycleName = 'G0' | 'G1c' | 'G-single' | 'G-nonadjacent' | 'G2-item';
 
@@ -69,13 +74,13 @@ export interface TransactionCounterexample {
   readonly operations: readonly Operation[];
   /**
    * The id of the first offending operation, which is among `operations`. Once that operation has returned, the history
-   * violates the model whatever the pending operations do. If the search for the first offending operation timed out,
-   * this may be the id of a later one.
+   * violates the model regardless of the outcome of pending operations. If the search for the first offending operation
+   * timed out, this may be the id of a later operation.
    */
   readonly impossible?: number;
   /**
-   * Each edge starts where the previous one ends, and the last one leads back to the first. Empty if the anomaly needs
-   * no cycle.
+   * The dependency cycle. Each edge starts where the previous edge ends, and the last edge leads back to the start.
+   * Empty for an anomaly without a cycle.
    */
   readonly cycle: readonly TransactionEdge[];
   /** Whether an independent verifier confirmed the counterexample from the operations alone. */

@@ -1,6 +1,6 @@
 /**
- * Detects whether transactions operate on lists or on registers. The first write decides; if the history has no writes,
- * the values that were read decide.
+ * Detects whether transactions operate on lists or on registers. The kind is inferred from the first write, or from the
+ * read results if the history has no writes.
  */
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList } from '../history/value.ts';
@@ -44,8 +44,8 @@ export const inferKindFromWrite = (event: HistoryEvent): Peeked['kind'] =>
   isAppend(event.f) || listPartNames(event).some(isAppend) ? 'lists' : 'registers';
 
 /**
- * Classifies a history without writes. If a read returned a list, the history is taken to operate on lists, rather than
- * on registers whose initial value is a list.
+ * Classifies a history without writes. A read that returns a list indicates a list history, although it could also come
+ * from a register whose initial value is a list.
  */
 const inferKindFromReads = (events: readonly HistoryEvent[]): Peeked['kind'] =>
   events.some(returnsList) && events.every(({ process, f }) => process === 'nemesis' || f === 'read' || f === 'txn')
@@ -63,6 +63,6 @@ export const hasWrite = (event: HistoryEvent): boolean =>
 /** Whether a transaction compares a version number. */
 export const hasCompare = (event: HistoryEvent): boolean => listPartNames(event).includes('c');
 
-/** Returns the function names of a transaction's parts. */
+/** Returns the function names of a transaction's micro-operations. */
 const listPartNames = ({ f, value }: HistoryEvent): readonly Value[] =>
   f === 'txn' && isList(value) ? value.map((part) => (isList(part) ? (part[0] ?? null) : null)) : [];

@@ -14,7 +14,7 @@ export type TransactionModel =
   /** Some serial order explains all transactions. */
   | 'serializable';
 
-/** All models, strongest first. Each implies the models after it. */
+/** All models, strongest first. Each model implies all later models in the list. */
 export const transactionModels: readonly TransactionModel[] = [
   'strict-serializable',
   'session-serializable',

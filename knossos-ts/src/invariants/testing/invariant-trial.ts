@@ -10,7 +10,7 @@ import { below, pick, type Random } from '../../testing/seeded.ts';
 import { invariantNames, type InvariantName } from '../catalogue.ts';
 import { InvariantCheck } from '../invariant-check.ts';
 
-/** A simulated operation. States and results are lists of numbers: the balances, the members or just the count. */
+/** A simulated operation. States and results are lists of numbers: account balances, set members, or a single count. */
 interface Call {
   readonly process: number;
   readonly isRead: boolean;
@@ -38,7 +38,7 @@ const mayReach = (update: Call, read: Call): boolean => update.type !== 'fail' &
 const finalOf = (reads: readonly Call[], updates: readonly Call[]): readonly Call[] =>
   reads.slice(-1).filter((read) => updates.every(({ type, start }) => type === 'fail' || start < read.start));
 
-/** Returns the sum of `certain` plus each subset of `optional`. */
+/** Returns all possible sums of the inputs, using every call in `certain` and any subset of `optional`. */
 const sums = (certain: readonly Call[], optional: readonly Call[]): readonly number[] =>
   optional.reduce(
     (found, { input }) => found.flatMap((sum) => [sum, sum + input]),

@@ -43,7 +43,7 @@ export function findComponents(vertices: number, { start, to }: Successors): { o
   const order = new Int32Array(vertices);
   const low = new Int32Array(vertices);
   const next = start.slice(0, vertices);
-  /** Two stacks: the vertices that have no component yet, and the path from the root. */
+  /** `open` is the stack of visited vertices that have no component yet. `path` is the depth-first search stack. */
   const [open, path] = [new Int32Array(vertices), new Int32Array(vertices)];
   const sizes = new Int32Array(vertices);
   let [visited, opened, depth, components] = [0, 0, 0, 0];

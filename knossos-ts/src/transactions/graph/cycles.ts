@@ -1,6 +1,6 @@
 /**
- * Finds cycles in a dependency graph. This module has a linear-time test for acyclicity, a filter for the vertices that
- * may lie on a cycle (called suspects), and a search for a shortest cycle among the suspects.
+ * Finds cycles in a dependency graph. This module provides a linear-time acyclicity test, a filter that selects the
+ * suspects (vertices that may lie on a cycle), and a search for a shortest cycle among the suspects.
  *
  * Real-time order is not stored as edges. A cycle that uses real time exists if and only if the other edges form a path
  * from a transaction A to a transaction B, and B returned before A was invoked.
@@ -20,15 +20,16 @@ export interface Rules {
   /** A mask of the `Dependency` kinds to follow. */
   readonly kinds: number;
   /**
-   * Whether to allow cycles with two adjacent rw edges, as snapshot isolation does (Cerone & Gotsman 2016). Each vertex
-   * then has two states, depending on whether it was reached by an rw edge.
+   * Whether to ignore cycles with two adjacent rw edges, which snapshot isolation allows (Cerone & Gotsman 2016). The
+   * search then tracks two states per vertex: reached by an rw edge, and reached by any other edge.
    */
   readonly isSnapshot: boolean;
 }
 
 /**
- * Tests for cycles with one topological sort (Kahn 1962), which propagates the latest invocation among the ancestors of
- * each vertex. `within` restricts the test to some vertices.
+ * Whether the graph has no cycle. The test is a single topological sort (Kahn 1962). To detect real-time cycles, the
+ * sort tracks the latest invocation among the ancestors of each vertex. `within` restricts the test to a subset of the
+ * vertices.
  */
 export const isAcyclic = (graph: DependencyGraph, rules: Rules, within?: Selection): boolean =>
   new TopologicalSort(graph, rules, within).run();
@@ -38,7 +39,7 @@ class TopologicalSort {
   readonly #kinds: number;
   readonly #isSnapshot: boolean;
   readonly #within: Selection | undefined;
-  /** States per vertex. */
+  /** The number of states per vertex; see `Rules.isSnapshot`. */
   readonly #states: 1 | 2;
   /** For each state, the number of incoming edges from unprocessed states. */
   readonly #inDegree: Int32Array;
@@ -129,9 +130,9 @@ class TopologicalSort {
 }
 
 /**
- * Finds the vertices that may lie on a cycle: the members of nontrivial strongly connected components and, with real
- * time, every component on a path that leads backward in time. `among` restricts the search to some vertices, in
- * ascending order.
+ * Finds the suspects, which are the vertices that may lie on a cycle. Every member of a strongly connected component
+ * with more than one vertex is a suspect. If `kinds` includes real time, so is every vertex on a path that leads
+ * backward in time. `among` restricts the search to the given vertices, which must be in ascending order.
  */
 export function findSuspects(graph: DependencyGraph, kinds: number, among?: ArrayLike<number>): Selection {
   const chosen = listVertices(graph, among);
@@ -152,7 +153,7 @@ export function findSuspects(graph: DependencyGraph, kinds: number, among?: Arra
 }
 
 /**
- * Lists the vertices to search. It uses a plain loop, because `filter` on a typed array costs as much as the search.
+ * Lists the vertices to search. Uses a plain loop, because `filter` on a typed array is as slow as the whole search.
  */
 function listVertices(graph: DependencyGraph, among: ArrayLike<number> | undefined): Int32Array {
   const vertices = new Int32Array(among?.length ?? graph.vertices);
@@ -225,7 +226,7 @@ function markBackwards(
   }
 }
 
-/** The vertices of component c are `members` from `first[c]` to `first[c + 1]`. */
+/** Groups the vertices by component. The vertices of component c are `members.subarray(first[c], first[c + 1])`. */
 function byComponent(of: Int32Array, count: number): { readonly first: Int32Array; readonly members: Int32Array } {
   const first = new Int32Array(count + 1);
   for (const component of of) first[component + 1]!++;
@@ -241,7 +242,7 @@ export interface Step {
   readonly to: number;
   /** One bit of `Dependency`. */
   readonly kind: number;
-  /** The version that gives rise to the dependency, or `missing`. */
+  /** The version that causes the dependency, or `missing`. */
   readonly version: number;
 }
 
@@ -264,16 +265,14 @@ class CycleSearch {
   readonly #graph: DependencyGraph;
   readonly #rules: Rules;
   readonly #among: Selection;
-  /**
-   * For each state (see `Rules.isSnapshot`), the last search that reached the state, and the edge by which it was
-   * reached.
-   */
+  /** For each state (see `Rules.isSnapshot`), the number of the last search that reached the state. */
   readonly #round: Int32Array;
+  /** `#parent`, `#kind` and `#version` describe the edge by which the search reached each state. */
   readonly #parent: Int32Array;
   readonly #kind: Uint8Array;
   readonly #version: Int32Array;
   readonly #queue: Int32Array;
-  /** For each transaction, the last search that followed the process edges from it. */
+  /** For each transaction, the number of the last search that followed the transaction's process edges. */
   readonly #followed: Int32Array;
   #search = 0;
   #end = 0;
@@ -294,7 +293,7 @@ class CycleSearch {
     this.#followed = new Int32Array(graph.vertices);
   }
 
-  /** Most cycles are short, so shallow searches from all suspects are cheaper than one deep search. */
+  /** Searches with increasing depth limits. Most cycles are short, so shallow searches usually suffice. */
   run(): readonly Step[] | undefined {
     for (const maxDepth of [2, 4, Infinity])
       for (const vertex of this.#among.vertices) {
@@ -314,7 +313,7 @@ class CycleSearch {
       for (const stop = this.#end; index < stop; index++) if (this.#expand(start, this.#queue[index]!)) return;
   }
 
-  /** Returns whether a cycle was found. */
+  /** Visits the successors of a state. Returns true if a cycle was found. */
   #expand(start: number, state: number): boolean {
     const graph = this.#graph;
     const vertex = state >> 1;
@@ -333,7 +332,7 @@ class CycleSearch {
     return false;
   }
 
-  /** Returns whether the step closes a cycle, either directly or with a final real-time edge. */
+  /** Follows one edge. Returns true if the edge closes a cycle, either directly or with a final real-time edge. */
   #visit(start: number, state: number, to: number, kind: number, version: number): boolean {
     const { kinds, isSnapshot } = this.#rules;
     const followsRw = (state & 1) === 1;
@@ -370,7 +369,7 @@ class CycleSearch {
   }
 }
 
-/** Removes group vertices from a path, so that an edge into a group leads directly to the next member. */
+/** Removes the auxiliary group vertices from a path. An edge into a group and the edge out of it become one step. */
 function withoutGroups(steps: readonly Step[], size: number): readonly Step[] {
   return steps.flatMap((step, index): readonly Step[] => {
     if (step.from >= size) return [];

@@ -17,30 +17,29 @@ export const Dependency = {
 /** The mask of all data dependencies. */
 export const dataDependencies: number = Dependency.ww | Dependency.wr | Dependency.rw;
 
-/** Stands for an absent transaction, part or version. */
+/** The index of an absent transaction, micro-operation or version. */
 export const missing = -1;
 
-/** A position after all others, such as the return of a transaction that never returned. */
+/** A position that is greater than any real position. Used, for example, as the return of a pending transaction. */
 export const never = 0x7f_ff_ff_ff;
 
-/** A graph whose first vertices are the transactions, numbered by invocation. Edges are listed on demand. */
+/** A graph whose first vertices are the transactions, numbered in invocation order. Edges are computed on demand. */
 export interface DependencyGraph {
   /** Number of transactions. */
   readonly size: number;
   /** The number of vertices. Any auxiliary vertices follow the transactions. */
   readonly vertices: number;
-  /** For each transaction, the number of transactions invoked by the time it returned, or `never`. */
+  /** For each transaction, the number of transactions that were invoked before it returned, or `never`. */
   readonly until: Int32Array;
   /** For each transaction, the next committed transaction of its process, or `missing`. */
   readonly next: Int32Array;
-  /**
-   * Output buffers that `edgesFrom` fills. For each edge they hold its target, its `Dependency` (0 for an edge from an
-   * auxiliary vertex), and the version that gives rise to it or `missing`.
-   */
+  /** The target of each edge. `to`, `kind` and `over` are output buffers that `edgesFrom` fills. */
   readonly to: readonly number[];
+  /** The `Dependency` of each edge, or 0 for an edge from an auxiliary vertex. */
   readonly kind: readonly number[];
+  /** The version that causes each edge, or `missing`. */
   readonly over: readonly number[];
   isVertex(vertex: number): boolean;
-  /** Fills `to`, `kind` and `over` with the edges of the given kinds, and returns their number. */
+  /** Fills `to`, `kind` and `over` with the vertex's outgoing edges of the given kinds. Returns the number of edges. */
   edgesFrom(vertex: number, kinds: number): number;
 }

@@ -4,7 +4,7 @@ import { isList, sameValue, showKey, showValue } from '../../history/value.ts';
 import { formatTransaction } from '../graph/describe.ts';
 import type { TransactionColumns } from './transaction-columns.ts';
 
-/** Direct anomalies, ordered by the weakest level that each rules out. */
+/** Direct anomalies, ordered by the weakest isolation level that each anomaly rules out. */
 export type FindingName =
   | 'garbage'
   | 'duplicate'
@@ -22,7 +22,7 @@ export interface Finding {
   readonly key: number;
   /** The transactions involved. The observer comes last. */
   readonly transactions: readonly number[];
-  /** The offending element or value, if there is a single one. */
+  /** The offending element or value, if the anomaly concerns a single value. */
   readonly element?: Value;
 }
 
@@ -87,7 +87,7 @@ export function describeListFinding(
   }
 }
 
-/** Describes where two reads of the key by these transactions diverge. */
+/** Describes the position at which two of these transactions' reads of the key diverge. */
 function describeFork(operations: readonly Operation[], key: Value): string {
   const lists = operations.flatMap((operation) => listsRead(operation, key));
   const longest = lists.reduce((one, other) => (other.length > one.length ? other : one), []);

@@ -1,6 +1,6 @@
 /**
  * Decides which isolation levels a version graph satisfies. For a correct history, one topological pass confirms all
- * levels. Otherwise each level is tested separately, on only the transactions that may lie on a cycle.
+ * levels. Otherwise each level is tested separately, and the tests visit only the transactions that may lie on a cycle.
  */
 import { findShortestCycle, type Step, findSuspects, isAcyclic, type Rules, type Selection } from '../graph/cycles.ts';
 import { dataDependencies, Dependency } from '../graph/dependency-graph.ts';
@@ -31,7 +31,7 @@ const bases: readonly Rules[] = [
   { kinds: dataDependencies, isSnapshot: false },
 ];
 
-/** Returns the kinds of `Dependency` that each form of a level adds, weakest first. */
+/** Returns the `Dependency` mask that each form of a level adds: plain, strong-session and strong (see levels.ts). */
 export const formDependencies = ({ strong }: KnownHistory): readonly number[] => [0, Dependency.process, strong];
 
 /** The weakest level that each direct anomaly rules out, as an index into the base levels. */
@@ -53,8 +53,8 @@ export const strictestRules = ({ strong }: KnownHistory): Rules => ({
 });
 
 /**
- * Decides the levels. `floor` is the weakest base level that direct anomalies have already ruled out. `isLate` is
- * called between passes to check whether the time is up.
+ * Decides which levels hold. `floor` is the index of the weakest base level that direct anomalies have already ruled
+ * out. `isLate` is polled between passes, and returns true once the time limit has been reached.
  */
 export function judgeLevels(
   graph: VersionGraph,
@@ -65,8 +65,8 @@ export function judgeLevels(
   if (isAcyclic(graph, strictestRules(known))) return { levels: levelsBy(({ base }) => base < floor), cycles: [] };
   const verdicts: LevelVerdict[][] = [];
   const cycles: LevelCycle[] = [];
-  // Only the first search for vertices that may lie on a cycle visits all transactions. Its result is a superset of
-  // those vertices for every form of a level, so later searches are restricted to it.
+  // Only the first search for suspects visits all transactions. That search follows every kind of edge, so its result
+  // includes the suspects of every level, and later searches can be restricted to that result.
   let widest: readonly number[] | undefined;
   const suspectsIn = (order: number): Selection =>
     findSuspects(
@@ -95,8 +95,9 @@ export function judgeLevels(
       const steps = findShortestCycle(graph, rules, among);
       const found = steps === undefined ? findWriteConflictCycle(graph, rules, among) : { steps };
       if (found !== undefined) cycles.push({ level: levelAt({ form, base }), ...found });
-      // Snapshot isolation can be violated without any single cycle that shows it, because only the combination of
-      // several keys' version orders is impossible. In that case, report a cycle that violates serializability instead.
+      // A history can violate snapshot isolation without containing a cycle that shows it. This happens if only the
+      // combination of several keys' version orders is impossible. In that case, report a cycle that violates
+      // serializability instead.
       const skew =
         found === undefined && isSnapshot
           ? findShortestCycle(graph, { ...rules, isSnapshot: false }, among)
@@ -128,7 +129,7 @@ export interface WriteConflictCycle {
 /** The maximum number of writer pairs to try. */
 const maxPairs = 100;
 
-/** The search budget for each order of a pair, in edges visited. */
+/** The search budget for each of the two possible orders of a writer pair, in edges visited. */
 const maxEdgesPerOrder = 300_000;
 
 /**
@@ -151,7 +152,7 @@ function findWriteConflictCycle(graph: VersionGraph, rules: Rules, among: Select
   return undefined;
 }
 
-/** Returns the shortest path from `from` to `to` that would close a cycle if `to` wrote first. */
+/** Returns the shortest path from `from` to `to` that would close a cycle if `to` had written the key before `from`. */
 function pathBetween(
   graph: VersionGraph,
   rules: Rules,
@@ -174,9 +175,9 @@ function pathBetween(
 const maxTries = 1_000;
 
 /**
- * Whether the appends that no read observed can be ordered without creating a cycle. Snapshot isolation depends on
- * their order although no read reveals it, so this function tries the possible orders of the transactions that may lie
- * on a cycle.
+ * Whether the unobserved appends can be ordered without creating a cycle. No read reveals the order of these appends,
+ * but snapshot isolation depends on that order. The function therefore tries every order of the appending transactions
+ * that may lie on a cycle, up to `maxTries` orders.
  */
 function canOrderUnreadWrites(graph: VersionGraph, rules: Rules, within: Selection): LevelVerdict {
   const groups = graph.versions.groups

@@ -1,6 +1,6 @@
 /**
- * The timing of transactions, for a whole history or for the prefix that ends when one of them returns. A transaction
- * that is still pending at that point may commit at any time with any result.
+ * The timing of transactions in a history, or in the prefix of a history that ends when a given transaction returns. A
+ * transaction that is still pending at the end of the prefix may commit at any time with any result.
  */
 import type { Operation } from '../../history/operation.ts';
 import type { EventColumns } from '../../intake/event-columns.ts';
@@ -8,7 +8,7 @@ import { Dependency, missing, never } from '../graph/dependency-graph.ts';
 import { Outcome, type TransactionColumns } from './transaction-columns.ts';
 import type { TransactionReader } from './transaction-reader.ts';
 
-/** The event positions of each transaction's invocation and return. `returned` is -1 if it never returned. */
+/** The event positions of each transaction's invocation and return. `returned` is -1 for a pending transaction. */
 export interface Positions {
   readonly called: Int32Array;
   readonly returned: Int32Array;
@@ -17,13 +17,15 @@ export interface Positions {
    * checked.
    */
   readonly isJudged?: Uint8Array;
-  /** Whether the strong levels need explicit process edges. With tied times, real time does not imply process order. */
+  /**
+   * Whether the strong levels need explicit process edges. If timestamps tie, real time does not imply process order.
+   */
   readonly addsProcessOrder?: boolean;
 }
 
 /**
- * Returns the event positions to use for deciding isolation levels. Events with equal times follow the tie rule of the
- * columns, but the transactions of one process always stay in order.
+ * Returns the event positions for deciding isolation levels. Events with equal timestamps are ordered by the tie rule
+ * of the `EventColumns`, but the transactions of one process always stay in order.
  */
 export const levelPositions = ({ called, returned, tied }: EventColumns): Positions => ({
   called,
@@ -45,9 +47,11 @@ export function replay(operations: readonly Operation[], reader: TransactionRead
 export interface KnownHistory {
   /** 1 for each transaction that was acknowledged within the prefix. */
   readonly isOk: Uint8Array;
-  /** For each transaction, the number of transactions invoked by the time it returned, or `never` if it is pending. */
+  /**
+   * For each transaction, the number of transactions that were invoked before it returned, or `never` if it is pending.
+   */
   readonly until: Int32Array;
-  /** The kinds of `Dependency` that the strong form of a level adds. */
+  /** The `Dependency` mask that the strong (real-time) form of a level adds. */
   readonly strong: number;
 }
 
@@ -70,7 +74,10 @@ export function knownHistory(
   return { isOk, until, strong: Dependency.realtime | (addsProcessOrder ? Dependency.process : 0) };
 }
 
-/** Counts the transactions invoked up to `position`, which must not precede the invocation of transaction `from`. */
+/**
+ * Counts the transactions invoked at or before `position`. The search starts at transaction `from`, which must be one
+ * of them.
+ */
 export function countInvokedBy(called: Int32Array, position: number, from: number): number {
   let step = 1;
   while (from + step < called.length && called[from + step]! <= position) step *= 2;
@@ -83,7 +90,10 @@ export function countInvokedBy(called: Int32Array, position: number, from: numbe
   return low + 1;
 }
 
-/** Returns the next committed transaction of each transaction's process. A pending transaction has no successor. */
+/**
+ * Returns, for each transaction, the next committed transaction of the same process. A pending transaction has no
+ * successor.
+ */
 export function processSuccessors(
   { previous }: TransactionColumns,
   { isOk }: KnownHistory,

@@ -1,6 +1,6 @@
 /**
- * Builds a legal serial order of the committed transactions of an acyclic history. Among the ready transactions it
- * picks the earliest invocation, which guarantees that the order respects real time.
+ * Builds a legal serial order of the committed transactions of an acyclic history. The topological sort always picks
+ * the ready transaction that was invoked first, so the order respects real time.
  */
 import { WriteHeap } from '../../consistency/sequential/write-heap.ts';
 import { type DependencyGraph, dataDependencies } from '../graph/dependency-graph.ts';

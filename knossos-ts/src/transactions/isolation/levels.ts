@@ -22,7 +22,7 @@ export type IsolationLevel =
   | `strong-${Exclude<Base, 'serializable'>}`
   | 'strict-serializable';
 
-/** The form and base of a level, as indices that count from the weakest. */
+/** The form and base of a level, as indices into `forms` and `bases`. */
 export interface Rank {
   readonly form: number;
   readonly base: number;
@@ -104,13 +104,11 @@ export interface IsolationAnomaly {
   readonly sentence: string;
   /** The operations involved, ordered by invocation. */
   readonly operations: readonly Operation[];
-  /**
-   * The shortest cycle, in which each edge starts where the previous one ends. Empty for an anomaly without a cycle.
-   */
+  /** The shortest cycle. Each edge starts where the previous edge ends. Empty for an anomaly without a cycle. */
   readonly cycle: readonly TransactionEdge[];
   /**
-   * If `cycle` assumes which of two transactions wrote a key first, this is the cycle for the opposite order. In both
-   * cycles, the descriptions of the edges mention the order that is assumed.
+   * The cycle for the opposite write order. Present only if `cycle` assumes that one of two transactions wrote a key
+   * first. In both cycles, the edge descriptions state the assumed order.
    */
   readonly otherwise?: readonly TransactionEdge[];
   /** Whether an independent verifier confirmed the anomaly from the operations alone. */

@@ -1,6 +1,7 @@
 /**
- * Stores transactions in columns: their parts (reads and writes) in sequence, the writes of each key as a linked list,
- * and the order of each process. Transactions are numbered by invocation. A million of them take about 100 MB.
+ * Stores transactions in columns. A transaction is a sequence of micro-operations (reads and writes), which the code
+ * calls parts. The columns also link the writes to each key, and the transactions of each process. Transactions are
+ * numbered in invocation order. A million transactions take about 100 MB.
  */
 import type { Value } from '../../history/operation.ts';
 import { ByteColumn, IntColumn } from '../../intake/columns.ts';
@@ -17,18 +18,18 @@ export const Outcome = {
 } as const;
 
 export class TransactionColumns {
-  /** The first part of each transaction. */
+  /** The index of each transaction's first micro-operation. */
   readonly firstPart: IntColumn = new IntColumn();
   readonly outcome: ByteColumn = new ByteColumn();
   /** For each transaction, the previous transaction of its process. */
   readonly previous: IntColumn = new IntColumn();
-  /** For each part, the index of its key in `keys`. */
+  /** For each micro-operation, the index of its key in `keys`. */
   readonly key: IntColumn = new IntColumn();
-  /** 1 for each part that is a write. */
+  /** 1 for each micro-operation that is a write. */
   readonly isWrite: ByteColumn = new ByteColumn();
   /** For a write, the code of its value. For a read, the meaning depends on the `TransactionReader`. */
   readonly value: IntColumn = new IntColumn();
-  /** The transaction of each part. */
+  /** The transaction that each micro-operation belongs to. */
   readonly owner: IntColumn = new IntColumn();
   /** For each write, the previous write to the same key. */
   readonly earlier: IntColumn = new IntColumn();
@@ -48,7 +49,7 @@ export class TransactionColumns {
     return this.firstPart.length;
   }
 
-  /** Adds a transaction without parts. */
+  /** Adds an empty transaction. */
   start(process: number): void {
     const transaction = this.firstPart.length;
     this.firstPart.push(this.key.length);
@@ -82,7 +83,7 @@ export class TransactionColumns {
     this.later.push(missing);
   }
 
-  /** Returns the index just past the last part of a transaction. */
+  /** Returns the index just past the last micro-operation of a transaction. */
   endOf(transaction: number): number {
     return transaction + 1 < this.size ? (this.firstPart.cells[transaction + 1] as number) : this.key.length;
   }
@@ -97,7 +98,7 @@ export class TransactionColumns {
     return [...found];
   }
 
-  /** Returns the key index of each part of a transaction. */
+  /** Returns the key index of each micro-operation of a transaction. */
   keysOf(transaction: number): readonly number[] {
     return [...this.key.cells.subarray(this.firstPart.cells[transaction], this.endOf(transaction))];
   }
@@ -115,7 +116,7 @@ export class TransactionColumns {
 /** Encodes values as 32-bit codes, and decodes them again. */
 class ValueDictionary {
   readonly #codes = new ValueCodes();
-  /** The value of each code, except for integers that are their own code. */
+  /** The value of each code. Integers that serve as their own code are not stored. */
   readonly #values = new Map<number, Value>();
 
   /** Returns the code of a value. Only equal values share a code. */
@@ -126,14 +127,14 @@ class ValueDictionary {
     return code;
   }
 
-  /** Returns the first value that was given this code. */
+  /** Returns the first value that was encoded as this code. */
   valueOf(code: number): Value {
     const value = this.#values.get(code);
     return value === undefined ? code : value;
   }
 }
 
-/** The widest range of codes that uses the array. */
+/** The widest range of codes for which `WriteTable` uses an array instead of a hash map. */
 const maxDenseRange = 2 ** 16;
 
 /** Maps value codes to their writes, for one key at a time. A narrow range of codes uses an array instead of a hash map. */
@@ -156,7 +157,7 @@ export class WriteTable {
     return index >= 0 && index < this.#dense.length ? (this.#dense[index] as number) : missing;
   }
 
-  /** Sets the write of a code. Every entry must be reset to `missing` before the next key. */
+  /** Maps a code to a write. The caller must set every entry back to `missing` before moving on to the next key. */
   set(code: number, write: number): void {
     if (this.#sparse === undefined) this.#dense[code - this.#lowest] = write;
     else this.#sparse.set(code, write);
@@ -164,7 +165,7 @@ export class WriteTable {
 }
 
 export interface KeyGroup {
-  /** The group's key, or a list of its keys in order of first use. */
+  /** The group's only key, or a list of the group's keys in order of first use. */
   readonly key: Value;
   /** The transaction numbers, in ascending order. */
   readonly transactions: Int32Array;

@@ -1,6 +1,6 @@
 /**
  * Reads transactions into columns as their events arrive. Subclasses interpret the read results for lists and
- * registers. A single operation counts as a transaction with one part.
+ * registers. An operation outside a `txn` counts as a transaction with one micro-operation.
  */
 import { partsIn, reportsNoEffect, tookEffect } from '../../history/results.ts';
 import type { HistoryEvent, Operation, Value } from '../../history/operation.ts';
@@ -9,7 +9,7 @@ import type { OperationReader } from '../../intake/event-columns.ts';
 import type { OperationValues } from '../../intake/packed-operations.ts';
 import { Outcome, TransactionColumns } from './transaction-columns.ts';
 
-/** The function name of a write, within a transaction and as a single operation. */
+/** The function names of a write: `part` inside a transaction, and `single` as a standalone operation. */
 export interface WriteNames {
   readonly part: string;
   readonly single: string;
@@ -17,7 +17,7 @@ export interface WriteNames {
 
 export abstract class TransactionReader implements OperationReader {
   readonly columns: TransactionColumns = new TransactionColumns();
-  /** The first input that this reader does not support. If it is set, the columns cannot be checked. */
+  /** The first input that this reader does not support. If this field is set, the history cannot be checked. */
   unsupported: { readonly transaction: number; readonly what: string } | undefined;
   readonly #names: WriteNames;
   /** Inputs and outputs that cannot be restored from the columns, by transaction. */
@@ -54,7 +54,7 @@ export abstract class TransactionReader implements OperationReader {
     return f === 'txn';
   }
 
-  /** Restores the values of a transaction. */
+  /** Restores the input and output of a transaction from the columns. */
   valuesOf(transaction: number): OperationValues {
     const isOk = this.columns.outcome.cells[transaction] === Outcome.ok;
     const known = (values: ReadonlyMap<number, Value>, restored: () => Value): Value =>
@@ -76,7 +76,7 @@ export abstract class TransactionReader implements OperationReader {
     return parts;
   }
 
-  /** Adds a part, and returns whether the columns can restore it exactly. */
+  /** Adds a micro-operation. Returns true if it can be restored exactly from the columns. */
   #addPart(part: Value): boolean {
     if (isPart(part) && isReadName(part[0])) {
       this.columns.addRead(part[1]);
@@ -101,7 +101,7 @@ export abstract class TransactionReader implements OperationReader {
       this.read(transaction, firstPart.cells[transaction] as number, output);
   }
 
-  /** Returns whether the columns can restore the output. */
+  /** Records the results of a transaction. Returns true if the output can be restored from the columns. */
   #complete(transaction: number, f: string, output: Value): boolean {
     if (f !== 'txn') return true;
     const { firstPart } = this.columns;
@@ -125,7 +125,7 @@ export abstract class TransactionReader implements OperationReader {
     return isPlain;
   }
 
-  /** Whether a result has the same function and key as the part. */
+  /** Whether a result has the same function and key as the invoked micro-operation. */
   #matchesPart(part: number, result: Part): boolean {
     const { isWrite, key, keys } = this.columns;
     return (
@@ -151,7 +151,7 @@ export abstract class TransactionReader implements OperationReader {
   }
 }
 
-/** A read or write within a transaction, in Elle's notation: `["r", key, value]` or `["append", key, value]`. */
+/** A micro-operation of a transaction, in Elle's notation: `["r", key, value]` or `["append", key, value]`. */
 export type Part = readonly [f: Value, key: Value, value: Value];
 
 const isPart = (part: Value | undefined): part is Part =>
@@ -163,5 +163,5 @@ const isReadName = (name: Value): boolean => name === 'r' || name === 'read' || 
 /** Whether two keys are equal. The fast path covers the usual case of identical objects or numbers. */
 const isSameKey = (one: Value, other: Value): boolean => one === other || sameValue(one, other);
 
-/** Whether the result of an `ok` transaction reports that it did not commit. */
+/** Whether the result of an `ok` operation reports that the transaction did not commit. */
 const isRejection = (output: Value): boolean => !isList(output) && tookEffect(output, 'committed') === false;

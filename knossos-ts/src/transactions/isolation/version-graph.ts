@@ -1,6 +1,6 @@
 /**
- * A dependency graph over a known version order. The versions of all keys share one array, with the writer and the
- * readers of each. Edges are derived from positions in that array instead of being stored.
+ * A dependency graph over a known version order. The versions of all keys share one array, and each version records its
+ * writer and readers. Edges are not stored, but derived from positions in that array.
  */
 import { Dependency, missing, type DependencyGraph } from '../graph/dependency-graph.ts';
 export interface Versions {
@@ -10,22 +10,24 @@ export interface Versions {
   readonly until: Int32Array;
   /** See `DependencyGraph.next`. */
   readonly next: Int32Array;
-  /** The first part of each transaction, plus a final entry for the total number of parts. */
+  /**
+   * The index of each transaction's first micro-operation. A final entry holds the total number of micro-operations.
+   */
   readonly firstPart: Int32Array;
   readonly isWrite: Uint8Array;
-  /** The version that each part wrote or read, or `missing`. */
+  /** The version that each micro-operation wrote or read, or `missing`. */
   readonly version: Int32Array;
   /**
-   * The writer of each version. The versions of each key start with its initial version, whose writer is `missing`.
-   * That entry also marks the end of the previous key's versions. One more `missing` entry marks the end of the last
-   * key's versions.
+   * The writer of each version. The versions of each key start with the initial version, whose writer is `missing`. A
+   * `missing` entry therefore also marks the end of the previous key's versions. An extra `missing` entry terminates
+   * the last key.
    */
   readonly writer: Int32Array;
   /** 1 for each version that comes after the last observed version of its key. */
   readonly isUnread: Uint8Array;
   /**
-   * Sets of transactions whose unread writes to one key have no known order. Each group is an auxiliary vertex that
-   * writes a single version.
+   * Groups of transactions whose unobserved writes to one key have no known order. The graph represents each group as
+   * an auxiliary vertex that writes a single version.
    */
   readonly groups: readonly (readonly number[])[];
 }
@@ -40,9 +42,9 @@ export class VersionGraph implements DependencyGraph {
   readonly to: number[] = [];
   readonly kind: number[] = [];
   readonly over: number[] = [];
-  /** Temporary ww edges by source transaction, used to try out an order of unread writes. */
+  /** Temporary ww edges, keyed by source transaction. Used to test a candidate order of unobserved writes. */
   extra: ReadonlyMap<number, readonly number[]> | undefined;
-  /** The readers of version v are `#readers` from `#first[v]` to `#first[v + 1]`. */
+  /** The readers of version v are `#readers.subarray(#first[v], #first[v + 1])`. */
   readonly #readers: Int32Array;
   readonly #first: Int32Array;
   #count = 0;
@@ -107,8 +109,8 @@ export class VersionGraph implements DependencyGraph {
 
   /**
    * Adds the ww edges from the writer of a version. Under snapshot isolation and stronger levels, a transaction that
-   * read the last observed version and wrote the key must have created the next version. Under weaker levels, the
-   * writes that no read observed are not ordered relative to each other.
+   * read the last observed version and wrote the key must have created the next version. Under weaker levels,
+   * unobserved writes are not ordered relative to each other.
    */
   #addReplaced(vertex: number, version: number, kinds: number): void {
     const { writer, isUnread } = this.versions;

@@ -1,12 +1,11 @@
 /**
  * Checks transactions over versioned registers for the three forms of serializability. Every write names the version
- * that it overwrites, so the version order is known and a cycle search is exact (Adya 1999; Elle, VLDB 2020): the edges
+ * that it overwrites, so the version order is known and a cycle search is exact (Adya 1999; Elle, VLDB 2020). The edges
  * place each transaction between the version that it read and the next version, so every topological order is legal.
  *
  * The cycle search and the wording of cycles are shared with the isolation checkers. Only the inference of dependencies
- * is specific to this folder: versioned transactions compare version numbers, can be rejected with the current
- * versions, and read the state before their own writes. The columns of the isolation checkers can represent none of
- * that.
+ * is specific to this folder. Versioned transactions compare version numbers, can be rejected with the current
+ * versions, and do not see their own writes. `TransactionColumns` cannot represent any of these features.
  */
 import { firstRefuted, type Refuted } from '../../explain/first-violated.ts';
 import { marksNoRealTime } from '../../history/markers.ts';
@@ -48,13 +47,13 @@ export function checkVersioned(history: Iterable<HistoryEvent>, options: Transac
 
 export interface Judging {
   readonly initial: Value;
-  /** Polled between passes over the history. */
+  /** Reports whether the time limit has been reached. Polled between passes over the history. */
   readonly isLate: () => boolean;
 }
 
 type Verdicts = ReadonlyMap<TransactionModel, TransactionVerdict>;
 
-/** Like `checkVersioned`, but takes operations ordered by invocation and does not look for the offending one. */
+/** Like `checkVersioned`, but takes operations in invocation order and skips the search for the offending operation. */
 export function judgeTransactions(
   operations: readonly Operation[],
   { initial, isLate }: Judging,
@@ -72,8 +71,8 @@ export function judgeTransactions(
 }
 
 /**
- * Replaces each counterexample with the counterexample of the shortest violated prefix, and marks the offending
- * transaction in it.
+ * Replaces each counterexample with a counterexample from the shortest violating prefix of the history, and marks the
+ * offending transaction.
  */
 export function markOffenders(verdicts: Verdicts, operations: readonly Operation[], judging: Judging): Verdicts {
   const known = new Map<number, Verdicts>();
@@ -115,7 +114,7 @@ const orders: { readonly [model in TransactionModel]: number } = {
   'strict-serializable': Dependency.process | Dependency.realtime,
 };
 
-/** Growing sets of data dependencies, so that G0 is reported before G1c, and G1c before a cycle with rw edges. */
+/** The edge masks to search, in order. G0 is thus reported before G1c, and G1c before a cycle with rw edges. */
 const bySeverity: readonly number[] = [Dependency.ww, Dependency.ww | Dependency.wr, dataDependencies];
 
 function judgeCycles(
@@ -133,7 +132,7 @@ function judgeCycles(
   let shortest: Omit<TransactionCounterexample, 'model'> | undefined;
   for (const model of transactionModels.toReversed()) {
     if (isLate()) break;
-    // A cycle that violates one model also violates the stronger ones, but those may have a shorter cycle.
+    // A cycle that violates one model also violates the stronger models, but a stronger model may have a shorter cycle.
     const steps = shortest?.cycle.length === 2 ? undefined : findCycle(graph, orders[model]);
     if (steps !== undefined && steps.length < (shortest?.cycle.length ?? Infinity)) {
       const explanation = explainCycle(steps, graph, sources);
@@ -150,9 +149,9 @@ function findCycle(graph: VersionedGraph, order: number): readonly Step[] | unde
     const rules = { kinds: kinds | order, isSnapshot: false };
     const among = findSuspects(graph, rules.kinds);
     if (among.vertices.length === 0) continue;
-    // In a large component, the search can exhaust its budget. The fallback searches only from the last vertex that may
-    // lie on a cycle, which takes linear time. It always succeeds, because that vertex either lies on a cycle or has a
-    // path to a transaction that returned before the vertex's own transaction was invoked.
+    // In a large component, the search can exhaust its budget. The fallback searches only from the last suspect, which
+    // takes linear time. The fallback always succeeds: the last suspect either lies on a cycle, or has a path to a
+    // transaction that returned before the suspect was invoked.
     const last = { ...among, vertices: among.vertices.slice(-1) };
     const steps =
       findShortestCycle(graph, rules, among, 24 * graph.edges) ?? findShortestCycle(graph, rules, last, Infinity);

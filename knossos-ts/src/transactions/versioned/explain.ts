@@ -104,7 +104,7 @@ export interface ExplainedCycle {
 }
 
 /**
- * A dependency edge with its transactions and the version that gives rise to it. `version` is null for process and
+ * A dependency edge, with its two transactions and the version that causes the edge. `version` is null for process and
  * real-time edges.
  */
 interface Link extends TransactionEdge {
@@ -164,7 +164,10 @@ function describeShortCycle(links: readonly Link[]): string | null {
   );
 }
 
-/** Describes a non-monotonic read: one transaction observed a version, and a later one observed an older version. */
+/**
+ * Describes a non-monotonic read: one transaction observed a version, and a later transaction observed an older
+ * version.
+ */
 function describeNonMonotonicRead(links: readonly Link[]): string | null {
   const [missed, newer, then] = (['rw', 'wr', 'ww'] as const).map((rule) => links.find((link) => link.rule === rule));
   const observed = newer ?? then;
@@ -180,8 +183,8 @@ function describeNonMonotonicRead(links: readonly Link[]): string | null {
 }
 
 /**
- * Returns the transactions of the cycle. For each unacknowledged transaction it adds a transaction that observed its
- * writes, as evidence that it committed. If that observer is unacknowledged too, it gets an observer of its own.
+ * Returns the transactions of the cycle, plus an observer for each unacknowledged transaction. The observer saw that
+ * transaction's writes, which proves that the transaction committed. An unacknowledged observer needs an observer too.
  */
 function withObservers(cycle: readonly Step[], { transactions, seen }: Sources): readonly number[] {
   const shown = new Set(cycle.map(({ from }) => from));

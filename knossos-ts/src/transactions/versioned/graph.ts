@@ -13,7 +13,7 @@ export class VersionedGraph implements DependencyGraph {
   readonly to: number[] = [];
   readonly kind: number[] = [];
   readonly over: number[] = [];
-  /** The version that gives rise to each data dependency. */
+  /** The version that causes each data dependency. */
   readonly versions: Version[] = [];
   readonly #edges = { from: [] as number[], to: [] as number[], kind: [] as number[] };
   readonly #successors: Successors;

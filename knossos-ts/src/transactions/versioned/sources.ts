@@ -1,22 +1,22 @@
 /**
- * Matches each observation to the write that it saw. Every write names the version that it overwrites, so the version
- * order of a key is known; Elle (Kingsbury & Alvaro, VLDB 2020) has to infer it from lists. A history can be decided if
- * the values of each key are unique, or if version numbers distinguish equal values.
+ * Matches each observation to the write that produced the observed state. Every write names the version that it
+ * overwrites, so the version order of a key is known; Elle (Kingsbury & Alvaro, VLDB 2020) has to infer that order from
+ * lists. A history can be decided if the values of each key are unique, or if version numbers distinguish equal values.
  *
- * An indeterminate transaction counts as committed, with all of its writes, if and only if one of them was observed.
+ * An indeterminate transaction counts as committed if and only if one of its writes was observed.
  */
 import type { Value } from '../../history/operation.ts';
 import { valueKey, type ValueKey } from '../../history/value.ts';
 import type { Observation, Transaction, Write } from './transaction.ts';
 
-/** A version of a key. `writer` is the transaction that created it, or -1 for the initial version. */
+/** A version of a key. `writer` is the transaction that created the version, or -1 for the initial version. */
 export interface Version {
   readonly key: ValueKey;
   readonly value: Value;
   readonly writer: number;
-  /** Null for a blind write, which does not name the version that it overwrites. */
+  /** The version number. Null for a blind write, which does not name the version that it overwrites. */
   readonly number: number | null;
-  /** The committed transactions that overwrote this version. More than one is a lost update. */
+  /** The committed transactions that overwrote this version. Two or more entries indicate a lost update. */
   readonly replacedBy: number[];
 }
 
@@ -24,7 +24,7 @@ export interface Sources {
   readonly transactions: readonly Transaction[];
   /** 1 for each transaction that is known to have committed, because it was acknowledged or observed. */
   readonly happened: Uint8Array;
-  /** The observations of each transaction that were matched to a version. */
+  /** For each transaction, the observations that were matched to a version. */
   readonly seen: readonly (readonly MatchedRead[])[];
   /** The observations that match no write. */
   readonly unexplained: readonly Unexplained[];
@@ -46,7 +46,9 @@ export interface Unexplained {
   readonly observation: Observation;
 }
 
-/** Indexes all versions that may exist by key and value, and by key and version number. */
+/**
+ * An index of all versions that may exist. Versions can be looked up by key and value, or by key and version number.
+ */
 export class VersionIndex {
   readonly #byValue: VersionMap = new Map();
   readonly #byNumber: VersionMap = new Map();
@@ -79,8 +81,8 @@ export class VersionIndex {
   }
 
   /**
-   * Returns the versions that match an observation. The observer's own writes are excluded, because a transaction reads
-   * the state from before its own writes.
+   * Returns the versions that match an observation. The observer's own writes are excluded, because a versioned
+   * transaction never sees its own writes.
    */
   candidates({ key, value, version }: Observation, observer: number): readonly Version[] {
     const found =
@@ -94,7 +96,7 @@ export class VersionIndex {
     return isInitial ? [this.initial(key), ...fitting] : fitting;
   }
 
-  /** Returns all writes of a value to a key, whatever their version number. */
+  /** Returns all writes of a value to a key, regardless of version number. */
   writesOf({ key, value }: Write): readonly Version[] {
     return this.#byValue.get(key)?.get(valueKey(value)) ?? [];
   }

@@ -1,13 +1,15 @@
 /**
- * Parses operations as transactions over versioned registers. A `txn` reads, writes and compares versions, and all of
- * its parts see the state before the transaction. A `read` reads one key. The version of a key counts its writes, so 0
- * means never written. A transaction whose compare fails is rejected: it observes versions and writes nothing.
+ * Parses operations as transactions over versioned registers. A `txn` consists of reads, writes and version compares.
+ * All of these micro-operations see the state before the transaction. A `read` reads one key.
+ *
+ * The version of a key is the number of writes to that key, so version 0 means never written. If a compare fails, the
+ * transaction is rejected: it observes versions but writes nothing.
  */
 import { HistoryError } from '../../history/history-error.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { isList, sameValue, showKey, showValue, valueKey, type ValueKey } from '../../history/value.ts';
 
-/** The state of a key as an operation observed it. The value or the version is absent if unknown. */
+/** The state of a key, as observed by an operation. `value` and `version` are absent if unknown. */
 export interface Observation {
   readonly key: ValueKey;
   readonly value?: Value;
@@ -21,7 +23,7 @@ export interface Write {
 
 export interface Transaction {
   readonly operation: Operation;
-  /** Whether the transaction may or may not have committed. */
+  /** True if the outcome of the transaction is unknown. */
   readonly isIndeterminate: boolean;
   /** One observation for each key that the transaction read or compared. */
   readonly observed: readonly Observation[];
@@ -86,7 +88,7 @@ export function parseTransaction(operation: Operation): Transaction {
 
 /**
  * Parses the result of a rejected transaction, which may report the current versions of some keys. A rejection means
- * that at least one compared key had a different version than expected, but the result need not include that key.
+ * that at least one compare failed, but the result does not have to include the mismatched key.
  */
 function parseRejection(
   operation: Operation,
@@ -143,7 +145,7 @@ function parseRead(key: ValueKey, seen: Value): Observation {
   return isVersioned ? { key, value, version } : { key, value: seen };
 }
 
-/** Merges the observations of each key. All parts see the same state, so they must agree. */
+/** Merges the observations of each key. All micro-operations see the same state, so the observations must agree. */
 function mergeObservations(all: readonly Observation[]): Pick<Transaction, 'observed' | 'inconsistency'> {
   const observed = new Map<ValueKey, Observation>();
   let inconsistency: string | undefined;

@@ -1,7 +1,7 @@
 /**
- * Verifies a counterexample from the operations alone: each edge of the cycle, and that each of its transactions
- * committed. It deliberately shares no code with the checker, and scans the whole history for each query, which is slow
- * but simple.
+ * Verifies a counterexample from the operations alone. The verifier checks that each edge of the cycle holds and that
+ * each transaction committed. It deliberately shares no code with the checker. Each query scans the whole history,
+ * which is slow but simple.
  */
 import type { Operation, Value } from '../../history/operation.ts';
 import { isList, sameValue, valueKey, type ValueKey } from '../../history/value.ts';
@@ -24,7 +24,10 @@ export function verifyCycle(
   return cycle.length > 1 && isClosed && allowed && cycle.every((edge) => second.holds(edge));
 }
 
-/** Verifies a direct anomaly. The offending operation is the last of `involved`, or the last two for a lost update. */
+/**
+ * Verifies a direct anomaly. The offending operation comes last in `involved`. For a lost update, the two writers come
+ * last.
+ */
 export function verifyDirect(
   anomaly: DirectAnomaly,
   involved: readonly Operation[],
@@ -100,8 +103,9 @@ class Verifier {
   }
 
   /**
-   * Whether the operation was acknowledged, or a committed transaction observed its writes. `visiting` holds the
-   * transactions whose status is being determined; using them as evidence would be circular.
+   * Whether the operation committed: either it was acknowledged, or a committed transaction observed its writes.
+   * `visiting` holds the transactions whose status is still being determined. They cannot serve as evidence, because
+   * the argument would be circular.
    */
   #happened(operation: Operation, visiting: readonly Operation[]): boolean {
     if (operation.type === 'ok') return true;
@@ -134,15 +138,15 @@ class Verifier {
     return (version ?? 0) === 0 && (value === undefined || sameValue(value, this.#initial));
   }
 
-  /** Whether the observation matches the initial state and no write. */
+  /** Whether the observation matches the initial state and cannot have come from any write. */
   #sawInitial(seen: Seen, key: Value): boolean {
     return this.#mayBeInitial(seen) && this.#possibleWriters(seen, key, null).length === 0;
   }
 
   /**
-   * Whether the observer saw the write of `source`. This holds if `source` is the only possible writer. It also holds
-   * if `source` committed and the observation has a version number, because only one transaction can have created that
-   * version.
+   * Whether the observer saw the write by `source`. This is true if `source` is the only possible writer. It is also
+   * true if `source` is a committed candidate and the observation has a version number, because only one transaction
+   * can create each version.
    */
   #saw(observer: Operation, source: Operation, key: Value, visiting: readonly Operation[] = []): boolean {
     const seen = seenBy(observer, key);

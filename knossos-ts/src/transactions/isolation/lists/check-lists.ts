@@ -45,8 +45,8 @@ export interface JudgedLists {
 }
 
 /**
- * Decides all levels. `isLate` is polled between linear passes, and levels that are undecided by then are `unknown`. If
- * `last` is given, only the results known when that transaction returned are used.
+ * Decides all isolation levels. `isLate` is polled between passes; once it returns true, the remaining levels are
+ * `unknown`. If `last` is given, only the prefix that ends with the return of that transaction is checked.
  */
 export function judgeLists(
   { lists, positions, operation }: ListHistory,
@@ -164,9 +164,9 @@ function listVerdict(
 }
 
 export interface Offense extends IsolationAnomaly {
-  /** The id of the first offending operation, or of a later one if the search timed out. */
+  /** The id of the first offending operation. May be a later operation if the search timed out. */
   readonly impossible: number;
-  /** The index of the key, if the proof involves only one. */
+  /** The index of the key, if the proof involves a single key. */
   readonly key: number | undefined;
 }
 
@@ -194,14 +194,13 @@ export class JudgedPrefixes {
 }
 
 /**
- * Finds the first offending transaction: the history violates a level once that transaction has returned, but not
- * before.
+ * Finds the first offending transaction, whose return ends the shortest prefix of the history that violates a level.
  */
 export class OffenderSearch {
   readonly #prefixes: JudgedPrefixes;
   readonly #level: IsolationLevel;
   #proof: Proof;
-  /** The index in `ends` at which the shortest prefix that is known to be violated ends. */
+  /** The end of the shortest violating prefix found so far, as an index into `ends`. */
   #last: number;
 
   /** `proof` must show that the whole history violates the level. */
@@ -247,7 +246,7 @@ export class OffenderSearch {
   }
 }
 
-/** Returns the proof with the fewest transactions that rules out the level, if any. */
+/** Returns the smallest proof that rules out the level, if any. Size is the number of transactions. */
 export function findProof(level: IsolationLevel, { proofs }: Pick<JudgedLists, 'proofs'>): Proof | undefined {
   const against = proofs.filter((proof) => impliesLevel(level, proof.level));
   const minSize = Math.min(...against.map(({ transactions }) => transactions.length));

@@ -17,7 +17,7 @@ export interface Proof extends Omit<IsolationAnomaly, 'verified' | 'operations'>
   readonly transactions: readonly number[];
   /** The indices of the keys involved. */
   readonly keys: readonly number[];
-  /** Absent for a cycle. */
+  /** The direct anomaly. Absent if the proof is a cycle. */
   readonly finding?: Finding;
 }
 
@@ -77,14 +77,15 @@ export class ListProofs {
     keys: readonly number[],
   ): Anomaly {
     const rules = cycle.map(({ rule }) => rule);
-    // If no read observed an append, a ww edge that starts at it is known only because its transaction read the list
-    // without seeing the next append. That is an anti-dependency, so the edge counts as rw when naming the cycle.
+    // A ww edge from an unobserved append is known only because the appending transaction read the list and missed the
+    // next append. That is an anti-dependency, so the edge counts as rw when the cycle is named.
     const { isUnread } = this.#found.versions;
     const observed = rules.map((rule, index) => (rule === 'ww' && isUnread[steps[index]!.version] === 1 ? 'rw' : rule));
     const isOnOneKey = steps.length === 2 && keys[0] === keys[1];
     if (isOnOneKey && observed.includes('rw') && rules.includes('ww')) return 'lost-update';
     if (classifyCycle(observed) !== 'G2-item' || isSerializable(level)) return nameCycle(observed);
-    // Snapshot isolation allows write skew, so this cycle violates it only because two transactions wrote the same key.
+    // Snapshot isolation allows write skew, so this cycle is a violation only because two transactions wrote the same
+    // key.
     return conflictingWriters === undefined ? nameCycle(rules) : 'no-order';
   }
 
@@ -108,7 +109,7 @@ export interface Reason {
   readonly edge: TransactionEdge;
   /** Another transaction whose read is the evidence for the edge, or `missing`. */
   readonly witness: number;
-  /** The index of the key that gives rise to the edge, or `missing`. */
+  /** The index of the key that causes the edge, or `missing`. */
   readonly key: number;
 }
 
@@ -156,7 +157,7 @@ class ListSteps {
       : `a read of ${name} contains the first's append of ${earlier} before the second's append of ${later}`;
   }
 
-  /** Returns the append with which the second transaction of the step overwrote the version. */
+  /** Returns the append by transaction `step.to` that overwrote `step.version`. */
   #appendAfter({ to, version }: Step, key: number): number {
     const { columns } = this.#lists;
     const next = this.#found.createdBy[version + 1]!;

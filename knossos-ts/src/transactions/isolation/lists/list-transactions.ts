@@ -20,26 +20,25 @@ export interface Fork {
 const empty: readonly Value[] = [];
 
 /**
- * Encodes the length of a read that only repeats the transaction's own reads and appends. Such a read adds no
- * dependency, so it is stored as a value below `missing`. Other reads store their length directly.
+ * Encodes the length of a read whose result follows from the transaction's own earlier reads and appends. Such a read
+ * adds no dependency, and is marked by a stored value below `missing`. Other reads store their length directly.
  */
 const repeated = (length: number): number => missing - 1 - length;
 
-/** Decodes the length of a read. Returns `missing` if the result is unknown or a fork. */
+/** Decodes the stored length of a read. Returns `missing` if the read is a fork or its result is unknown. */
 export const lengthOf = (value: number): number => (value < missing ? missing - 1 - value : value);
 
 export class ListTransactions extends TransactionReader {
-  /** The longest read of each key. All reads except forks are prefixes of it. */
+  /** The longest read of each key. Every other read of the key is either a prefix of this list or a fork. */
   readonly #longest: (readonly Value[])[] = [];
   readonly forks: Fork[] = [];
-  /** Reads that contradict earlier parts of the same transaction. */
+  /** Reads that contradict earlier micro-operations of the same transaction. */
   readonly contradictions: number[] = [];
-  /**
-   * For each key: the last transaction that accessed the key, the length of the list that this transaction read, and
-   * the number of appends that it has made since that read.
-   */
+  /** For each key, the last transaction that accessed the key. */
   readonly #touchedBy: number[] = [];
+  /** For each key, the length of the list that the `#touchedBy` transaction last read, or `missing`. */
   readonly #known: number[] = [];
+  /** For each key, the number of appends that the `#touchedBy` transaction has made since its last read. */
   readonly #own: number[] = [];
 
   constructor() {
@@ -83,7 +82,7 @@ export class ListTransactions extends TransactionReader {
     this.#own[key] = 0;
   }
 
-  /** Compares a read with the longest read of its key. Returns false if it is a fork. */
+  /** Compares a read with the longest read of the same key. Returns false if the read is a fork. */
   #compare(key: number, part: number, list: readonly Value[]): boolean {
     const longest = this.longestOf(key);
     const common = Math.min(longest.length, list.length);
@@ -95,8 +94,8 @@ export class ListTransactions extends TransactionReader {
   }
 
   /**
-   * Whether a read returned the same list as the transaction's previous read of the key, extended by the appends that
-   * the transaction has made since then.
+   * Whether a read returned the result of the transaction's previous read of the key, followed by the transaction's
+   * appends since that read.
    */
   #isExpected(part: number, key: number, list: readonly Value[]): boolean {
     const { columns } = this;
@@ -122,21 +121,23 @@ export interface ListHistory {
   readonly operation: (transaction: number) => Operation;
 }
 
-/** `lists` must have read the events of `columns`. */
+/** Builds a list history from streamed events. `lists` must already have read the events of `columns`. */
 export const streamedLists = (lists: ListTransactions, columns: EventColumns): ListHistory => ({
   lists,
   positions: { called: columns.called, returned: columns.returned },
   operation: (transaction) => columns.operation(transaction),
 });
 
-/** `operations` must be ordered by invocation. */
+/** Builds a list history from operations, which must be ordered by invocation. */
 export function buildListHistory(operations: readonly Operation[]): ListHistory {
   const lists = new ListTransactions();
   const positions = replay(operations, lists);
   return { lists, positions, operation: (transaction) => operations[transaction]! };
 }
 
-/** Restricts a history to some transactions, which keep their numbers. They must share no key with the others. */
+/**
+ * Restricts a history to the given transactions, without renumbering. They must share no key with other transactions.
+ */
 export function restrictLists(history: ListHistory, transactions: Int32Array): ListHistory {
   const isJudged = new Uint8Array(history.lists.columns.size);
   for (const one of transactions) isJudged[one] = 1;

@@ -1,7 +1,12 @@
 /**
- * Infers the version order of all lists. The longest read of a key determines the order of the appends that it
- * contains, and ends with the last observed version. Committed appends that were never read come after that version:
- * first the appends by its writer, then the appends by its readers, and then all others in no particular order.
+ * Infers the version order of all lists. The longest read of a key gives the order of all observed appends, and
+ * represents the last observed version. Committed appends that were never read follow that version in this order:
+ *
+ * 1. Appends by the transaction that wrote the last observed version.
+ *
+ * 2. Appends by transactions that read that version.
+ *
+ * 3. All other appends, in no particular order.
  */
 import type { Value } from '../../../history/operation.ts';
 import { missing, never } from '../../graph/dependency-graph.ts';
@@ -37,7 +42,10 @@ class Numbering {
   readonly #isUnread: Uint8Array;
   /** The first version of each key. */
   readonly #base: Int32Array;
-  /** For each key, the ascending positions of elements whose appends failed. They create no versions. */
+  /**
+   * For each key, the positions of failed appends in the longest read, in ascending order. Failed appends create no
+   * versions.
+   */
   readonly #aborted = new Map<number, readonly number[]>();
   readonly #groups: (readonly number[])[] = [];
   /** The appends of the current key, by position in the longest read. */
@@ -152,7 +160,7 @@ class Numbering {
     this.#isUnread.fill(1, first, this.#next);
   }
 
-  /** Whether the transaction was acknowledged and read a list whose length `isWanted` accepts. */
+  /** Whether the transaction was acknowledged and has a read of the key whose length satisfies `isWanted`. */
   #hasRead(transaction: number, key: number, isWanted: (length: number) => boolean): boolean {
     const { columns } = this.#lists;
     const end = columns.endOf(transaction);
@@ -193,7 +201,10 @@ class Numbering {
     }
   }
 
-  /** Whether the append is intermediate: a read that ends with it misses a later append of the same transaction. */
+  /**
+   * Whether the append is intermediate, meaning that a read ending at this append misses a later append by the same
+   * transaction.
+   */
   #isIntermediate(write: number): boolean {
     const next = this.#lists.columns.later.cells[write] as number;
     const position = next < 0 ? 0 : (this.#order.position[next] as number);
@@ -206,21 +217,23 @@ class Numbering {
 }
 
 /**
- * Matches each element of each key's longest read to its append, and detects anomalies in those lists. An indeterminate
- * append counts as committed if it was read.
+ * Matches the elements of each key's longest read to their appends, and detects anomalies in those lists. An
+ * indeterminate append counts as committed if it was read.
  */
 class ListOrder {
-  /** The total number of parts in all transactions. */
+  /** The total number of micro-operations in all transactions. */
   readonly parts: number;
+  /** 1 for each transaction that is known to have committed. */
   readonly happened: Uint8Array;
-  /** For each key, the length of the longest read and the transaction that made it. */
+  /** For each key, the length of the longest read. */
   readonly length: Int32Array;
+  /** For each key, the transaction that performed the longest read, or `missing`. */
   readonly reader: Int32Array;
-  /** For each key, the length of the prefix on whose order all reads agree. */
+  /** For each key, the length of the list prefix on which all reads agree. */
   readonly agreed: Int32Array;
   /** 1 for each key whose version order is unknown because an element was appended twice. */
   readonly isAmbiguous: Uint8Array;
-  /** For each append, its 1-based position in the longest read, or 0 if it is absent. */
+  /** For each append, the 1-based position of its element in the longest read, or 0 if the element is absent. */
   readonly position: Int32Array;
   readonly #lists: ListTransactions;
   readonly #known: KnownHistory;
@@ -265,7 +278,7 @@ class ListOrder {
     return this.#known.isOk[this.#lists.columns.owner.cells[part] as number] === 1;
   }
 
-  /** Records a finding that involves the owner of `part` and the transactions in `others`. */
+  /** Records a finding that involves the transaction of micro-operation `part` and the transactions in `others`. */
   #report(anomaly: FindingName, part: number, others: readonly number[], element?: Value): void {
     const { key, owner } = this.#lists.columns;
     const transactions = [...new Set([...others, owner.cells[part] as number])];

@@ -1,7 +1,7 @@
 /**
  * Verifies anomalies of list-append transactions from the operations alone, sharing no code with the checker. Each
- * cycle edge and each direct anomaly must follow from two or three operations and the writers of the elements that they
- * read.
+ * cycle edge and each direct anomaly must follow from two or three operations, together with the writers of the
+ * elements that those operations read.
  */
 import type { Operation, Value } from '../../../history/operation.ts';
 import { isList, sameValue, valueKey, type ValueKey } from '../../../history/value.ts';
@@ -26,7 +26,10 @@ export class ListVerifier {
   /** All appends to the keys of those operations, by key. */
   readonly #appends = new Map<ValueKey, Append[]>();
 
-  /** `ids` are the operations involved in the anomalies. `history` must include them and all others on their keys. */
+  /**
+   * `ids` identifies the operations involved in the anomalies. `history` must include those operations and every other
+   * operation on the same keys.
+   */
   constructor(history: readonly Operation[], ids: ReadonlySet<number>) {
     for (const operation of history) if (ids.has(operation.id)) this.#shown.set(operation.id, operation);
     for (const operation of this.#shown.values())
@@ -108,7 +111,7 @@ export class ListVerifier {
     );
   }
 
-  /** Whether the operation was acknowledged, or one of its appends was read. */
+  /** Whether the operation committed: either it was acknowledged, or one of its appends was read. */
   #happened(operation: Operation): boolean {
     if (operation.type !== 'info') return operation.type === 'ok';
     return keysOf(operation).some((key) =>
@@ -121,9 +124,11 @@ export class ListVerifier {
   }
 
   /**
-   * Verifies a ww edge. The edge holds if some read contains an element that `first` appended, and an element that
-   * `second` appended either comes later in that read or is absent from it. The edge also holds if `first` appended to
-   * the key and read it without seeing an element of `second`.
+   * Verifies a ww edge. The edge holds in either of two cases:
+   *
+   * 1. Some read contains an append by `first`, and an append by `second` comes later in that read or is absent.
+   *
+   * 2. `first` appended to the key, and a read by `first` missed an append by `second`.
    */
   #isReplaced(first: Operation, second: Operation, key: ValueKey, isMissed: boolean): boolean {
     const [earlier, later] = [this.#ownedBy(first, key), this.#ownedBy(second, key)];
@@ -158,7 +163,7 @@ const isSameList = (one: readonly Value[], other: readonly Value[]): boolean =>
 const areForked = (one: readonly Value[], other: readonly Value[]): boolean =>
   one.some((element, index) => index < other.length && !sameValue(element, other[index]!));
 
-/** Whether the list ends with one of the elements, but does not contain all of them. */
+/** Whether the list ends with an element of `owned`, but lacks some other element of `owned`. */
 const isIntermediate = (list: readonly Value[], owned: readonly Value[]): boolean =>
   list.length > 0 && has(owned, list.at(-1)!) && owned.some((one) => !has(list, one));
 

@@ -1,6 +1,6 @@
 /**
- * Checks which isolation levels a history of register transactions satisfies. The values of each key must be unique.
- * Writes do not name the version that they overwrite, so the version order has to be searched for.
+ * Checks which isolation levels a history of register transactions satisfies. The values written to each key must be
+ * unique. A write does not reveal which version it overwrites, so the checker has to search for the version order.
  */
 import type { HistoryEvent, Operation, Value } from '../../../history/operation.ts';
 import { isList } from '../../../history/value.ts';
@@ -67,7 +67,9 @@ export function checkRegisterColumns(
   return columns.hasRealTime ? analysis : withoutRealTime(analysis);
 }
 
-/** Decides the isolation levels. Without `search`, all levels are tried under a work limit instead of a deadline. */
+/**
+ * Decides the isolation levels. If `search` is omitted, all levels are checked, and a work limit replaces the deadline.
+ */
 export function registerIsolation(
   { registers, positions }: RegisterHistory,
   initial: Value,

@@ -18,7 +18,7 @@ export interface RegisterProof {
   readonly level: IsolationLevel;
   /** Transactions that have no legal order. */
   readonly transactions: readonly number[];
-  /** A cycle through the transactions that holds in every version order, if one is known. */
+  /** A cycle through the transactions that exists in every version order, if such a cycle was found. */
   readonly steps?: readonly Step[];
 }
 
@@ -37,8 +37,8 @@ const ruledOutBy: readonly (readonly [IsolationLevel, readonly FindingName[]])[]
 ];
 
 /**
- * Decides the levels. A version order is searched only for the `wanted` levels; the others are `unknown` unless
- * implied.
+ * Decides the isolation levels. The search for a version order runs only for the `wanted` levels. Any other level that
+ * would need a search is `unknown`, unless its verdict follows from another level.
  */
 export const judgeRegisters = (orders: RegisterOrders, wanted: readonly IsolationLevel[]): JudgedRegisters =>
   new LevelJudge(orders).run(wanted);
@@ -92,7 +92,9 @@ class LevelJudge {
     if (steps !== undefined) this.#proofs.push({ level, transactions: steps.map(({ from }) => from), steps });
   }
 
-  /** Decides a form of snapshot isolation or serializability. Returns the transactions that rule it out, if any. */
+  /**
+   * Decides a form of snapshot isolation or serializability. Returns the transactions that violate the level, if any.
+   */
   #search({ form, base }: Rank): readonly number[] | undefined {
     if (this.#verdicts.has(levelAt({ form, base }))) return undefined;
     const orders = this.#orders;
@@ -111,9 +113,9 @@ class LevelJudge {
 }
 
 /**
- * Guesses the version order again before the weaker levels are checked. The new guess ignores the times of the
- * transactions that violate real time, because those times would distort the estimates of when nearby transactions took
- * effect.
+ * Guesses the version order again before the weaker levels are checked. The new guess ignores the timestamps of the
+ * transactions that violate real time. Those timestamps would distort the estimated commit times of nearby
+ * transactions.
  */
 function guessWithoutOffenders(orders: RegisterOrders, first: readonly number[]): void {
   const strictest = strictestRules(orders.known);

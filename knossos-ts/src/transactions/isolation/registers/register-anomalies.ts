@@ -1,4 +1,4 @@
-/** Explains the anomalies of register transactions, and has them verified. */
+/** Explains the anomalies of register transactions, and passes each anomaly to the independent verifier. */
 import { describeTransaction } from '../../../data-types/cells.ts';
 import type { Operation, Value } from '../../../history/operation.ts';
 import { showKey, showValue } from '../../../history/value.ts';
@@ -29,7 +29,7 @@ const realTimeOrder: Precedence = { kind: Dependency.realtime, precedes: (one, o
 /** The maximum number of transactions to search for a cycle. */
 const maxCycleCandidates = 50;
 
-/** The extra ordering rule of each form of a level, and its wording. */
+/** For each form of a level, the order that the form adds and the phrase that describes that order. */
 const forms = [
   { premises: [], why: '' },
   { premises: ['process'], why: ' while respecting process order' },
@@ -94,8 +94,8 @@ export class RegisterAnomalies {
       ({ kind }) => (formDependencies(this.#known)[form]! & kind) !== 0,
     );
     const precedes: Precedes = (one, other) => orders.some((order) => order.precedes(one, other));
-    // Also try with the writers of the values that were read. Those writers must have committed, and their position in
-    // the order decides whether each read is legal.
+    // If the transactions alone do not confirm the anomaly, retry with the writers of the values that they read. Those
+    // writers must have committed, and their position in the order decides whether each read is legal.
     const related = this.#sources.withWriters(transactions).map((one) => this.#operation(one));
     const verified = [operations, related].some((some) => hasNoOrder(this.#initial, some, precedes));
     const cycles = new RegisterCycles(this.#sources, orders, this.#operation);
@@ -137,7 +137,7 @@ function describeParts(operation: Operation): string {
   return `${formatTransaction(operation)} ${part?.f === 'r' ? 'read' : 'wrote'} ${showValue(part?.value ?? null)} (${showKey(operation.key)})`;
 }
 
-/** An order that a form of a level adds to the data dependencies. */
+/** An order (process order or real time) that a level enforces in addition to the data dependencies. */
 export interface Precedence {
   readonly precedes: Precedes;
   /** One bit of `Dependency`. */
@@ -161,7 +161,7 @@ export interface RegisterCycle {
 
 const cycleRules = ({ edges }: RegisterCycle): readonly TransactionEdgeRule[] => edges.map(({ rule }) => rule);
 
-/** The maximum number of transactions for which both orders of each pair of writers are tried. */
+/** The maximum number of transactions for which `byFirstWriter` tries both orders of each pair of writers. */
 const maxForCases = 12;
 
 /** The kinds of cycle, most severe first. */
@@ -169,10 +169,11 @@ const severities = ['G0', 'G1c', 'G-single', 'G-nonadjacent', 'G2-item'] as cons
 const mildness = (cycle: RegisterCycle): number => severities.indexOf(classifyCycle(cycleRules(cycle)));
 
 /**
- * Finds the shortest cycle through a few register transactions that exists in every version order. As in Elle, a write
- * is known to come after a value if that value is the initial one, or if the value's writer precedes the write. If no
- * cycle exists in every order, each of the two orders of a pair of writers may still lead to a cycle of its own, as in
- * a read skew.
+ * Searches a small set of register transactions for the shortest cycle that exists in every version order. As in Elle,
+ * a write is known to follow a value if the value is the initial value, or if the value's writer precedes the write.
+ *
+ * Sometimes no single cycle exists in every version order, but each of the two orders of a pair of writers leads to a
+ * different cycle. Read skew is an example.
  */
 class RegisterCycles {
   readonly #sources: RegisterSources;
@@ -205,9 +206,9 @@ class RegisterCycles {
   }
 
   /**
-   * Looks for two writers of one key such that both of their orders lead to a cycle. Returns the two cycles, or an
-   * empty list if there is no such pair. The less severe cycle comes first, because the history does not prove the more
-   * severe anomaly. If they are equally severe, the cycle with the writers in invocation order comes first.
+   * Looks for two writers of one key that lead to a cycle in either order. Returns the two cycles, or an empty list if
+   * there is no such pair. The less severe cycle comes first, because the history does not prove the more severe
+   * anomaly. If the cycles are equally severe, the first cycle has the writers in invocation order.
    */
   byFirstWriter(transactions: readonly number[], level: IsolationLevel): readonly RegisterCycle[] {
     if (transactions.length > maxForCases) return [];
@@ -268,7 +269,7 @@ class RegisterCycles {
     return undefined;
   }
 
-  /** Explains why the version of `writer` precedes that of `other`. Returns undefined if that is not certain. */
+  /** Explains why `writer` wrote its version before `other` did. Returns undefined if that order is not certain. */
   #older(writer: number, other: number, assumed: Assumption | undefined): string | undefined {
     const edge = writer === other ? undefined : this.#direct(writer, other, assumed);
     if (edge === undefined) return undefined;

@@ -8,27 +8,30 @@ import { missing } from '../../graph/dependency-graph.ts';
 import { initialValue, nothing, type RegisterSources } from './register-sources.ts';
 
 export class RegisterBlocks {
-  /** The blocks of key k are numbered from `first[k]` to `first[k + 1]`. */
+  /** The blocks of key k are numbered from `first[k]` up to, but excluding, `first[k + 1]`. */
   readonly first: Int32Array;
   /** The first write of each block, or `missing`. */
   readonly write: Int32Array;
   /** 1 for each block that starts with the initial value. */
   readonly isFirst: Uint8Array;
-  /** The transactions of block b are `members` from `start[b]` to `start[b + 1]`. */
+  /** The transactions of block b are `members.subarray(start[b], start[b + 1])`. */
   readonly members: Int32Array;
   readonly start: Int32Array;
-  /** The block that each write starts, or `missing`. */
+  /** For each write, the block that starts with that write, or `missing`. */
   readonly startedBy: Int32Array;
-  /** The next write in each write's block, or `missing`. No write has two predecessors, so a block has no loops. */
+  /**
+   * For each write, the next write in the same block, or `missing`. No write has two predecessors, so a block has no
+   * loops.
+   */
   readonly next: Int32Array;
   /** The number of transactions that read the initial value of each key. */
   readonly initialReads: Int32Array;
   readonly #sources: RegisterSources;
   /** The write that overwrote the initial value of each key, or `missing`. */
   readonly #onInitial: Int32Array;
-  /** 1 for each write whose transaction read the version that it overwrote. */
+  /** 1 for each write whose transaction first read the overwritten version. */
   readonly #follows: Uint8Array;
-  /** 1 for each internally inconsistent read, which reveals nothing about the version order. */
+  /** 1 for each internally inconsistent read. Such reads reveal nothing about the version order. */
   readonly #isContradiction: Uint8Array;
 
   constructor(sources: RegisterSources) {
@@ -116,7 +119,7 @@ export class RegisterBlocks {
     }
   }
 
-  /** Lists the transactions of all blocks. A reader that also wrote occurs twice. */
+  /** Lists the transactions of all blocks. A transaction that both read and wrote the key is listed twice. */
   #fill(): Int32Array {
     const { readers, firstReader, registers } = this.#sources;
     const { owner } = registers.columns;

@@ -1,4 +1,4 @@
-/** The dependency graph of register transactions under a candidate version order, which can be changed in place. */
+/** The dependency graph of register transactions under a candidate version order. The order can be changed in place. */
 import { Dependency, missing, type DependencyGraph } from '../../graph/dependency-graph.ts';
 import type { WriteOrder } from './register-guess.ts';
 import { initialValue, nothing, type RegisterSources } from './register-sources.ts';
@@ -20,8 +20,9 @@ export class RegisterGraph implements DependencyGraph {
   /** The position of each write in its key's version order. */
   readonly position: Int32Array;
   readonly #sources: RegisterSources;
-  /** The next writer after each write, or `missing`, and the first writer of each key. */
+  /** For each write, the transaction that overwrote it, or `missing`. */
   readonly #replacedBy: Int32Array;
+  /** For each key, the transaction that wrote the key first, or `missing`. */
   readonly #firstOn: Int32Array;
   #count = 0;
 

@@ -1,14 +1,16 @@
 /**
  * Guesses the version order by simulating the transactions. Each transaction has a time window in which it can take
- * effect (see `narrow`), and the transaction whose window ends first runs first. A transaction waits if it would
- * overwrite a version whose readers have not all run, or overtake a block (see register-blocks.ts) that must come
- * first. If all transactions would wait, the one whose window ends first runs anyway, and the order is repaired later.
+ * effect (see `narrow`). Transactions run in the order in which their windows end.
+ *
+ * A transaction waits if it would overwrite a version that still has pending readers, or overtake a block (see
+ * register-blocks.ts) that must come first. If all transactions would wait, the transaction with the earliest window
+ * end runs anyway, and the order is repaired later.
  */
 import { never } from '../../graph/dependency-graph.ts';
 import type { RegisterBlocks } from './register-blocks.ts';
 import { initialValue, nothing, type RegisterSources } from './register-sources.ts';
 
-/** The version order of each key, as a list of the final writes of its transactions. */
+/** The version order of each key, as a list of writes. Only each transaction's final write to the key is listed. */
 export type WriteOrder = readonly number[][];
 
 export const guessOrder = (
@@ -24,12 +26,14 @@ class Guess {
   readonly #windows: Windows;
   readonly #times: BlockTimes;
   readonly #order: WriteOrder;
-  /** The current version of each key, and the number of pending readers of each write and each initial value. */
+  /** The current version of each key. */
   readonly #current: Int32Array;
+  /** For each write, the number of readers that have not run yet. */
   readonly #pendingReads: Int32Array;
+  /** For each key, the number of readers of the initial value that have not run yet. */
   readonly #pendingInitialReads: Int32Array;
   readonly #isDone: Uint8Array;
-  /** For each key, the index in `byEarly` of its first block that has not started. */
+  /** For each key, the index in `byEarly` of the first block that has not started. */
   readonly #firstUnstarted: Int32Array;
   /** The transactions that may run next, ordered by the end of their windows. */
   readonly #active: number[] = [];
@@ -60,8 +64,7 @@ class Guess {
     let [started, ended] = [0, 0];
     for (;;) {
       while (ended < byEnd.length && this.#isDone[byEnd[ended]!] === 1) ended++;
-      // A transaction cannot run yet if its window starts after the earliest window end among the remaining
-      // transactions.
+      // A transaction cannot run yet if another remaining transaction's window ends before its own window starts.
       const horizon = ended < byEnd.length ? to[byEnd[ended]!]! : Infinity;
       while (started < byStart.length && (from[byStart[started]!]! < horizon || this.#active.length === 0))
         this.#activate(byStart[started++]!);
@@ -70,7 +73,7 @@ class Guess {
     }
   }
 
-  /** Removes and returns the first active transaction that can run, or the first one if none can. */
+  /** Removes and returns the first active transaction that can run. Falls back to the first active transaction. */
   #next(): number {
     const active = this.#active;
     let index = 0;
@@ -118,7 +121,7 @@ class Guess {
     return true;
   }
 
-  /** Whether a write can run now. `first` and `end` delimit the parts of its transaction. */
+  /** Whether a write can run now. The micro-operations of the writing transaction are in the range `[first, end)`. */
   #mayWrite(write: number, first: number, end: number): boolean {
     const { registers, from } = this.#sources;
     const { cells } = registers.columns.key;
@@ -134,8 +137,8 @@ class Guess {
   }
 
   /**
-   * Whether the block that begins with this write may start, because every block of the key that must precede it has
-   * started.
+   * Whether the block that starts with this write may start now. All blocks of the key that must precede this block
+   * have to start first.
    */
   #isFree(write: number, key: number): boolean {
     const block = this.#blocks.startedBy[write]!;
@@ -173,9 +176,9 @@ export interface BlockTimes {
 const maxSweeps = 100;
 
 /**
- * Computes the window in which each transaction can have taken effect under strict serializability: after the
- * invocation of transaction `from` and before the invocation of transaction `to`. The times of the transactions in
- * `free` are ignored.
+ * Computes the window in which each transaction can have taken effect under strict serializability. The bounds are
+ * transaction numbers: a window opens at the invocation of transaction `from`, and closes at the invocation of
+ * transaction `to`. The timestamps of the transactions in `free` are ignored.
  *
  * The blocks of a key cannot overlap (Gibbons & Korach 1997), so each window narrows other windows, across all keys.
  */
@@ -203,7 +206,7 @@ class Narrowing implements BlockTimes {
   readonly #blocks: RegisterBlocks;
   readonly #from: Int32Array;
   readonly #to: Int32Array;
-  /** 1 for each key with a transaction whose window has changed. */
+  /** 1 for each key that must be revisited because the window of one of its transactions has changed. */
   readonly #isChanged: Uint8Array;
 
   constructor(sources: RegisterSources, blocks: RegisterBlocks, { from, to }: Windows) {
@@ -274,7 +277,7 @@ class Narrowing implements BlockTimes {
     this.#pushEnds(firstBlock, end);
   }
 
-  /** Moves the window starts in each block past the latest start of all other blocks that precede it. */
+  /** Delays the window starts in each block to the latest window start of any preceding block. */
   #pushStarts(firstBlock: number, end: number): void {
     const { members, start } = this.#blocks;
     let [next, top, second, boundingBlock] = [firstBlock, -1, -1, -1];
@@ -290,7 +293,7 @@ class Narrowing implements BlockTimes {
     }
   }
 
-  /** Moves the window ends in each block before the earliest end of all other blocks that follow it. */
+  /** Caps the window ends in each block at the earliest window end of any following block. */
   #pushEnds(firstBlock: number, end: number): void {
     const { members, start } = this.#blocks;
     let [next, low, second, boundingBlock] = [end - 1, never, never, -1];
@@ -329,7 +332,7 @@ class Narrowing implements BlockTimes {
   }
 }
 
-/** The average number of moves per element after which insertion sort gives way to the built-in sort. */
+/** `sortNearly` switches from insertion sort to the built-in sort after this many moves per element, on average. */
 const maxMoves = 16;
 
 /** Sorts a range of `all` by rank, in place. Takes linear time if the range is nearly sorted. */

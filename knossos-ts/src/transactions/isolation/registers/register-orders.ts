@@ -1,6 +1,6 @@
 /**
- * Searches for a version order that makes the dependency graph acyclic. It guesses an order and tests the guess with
- * one topological pass. Each region of the history that contains a cycle is then repaired by an exact search.
+ * Searches for a version order that makes the dependency graph acyclic. The search guesses an order and tests the guess
+ * with one topological pass. Each region of the history that contains a cycle is then repaired by an exact search.
  * Overlapping regions are merged, since their repairs could undo each other. If the guess is too inaccurate, as happens
  * without real time, the exact search runs on the whole history.
  */
@@ -20,9 +20,9 @@ import type { RegisterHistory } from './register-transactions.ts';
 const maxRounds = 40;
 /** The maximum number of transactions in one local repair. */
 const maxRepairSize = 1_500;
-/** The work limit of a search without a deadline, which corresponds to about a second. */
+/** The work limit for a search without a deadline. This much work takes about a second. */
 const maxWork = 50_000_000;
-/** The number of transactions on each side of a moved transaction that are searched for new cycles. */
+/** After a repair, the search for new cycles covers this many transactions on each side of a moved transaction. */
 const nearby = 50;
 
 export class RegisterOrders {
@@ -41,7 +41,9 @@ export class RegisterOrders {
   /** A set of transactions with no legal order. Valid after `hasOrder` returned false. */
   contradiction: readonly number[] = [];
 
-  /** `deadline` is a `performance.now()` time. Without it only work limits apply, so the results are deterministic. */
+  /**
+   * `deadline` is a `performance.now()` time. Without a deadline, only work limits apply and results are deterministic.
+   */
   constructor(sources: RegisterSources, known: KnownHistory, deadline: number = Infinity) {
     this.#deadline = deadline;
     const { columns } = sources.registers;
@@ -58,7 +60,7 @@ export class RegisterOrders {
     return performance.now() > this.#deadline;
   }
 
-  /** Guesses again, ignoring the times of some transactions that distort the windows of others. */
+  /** Guesses the version order again, ignoring the timestamps of the transactions in `free`. */
   guessWithout(free: ReadonlySet<number>): void {
     [this.#windows, this.#graph] = this.#guess(free);
   }
@@ -75,12 +77,12 @@ export class RegisterOrders {
     return this.#graph;
   }
 
-  /** Whether the current version order is acyclic. */
+  /** Whether the dependency graph is acyclic under the current version order. */
   isAcyclic(rules: Rules): boolean {
     return isAcyclic(this.#graph, rules);
   }
 
-  /** Whether some version order is acyclic. If so, it becomes the current order. */
+  /** Whether some version order makes the graph acyclic. If so, that order becomes the current order. */
   hasOrder(rules: Rules): LevelVerdict {
     const verdict = this.#repairGuess(rules);
     if (verdict !== 'unknown' || this.isLate()) return verdict;
@@ -95,8 +97,8 @@ export class RegisterOrders {
   }
 
   /**
-   * Solves the whole history at once. Process order prunes most choices, so the first attempt assumes it even if the
-   * rules do not require it. Even if that attempt fails, it provides an estimate of when each transaction committed.
+   * Solves the whole history at once. Process order prunes most choices, so the first attempt enforces process order
+   * even if the rules do not. A failed first attempt still provides an estimate of when each transaction committed.
    */
   #solveWhole(rules: Rules): Repair {
     const name = `${rules.kinds} ${rules.isSnapshot}`;
@@ -116,7 +118,7 @@ export class RegisterOrders {
   }
 
   #repairGuess(rules: Rules): LevelVerdict {
-    // The narrowed windows assume strict serializability.
+    // The narrowed windows assume strict serializability, so they cannot be used for snapshot isolation.
     const windows = rules.isSnapshot ? this.#times : this.#windows;
     const ties = new Ties();
     const repaired = new Set<number>();
@@ -124,8 +126,8 @@ export class RegisterOrders {
       repaired.add(one).add(other);
       ties.tie([one, other]);
     };
-    // The vertices to search for cycles, or undefined for all. If a round that is restricted to some vertices misses a
-    // cycle, a later round over all vertices finds it.
+    // The vertices to search for cycles, or undefined for all vertices. A restricted round may miss a cycle, but a
+    // later round over all vertices will find it.
     let among: Int32Array | undefined;
     for (let round = 0; round < maxRounds; round++) {
       if (among === undefined && this.isAcyclic(rules)) return true;
@@ -151,7 +153,8 @@ export class RegisterOrders {
   }
 
   /**
-   * Returns the neighborhood of these transactions in ascending order, or undefined if it covers half of the history.
+   * Returns these transactions and their neighbors, in ascending order. Returns undefined if the result would cover at
+   * least half of the history.
    */
   #near(transactions: readonly number[]): Int32Array | undefined {
     const { size } = this.#graph;
@@ -199,7 +202,7 @@ export class RegisterOrders {
   }
 }
 
-/** Returns the first transaction of each transaction's process. */
+/** Returns, for each transaction, the first transaction of the same process. */
 function findSessions({ size, previous }: TransactionColumns): Int32Array {
   const session = new Int32Array(size);
   for (let one = 0; one < size; one++) session[one] = previous.cells[one]! < 0 ? one : session[previous.cells[one]!]!;
@@ -214,11 +217,11 @@ const maxTransactions = 1_200;
 const maxWithoutCore = 100;
 
 /**
- * Returns a small set of transactions that has no legal order, or undefined if it would need too many. Uses only the
- * transactions' real-time intervals.
+ * Returns a small set of transactions that has no legal order, or undefined if the set would exceed `maxTransactions`.
+ * Uses the transactions' real-time intervals, not the narrowed windows.
  *
- * Neighbors are added until the set is contradictory on its own. Then chunks are removed from either end as long as it
- * stays contradictory (delta debugging).
+ * Neighboring transactions are added until the set is contradictory on its own. Then the set is minimized by delta
+ * debugging, once from each end.
  */
 export function smallestContradiction(
   orders: RegisterOrders,
@@ -263,8 +266,8 @@ function minimize(all: readonly number[], isImpossible: (some: readonly number[]
 }
 
 /**
- * Validates a serial order by replaying it, independently of the search that found it. The order must contain every
- * acknowledged transaction, respect real time and reproduce every read.
+ * Validates a serial order by replaying the transactions, independently of the search that found the order. The order
+ * must contain every acknowledged transaction, respect real time and reproduce every read.
  */
 export function isLegalOrder(
   { registers: { columns, initial }, positions: { called, returned } }: RegisterHistory,

@@ -1,6 +1,7 @@
 /**
- * Finds a version order for some transactions exactly, by pruning their polygraph and searching the remaining choices.
- * It uses only constraints that must hold, so if these transactions have no legal order, neither has the whole history.
+ * An exact search for a version order of a subset of the transactions. The search prunes the subset's polygraph and
+ * then explores the remaining choices. Only necessary constraints are used, so if the subset has no legal order, the
+ * whole history has none either.
  */
 import { ChainSearch, type Pair } from './polygraph/chain-search.ts';
 import { Polygraph, type Chain, type Problem } from './polygraph/polygraph.ts';
@@ -14,8 +15,8 @@ export type Repair =
   | {
       readonly kind: 'impossible';
       /**
-       * Returns a subset of the transactions. Together with the writers of the values that it read, this subset has no
-       * legal order either.
+       * Returns the unsatisfiable core, a subset of the transactions. The core has no legal order once the writers of
+       * the values that it read are added.
        */
       readonly core: () => readonly number[];
       readonly estimate: Estimate;
@@ -28,18 +29,18 @@ export type Estimate = ((transaction: number) => number) | undefined;
 export interface Search {
   /** Whether to give up. `work` is roughly the number of edges followed so far. */
   readonly isExhausted: (work: number) => boolean;
-  /** The order from which the search starts. By default it is estimated from the dependencies. */
+  /** The estimated commit times, which give the search its initial order. Default: estimated from the dependencies. */
   readonly estimate?: Estimate;
-  /** The position of each write in an existing version order, which the search preserves where possible. */
+  /** The position of each write in an existing version order. The search preserves that order where possible. */
   readonly position?: Int32Array;
 }
 
-/** The size limit of a polygraph. Its transitive closure takes 200 MB. */
+/** The maximum number of vertices in a polygraph. At this size, the transitive closure takes 200 MB. */
 const maxVertices = 40_000;
 
 const tooLarge: Repair = { kind: 'unknown', estimate: undefined };
 
-/** `transactions` must be in ascending order. */
+/** Searches for a version order of `transactions`, which must be in ascending order. */
 export function repair(
   sources: RegisterSources,
   problem: Problem,
@@ -86,7 +87,7 @@ function toEstimate(polygraph: Polygraph, time: Float64Array | undefined): Estim
   return (transaction) => times.get(transaction)!;
 }
 
-/** Returns the estimated time of each vertex. A point in time is placed as late as its successors allow. */
+/** Returns the estimated time of each vertex. Auxiliary time vertices are placed as late as their successors allow. */
 const estimateVertexTimes = (polygraph: Polygraph, estimate: (transaction: number) => number): Float64Array =>
   new Float64Array(polygraph.graph.vertices).map((_, vertex) => {
     const transaction = polygraph.transactionAt(vertex);
@@ -102,7 +103,7 @@ const neighbors = ({ keys }: Polygraph, position: Int32Array): readonly Pair[] =
 
 /**
  * Applies a repair to the version order. Returns the transactions whose writes were moved, or were overtaken by a moved
- * write. The caller needs them because other repairs may move the same writes.
+ * write. The caller needs this list because other repairs may move the same writes.
  */
 export function applyRepair(
   found: ReadonlyMap<number, readonly number[]>,

@@ -1,6 +1,6 @@
 /**
- * Matches each read to its write, which is unambiguous because values are unique. An indeterminate write counts as
- * committed if it was read.
+ * Matches each read to its source, the write that produced the value. The match is unambiguous because values are
+ * unique. An indeterminate write counts as committed if it was read.
  */
 import { missing } from '../../graph/dependency-graph.ts';
 import { Findings } from '../findings.ts';
@@ -8,23 +8,22 @@ import type { KnownHistory } from '../known-history.ts';
 import { Outcome, WriteTable, type TransactionColumns } from '../transaction-columns.ts';
 import type { RegisterTransactions } from './register-transactions.ts';
 
-/**
- * Special sources: `initialValue` for a read of the initial value, and `nothing` for a part that adds no read
- * dependency.
- */
+/** The source of a read that returned the initial value. */
 export const initialValue = -1;
+/** The source of a micro-operation that adds no read dependency, such as a write. */
 export const nothing = -2;
 
 export class RegisterSources {
   readonly registers: RegisterTransactions;
   readonly findings: Findings = new Findings();
+  /** 1 for each transaction that is known to have committed. */
   readonly happened: Uint8Array;
-  /** For each part, the write that it read, `initialValue` or `nothing`. */
+  /** The source of each micro-operation: the write that was read, `initialValue` or `nothing`. */
   readonly from: Int32Array;
-  /** The transactions that saw write w are `readers` from `firstReader[w]` to `firstReader[w + 1]`. */
+  /** The transactions that read write w are `readers.subarray(firstReader[w], firstReader[w + 1])`. */
   readonly readers: Int32Array;
   readonly firstReader: Int32Array;
-  /** 1 for each key to which a value was written twice, or to which the initial value was written. */
+  /** 1 for each key with duplicate values: either a value was written twice, or the initial value was written. */
   readonly isAmbiguous: Uint8Array;
 
   constructor(registers: RegisterTransactions, { isOk }: KnownHistory) {
@@ -92,13 +91,15 @@ export class RegisterSources {
     return this.registers.columns.outcome.cells[transaction] === Outcome.ok;
   }
 
-  /** Whether a part is its transaction's final write to a key without duplicate values. */
+  /**
+   * Whether a micro-operation is its transaction's final write to a key. Always false for keys with duplicate values.
+   */
   isLastWrite(part: number): boolean {
     const { isWrite, later, key } = this.registers.columns;
     return isWrite.cells[part] === 1 && later.cells[part]! < 0 && this.isAmbiguous[key.cells[part]!] === 0;
   }
 
-  /** Returns the transaction's final write to each key without duplicate values. */
+  /** Returns the transaction's final write to each key. Keys with duplicate values are skipped. */
   writesOf(transaction: number): number[] {
     const { columns } = this.registers;
     const found: number[] = [];
@@ -129,9 +130,9 @@ export class RegisterSources {
 }
 
 export interface WrittenValues {
-  /** For each read, the write of its value to its key, or `missing`. */
+  /** For each read, the write that stored the returned value in that key, or `missing`. */
   readonly write: Int32Array;
-  /** 1 for each key to which a value was written twice, or to which the initial value was written. */
+  /** 1 for each key with duplicate values: either a value was written twice, or the initial value was written. */
   readonly isAmbiguous: Uint8Array;
 }
 
@@ -166,7 +167,7 @@ function findWrites({ columns, initial }: RegisterTransactions): WrittenValues {
   return { write, isAmbiguous };
 }
 
-/** The parts on key k are `members` from `first[k]` to `first[k + 1]`, in ascending order. */
+/** Groups the micro-operations by key, in ascending order. Key k has `members.subarray(first[k], first[k + 1])`. */
 function partsByKey({ key, keys }: TransactionColumns): { readonly first: Int32Array; readonly members: Int32Array } {
   const first = new Int32Array(keys.length + 1);
   for (let part = 0; part < key.length; part++) first[key.cells[part]! + 1]!++;

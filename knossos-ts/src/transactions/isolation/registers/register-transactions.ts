@@ -14,12 +14,13 @@ export class RegisterTransactions extends TransactionReader {
   readonly initial: number;
   /** Reads that repeat an earlier read or write of the same transaction, and add no dependency. */
   readonly repeated: number[] = [];
-  /** Reads that contradict earlier parts of the same transaction. */
+  /** Reads that contradict earlier micro-operations of the same transaction. */
   readonly contradictions: number[] = [];
   /** Whether some acknowledged transaction omits the result of a read. */
   isIncomplete = false;
-  /** For each key, the last transaction to access it and the code that it read or wrote. */
+  /** For each key, the last transaction that accessed the key. */
   readonly #touchedBy: number[] = [];
+  /** For each key, the code of the value that the `#touchedBy` transaction last read or wrote. */
   readonly #known: number[] = [];
 
   constructor(initial: Value) {
@@ -60,7 +61,7 @@ export interface RegisterHistory {
   readonly positions: Positions;
 }
 
-/** `registers` must have read the events of `columns`. */
+/** Builds a register history from streamed events. `registers` must already have read the events of `columns`. */
 export const streamedRegisters = (registers: RegisterTransactions, columns: EventColumns): RegisterHistory => ({
   registers,
   positions: { called: columns.called, returned: columns.returned },

@@ -1,6 +1,6 @@
 /**
- * Verifies anomalies of register transactions from the operations alone, sharing no code with the checker. It tries
- * every order of a few transactions, and looks up the writer of each value.
+ * Verifies anomalies of register transactions from the operations alone, sharing no code with the checker. The verifier
+ * tries every order of a few transactions, and looks up the writer of each value.
  */
 import { microsOf, readTxn, type Micro } from '../../../data-types/cells.ts';
 import type { Operation, Value } from '../../../history/operation.ts';
@@ -21,8 +21,8 @@ export function parseParts(operation: Operation): readonly Micro[] {
 }
 
 /**
- * Whether no order of the operations explains their reads of each other's writes and of initial values. Indeterminate
- * operations count as committed.
+ * Whether every order of the operations makes some read illegal. Reads of values that were written outside `operations`
+ * are ignored. Indeterminate operations count as committed.
  */
 export function hasNoOrder(initial: Value, operations: readonly Operation[], precedes: Precedes): boolean {
   if (operations.length > maxTransactions) return false;
@@ -49,7 +49,7 @@ export function hasNoOrder(initial: Value, operations: readonly Operation[], pre
   return !extend(operations, new Map());
 }
 
-/** Verifies an edge. `operations` must include both of its ends and the writers that they read from. */
+/** Verifies an edge. `operations` must include the edge's two transactions and the writers that they read from. */
 export function isDependency(
   { from, to, rule }: TransactionEdge,
   initial: Value,
@@ -81,7 +81,7 @@ const hasSeen = (reader: Operation, writer: Operation): boolean =>
 const identifyWrite = ({ f, key, value = null }: Micro): readonly ValueKey[] =>
   f === 'r' ? [] : [valueKey([key, value])];
 
-/** Applies the parts to the state. Returns false if a read does not match. */
+/** Applies the micro-operations to the state. Returns false if a read does not match the state. */
 const applyParts = (parts: readonly Micro[], state: Map<ValueKey, Value>, initial: Value): boolean =>
   parts.every(({ f, key, value }) => {
     const name = valueKey(key);
@@ -91,7 +91,10 @@ const applyParts = (parts: readonly Micro[], state: Map<ValueKey, Value>, initia
     return true;
   });
 
-/** Verifies a direct anomaly. `shown` holds its transactions with the observer last, and `all` is the whole history. */
+/**
+ * Verifies a direct anomaly. `shown` lists the transactions involved, with the observer last. `all` is the whole
+ * history.
+ */
 export function isShown(
   { anomaly, element = null }: Finding,
   key: Value,

@@ -53,8 +53,8 @@ export function isSerializable({ transactions, keys }: TinyHistory, before: Befo
 const initial = (keys: number): State => Array.from({ length: keys }, () => []);
 
 /**
- * Whether the history satisfies snapshot isolation: each transaction reads from one snapshot, and no other transaction
- * writes any of the keys that it writes between that snapshot and its commit.
+ * Whether the history satisfies snapshot isolation. Each transaction must read from a single snapshot. Between that
+ * snapshot and the transaction's commit, no other transaction may write the same keys.
  */
 export function isSnapshotIsolated({ transactions, keys }: TinyHistory, before: Before, shape: Shape): boolean {
   const needed = certain(transactions);
@@ -165,7 +165,7 @@ function isOrderly(
   }
 }
 
-/** Adds the wr edges. Returns false if a read saw an intermediate write or a later write of its own transaction. */
+/** Adds the wr edges. Returns false on an intermediate read, or if a transaction read its own later write. */
 function addReads(
   transactions: readonly TinyTransaction[],
   orders: readonly (readonly Write[])[],

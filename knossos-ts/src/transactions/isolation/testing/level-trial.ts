@@ -1,4 +1,4 @@
-/** Compares the check of isolation levels with brute force, for one tiny history. */
+/** Compares the isolation checker with brute force on one tiny list history. */
 import { EventColumns } from '../../../intake/event-columns.ts';
 import type { Random } from '../../../testing/seeded.ts';
 import {
@@ -26,8 +26,8 @@ function requiredOrder({ transactions, events }: TinyHistory, form: number): rea
 }
 
 /**
- * Decides a level by brute force. Returns undefined if the level's definition does not cover a direct anomaly that was
- * found.
+ * Decides a level by brute force. Returns undefined if the history has a direct anomaly that the level's formal
+ * definition does not cover.
  */
 export function isAllowed(
   level: IsolationLevel,

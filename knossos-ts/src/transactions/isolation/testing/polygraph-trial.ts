@@ -1,6 +1,6 @@
 /**
- * Compares the search for an order of the writes with brute force, on histories that pruning rarely decides: blind
- * writers that share keys in pairs, and readers of arbitrary values.
+ * Compares the search for a version order with brute force. The generated histories are hard to decide by pruning
+ * alone: each key has two blind writers, and each written value has a random reader.
  */
 import { below, type Random } from '../../../testing/seeded.ts';
 import { checkRegisterTransactions } from '../registers/check-register-transactions.ts';

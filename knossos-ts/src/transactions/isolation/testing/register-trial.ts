@@ -1,4 +1,4 @@
-/** Compares the isolation levels of registers with brute force, for one tiny history. */
+/** Compares the isolation checker with brute force on one tiny register history. */
 import { checkSync } from '../../../check/check.ts';
 import type { Random } from '../../../testing/seeded.ts';
 import { isolationLevels, isSerializable } from '../levels.ts';

@@ -1,6 +1,6 @@
 /**
- * Generates histories of register transactions without real time. A simulated store runs them, and they are listed
- * session by session, as dbcop and PolySI save them.
+ * Generates histories of register transactions without real time. A simulated store runs the transactions. The history
+ * lists them session by session, as dbcop and PolySI do.
  */
 import type { HistoryEvent, Value } from '../../../history/operation.ts';
 import { below, type Random } from '../../../testing/seeded.ts';
@@ -11,22 +11,22 @@ export interface SessionShape {
   readonly keys: number;
   /** Reads and writes per transaction. */
   readonly parts: number;
-  /** The probability that a part is a write. */
+  /** The probability that a micro-operation is a write. */
   readonly writes: number;
   /** The probability that a write is preceded by a read of its key. */
   readonly updates: number;
-  /** 1 draws keys uniformly; higher values favor the first keys. */
+  /** The skew of the key distribution. 1 is uniform, and higher values favor the first keys. */
   readonly skew: number;
   /**
-   * The maximum age of a snapshot, in commits. The first committer wins, so the history satisfies snapshot isolation,
-   * and is serializable if the lag is 0.
+   * The maximum age of a snapshot, in commits. The store applies the first-committer-wins rule, so the history
+   * satisfies snapshot isolation. With a lag of 0, the history is also serializable.
    */
   readonly lag: number;
   /** Whether a snapshot may miss the earlier transactions of its own session. */
   readonly missesOwn?: boolean;
 }
 
-/** A serializable workload that tests and benchmarks vary. */
+/** A serializable workload. Tests and benchmarks override individual fields. */
 export const defaultSessionShape: SessionShape = {
   transactions: 1_700,
   sessions: 10,

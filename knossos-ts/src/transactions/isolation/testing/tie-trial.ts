@@ -1,11 +1,14 @@
-/** Checks the levels of a tiny history with tied times against brute force and against the linearizability verdict. */
+/**
+ * Compares the isolation levels of a tiny history that has tied timestamps with brute force, and with the
+ * linearizability verdict.
+ */
 import { checkModelsSync } from '../../../consistency/check-models.ts';
 import { pick, type Random } from '../../../testing/seeded.ts';
 import { isolationLevels } from '../levels.ts';
 import { isAllowed } from './level-trial.ts';
 import { tinyHistory, withTies } from './tiny-histories.ts';
 
-/** Returns whether the ties changed a verdict. @throws Error when the check disagrees with brute force or itself. */
+/** Returns a label that states whether the ties changed the verdict. @throws Error when the verdicts disagree. */
 export function tryTiedLevels(random: Random): string {
   const shape = pick(random, ['list', 'register'] as const);
   const history = withTies(tinyHistory(random, shape), random);

@@ -20,7 +20,7 @@ export interface TinyTransaction {
   readonly called: number;
   /** The event position of the acknowledgment, or Infinity if there is none. */
   returned: number;
-  /** The list that each part read. For registers, the history shows only its last element. */
+  /** The list that each micro-operation read. For registers, the history records only the last element. */
   seen: readonly (readonly number[])[];
 }
 
@@ -30,7 +30,7 @@ export interface TinyHistory {
   readonly events: readonly HistoryEvent[];
 }
 
-/** A read of a list returns all elements, and a read of a register only the last. */
+/** The data type of the keys. A list read returns all elements, and a register read returns only the last element. */
 export type Shape = 'list' | 'register';
 
 export const tinyHistory = (random: Random, shape: Shape): TinyHistory => new Store(random, shape).run();
@@ -54,7 +54,7 @@ class Store {
   readonly #corruptsLists: boolean;
   readonly #transactions: TinyTransaction[] = [];
   readonly #events: HistoryEvent[] = [];
-  /** All states so far; the last one is the current one. */
+  /** All states so far, ending with the current state. */
   readonly #states: State[];
   #elements = 0;
 

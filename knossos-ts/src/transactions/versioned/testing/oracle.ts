@@ -1,7 +1,7 @@
 /**
  * A brute-force oracle that tries every order of every subset of the transactions that may have committed. A state
- * holds a version and a value for each key. An indeterminate transaction whose compares fail has no effect, which is
- * the same as leaving it out.
+ * holds a version and a value for each key. An indeterminate transaction whose compares fail has no effect, so the
+ * search simply omits that transaction.
  */
 import type { Operation, Value } from '../../../history/operation.ts';
 import { isList, sameValue, valueKey, type ValueKey } from '../../../history/value.ts';
@@ -45,8 +45,8 @@ const isIn = (set: number, position: number): boolean => (set & (1 << position))
 
 /** Whether running `next` now would violate its required order relative to `other`. */
 function violatesOrder(model: TransactionModel, other: Operation, next: Operation, isDone: boolean): boolean {
-  // An indeterminate transaction may be left out, so `next` need not wait for it. If it does run, it must still come
-  // before the transactions that it is required to precede.
+  // An indeterminate transaction may be omitted, so `next` need not wait for it. An indeterminate transaction that does
+  // run must still respect the required order.
   return isDone ? mustPrecede(model, next, other) : other.type !== 'info' && mustPrecede(model, other, next);
 }
 

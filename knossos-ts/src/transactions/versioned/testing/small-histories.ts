@@ -1,7 +1,7 @@
 /**
  * Generates small random transaction histories, about half of which are strictly serializable. A simulated store runs
- * the transactions serially, usually between their invocation and completion. It sometimes serves a stale state, loses
- * all or part of a transaction, or applies a transaction that it reports as failed.
+ * the transactions serially, usually between their invocation and completion. The store sometimes serves a stale state,
+ * loses some or all writes of a transaction, or applies a transaction but reports a failure.
  */
 import type { HistoryEvent, Value } from '../../../history/operation.ts';
 import { below, pick, type Random } from '../../../testing/seeded.ts';

@@ -1,6 +1,6 @@
 /**
- * Compares the check with brute force for one random history. `npm test` does this thousands of times, and the fuzzer a
- * million times.
+ * Compares the checker with brute force on one random history. `npm test` runs thousands of trials, and the fuzzer runs
+ * a million.
  */
 import { pairOperations } from '../../../history/pair-operations.ts';
 import { showKey, showValue } from '../../../history/value.ts';
@@ -21,7 +21,7 @@ export function tryTransactions(random: Random): string {
   let kept = false;
   const verdictsInOrder = transactionModels.map((model) => {
     const verdict = verdicts.get(model)!;
-    // A history that satisfies a model satisfies the weaker ones.
+    // A history that satisfies a model also satisfies all weaker models.
     kept ||= satisfies(model, operations, null);
     if (verdict.valid === 'unknown' ? false : verdict.valid !== kept)
       throw failure(`${model} is ${kept}, found ${JSON.stringify(verdict)}`, operations);

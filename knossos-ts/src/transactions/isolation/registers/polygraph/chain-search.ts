@@ -1,7 +1,7 @@
 /**
- * Orders the chains of writes (see `Chain`) that pruning left unordered. It uses conflict-driven clause learning
- * (Marques-Silva & Sakallah 1999), with cycles as conflicts. A literal states that one chain precedes another. A pair
- * of chains gets a variable only if the chains overlap in the current topological order, which avoids listing a
+ * Orders the chains of writes (see `Chain`) that pruning left unordered. The search uses conflict-driven clause
+ * learning (Marques-Silva & Sakallah 1999), with cycles as conflicts. A literal states that one chain precedes another.
+ * A pair of chains gets a variable only if the chains overlap in the current topological order, which avoids listing a
  * quadratic number of pairs. If no chains overlap, the topological order is a solution.
  */
 import { everyEdge, type Chain, type Polygraph } from './polygraph.ts';
@@ -9,7 +9,7 @@ import { everyEdge, type Chain, type Polygraph } from './polygraph.ts';
 /** A disjunction of literals. The literals of variable v are 2v and 2v + 1. */
 interface Clause {
   readonly literals: number[];
-  /** The edges of the pruned graph on the cycle that justifies the clause. */
+  /** The edges of the cycle that produced the clause. Includes only edges of the pruned graph. */
   readonly edges: readonly number[];
   /** The clauses from which this clause was learned. */
   readonly parents: readonly Clause[];
@@ -23,18 +23,21 @@ export class ChainSearch {
   readonly #polygraph: Polygraph;
   /** The number of edges of the pruned graph. */
   readonly #fixed: number;
-  /** For each edge added since pruning, the literal that added it. */
+  /** For each edge added since pruning, the literal whose assignment added the edge. */
   readonly #addedBy: number[] = [];
   readonly #literals = new Map<Chain, Map<Chain, number>>();
   /** The ordered pair of chains that each literal stands for. */
   readonly #pairs: Pair[] = [];
   readonly #watchers: Clause[][] = [];
-  /** For each variable, its true literal, its decision level and the clause that implied it. */
+  /** For each variable, the literal that is currently true, or `unassigned`. */
   readonly #value: number[] = [];
+  /** For each variable, the decision level at which it was assigned. */
   readonly #level: number[] = [];
+  /** For each variable, the clause that implied its value. Undefined for a decision. */
   readonly #reason: (Clause | undefined)[] = [];
-  /** The true literals in the order of their assignment, and how many of them have been propagated. */
+  /** The true literals, in assignment order. */
   readonly #trail: number[] = [];
+  /** The number of literals on the trail that have been propagated. */
   #propagated = 0;
   /** The trail length and the edge count before each decision. */
   readonly #decisions: { readonly trail: number; readonly edges: number }[] = [];
@@ -75,8 +78,8 @@ export class ChainSearch {
   }
 
   /**
-   * Returns the pruned graph's edges and the chain pairs that the refutation used. Valid after `run` returned
-   * `impossible`.
+   * Returns the unsatisfiable core: the edges of the pruned graph and the chain pairs that the refutation used. Call
+   * this only after `run` has returned `impossible`.
    */
   core(): { readonly edges: readonly number[]; readonly pairs: readonly Pair[] } {
     const clauses = new Set([this.#refutation!]);
@@ -170,7 +173,10 @@ export class ChainSearch {
     return conflict;
   }
 
-  /** Each clause watches its first two literals (Moskewicz et al. 2001). */
+  /**
+   * Visits the clauses that watch a falsified literal, and returns a conflicting clause, if any. Each clause watches
+   * its first two literals (Moskewicz et al. 2001).
+   */
   #visitWatchers(falsified: number): Clause | undefined {
     const isFalse = (literal: number): boolean => this.#value[literal >> 1] === (literal ^ 1);
     const watchers = this.#watchers[falsified]!;
@@ -192,7 +198,9 @@ export class ChainSearch {
     return undefined;
   }
 
-  /** Learns the clause of the first unique implication point, backtracks, and assigns the literal that it implies. */
+  /**
+   * Learns a clause at the first unique implication point, backtracks, and assigns the literal that the clause implies.
+   */
   #learn(conflict: Clause): void {
     const level = this.#decisions.length;
     const levelOf = (literal: number): number => this.#level[literal >> 1]!;

@@ -1,10 +1,11 @@
 /**
- * The polygraph of some register transactions (Papadimitriou 1979): the dependencies that hold in every version order,
- * and the chains of writes that remain to be ordered. A level holds if and only if the chains of each key can be
- * ordered without a cycle.
+ * The polygraph of a set of register transactions (Papadimitriou 1979). A polygraph consists of the dependencies that
+ * hold in every version order, and the chains of writes that remain to be ordered. A level holds if and only if the
+ * chains of each key can be ordered without creating a cycle.
  *
- * Under snapshot isolation, the start and the commit of a transaction are two vertices. An rw edge leads from a start
- * to a commit, and every other dependency from a commit to a start. Under serializability the two vertices coincide.
+ * Under snapshot isolation, the start and the commit of a transaction are separate vertices. An rw edge leads from a
+ * start to a commit, and every other dependency leads from a commit to a start. Under serializability the two vertices
+ * coincide.
  */
 import type { Rules } from '../../../graph/cycles.ts';
 import { Dependency } from '../../../graph/dependency-graph.ts';
@@ -25,7 +26,7 @@ export interface Problem {
  * previous write.
  */
 export interface Chain {
-  /** The writes in version order. Only the chain of the initial value can be empty. */
+  /** The writes in version order. Empty only for the chain that starts with the initial value. */
   readonly writes: readonly number[];
   /** The commit vertex of each writer. */
   readonly commits: readonly number[];
@@ -37,7 +38,7 @@ export interface Chain {
 
 export interface KeyChains {
   readonly key: number;
-  /** The chain that starts with the initial value, which precedes all others. */
+  /** The chain that starts with the initial value. This chain precedes all other chains. */
   readonly initial: Chain;
   readonly chains: readonly Chain[];
 }
@@ -55,11 +56,11 @@ export class Polygraph {
   readonly graph: PrecedenceGraph;
   readonly keys: KeyChains[] = [];
   /**
-   * The number of edges, at the start of the edge list, that represent process order or real time, or that link a
-   * transaction's start to its commit.
+   * The number of ordering edges, which come first in the edge list. An ordering edge represents process order or real
+   * time, or links a transaction's start to its commit.
    */
   readonly orderEdges: number;
-  /** The number of vertices per transaction. The vertices after the transactions are points in time. */
+  /** The number of vertices per transaction. Auxiliary vertices for points in time follow the transaction vertices. */
   readonly #width: 1 | 2;
 
   /** Reads whose writer is not among `transactions` are ignored. */
@@ -81,7 +82,7 @@ export class Polygraph {
     for (const [key, versions] of collectVersions(sources, transactions)) this.#addKey(key, versions);
   }
 
-  /** Returns the transaction of a vertex, or undefined for a point in time. */
+  /** Returns the transaction of a vertex, or undefined if the vertex represents a point in time. */
   transactionAt(vertex: number): number | undefined {
     return this.transactions[Math.floor(vertex / this.#width)];
   }
@@ -95,8 +96,8 @@ export class Polygraph {
   }
 
   /**
-   * Builds the real-time edges. To keep the number of edges linear, consecutive returns share an auxiliary vertex that
-   * represents a point in time, and that vertex leads to the invocations that follow.
+   * Builds the real-time edges. To keep the number of edges linear, consecutive returns lead to a shared auxiliary
+   * vertex that represents a point in time. That vertex leads to the invocations that follow.
    */
   #realTime(windows: Windows | undefined): { vertices: number; edges: readonly (readonly [number, number])[] } {
     const first = this.#width * this.transactions.length;
@@ -168,7 +169,10 @@ function collectVersions(
   return byKey;
 }
 
-/** Whether `test` holds for each edge that puts the first chain before the second. Stops at the first failure. */
+/**
+ * Whether `test` accepts every edge that is needed to order chain `first` before chain `second`. Stops at the first
+ * rejected edge.
+ */
 export function everyEdge(first: Chain, second: Chain, test: (from: number, to: number) => boolean): boolean {
   const { commits, readers } = first;
   if (commits.length > 0 && !test(commits[commits.length - 1]!, second.start)) return false;

@@ -1,6 +1,6 @@
 /**
- * A directed graph with a topological order that is kept up to date as edges are added (Pearce & Kelly 2007). Edges are
- * numbered as they are added, and removed in the reverse order, which leaves the topological order valid.
+ * A directed graph that maintains a topological order as edges are added (Pearce & Kelly 2007). Edges are numbered in
+ * insertion order and removed in reverse order. Removing an edge leaves the topological order valid.
  */
 import { WriteHeap } from '../../../../consistency/sequential/write-heap.ts';
 
@@ -15,13 +15,17 @@ export class PrecedenceGraph {
   readonly position: Int32Array;
   /** The number of edges that searches have followed. */
   work = 0;
-  /** Adjacency lists, stored as the first edge of each vertex and the next edge after each edge. */
+  /**
+   * Adjacency lists, stored as linked lists. `firstOut` holds the first outgoing edge of each vertex, and `nextOut`
+   * holds the link from each edge to the next.
+   */
   readonly firstOut: Int32Array;
   readonly nextOut: number[] = [];
   readonly #firstIn: Int32Array;
   readonly #nextIn: number[] = [];
-  /** For each vertex, the last search that visited the vertex, and the edge by which it was reached. */
+  /** For each vertex, the number of the last search that visited the vertex. */
   readonly #visited: Int32Array;
+  /** For each vertex, the edge by which `path` last reached the vertex. */
   readonly #via: Int32Array;
   #search = 0;
   /** The vertices that the last forward search visited. */
@@ -79,8 +83,8 @@ export class PrecedenceGraph {
   }
 
   /**
-   * Adds an edge and updates the order. If the edge would close a cycle, it is not added, and the result is the rest of
-   * that cycle, as `path` returns it.
+   * Adds an edge and updates the order. If the edge would close a cycle, leaves the graph unchanged and returns the
+   * other edges of that cycle. See `path` for `free` and the order of the returned edges.
    */
   insert(from: number, to: number, free: number): readonly number[] | undefined {
     const { position } = this;
@@ -101,8 +105,9 @@ export class PrecedenceGraph {
   }
 
   /**
-   * Returns the edges of a path in reverse order, minimizing the number of edges numbered `free` or higher. The path
-   * uses only the first `edges` edges, and no vertex after position `last`.
+   * Finds a path and returns its edges in reverse order. Edges numbered below `free` cost nothing, and the search
+   * minimizes the number of other edges. The path uses only the first `edges` edges, and no vertex after position
+   * `last`.
    */
   path(
     from: number,
@@ -136,7 +141,7 @@ export class PrecedenceGraph {
     return path;
   }
 
-  /** Returns the vertex and its ancestors from position `first` on. */
+  /** Returns the vertex and those of its ancestors whose position is at least `first`. */
   #ancestors(vertex: number, first: number): readonly number[] {
     const search = ++this.#search;
     const found = [vertex];

@@ -1,7 +1,8 @@
 /**
- * Prunes the constraints of a polygraph, as Cobra (Tan et al., OSDI 2020) and PolySI (Huang et al., VLDB 2023) do: if
- * one order of two chains closes a cycle, the edges of the other order are added, until nothing more follows. Each round
- * computes the transitive closure as a matrix of bits. The cause of each added edge is kept, to explain a cycle.
+ * Prunes the constraints of a polygraph, as Cobra (Tan et al., OSDI 2020) and PolySI (Huang et al., VLDB 2023) do. If
+ * one order of two chains would close a cycle, the edges of the opposite order are added. This repeats until no more
+ * edges can be added. Each round computes the transitive closure as a bit matrix. The cause of each added edge is
+ * recorded so that cycles can be explained.
  */
 import { findComponents, buildSuccessors } from '../../../graph/components.ts';
 import { everyEdge, type Chain, type KeyChains, type Polygraph } from './polygraph.ts';
@@ -19,11 +20,11 @@ interface Cause {
   readonly edges: number;
 }
 
-/** The maximum number of edges from which to search for a short cycle. */
+/** The maximum number of starting edges to try when searching for a short cycle. */
 const maxCycleStarts = 200;
 
 export class Pruning {
-  /** The estimated time of each vertex, from the last acyclic round. */
+  /** The estimated time of each vertex, computed in the last round in which the graph was acyclic. */
   time: Float64Array | undefined;
   readonly #polygraph: Polygraph;
   /** The number of edges before pruning. */
@@ -88,8 +89,8 @@ export class Pruning {
     for (const first of [initial, ...sorted]) {
       if (isExhausted()) return false;
       graph.work += sorted.length;
-      // The chains to which this loop has added edges from `first`. A chain that already follows one of them needs no
-      // edges of its own.
+      // The chains that this loop has already linked after `first`. A chain that follows a linked chain is ordered
+      // transitively, and needs no edges of its own.
       const linked: Chain[] = [];
       for (const second of sorted) {
         if (second === first || everyEdge(first, second, this.#leads)) continue;
@@ -121,7 +122,7 @@ export class Pruning {
     });
   }
 
-  /** Returns the edges of a short cycle. Valid after `run` returned `impossible`. */
+  /** Returns the edges of a short cycle. Call this only after `run` has returned `impossible`. */
   cycle(): readonly number[] {
     const { graph, orderEdges } = this.#polygraph;
     const { of } = findComponents(
@@ -143,15 +144,15 @@ export class Pruning {
   }
 
   /**
-   * Returns the vertices that are needed to derive these edges. The result does not include the writers of the values
-   * that those transactions read.
+   * Returns the vertices that are needed to derive these edges. The caller must add the writers of the values that
+   * those vertices' transactions read.
    */
   premises(edges: Iterable<number>): ReadonlySet<number> {
     const { graph, orderEdges } = this.#polygraph;
     const vertices = new Set<number>();
     const needed = new Set(edges);
     for (const edge of needed) {
-      // Process order and real time are transitive, so the transactions along them are not needed.
+      // Process order and real time are transitive, so the intermediate transactions on such edges are not needed.
       if (edge < orderEdges) continue;
       vertices.add(graph.from[edge]!).add(graph.to[edge]!);
       if (edge < this.#given) continue;
