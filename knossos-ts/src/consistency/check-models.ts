@@ -25,10 +25,10 @@ import { addVerdicts, judgeTransactional, notForTransactions, transactionOptions
 import { type ModelsAnalysis, type ModelVerdict, Verdicts, withoutSessions } from './verdict.ts';
 
 /**
- * Checks the history against the requested models. `signal` is polled between models. Any error that is not listed
- * below results in the verdict `unknown`.
+ * Checks the history against the requested models. `signal` is polled between models. Errors other than the two below
+ * are not thrown, but reported as the verdict `unknown`.
  *
- * @throws HistoryError if the part of the history that was read within the budget is malformed.
+ * @throws HistoryError if the history is malformed. Only the part that was read before time ran out is validated.
  * @throws Error if a model name is unknown.
  */
 export async function checkModels(history: Iterable<HistoryEvent>, options: ModelsOptions): Promise<ModelsAnalysis> {
@@ -58,10 +58,10 @@ export function checkModelsSync(history: Iterable<HistoryEvent>, options: Models
   return run.finish();
 }
 
-// Runs one check of consistency models. Linearizability is delegated to `check`. The other models are checked on a
-// shared history index, weakest first. If a model is violated, so are all stronger models, and if a model holds, so do
-// all weaker ones. Before the expensive checks, a fast path looks for a sequential order of all operations. If it finds
-// one, those checks are skipped.
+// Checks one history against the requested consistency models. Linearizability is delegated to `check`. The other
+// models are checked on a shared history index, weakest first. If a model is violated, so are all stronger models. If a
+// model holds, so do all weaker models. Before the expensive checks, a fast path looks for a sequential order of all
+// operations. If the fast path succeeds, those checks are skipped.
 
 export class ModelsCheck {
   readonly #options: ModelsOptions;
@@ -75,13 +75,13 @@ export class ModelsCheck {
   #hasTies = false;
   #tied = 0;
   /**
-   * Whether the operations of each process form a session, that is, run one after another. False if calls of one client
-   * overlapped.
+   * Whether each process ran its operations one after another, so that they form a session. False if calls from the
+   * same client overlapped.
    */
   #hasSessions = true;
   /** Whether the history is linearizable only if tied events are treated as concurrent. */
   #onlyWithTies = false;
-  /** The history index. If the index cannot be built, this instead holds the verdict for all models that need it. */
+  /** The history index or, if it could not be built, the reason why not. */
   #indexed: Indexed | { readonly kind: 'none'; readonly verdict: ModelVerdict } | undefined;
   #analysis: Analysis | undefined;
   #transactions: TransactionAnalysis | undefined;
@@ -97,7 +97,7 @@ export class ModelsCheck {
   }
 
   /**
-   * Checks the models weaker than sequential consistency, which are cheap, and everything else that needs no search.
+   * Runs the checks that need no search, including the cheap checks of the models weaker than sequential consistency.
    * Yields between steps.
    */
   *judgeWeakest(history: Iterable<HistoryEvent>): Generator<void> {
@@ -170,8 +170,8 @@ export class ModelsCheck {
   }
 
   /**
-   * Tries the fast path: a sequential order proves all weaker models, and finding one is usually faster than checking
-   * any of them.
+   * Tries the fast path, which looks for a sequential order. Such an order proves all weaker models, and finding it is
+   * usually faster than checking any one of them.
    */
   #tryOrder(deciders: Deciders): void {
     if (this.#verdicts.has('sequential') || this.#time.isLate()) return;
@@ -225,9 +225,9 @@ export class ModelsCheck {
   }
 
   /**
-   * Whether the linearizability check still has to run. It can be useful even if linearizability was not requested: it
-   * may decide an isolation level, and it may prove the weaker models when they cannot be checked directly, because
-   * writers are ambiguous or sessions are unknown.
+   * Whether the linearizability check still has to run. The check can be useful even if linearizability was not
+   * requested. It may decide an isolation level. It may also prove the weaker models when ambiguous writers or unknown
+   * sessions prevent checking them directly.
    */
   wantsLinearizability(): boolean {
     const isUseful = this.#wanted.has('linearizable') || this.#indexed?.kind === 'ambiguous' || !this.#hasSessions;
@@ -249,10 +249,10 @@ export class ModelsCheck {
   }
 
   /**
-   * Yields the rules to try for ordering events with equal timestamps (ties). A history that is linearizable with its
-   * events in the listed order is also sequentially consistent. That need not be true if ties count as concurrent,
-   * because a read that ties with its own process's write may then return the older value. The listed order is
-   * therefore tried first, and concurrent ties only if that fails.
+   * Yields the rules to try for ordering events with equal timestamps (ties). The listed order is tried first, because
+   * a history that is linearizable in that order is also sequentially consistent. Ties are treated as concurrent only
+   * if that attempt fails. Success then no longer implies sequential consistency: a read that ties with a write by the
+   * same process could be ordered before that write.
    */
   *tieRules(): Generator<TieRule> {
     yield 'ordered';
@@ -280,8 +280,8 @@ export class ModelsCheck {
   /** Checks the remaining models and refines the counterexamples. Yields between steps. Call `finish` afterward. */
   *judgeRest(): Generator<void> {
     const indexed = this.#indexed;
-    // If linearizability is undecided, check sequential consistency even if it was not requested, because a violation
-    // of it also refutes linearizability.
+    // A violation of sequential consistency also refutes linearizability. So if linearizability is undecided, check
+    // sequential consistency even if it was not requested.
     const isOpen = this.#wanted.has('linearizable') && typeof this.#verdicts.get('linearizable')?.valid !== 'boolean';
     if (indexed?.kind === 'indexed' && (this.#wanted.has('sequential') || isOpen)) {
       const deciders = this.#deciders(indexed.index);
@@ -325,8 +325,9 @@ export class ModelsCheck {
   }
 
   /**
-   * Decides a history that is linearizable only if events with equal timestamps count as concurrent. The history passes
-   * if it is also sequentially consistent, because that shows that the order within each process can be respected.
+   * Sets the verdict for a history that is linearizable only if events with equal timestamps count as concurrent.
+   * Reordering such events could violate the order within a process, so the history passes only if it is also
+   * sequentially consistent. Otherwise the verdict is `unknown`.
    */
   #judgeTies(): void {
     const known = this.#verdicts.get('linearizable')?.valid;
@@ -355,9 +356,9 @@ type Staged = Exclude<ConsistencyModel, 'sequential' | 'linearizable'>;
 type Stage = 'sessions' | 'causal';
 
 /**
- * The stage of each model. The models are listed in the order in which they are checked. PRAM comes after causal
- * memory, because PRAM needs no check of its own if causal memory holds. The type makes a missing model a compile
- * error. Sequential consistency and linearizability need their own searches, which run last.
+ * The stage of each model, listed in the order in which the models are checked. PRAM comes after causal memory, because
+ * PRAM needs no separate check if causal memory holds. Sequential consistency and linearizability have no stage,
+ * because they need their own searches, which run last. Omitting any other model is a compile error.
  */
 const stages: { readonly [model in Staged]: Stage } = {
   'read-your-writes': 'sessions',
@@ -373,7 +374,7 @@ const stages: { readonly [model in Staged]: Stage } = {
 const modelsInStage = (stage: Stage): readonly Staged[] =>
   (Object.keys(stages) as Staged[]).filter((model) => stages[model] === stage);
 
-// Tracks the time budget of a check, and builds the `unknown` verdicts for models that it could not decide.
+// Tracks the time budget of a check, and builds the `unknown` verdicts for timeouts and errors.
 
 const clock = (): number => performance.now();
 
@@ -398,8 +399,8 @@ export class TimeLimit {
   }
 
   /**
-   * Returns a function that reports whether the search for the first impossible operation has run out of time. That
-   * search may take as long as the check has taken so far, and at least `minRefinementMs`.
+   * Returns a function that reports whether the search for the first impossible operation has run out of time. The
+   * search gets as much time as the check has used so far, but at least `minRefinementMs`.
    */
   refinementDeadline(): () => boolean {
     const until = clock() + Math.max(clock() - this.startedAt, minRefinementMs);

@@ -24,7 +24,7 @@ import { checkWritesFollowReadsOfLists } from './sessions/writes-follow-reads.ts
 
 export interface DecidersOptions {
   readonly isLate: () => boolean;
-  /** The memory limit for the clock table. */
+  /** The memory limit for the vector clocks, in bytes. */
   readonly bytes: number;
   /** Operation ids in the order in which the store claims to have applied them. */
   readonly hint?: readonly number[];
@@ -47,8 +47,10 @@ export class Deciders {
   }
 
   /**
-   * Whether the fast path finds a sequential order of all operations, which proves every model checked here. @throws
-   * TimeUp
+   * Whether the fast path finds a sequential order of all operations. Such an order proves every model that this class
+   * checks.
+   *
+   * @throws TimeUp
    */
   hasOrder(): boolean {
     return (this.#hasOrder ??= hasOrder(this.#index, this.#history, this.#options.hint, this.#watch));

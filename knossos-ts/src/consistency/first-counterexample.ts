@@ -18,11 +18,11 @@ type DecidedModel = Exclude<ConsistencyModel, 'linearizable'>;
 export interface SearchContext {
   readonly initial: Value;
   readonly isLate: () => boolean;
-  /** The memory limit for the clock table. */
+  /** The memory limit for the vector clocks, in bytes. */
   readonly bytes: number;
 }
 
-/** Replaces the counterexample of each violated model with the counterexample for its first offending operation. */
+/** For each violated model, replaces the counterexample with one that shows the earliest violation in the history. */
 export function* useFirstCounterexamples(
   verdicts: Verdicts,
   models: readonly ConsistencyModel[],
@@ -37,8 +37,8 @@ export function* useFirstCounterexamples(
 }
 
 /**
- * If two cas operations replaced the same value, uses that pair as the counterexample for sequential consistency,
- * unless another violation came earlier.
+ * If two cas operations replaced the same value, makes that pair the counterexample for sequential consistency. Does
+ * nothing if another violation occurred earlier.
  */
 export function preferDoubleSwap(verdicts: Verdicts, index: HistoryIndex, history: readonly Operation[]): void {
   const verdict = verdicts.get('sequential');
@@ -50,8 +50,8 @@ export function preferDoubleSwap(verdicts: Verdicts, index: HistoryIndex, histor
 }
 
 /**
- * Given `found`, a counterexample for the whole history, finds a counterexample for the shortest prefix that violates
- * the model. Yields after each prefix that it tries.
+ * Finds a counterexample for the shortest prefix of the history that violates the model. `found` is a counterexample
+ * for the whole history. Yields after checking each prefix.
  */
 export const firstCounterexample = (
   found: ModelCounterexample & { readonly model: DecidedModel },

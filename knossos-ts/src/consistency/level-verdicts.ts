@@ -17,7 +17,7 @@ import {
 import { notForTransactions } from './transactional.ts';
 import type { IsolationVerdict, LevelCounterexample, ModelsAnalysis, Verdicts } from './verdict.ts';
 
-/** The fields of an analysis that describe transactions and the requested levels. */
+/** Returns the `levels` and `transactions` fields of an analysis. */
 export function levelsSummary(
   requested: readonly IsolationLevel[],
   models: Verdicts,
@@ -45,7 +45,7 @@ export function levelVerdict(
 
 type Known = readonly (readonly [IsolationLevel, IsolationVerdict])[];
 
-/** The verdicts of the three forms of serializability, weakest first. */
+/** Returns the verdicts that are already known for the three forms of serializability, weakest first. */
 function knownVerdicts(models: Verdicts, transactions: TransactionAnalysis | undefined): Known {
   const all = [
     ...[...(transactions?.verdicts ?? [])].toReversed().map(([model, verdict]) => [levelOf[model], verdict] as const),
@@ -61,8 +61,8 @@ function knownVerdicts(models: Verdicts, transactions: TransactionAnalysis | und
 }
 
 /**
- * Lists the counterexamples in order of preference: named anomalies first, starting with those that need neither
- * sessions nor real time.
+ * Lists the counterexamples in order of preference. Named anomalies come first. Among them, anomalies that depend on
+ * neither session order nor real time are preferred.
  */
 function counterexamples(known: Known, transactions: TransactionAnalysis | undefined): readonly LevelCounterexample[] {
   const { anomalies = [], breaks = [] } = transactions?.isolation ?? {};

@@ -1,4 +1,4 @@
-/** Checks linearizability for operations whose positions in the history were changed, as delta-atomicity requires. */
+/** Checks linearizability for delta-atomicity, which first moves the start of each read to an earlier time. */
 import { checkSync } from '../check/check.ts';
 import type { Budget } from '../check/options.ts';
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
@@ -6,8 +6,8 @@ import { isList } from '../history/value.ts';
 import type { LinearizabilityDecision } from './staleness/delta.ts';
 
 /**
- * Returns a linearizability check that treats each operation as a separate process, because a moved operation may
- * overlap others in its session.
+ * Returns a linearizability check that treats each operation as a separate process. This is necessary because a read
+ * whose start was moved may overlap earlier operations of its process.
  */
 export const linearizability =
   (budget: Partial<Budget> = {}): LinearizabilityDecision =>

@@ -41,7 +41,7 @@ export function weakerThan(model: ConsistencyModel): ReadonlySet<ConsistencyMode
   return found;
 }
 
-/** Returns the models in the list that no other model in the list implies. */
+/** Returns the strongest models in the list: those that are not implied by another model in the list. */
 export function maximal(models: readonly ConsistencyModel[]): ConsistencyModel[] {
   const implied = new Set(models.flatMap((model) => [...weakerThan(model)]));
   return models.filter((model) => !implied.has(model));

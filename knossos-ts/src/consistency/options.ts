@@ -7,8 +7,8 @@ import { consistencyModels, type ConsistencyModel } from './models.ts';
 
 export interface ModelsOptions {
   /**
-   * The consistency models and isolation levels to check. A model that is not listed is checked only if that helps to
-   * decide a listed one.
+   * The consistency models and isolation levels to check. Other models are checked only if that helps to decide a
+   * listed model.
    */
   readonly models: 'all' | readonly (ConsistencyModel | IsolationLevel)[];
   /** The initial value of every key. Default: null. Lists start empty. */
@@ -33,7 +33,11 @@ export const modelsAndLevels: readonly (ConsistencyModel | IsolationLevel)[] = [
   ...isolationLevels,
 ];
 
-/** The requested consistency models. @throws Error when a name is unknown; the message lists the known ones. */
+/**
+ * Returns the requested consistency models.
+ *
+ * @throws Error if a name is unknown. The message lists the valid names.
+ */
 export function requestedModels({ models }: Pick<ModelsOptions, 'models'>): ReadonlySet<ConsistencyModel> {
   if (models === 'all') return new Set(consistencyModels);
   const unknown = models.find((model) => !modelsAndLevels.includes(model));

@@ -15,8 +15,8 @@ import { requestedLevels, requestedModels, type ModelsOptions } from './options.
 import type { ModelVerdict, Verdicts } from './verdict.ts';
 
 /**
- * `left` is the remaining time in milliseconds. Half of it is reserved for the search, in case this check is
- * inconclusive.
+ * Returns the options for the transaction check. `left` is the remaining time in milliseconds. The check gets half of
+ * that time. The other half is reserved for a search, in case the check is inconclusive.
  */
 export function transactionOptions(options: ModelsOptions, left: number): TransactionOptions {
   const { initial = null, ties = 'concurrent' } = options;

@@ -18,15 +18,18 @@ export type UnknownModelReason = UnknownReason | 'ambiguous' | 'absence' | 'ties
 export type ModelVerdict =
   | {
       readonly valid: true;
-      /** Set if this model was not checked separately: a stronger model that holds and therefore implies this one. */
+      /**
+       * The stronger model that holds and therefore implies this model. Set only if this model was not checked
+       * separately.
+       */
       readonly impliedBy?: ConsistencyModel;
     }
   | {
       readonly valid: false;
       readonly counterexample: ModelCounterexample;
       /**
-       * Set if this model was not checked separately: a weaker model whose violation implies that this one is violated
-       * too.
+       * The weaker model whose violation implies that this model is violated too. Set only if this model was not
+       * checked separately.
        */
       readonly impliedBy?: ConsistencyModel;
     }
@@ -57,7 +60,7 @@ export interface ModelsAnalysis {
   readonly breaks: readonly ConsistencyModel[];
   /** The per-key linearizability analysis, if linearizability was checked. */
   readonly linearizability: Analysis | undefined;
-  /** The analysis of the transactions, if the history has any that could be checked. */
+  /** The analysis of the history's transactions. Absent if there are no transactions or they could not be checked. */
   readonly transactions?: TransactionAnalysis;
   /**
    * The number of events whose timestamp equals another event's. Absent if no requested model or level uses real time.
@@ -87,7 +90,7 @@ export const holds: Outcome = { valid: true };
 
 // Stores the verdict of each model and propagates it along the implications between models.
 
-/** The verdict for histories whose processes are not client sessions. */
+/** The verdict for a history in which calls from the same client overlapped, so that session order is unknown. */
 export const withoutSessions: ModelVerdict = {
   valid: 'unknown',
   reason: 'sessions',
@@ -127,7 +130,8 @@ export class Verdicts {
   }
 
   /**
-   * Replaces the counterexample of a violated model, and of the stronger models whose verdicts were derived from it.
+   * Replaces the counterexample of a violated model. Stronger models whose verdicts were derived from this model get
+   * the new counterexample too.
    */
   explain(model: ConsistencyModel, counterexample: ModelCounterexample): void {
     for (const [other, verdict] of this.#verdicts) {
@@ -137,7 +141,7 @@ export class Verdicts {
     }
   }
 
-  /** The verdicts of these models, strongest first. */
+  /** Returns the verdicts of the `wanted` models, strongest first. */
   of(wanted: ReadonlySet<ConsistencyModel>): Map<ConsistencyModel, ModelVerdict> {
     return new Map(
       consistencyModels.flatMap((model) => {

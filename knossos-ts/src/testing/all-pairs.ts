@@ -1,7 +1,8 @@
 /**
- * Creates a history that no engine decides quickly: concurrent cas operations between all pairs of `values` values,
- * plus two more from the same value. Every cas must happen once, but there is no Eulerian path through them, while
- * every smaller subset is legal.
+ * Creates an illegal history that no engine decides quickly. It has one concurrent cas for every ordered pair of
+ * `values` distinct values, plus two extra cas operations that both expect 1. A legal order would be an Eulerian path
+ * through the graph of these operations, and the two extra edges rule that out. No small subset of the operations
+ * reveals the violation.
  */
 import type { HistoryEvent } from '../history/operation.ts';
 import { Script } from './script.ts';

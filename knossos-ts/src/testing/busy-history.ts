@@ -1,7 +1,7 @@
 /**
- * Creates long legal histories of a simulated register under constant load, for properties that small random histories
- * cannot show. Random numbers come from a linear congruential generator, which mixes operations well enough and gives
- * the same results everywhere.
+ * Creates long legal histories of a simulated register under constant load. They are used to test properties that do
+ * not show in small random histories. Random numbers come from a linear congruential generator, which is random enough
+ * here and gives the same results on every platform.
  */
 import type { Operation, Value } from '../history/operation.ts';
 

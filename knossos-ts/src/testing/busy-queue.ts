@@ -1,7 +1,7 @@
 /**
- * Creates long legal histories of a simulated first-in-first-out queue: clients under constant load, each value
- * enqueued once. At each tick one random client takes its next step: it invokes an operation, the operation takes
- * effect, or it returns.
+ * Creates long legal histories of a simulated FIFO queue under constant load. Each value is enqueued only once. An
+ * operation has three steps: it is invoked, takes effect and returns. At each tick, one random client takes its next
+ * step.
  */
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { below, type Random } from './seeded.ts';
@@ -9,9 +9,9 @@ import { below, type Random } from './seeded.ts';
 export interface QueueLoad {
   readonly operations: number;
   readonly clients: number;
-  /** The fraction of operations with an indeterminate outcome. Half of them take effect. */
+  /** The fraction of operations with an indeterminate outcome. Half of these operations take effect. */
   readonly info: number;
-  /** The fraction of enqueues. Below one half, the queue is often empty. */
+  /** The fraction of operations that are enqueues. If it is below one half, the queue is often empty. */
   readonly enqueues: number;
 }
 

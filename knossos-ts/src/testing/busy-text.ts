@@ -1,7 +1,7 @@
 /**
- * Creates long legal histories of a simulated string: clients under constant load, 40% gets, and a unique input for
- * each write. At each tick, one random client takes its next step: it invokes an operation, the operation takes effect,
- * or it returns.
+ * Creates long legal histories of a simulated string under constant load. 40% of the operations are gets, and every put
+ * or append has a unique input. An operation has three steps: it is invoked, takes effect and returns. At each tick,
+ * one random client takes its next step.
  */
 import type { HistoryEvent } from '../history/operation.ts';
 import { below, type Random } from './seeded.ts';

@@ -1,6 +1,7 @@
 /**
- * Compares a structural engine with brute force on a small history. The engine must agree whenever it decides, its
- * witness must be legal, and its counterexample must be a proof on its own.
+ * Compares a structural engine with brute force on a small history. If the engine reaches a verdict, the verdict must
+ * match brute force. A witness must be a legal order, and a counterexample must prove the violation without the rest of
+ * the history.
  */
 import { dataTypes, type DataTypeName } from '../data-types/catalogue.ts';
 import type { DataType } from '../data-types/data-type.ts';
@@ -23,8 +24,9 @@ export interface Trial {
   readonly legal: boolean;
   /** The engine's verdict, or undefined if it left the history undecided. */
   readonly decided: boolean | undefined;
-  /** The engine's name for the violation, and its explanation. */
+  /** The engine's name for the violation. */
   readonly violation: string | undefined;
+  /** The engine's explanation of the violation. */
   readonly sentence: string | undefined;
 }
 
@@ -50,7 +52,10 @@ const register = (
   judge: (dataType, { operations }) => judgeRegister(dataType as DataType<Value>, name, operations),
 });
 
-/** Generates histories with colliding values, most of which the chain-zone engine leaves to `tryOrder`. */
+/**
+ * Tests histories in which values are written repeatedly. The chain-zone engine cannot decide most of them directly,
+ * and falls back to `tryOrder`.
+ */
 const attempted = (name: DataTypeName, violations: readonly string[]): EngineUnderTest => ({
   violations,
   draw: (random) => randomHistory(name, random),

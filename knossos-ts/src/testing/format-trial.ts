@@ -1,4 +1,4 @@
-/** Checks that a history keeps its verdict when it is written in a format and read back. */
+/** Checks that writing a history in a format and reading it back does not change the verdict. */
 import { checkSync } from '../check-history.ts';
 import { dataTypeNames, type DataTypeName } from '../data-types/catalogue.ts';
 import { formatNames, formatHistory } from '../formats/catalogue.ts';
@@ -10,7 +10,10 @@ import { must } from './legal-order.ts';
 import { randomHistory } from './random-history.ts';
 import { pick, type Random } from './seeded.ts';
 
-/** The events that each format without timestamps can represent. Plume has only transactions: see `tryUntimed`. */
+/**
+ * For each format without timestamps, a test for whether the format can represent an event. Plume supports only
+ * transactions, so `tryUntimed` tests it instead.
+ */
 const representable: { readonly [name in FormatName]?: (event: HistoryEvent, dataType: DataTypeName) => boolean } = {
   plume: () => false,
   'porcupine-kv': (_, dataType) => dataType === 'append-string',

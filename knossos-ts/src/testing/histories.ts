@@ -1,6 +1,7 @@
 /**
- * Generates small random histories. Each operation takes effect at some instant on a simulated register, and a few of
- * them report a wrong result, so that histories are barely legal or barely illegal. Positions and values collide.
+ * Generates small random histories. Each operation takes effect at some instant on a simulated register. A few
+ * operations report a wrong result, so histories are close to the boundary between legal and illegal. Times and values
+ * come from small ranges, so operations often share them.
  */
 import * as fc from 'fast-check';
 import type { Operation, Value } from '../history/operation.ts';
@@ -22,7 +23,7 @@ interface Draft {
   readonly happens: boolean;
   readonly called: number;
   readonly length: number;
-  /** The instant between call and return at which it takes effect, from 0 to 1. */
+  /** When the operation takes effect, as a fraction of its duration: 0 is the call and 1 is the return. */
   readonly point: number;
 }
 
@@ -47,7 +48,10 @@ const draft = (functions: readonly string[], span: number, honesty: number): fc.
 
 const functions = { register: ['write', 'read', 'read'], 'cas-register': ['write', 'read', 'read', 'cas', 'cas'] };
 
-/** Two to nine operations on one key, ordered by invocation. In half of the histories no value is written twice. */
+/**
+ * Generates two to nine operations on one key, sorted by invocation. In half of the histories, no value is written
+ * twice.
+ */
 export const smallHistory = (model: keyof typeof functions): fc.Arbitrary<Operation[]> =>
   fc
     .tuple(fc.integer({ min: 2, max: 14 }), fc.constantFrom(1, 4, 8, 30), fc.boolean())
@@ -79,7 +83,7 @@ function perform(drafts: readonly Draft[], unique: boolean): Operation[] {
     .map((one, id) => operation(one, id, made.get(one) ?? { input: null, output: null }));
 }
 
-/** Maps 3 to null, so that the initial value is written again. */
+/** Maps 3 to null, so that some operations write the initial value. */
 const toValue = (number: number): Value => (number === 3 ? null : number);
 
 function makeOutput(one: Draft, swaps: boolean, seen: Value): Value {

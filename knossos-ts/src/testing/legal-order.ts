@@ -3,14 +3,14 @@ import { Rejection, type DataType } from '../data-types/data-type.ts';
 import { hasLegalOrder } from '../explain/brute-force.ts';
 import type { Operation } from '../history/operation.ts';
 
-/** Throws if `fact` is false. Random tests call it so often that the matchers of a test library would be too slow. */
+/** Throws if `fact` is false. Random tests make so many assertions that a test library's matchers would be too slow. */
 export function must(fact: boolean, message: () => string): void {
   if (!fact) throw new Error(message());
 }
 
 /**
- * Checks that the order contains each ok operation once and no failed ones, respects real time, and is legal for the
- * data type.
+ * Checks that the order contains every `ok` operation exactly once and no failed operation. The order must also respect
+ * real time and be legal for the data type.
  */
 export function mustBeLegalOrder<S>(
   dataType: DataType<S>,
@@ -26,7 +26,7 @@ export function mustBeLegalOrder<S>(
   let latestCall = -Infinity;
   for (const operation of order) {
     must(operation.type !== 'fail', () => `operation ${operation.id} failed`);
-    // Every operation before it must have been called before it returned.
+    // Real-time order: all earlier operations in the order must have been called before this operation returned.
     must(latestCall <= operation.returned, () => `operation ${operation.id} comes too late`);
     latestCall = Math.max(latestCall, operation.called);
     const next = dataType.step(state, operation);
@@ -36,8 +36,9 @@ export function mustBeLegalOrder<S>(
 }
 
 /**
- * Whether the history up to the return of this operation is illegal, but becomes legal if the operation's result is
- * ignored. If several operations return at the same position, they are ordered by invocation.
+ * Whether the operation with id `impossible` is the first violation. The history up to that operation's return must be
+ * illegal, but legal if the operation's result is ignored. Operations that return at the same position are ordered by
+ * invocation.
  */
 export function isFirstViolation(
   dataType: DataType<unknown>,

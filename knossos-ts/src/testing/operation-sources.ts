@@ -1,5 +1,6 @@
 /**
- * The operations from which random histories of each data type are drawn. They use few values, so that values collide.
+ * Generates the operations for random histories of each data type. Values come from small sets, so operations often
+ * share them.
  */
 import type { Value } from '../history/operation.ts';
 import type { DataTypeName } from '../data-types/catalogue.ts';
@@ -57,8 +58,8 @@ const register = (random: Random, functions: readonly string[]): OperationSource
 });
 
 /**
- * Returns all duplicate-free lists of some of the values: in every order, or only in the given order if `ordered` is
- * set.
+ * Returns every list that can be built from the values without repeating one. If `ordered` is set, returns only the
+ * lists that keep the values in the given order.
  */
 function lists(values: readonly Value[], ordered: boolean): Value[][] {
   const all: Value[][] = [[]];
@@ -180,7 +181,7 @@ function keyValue(random: Random): OperationSource {
   };
 }
 
-/** Returns the transaction with all possible results of its reads. */
+/** Returns one copy of the transaction for each combination of results that its reads can have. */
 function filled(micros: readonly (readonly Value[])[], seen: readonly Value[]): Value[] {
   let all: Value[][] = [[]];
   for (const micro of micros) {
@@ -219,7 +220,10 @@ function listAppend(random: Random): OperationSource {
   };
 }
 
-/** The operation sources by data type. Each first draws the values for one history, then its operations. */
+/**
+ * The operation source for each data type. A source chooses the values for one history when it is created, and then
+ * generates operations on those values.
+ */
 export const operationSources: { readonly [name in DataTypeName]: (random: Random) => OperationSource } = {
   register: (random) => register(random, ['write', 'read', 'read', 'delete']),
   'cas-register': (random) => register(random, ['write', 'read', 'read', 'cas', 'cas', 'delete']),

@@ -1,4 +1,7 @@
-/** Compares the refutation of transactions by a single key with brute force on a small history. */
+/**
+ * Tests `refuteByKey`, which looks for a violation in a transactional history one key at a time. Compares its result
+ * with brute force on a small history.
+ */
 import { runToCompletion } from './run-to-completion.ts';
 import { dataTypes } from '../data-types/catalogue.ts';
 import { refuteByKey } from '../engines/projection/judge.ts';

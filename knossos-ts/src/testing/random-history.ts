@@ -1,7 +1,8 @@
 /**
  * Generates small random histories of every data type. Each operation takes effect at some instant on a simulated
- * object, and a few of them report a wrong result, so that histories are barely legal or barely illegal. Positions and
- * values collide. Everything comes from one stream of random numbers, so a seed reproduces a history.
+ * object. A few operations report a wrong result, so histories are close to the boundary between legal and illegal.
+ * Times and values come from small ranges, so operations often share them. All choices come from one random number
+ * generator, so a seed reproduces a history.
  */
 import type { Operation, Value } from '../history/operation.ts';
 import { dataTypes, type DataTypeName } from '../data-types/catalogue.ts';
@@ -24,7 +25,7 @@ interface Draft {
   readonly point: number;
 }
 
-/** Two to nine operations, ordered by invocation. */
+/** Generates two to nine operations, sorted by invocation. */
 export function randomHistory(name: DataTypeName, random: Random): Drawn {
   const { initial, nextOperation } = operationSources[name](random);
   const [span, honesty] = [2 + below(random, 13), pick(random, [2, 4, 8, 30])];

@@ -1,4 +1,6 @@
-/** Writes random histories as other programs do, reads them back, and compares the verdicts with brute force. */
+/**
+ * Writes random histories in the formats of other tools, reads them back, and compares the verdicts with brute force.
+ */
 import { checkSync } from '../check-history.ts';
 import { dataTypes } from '../data-types/catalogue.ts';
 import { hasLegalOrder } from '../explain/brute-force.ts';
@@ -21,11 +23,14 @@ const shuffled = <T>(random: Random, items: readonly T[]): T[] =>
     .toSorted((one, other) => one.rank - other.rank)
     .map(({ item }) => item);
 
-/** Tests one register history in each notation. Returns a label with the notation and the verdict for each. */
+/**
+ * Tests one random register history in each notation. Returns one label per notation, consisting of its name and the
+ * verdict.
+ */
 export function tryRecords(random: Random): readonly string[] {
   const { initial, operations } = randomHistory('cas-register', random);
   const legal = hasLegalOrder(dataTypes['cas-register'](initial), operations);
-  // Calls come before returns with the same position, so that the lines give the same order as the times.
+  // At equal times, put calls before returns. The operations then overlap in line order, just as they do by timestamp.
   const events = toEvents(operations)
     .toSorted((one, other) => one.time - other.time || Number(other.type === 'invoke') - Number(one.type === 'invoke'))
     .map((event, index) => ({ ...event, index }));
@@ -95,7 +100,10 @@ function formatLog(events: readonly HistoryEvent[]): string | undefined {
   return text;
 }
 
-/** Tests the isolation levels of one history of transactions that is saved without real time. */
+/**
+ * Saves one random transactional history without real-time information, reads it back, and checks the verdict for each
+ * isolation level.
+ */
 export function tryUntimed(random: Random): readonly string[] {
   const shape = pick<Shape>(random, ['list', 'register']);
   const history = tinyHistory(random, shape);
@@ -129,8 +137,8 @@ function compareLevels(text: string, history: TinyHistory, shape: Shape, ties: '
   for (const level of isolationLevels) {
     const { form, base } = rankOf.get(level)!;
     const allowed = isAllowed(levelAt({ form: Math.min(form, 1), base }), history, shape, { anomalies: direct });
-    // Real-time order includes session order, so a session violation also violates the strong form. Otherwise the
-    // strong form is unknown.
+    // Real-time order includes session order, so a violation of a level's session form also violates its strong form.
+    // Without such a violation, the verdict for the strong form is unknown.
     const expected = form === 2 && allowed === true ? 'unknown' : allowed;
     const found = levels.get(level);
     must(expected === undefined || found === expected, () => `${level} is ${expected}, found ${found}:\n${text}`);

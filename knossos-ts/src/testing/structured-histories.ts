@@ -1,7 +1,8 @@
 /**
- * Generates small random histories for the structural engines: registers with mostly unique values and chains of cas,
- * and lists with unique elements. Operations take effect at some instant on a simulated object, and some report a wrong
- * result, which produces every kind of violation. Positions collide.
+ * Generates small random histories for the structural engines. Register histories have mostly unique values and chains
+ * of cas operations. List histories have mostly unique elements. Each operation takes effect at some instant on a
+ * simulated object. Some operations report a wrong result, which produces every kind of violation. Times come from a
+ * small range, so operations often share them.
  */
 import type { Operation, Value } from '../history/operation.ts';
 import { below, pick, type Random } from './seeded.ts';
@@ -41,7 +42,7 @@ export interface Drawn {
   readonly operations: readonly Operation[];
 }
 
-/** Two to ten operations of a register with cas, insert and delete. */
+/** Generates two to ten operations on a register that supports cas, insert and delete. */
 export function registerHistory(random: Random, functions: readonly string[]): Drawn {
   const initial = pick<Value>(random, [null, null, 0]);
   const drafts = drawDrafts(random, functions, 10);
@@ -75,7 +76,7 @@ export function registerHistory(random: Random, functions: readonly string[]): D
   return { initial, operations: asOperations(drafts, done) };
 }
 
-/** Two to nine appends and reads. Some elements are appended twice. */
+/** Generates two to nine appends and reads. Some elements are appended twice. */
 export function listHistory(random: Random): Drawn {
   const initial = pick<Value>(random, [null, null, [7]]);
   const drafts = drawDrafts(random, ['append', 'append', 'read'], 9);

@@ -1,6 +1,6 @@
 /**
- * Generates small random histories with many tied timestamps, and checks them by brute force with ties treated as
- * concurrent. Brute force uses the tie numbers as positions, so it does not depend on the code under test.
+ * Generates small random histories with many equal timestamps (ties), and checks them by brute force with ties treated
+ * as concurrent. The brute-force check numbers the ties itself, so it does not depend on the code under test.
  */
 import { checkSync } from '../check/check.ts';
 import { hasLegalOrder } from '../explain/brute-force.ts';
@@ -11,7 +11,7 @@ import { must, mustBeLegalOrder } from './legal-order.ts';
 import { randomHistory } from './random-history.ts';
 import { below, pick, type Random } from './seeded.ts';
 
-/** One data type for each engine, with a single key and with several. */
+/** One data type for each engine. The list includes both single-key and multi-key types. */
 const tiedModels: readonly DataTypeName[] = ['cas-register', 'key-value', 'list-append', 'fifo-queue'];
 
 export interface TiedHistory {
@@ -20,7 +20,10 @@ export interface TiedHistory {
   readonly events: readonly HistoryEvent[];
 }
 
-/** Draws a random history and converts it to events in the same order, with many equal timestamps. */
+/**
+ * Generates a random history as a list of events. The events keep their order, but get new timestamps, many of them
+ * equal.
+ */
 export function tiedHistory(random: Random, names: readonly DataTypeName[] = tiedModels): TiedHistory {
   const name = pick(random, names);
   const { initial, operations } = randomHistory(name, random);
@@ -31,7 +34,7 @@ export function tiedHistory(random: Random, names: readonly DataTypeName[] = tie
   ]);
   ends.sort((one, other) => one.at - other.at || Number(one.isEnd) - Number(other.isEnd));
   const events: HistoryEvent[] = [];
-  // Start high enough that decreasing times never reach -1, which means that an event has no time.
+  // Time sometimes steps backward. Start high enough that it never reaches -1, which marks an event without a time.
   let time = ends.length;
   for (const { operation, process, isEnd } of ends) {
     const draw = random();
@@ -48,8 +51,8 @@ export function tiedHistory(random: Random, names: readonly DataTypeName[] = tie
 }
 
 /**
- * Returns operations that span from the tie of their invocation to that of their completion. Within a tie, calls come
- * before returns.
+ * Pairs the events into operations, and renumbers their positions so that tied events are concurrent. Consecutive
+ * events with the same timestamp form a group. Within a group, all calls come before all returns.
  */
 export function byTies({ events }: TiedHistory): Operation[] {
   const ties = new Map<number, number>();

@@ -1,13 +1,14 @@
 /**
- * Checks the sentence of a counterexample literally. Each claim about operations is verified against the whole history,
- * including operations that failed or were refused, without the reasoning that produced the sentence.
+ * Checks that the explanation of a counterexample is literally true. Each claim in the sentence is verified against the
+ * whole history, including operations that failed or were refused. The check shares no logic with the code that wrote
+ * the sentence.
  */
 import type { Operation, Value } from '../history/operation.ts';
 import { isList, showValue } from '../history/value.ts';
 import { must } from './legal-order.ts';
 
 interface Claim {
-  /** The first group is the value in question. */
+  /** Matches the claim in a sentence. The first capture group is the value that the claim is about. */
   readonly pattern: RegExp;
   readonly holds: (about: Context) => boolean;
 }
@@ -31,12 +32,13 @@ const isRefused = (f: string, output: Value): boolean =>
   (f === 'cas' && !(output as { swapped: boolean }).swapped) ||
   (f === 'insert' && !(output as { inserted: boolean }).inserted);
 
-/** Returns the other operations that tried to write the value. `writers` keeps those that may have taken effect. */
+/** Returns the operations, other than the subject, that tried to write the value. */
 const attempts = ({ value, history, subject }: Context): Operation[] =>
   history.filter((other) => {
     const written = writes(other);
     return other !== subject && written !== undefined && showValue(written) === value;
   });
+/** Returns the attempts that may have taken effect. */
 const writers = (about: Context): Operation[] => attempts(about).filter(mayTakeEffect);
 
 const since = ({ observer }: Context, operation: Operation): boolean =>
@@ -106,8 +108,8 @@ const claims: readonly Claim[] = [
 ];
 
 /**
- * Checks a sentence about a history in which each operation has its own process. Returns the number of claims that were
- * checked.
+ * Checks the claims in a sentence, and returns the number of claims checked. Each operation in the history must have
+ * its own process.
  */
 export function mustBeTrue(sentence: string, history: readonly Operation[]): number {
   const subject = history.find(({ process }) => sentence.startsWith(`Process ${process} `));

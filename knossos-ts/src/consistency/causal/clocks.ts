@@ -1,26 +1,27 @@
 /**
- * Vector clocks over the causal order (session order and reads-from). With them, one comparison decides whether a write
- * precedes an operation.
+ * Vector clocks over the causal order (session order and reads-from). With these clocks, a single comparison decides
+ * whether a write precedes an operation.
  *
  * Textbook vector clocks have one entry per session, but every indeterminate operation ends its session, so a long run
- * has thousands of sessions. Here each entry belongs to a *chain*, a sequence of causally ordered writes. The writes of
- * a session form a chain, and a session can continue an existing chain whose last write causally precedes its own write
- * (a greedy path cover). A write that ends its session and is never read precedes no operation, so it needs no chain.
+ * has thousands of sessions. Here each entry belongs to a *chain*, a sequence of causally ordered writes. A write can
+ * extend any chain whose last write causally precedes it, so several sessions can share a chain (a greedy path cover).
+ * A write that ends its session and is never read precedes no operation, so it needs no chain.
  */
 import { nothing, countSessions, type HistoryIndex } from '../index/history-index.ts';
 import { buildGraph, topologicalSort } from '../index/graph.ts';
 import { unwatched, type Watch } from '../../check/watch.ts';
 
 export interface Clocks {
-  /** A topological order of the causal order. */
+  /** The vertices, sorted so that each vertex comes after its causal predecessors. */
   readonly order: Int32Array;
   readonly chains: number;
   /** The number of entries per vertex, at least `chains`. */
   readonly stride: number;
   /** `at[v * stride + c]` is the number of writes in chain c that precede or equal vertex v. */
   readonly at: Uint16Array;
-  /** The chain of each vertex and its 1-based position in that chain. Vertices outside any chain have -1 and 0. */
+  /** The chain of each vertex, or -1 if the vertex is in no chain. */
   readonly chain: Int32Array;
+  /** The 1-based position of each vertex in its chain, or 0 if the vertex is in no chain. */
   readonly position: Int32Array;
   /** The writes to each key, grouped by chain and in chain order. */
   readonly writesOf: readonly (readonly ChainWrites[])[];
@@ -89,7 +90,7 @@ class ClockBuilder {
     this.#chain = new Int32Array(index.vertices).fill(-1);
     this.#position = new Int32Array(index.vertices);
     this.#latest = new Int32Array(index.sessionStart.length).fill(-1);
-    // Estimate the number of chains: a session whose first operation is a blind write always starts a new chain.
+    // Estimate the number of chains. A session always starts a new chain if its first operation writes without reading.
     const initialChains = index.sessionStart.reduce(
       (count, first) => count + (index.writes[first] === 1 && index.source[first] === nothing ? 1 : 0),
       0,
@@ -121,7 +122,7 @@ class ClockBuilder {
     return { kind: 'clocks', clocks: { ...clocks, writesOf, chainsOf: writesOf.map(chainsIn) } };
   }
 
-  /** Copies the clock of the predecessor into an empty row. */
+  /** Initializes the vertex's clock with a copy of the predecessor's clock. */
   #copy(vertex: number, predecessor: number): void {
     if (predecessor < 0) return;
     const from = predecessor * this.#stride;
@@ -129,8 +130,8 @@ class ClockBuilder {
   }
 
   /**
-   * Merges the predecessor's clock into the vertex's clock, unless it is already included. That is the common case,
-   * because most reads return a write that their session has already seen.
+   * Merges the predecessor's clock into the vertex's clock. The merge is skipped if the vertex's clock already includes
+   * the predecessor. That is the common case, because most reads return a write that their session has already seen.
    */
   #join(vertex: number, predecessor: number): void {
     if (predecessor < 0) return;
@@ -156,7 +157,10 @@ class ClockBuilder {
     return true;
   }
 
-  /** Returns a chain whose last write precedes the vertex, preferably its session's chain, or -1 if there is none. */
+  /**
+   * Returns a chain whose last write precedes the vertex, or -1 if there is none. Prefers the chain that the vertex's
+   * session used last.
+   */
   #chainFor(vertex: number): number {
     const row = vertex * this.#stride;
     const own = this.#latest[this.#index.session[vertex] as number] as number;
@@ -203,8 +207,8 @@ class ClockBuilder {
 export const chainsIn = (columns: readonly ChainWrites[]): Int32Array => Int32Array.from(columns, ({ chain }) => chain);
 
 /**
- * Sets the clock of `vertex` to the element-wise maximum of its own clock and the clock of `predecessor`. Returns true
- * if it changed.
+ * Sets the clock of `vertex` to the element-wise maximum of the clocks of `vertex` and `predecessor`. Returns true if
+ * the clock changed.
  */
 export function joinClocks(
   at: Uint16Array,

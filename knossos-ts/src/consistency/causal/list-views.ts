@@ -65,8 +65,9 @@ function deriveSessionEdges(index: HistoryIndex, session: number, watch: Watch):
 }
 
 /**
- * Adds edges for the elements that only one of two consecutive reads returned. If the second list extends the first, an
- * edge to its first new element is enough.
+ * Compares two consecutive reads of a key. Where one read lacks an element that the other returned, adds an edge from
+ * the read that lacks the element to the element's append. If the second list extends the first, an edge to the first
+ * new element is enough.
  */
 function addDifferenceEdges(index: HistoryIndex, first: number, second: number, edges: DerivedEdges): void {
   const { source, versions, operations } = index;

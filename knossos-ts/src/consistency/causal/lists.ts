@@ -43,14 +43,14 @@ export function listOrders(index: HistoryIndex): DerivedEdges {
   return orders;
 }
 
-/** For each version, finds an operation that read that version or an extension of it. */
+/** For each list version, finds a read that returned that version or a longer list that starts with it. */
 export function readerOfVersions({ source, versions, operations }: HistoryIndex): Int32Array {
   const reader = new Int32Array(versions.count).fill(-1);
   for (let vertex = 0; vertex < source.length; vertex++) {
     const version = (source[vertex] as number) - operations.length;
     if (version >= 0) reader[version] = vertex;
   }
-  // Iterate backward, so that each version is visited after the versions that extend it, which have higher numbers.
+  // A version has a higher number than its parent, so iterating backward visits children before their parents.
   for (let version = versions.count - 1; version >= 0; version--) {
     const parent = (versions.parent[version] as number) - operations.length;
     if (parent >= 0 && reader[parent] === -1) reader[parent] = reader[version] as number;
@@ -94,7 +94,7 @@ export function elementsIn({ versions, operations }: HistoryIndex, version: numb
   return elements;
 }
 
-/** Finds a list that orders two appends against the causal order. */
+/** Finds a list in which two appends appear in the reverse of their causal order. */
 function findReversedAppends(index: HistoryIndex, clocks: Clocks): Edge[] | undefined {
   const { versions, operations } = index;
   for (let version = 0; version < versions.count; version++) {

@@ -11,7 +11,9 @@ import { holds, type Outcome } from '../verdict.ts';
 import { isBefore, type Clocks } from './clocks.ts';
 import { View, type CausalFindings, type BaseOrder } from './view.ts';
 
-/** Requires a history that is causally consistent, which implies an acyclic causal order. */
+/**
+ * Checks causal memory. The history must already be known to be causally consistent, so its causal order is acyclic.
+ */
 export function checkMemoryOfRegisters(
   index: HistoryIndex,
   clocks: Clocks,
@@ -44,7 +46,7 @@ function causalBase(index: HistoryIndex, clocks: Clocks): BaseOrder {
   let longest = 0;
   for (let session = 0; session < countSessions(index); session++)
     longest = Math.max(longest, index.sessionStart[session + 1]! - index.sessionStart[session]!);
-  // All sessions share one array, because touching fresh memory is slow.
+  // All sessions reuse one array, because the first access to newly allocated memory is slow.
   const scratch = new Int32Array(longest * chains);
   return {
     columns: () => chains,

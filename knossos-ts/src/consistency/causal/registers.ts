@@ -20,7 +20,10 @@ import { holds, type Outcome } from '../verdict.ts';
 import { unwatched, type Watch } from '../../check/watch.ts';
 import { isBefore, countUpTo, type ChainWrites, type Clocks } from './clocks.ts';
 
-/** A read that returned the value of `source`, although the causally later write `newer` precedes the read. */
+/**
+ * A stale read: `read` returned the value of `source`, although the write `newer` causally follows `source` and
+ * precedes `read`.
+ */
 interface Stale {
   readonly read: number;
   readonly source: number;
@@ -35,11 +38,13 @@ export interface CausalOutcomes {
   readonly convergence: Outcome;
   /** The conflict edges, which later checks reuse. */
   readonly conflicts: DerivedEdges;
-  /** The position of each vertex in an order on which all processes can agree. Set only if causal convergence holds. */
+  /**
+   * The position of each vertex in a total order that all processes can agree on. Set only if causal convergence holds.
+   */
   readonly rank?: Int32Array;
 }
 
-/** Requires an acyclic causal order. */
+/** Checks causal consistency and causal convergence. The causal order must be acyclic. */
 export function checkCausalRegisters(index: HistoryIndex, clocks: Clocks, watch: Watch = unwatched): CausalOutcomes {
   const { conflicts, stale } = scan(index, clocks, watch);
   if (stale.length > 0) {
@@ -50,9 +55,9 @@ export function checkCausalRegisters(index: HistoryIndex, clocks: Clocks, watch:
 }
 
 /**
- * For each chain, finds the last write that has the read's key and precedes the read, and calls `visit` with it. Never
- * visits the read itself or its source (the write that it observed). Usually also skips writes that precede the source,
- * but callers cannot rely on that.
+ * Calls `visit` with the last write in each chain that precedes the read and has the same key. The read itself and its
+ * source (the write that it observed) are never visited. Writes that precede the source are usually skipped too, but
+ * callers must not rely on that.
  */
 export function visitPrecedingWrites(
   { source, key }: HistoryIndex,

@@ -1,17 +1,19 @@
 /**
- * Checks the view of one process for registers, as needed by causal memory (CM; Bouajjani et al. 2017, "HB_o" in
- * section 5) and PRAM. Take the smallest order that contains the base order and satisfies this rule: if the process
- * reads w1, and a write w2 to the same key precedes that read, then w2 precedes w1. The process has a legal view if and
- * only if this order is acyclic and no write precedes a read of the initial value. The two models differ only in the
- * base order. CM uses the causal order, and PRAM uses all session orders plus the reads of this process.
+ * Checks whether one process has a legal view of a register history, as causal memory (CM; Bouajjani et al. 2017,
+ * "HB_o" in section 5) and PRAM require. The check starts from a base order and extends it with this rule: if the
+ * process reads w1, and a write w2 to the same key precedes that read, then w2 precedes w1. The process has a legal
+ * view if and only if the resulting order is acyclic and no write precedes a read of the initial value. The two models
+ * differ only in the base order. CM uses the causal order. PRAM uses all session orders plus the reads-from edges of
+ * this process.
  *
- * No edges from a read to a later overwrite are needed. The reads of one process are totally ordered, so every write
- * that need not precede a read can be placed after it.
+ * No edges from a read to a later overwrite are needed. The reads of one process are totally ordered, so any write that
+ * is not forced to precede a read can be placed after that read.
  *
  * Clocks are stored only for the operations of this process. There are few edges, because most writes that precede a
- * read already precede its source. When an edge gives an earlier read a new predecessor, that read's clock is updated
- * and the read is checked again, until a fixed point is reached. The edges that follow from the causal order alone are
- * the conflict edges of causal convergence. If they have already been computed, only their consequences are checked.
+ * read already precede the read's source. When an edge gives an earlier read a new predecessor, that read's clock is
+ * updated and the read is checked again, until a fixed point is reached. The edges that follow from the causal order
+ * alone are the conflict edges of causal convergence. If those have already been computed, the check starts from them
+ * instead of deriving them again.
  */
 import { unwatched, type Watch } from '../../check/watch.ts';
 import { DerivedEdges, type EdgeColumns } from '../index/graph.ts';
@@ -20,7 +22,10 @@ import { countUpTo, type ChainWrites } from './clocks.ts';
 
 /** Results of the causal consistency check that a view can reuse. */
 export interface CausalFindings {
-  /** The conflict edges, sorted by read. Each leads from a write that precedes the read to the read's source. */
+  /**
+   * The conflict edges, sorted by the read from which they were derived. Each edge leads from a write that precedes the
+   * read to the write that the read observed.
+   */
   readonly conflicts: DerivedEdges;
   /**
    * The position of each write in an order that respects the base order and the conflict edges. Absent if there is no
@@ -30,7 +35,7 @@ export interface CausalFindings {
 }
 
 export class View {
-  /** Each edge follows from the base order and the edges before it. */
+  /** The derived edges. Each edge follows from the base order and from earlier edges in this list. */
   readonly edges: DerivedEdges = new DerivedEdges();
   /** Set if a write precedes a read of the initial value, which makes the view illegal. */
   initialRead: { readonly read: number; readonly write: number } | undefined;
@@ -77,8 +82,8 @@ export class View {
   }
 
   /**
-   * Copies the conflict edges that were derived from this session's reads. The edges are sorted by read, so these form
-   * one range.
+   * Copies the conflict edges that were derived from this session's reads. The edges are sorted by read, so this
+   * session's edges are contiguous.
    */
   #adopt({ read, count, from, to }: DerivedEdges): void {
     let edge = firstAtLeast(read, count, this.#first);
@@ -91,9 +96,9 @@ export class View {
   }
 
   /**
-   * Derives the edges of every read in the session. If the session has read the key before, the writes that precede
-   * that earlier read are already ordered before its source. One edge from that source to the current read's source
-   * therefore covers all of them.
+   * Derives the edges for every read in the session. When the session reads a key again, the writes that precede the
+   * previous read are already ordered before the previous read's source. A single edge from that source to the current
+   * read's source therefore covers all those writes.
    */
   #scanAll(): void {
     const { source, key } = this.#index;
@@ -119,8 +124,8 @@ export class View {
     const columns = this.#base.columnsOf(of);
     const row = (read - this.#first) * this.#columns;
     const rowBefore = (before - this.#first) * this.#columns;
-    // Never skip the column of `before`. If `before` is a cas, its own write was not considered when it was scanned,
-    // but that write does precede this read.
+    // Never skip the column that contains `before`. If `before` is a cas, it is also a write that precedes this read,
+    // and the scan of `before` left that write out.
     const columnBefore = before < 0 ? nothing : this.#base.columnOf(before);
     for (let number = 0; number < columns.length; number++) {
       const column = columns[number] as number;
@@ -156,8 +161,8 @@ export class View {
   }
 
   /**
-   * Updates the clocks so that, for each edge, every operation that follows `to` also follows `from`. Returns false if
-   * no clock changed.
+   * Applies each edge to the clocks: every operation that follows the edge's `to` must also follow its `from`. Rescans
+   * the reads whose clock changed. Returns false if no clock changed.
    */
   #propagate(): boolean {
     const columns = this.#columns;
@@ -183,8 +188,8 @@ export class View {
   }
 
   /**
-   * Finds the session's first operation that follows the given write. Binary search works because clocks only grow
-   * along a session.
+   * Returns the session offset of the first operation whose clock includes the write at `position` in `column`. Binary
+   * search works because clocks only grow along a session.
    */
   #firstWith(column: number, position: number): number {
     let low = 0;
@@ -216,11 +221,14 @@ function firstAtLeast(numbers: Int32Array, count: number, min: number): number {
  */
 export interface BaseOrder {
   /**
-   * Returns one row per operation of the session, covering the operation and all its predecessors. The caller may
-   * modify the rows. They are valid until the next call.
+   * Returns the clocks of the session's operations, one row each. A clock covers the operation itself and all its
+   * predecessors. The caller may modify the rows, which stay valid until the next call.
    */
   rows(session: number): Int32Array;
-  /** The number of columns per row. This and the members below refer to the session that was last passed to `rows`. */
+  /**
+   * Returns the number of columns per row. Like all members below, it applies to the session that was last passed to
+   * `rows`.
+   */
   columns(): number;
   columnOf(write: number): number;
   /** The 1-based position of each write in its column. */
@@ -230,17 +238,20 @@ export interface BaseOrder {
   columnsOf(key: number): Int32Array;
   /** Merges the clock of a write into a row. Returns true if the row changed. */
   join(rows: Int32Array, at: number, write: number): boolean;
-  /** Counts the writes in `column` that precede or equal `write`. This is the entry in the write's own row. */
+  /**
+   * Counts the writes in `column` that precede or equal `write`. The count is the entry for `column` in the clock of
+   * `write`.
+   */
   before(write: number, column: number): number;
-  /** Returns false if no write in another column precedes `write`. */
+  /** Whether writes in other columns may precede `write`. False means that none does. */
   hasForeignPredecessors(write: number): boolean;
   /** Whether `write` precedes or equals `other`. */
   reaches(write: number, other: number): boolean;
 }
 
-// Checks whether the edges of a view form a cycle with its base order. The graph contains only the endpoints of the
-// edges. Endpoints in the same column are totally ordered, so from each other column, only the last endpoint that
-// precedes a given endpoint needs a link to it.
+// Checks whether the edges of a view form a cycle together with the base order. To keep the graph small, its only
+// vertices are the endpoints of those edges. Endpoints in the same column are totally ordered. An endpoint therefore
+// needs only one incoming link per column, from its last predecessor in that column.
 
 function formsCycle(edges: EdgeColumns, base: BaseOrder, watch: Watch): boolean {
   const ends = new EndpointGraph(base);
@@ -312,7 +323,7 @@ class EndpointGraph {
     this.#incoming[target] = (this.#incoming[target] as number) + 1;
   }
 
-  /** Kahn's algorithm. */
+  /** Detects a cycle with Kahn's algorithm. */
   hasCycle(): boolean {
     const free = this.#incoming.flatMap((count, number) => (count === 0 ? [number] : []));
     let left = this.#incoming.length;

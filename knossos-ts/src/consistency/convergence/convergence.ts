@@ -21,10 +21,13 @@ export interface Convergence {
   readonly verdict: ConvergenceVerdict;
   /** The final value of each key on which all replicas agree. */
   readonly agreed: ReadonlyMap<ValueKey, Value>;
-  /** Nanoseconds from `since` until the last replica reached its final value; undefined if they do not agree. */
+  /**
+   * Nanoseconds from `since` until the last replica reached its final value. Undefined if the replicas do not agree.
+   */
   readonly timeToConverge: number | undefined;
   /**
-   * Acknowledged writes to the keys in `agreed` that disappeared, although no later operation can have replaced them.
+   * Acknowledged writes that are missing from the final value, although no later operation could have overwritten them.
+   * Covers only the keys in `agreed`.
    */
   readonly lost: readonly Operation[];
 }
@@ -36,8 +39,8 @@ export interface ConvergenceOptions {
   /** Replicas that must have been read for every key. Default: all replicas that occur in the peeks. */
   readonly replicas?: readonly string[];
   /**
-   * Compares the replicas only with each other, not with the written values. Use this for objects that are stored in a
-   * different representation.
+   * Compares the replicas only with each other, not with the written values. Use this if replicas store a value in a
+   * different form from the one that clients write.
    */
   readonly onlyCompare?: true;
 }
@@ -58,7 +61,7 @@ export function judgeConvergence(
   const judging: KeyCheckOptions = { replicas, initial, isCatchingUp, onlyCompare };
   const judged = new Map<ValueKey, JudgedKey>();
   let unread: Writes | undefined;
-  // Process one key at a time, because all the writes of a long run do not fit in memory.
+  // Process one key at a time, because the writes of a long run would not all fit in memory at once.
   for (const ofKey of onlyCompare ? [] : operationsByKey(operations)) {
     const writes = collectWrites(ofKey);
     const name = valueKey(ofKey[0]?.key ?? null);
@@ -210,7 +213,10 @@ function judgeKey(
   return { verdict: { valid: 'unknown', detail }, lost };
 }
 
-/** Returns the value, or an element of it, that is neither the initial value nor in `written`. */
+/**
+ * Returns the value if it is neither the initial value nor in `written`. For a list of appends, returns the first such
+ * element. Returns undefined if there is none.
+ */
 const findUnwritten = (
   value: Value,
   writes: Writes,
@@ -246,10 +252,10 @@ function settledAt(peeks: readonly Peek[], agreed: ReadonlyMap<ValueKey, Value>)
 const producedKey = (write: Operation): ValueKey => valueKey(producedBy(write) as Value);
 
 /**
- * Finds lost writes. An acknowledged write is lost if its value is not the final value and no operation can have
- * replaced it: no other write completed after it started, and no cas observed its value. An append is lost if it is
- * missing from the final list. If several writes may have replaced each other but none of their values survived, one of
- * them counts as lost.
+ * Finds lost writes. An acknowledged write is lost if its value is not the final value and nothing could have
+ * overwritten it, meaning that no other write completed after it started and no cas observed its value. An append is
+ * lost if it is missing from the final list. If several concurrent writes could have overwritten each other but the
+ * final value is older than all of them, the write that returned last counts as lost.
  */
 function lostWrites(writes: Writes, final: Value): Operation[] {
   const surviving = new Set(toElements(final, writes).map(valueKey));
@@ -268,9 +274,9 @@ function lostWrites(writes: Writes, final: Value): Operation[] {
   return newer.toSorted((one, other) => other.returned - one.returned).slice(0, 1);
 }
 
-// Detects replicas that are still catching up. Replicating a log entry by entry may outlast the observation period, and
-// a replica that is only behind has not diverged. A replica is catching up as long as it reaches values that it has not
-// had before. Alternating between earlier values does not count.
+// Detects replicas that are still catching up. A replica that applies a log entry by entry may need longer than the
+// observation period, and being behind is not divergence. A replica counts as catching up while it keeps returning
+// values that it has not returned before. Alternating between earlier values is not progress.
 
 /** A sample of one replica's value for one key. */
 export interface Peek {
@@ -312,7 +318,8 @@ export class CatchingUp {
 
   /**
    * Whether the replica reached a new value in the last quarter of the observation period. The period ends at the
-   * latest peek, not at the current time, so the code that stops observing and the checker reach the same result.
+   * latest peek instead of the current time. This way the checker gets the same result as the code that decided to stop
+   * observing.
    */
   includes(replica: string): boolean {
     const watched = this.#replicas.get(replica);

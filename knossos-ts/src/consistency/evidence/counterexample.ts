@@ -1,4 +1,7 @@
-/** Assembles a counterexample from a cycle: collects its operations, explains it and verifies it. */
+/**
+ * Builds a counterexample from a cycle: collects the operations involved, writes the explanation and verifies the
+ * cycle.
+ */
 import type { Operation, Value } from '../../history/operation.ts';
 import type { HistoryIndex, Impossible } from '../index/history-index.ts';
 import type { ConsistencyModel } from '../models.ts';
@@ -26,7 +29,10 @@ export function buildCounterexample(
   };
 }
 
-/** For each indeterminate operation, adds the operations that show that it took effect. */
+/**
+ * Returns the involved operations together with their witnesses. A witness is an operation that shows that an
+ * indeterminate operation took effect.
+ */
 function withWitnesses(index: HistoryIndex, involved: readonly Operation[]): Operation[] {
   const indeterminate = involved.filter(({ type }) => type === 'info');
   if (indeterminate.length === 0) return [...involved];
@@ -46,11 +52,12 @@ function withWitnesses(index: HistoryIndex, involved: readonly Operation[]): Ope
 }
 
 /**
- * For each indeterminate operation, finds an observer that shows that the operation took effect. This is the first step
- * on the shortest path of observers that ends in a successful operation. An arbitrary observer is not enough, because
- * indeterminate operations may observe each other in a cycle. All paths are found in one backward search from the
- * successful operations. A separate search per operation would be too slow for a long counterexample that consists
- * entirely of indeterminate operations.
+ * Finds a witness for each indeterminate operation: an observer that shows that the operation took effect. Not every
+ * observer will do, because indeterminate operations may observe each other in a cycle. The witness is therefore the
+ * first observer on the shortest chain of observers that ends in a successful operation.
+ *
+ * A single backward search from the successful operations finds all witnesses. One search per operation would be too
+ * slow for a long counterexample that consists entirely of indeterminate operations.
  */
 function findWitnesses({ source, operations, versions }: HistoryIndex): Int32Array {
   const witnesses = new Int32Array(operations.length).fill(-1);

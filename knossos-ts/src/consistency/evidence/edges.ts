@@ -1,7 +1,8 @@
 /**
- * Counterexamples for the weak models. A counterexample is a cycle of operations, each of which must precede the next.
- * Every edge names the rule that justifies it and includes the edges that it depends on, so it can be verified
- * independently. `initial` stands for the write of the initial value, which precedes all operations.
+ * Counterexamples for the models weaker than linearizability. A counterexample is a cycle of operations, each of which
+ * must precede the next. Every edge names the rule that justifies it and lists the edges that it depends on, so each
+ * edge can be verified independently. `initial` stands for the write of the initial value, which precedes all
+ * operations.
  */
 import type { Operation } from '../../history/operation.ts';
 import type { ConsistencyModel } from '../models.ts';
@@ -28,8 +29,9 @@ export type EdgeRule =
   | 'not-in-list';
 
 export interface Edge {
-  /** Operation ids. */
+  /** The id of the operation that must come first. */
   readonly from: number | 'initial';
+  /** The id of the operation that must come second. */
   readonly to: number | 'initial';
   readonly rule: EdgeRule;
   /** A human-readable reason, as a clause without a final period. */
@@ -48,13 +50,13 @@ export interface ModelCounterexample {
   readonly operations: readonly Operation[];
   /**
    * The id of the first impossible operation, which is one of `operations`. Once this operation returns, the history
-   * violates the model, regardless of how the pending operations end. If the search for the first one timed out, this
-   * may be a later impossible operation.
+   * violates the model, regardless of how the pending operations end. If the search timed out, an earlier operation may
+   * be impossible too.
    */
   readonly impossible?: number;
   /**
-   * Each edge starts where the previous one ends, and the last one leads back to the first. Empty if a single operation
-   * is the violation.
+   * The edges of the cycle. Each edge starts where the previous edge ends, and the last edge leads back to the first.
+   * Empty if the violation is not a cycle, as when a single operation is impossible.
    */
   readonly cycle: readonly Edge[];
   /** Whether every edge was rederived from its rule by code that is independent of the checker. */

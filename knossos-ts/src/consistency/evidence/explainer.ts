@@ -37,7 +37,10 @@ export class Explainer {
   readonly #cumulative: boolean;
   readonly #edges = new Map<number, Edge>();
 
-  /** `successors` holds the derived edges and the part of the causal order that the model includes. */
+  /**
+   * `successors` is the graph to search. It contains the derived edges and those edges of the causal order that apply
+   * to the model.
+   */
   constructor(index: HistoryIndex, successors: Successors, derived: DerivedEdges | undefined, cumulative: boolean) {
     this.#index = index;
     this.#successors = successors;
@@ -54,15 +57,15 @@ export class Explainer {
     return steps === undefined ? undefined : this.edgesFor(steps);
   }
 
-  /** The edge from the write of the initial value to another write. */
+  /** Builds the edge from the write of the initial value to `write`. */
   fromInitial(write: number): Edge {
     const why = 'the initial value precedes every write';
     return { from: 'initial', to: this.id(write), rule: 'initial', why, because: [] };
   }
 
   /**
-   * Builds the edge from `older` to `source`, which holds because `older` precedes a read that returned the value of
-   * `source`.
+   * Builds the edge from the write `older` to the write `source`. The edge holds because `older` precedes `read`, which
+   * returned the value of `source`.
    */
   beforeSource(
     older: number,
@@ -80,8 +83,8 @@ export class Explainer {
   }
 
   /**
-   * Builds the edge from a read to a write that follows the read's source. `because` is the path from the source to the
-   * write.
+   * Builds the edge from a read to a write that overwrote the value that was read. `because` is the path from the
+   * read's source to that write.
    */
   beforeOverwrite(read: number, write: number, because: readonly Edge[]): Edge {
     const why = `it observed a value older than ${describeOperation(this.#index.operations[write]!)}`;
@@ -117,7 +120,8 @@ export class Explainer {
   }
 
   /**
-   * Converts steps to edges. Skips version vertices, so an append and a read that contains it are joined by one edge.
+   * Converts steps to edges. List versions are skipped, so a single edge leads from an append to a read that returned
+   * its element.
    */
   edgesFor(steps: readonly Step[]): Edge[] {
     const { operations } = this.#index;

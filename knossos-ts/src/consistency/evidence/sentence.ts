@@ -1,5 +1,5 @@
 /**
- * Explains a cycle in one sentence. Common patterns get a tailored sentence, and all other cycles a list of their
+ * Explains a cycle in one sentence. Common patterns have their own wording. For any other cycle, the sentence lists the
  * edges.
  */
 import { expectedValue } from '../../data-types/register-values.ts';
@@ -51,9 +51,9 @@ function staleSentence(edge: Edge, cycle: readonly Edge[], byId: OperationsById)
 }
 
 /**
- * Follows nested `seen-before-source` edges, each the only reason for the one before, and returns the innermost. Such
- * nesting arises when a write is ordered before a cas only because the write precedes a read of the value that the cas
- * wrote.
+ * Returns the innermost edge in a chain of nested `seen-before-source` edges, where each edge depends only on the next.
+ * Such a chain arises from cas operations: a write is ordered before a cas only because the write precedes a read of
+ * the value that the cas wrote.
  */
 function throughSwaps(edge: Edge): Edge {
   let last = edge;
@@ -78,7 +78,8 @@ function swapSentence(cycle: readonly Edge[], byId: OperationsById): string | un
     return `Two cas operations both replaced ${old}${formatKey(swap, 'on')}, although the register held that value only once: ${both.join(', and ')}.`;
   }
   if (back.rule !== 'seen-before-source') return undefined;
-  // The fault may lie with the cas, the other write or the read, so the sentence blames none of them.
+  // Any of the three operations (the cas, the other write or the read) may be the wrong one, so the sentence blames
+  // none of them.
   const read = describeEndpoint(back.read ?? 'initial', byId);
   return `${describeOperation(rival).replace(/^p/, 'P')} cannot be ordered before or after ${describeOperation(swap)}: if it came first, it would have overwritten the ${old} that the cas saw; if it came second, it would have overwritten the ${showValue(writtenBy(swap) ?? null)} that ${read} saw later.`;
 }

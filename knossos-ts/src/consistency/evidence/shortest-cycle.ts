@@ -1,4 +1,6 @@
-/** Finds a cycle to report: the shortest one through a limited number of start vertices. */
+/**
+ * Finds a short cycle to report. Searches from a limited number of start vertices and keeps the shortest cycle found.
+ */
 import type { HistoryIndex } from '../index/history-index.ts';
 import type { DerivedEdges, Successors } from '../index/graph.ts';
 import type { Edge } from './edges.ts';
@@ -46,8 +48,8 @@ function* candidates(core: Uint8Array, derived: DerivedEdges | undefined): Gener
 }
 
 /**
- * Marks the vertices that may lie on a cycle, by repeatedly removing vertices without predecessors and then vertices
- * without successors.
+ * Marks the vertices that may lie on a cycle. These are the vertices that remain after repeatedly removing all vertices
+ * without predecessors, and then all vertices without successors.
  */
 export function findCyclicCore(vertices: number, { start, to }: Successors): Uint8Array {
   const incoming = new Int32Array(vertices);

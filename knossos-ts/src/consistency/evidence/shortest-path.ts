@@ -1,8 +1,8 @@
 /**
- * Finds shortest paths in the graph of a history. Any number of consecutive operations in one session count as one
- * step, because the explanation states them as one fact: "process 3 executed them in this order". A step along a
- * session is therefore never followed by another such step. Each vertex is visited at most twice: once by a step along
- * its session, and once by another edge.
+ * Finds shortest paths in the graph of a history. Moving forward within a session counts as one step, however many
+ * operations it passes, because the explanation states it as one fact: "process 3 executed them in this order". Two
+ * session steps therefore never follow each other. Each vertex is visited at most twice: once by a session step, and
+ * once by any other edge.
  */
 import type { HistoryIndex } from '../index/history-index.ts';
 import type { Successors } from '../index/graph.ts';
@@ -33,10 +33,11 @@ class Search {
   readonly #successors: Successors;
   readonly #limit: number;
   /**
-   * For each search state, the previous state and the length of the path to it. A state is `2 * vertex`, plus 1 if the
-   * vertex was reached along its session.
+   * For each search state, the previous state on the shortest path. A state is `2 * vertex`, plus 1 if the vertex was
+   * reached by a session step.
    */
   readonly #previous: Int32Array;
+  /** For each search state, the length of the shortest path found so far. */
   readonly #length: Int32Array;
   readonly #edge: Int32Array;
   #layer: number[] = [];

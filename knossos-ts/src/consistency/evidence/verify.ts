@@ -73,8 +73,8 @@ class Verification {
   }
 
   /**
-   * Whether `reader` observed the value of `writer` and no other operation can have written it. An undefined `writer`
-   * stands for the initial value.
+   * Whether `reader` observed the value that `writer` wrote, and no other operation could have written that value. An
+   * undefined `writer` stands for the initial value.
    */
   #sees(reader: Operation, writer: Operation | undefined): boolean {
     const seen = observedValue(reader);
@@ -89,7 +89,9 @@ class Verification {
     return operation === undefined ? undefined : writtenBy(operation);
   }
 
-  /** Whether the cycle uses only the derived edges that the model allows. Only such a cycle violates the model. */
+  /**
+   * Whether the model allows all derived edges in the cycle. If it does not, the cycle is no violation of the model.
+   */
   #usesAllowedEdges(model: ConsistencyModel, all: readonly Edge[]): boolean {
     const allowed = allowedBy[model];
     if (allowed === 'any') return true;
@@ -188,7 +190,7 @@ export class Sources {
   readonly #history: readonly Operation[];
   /** The possible writers, by key and value. */
   #writers: ReadonlyMap<ValueKey, ReadonlyMap<ValueKey, readonly Operation[]>> | undefined;
-  /** For each read, the first index of each element. */
+  /** For each list read, maps each element to the index of its first occurrence. */
   readonly #positions = new Map<Operation, ReadonlyMap<ValueKey, number>>();
 
   constructor(history: readonly Operation[]) {

@@ -32,7 +32,7 @@ class IndexBuilder {
   readonly #isList: boolean;
   readonly #producers: Producers;
   readonly #versions: VersionTree;
-  /** For each draft, the draft or list version that it observed. */
+  /** For each draft, the number of the write or list version that the draft observed. */
   readonly #observed: Int32Array;
   readonly #effective: Uint8Array;
 
@@ -77,7 +77,8 @@ class IndexBuilder {
   }
 
   /**
-   * Marks the operations that took effect: successful operations and, transitively, the operations that they observed.
+   * Marks the operations that took effect. These are the successful operations and, transitively, every operation that
+   * a marked operation observed.
    */
   #markEffective(): void {
     const reached: number[] = [];
@@ -172,7 +173,8 @@ class IndexBuilder {
 }
 
 /**
- * Whether the history operates on lists: it contains an append, or it has only reads and one of them returned a list.
+ * Whether the history operates on lists. That is the case if it contains an append, or if it consists only of reads and
+ * at least one read returned a list.
  */
 export function isListHistory(operations: readonly Operation[]): boolean {
   if (operations.some(({ f }) => f === 'append')) return true;
@@ -204,16 +206,21 @@ function writesByKey(key: Int32Array, writes: Uint8Array, keys: number): Int32Ar
   return byKey.map((vertices) => Int32Array.from(vertices));
 }
 
-// Drafts are operations that have not been numbered as vertices yet. Each records the operation's key and the values
-// that it observed and wrote.
+// A draft is an operation that has no vertex number yet. It records the operation's key, the value that the operation
+// observed and the value that it wrote.
 
 export interface Draft {
   readonly operation: Operation;
   readonly key: number;
-  /** Undefined if the operation observed nothing. A list is observed as a whole. */
+  /**
+   * The value that the operation observed, or undefined if it observed none. For a list read, this is the whole list.
+   */
   readonly observed: Value | undefined;
   readonly produced: Value | undefined;
-  /** The expected value of a failed cas that did not report the current value. The register did not hold this value. */
+  /**
+   * A value that the register did not hold. Set only for a failed cas that did not report the current value, and equal
+   * to the value that the cas expected.
+   */
   readonly absent: Value | undefined;
 }
 
@@ -318,7 +325,7 @@ export class Producers {
   }
 
   /**
-   * Returns the number of the draft that wrote the value, or `initially`.
+   * Returns the number of the draft that wrote the value, or `initially` for the initial value.
    * @throws IndexingAborted if the value has no writer or several possible writers.
    */
   of(observer: Draft, value: Value): number {
@@ -360,9 +367,9 @@ function writtenBy({ f, input }: Operation): Value[] {
   return f === 'cas' ? [(input as readonly Value[])[1] ?? null] : [];
 }
 
-// Stores the lists that were read as a tree of prefixes. Each node is a version of a list. If all reads agree, the tree
-// has one path per key. A list is added by following its elements from the root of its key, and creating a node
-// wherever none exists yet.
+// Stores the lists that were read in a prefix tree (trie), with one root per key. Each node is a version of a list. If
+// all reads of a key agree, its tree is a single path. To add a list, follow its elements from the root and create any
+// missing nodes.
 
 interface Node {
   readonly parent: number;
@@ -388,7 +395,7 @@ export class VersionTree {
   read(draft: Draft, reach: (producer: number) => void): number {
     const elements = elementsOf(draft.operation);
     let node = initially;
-    /** The appends seen so far. Built lazily, when the first new version is created. */
+    /** The appends in the list so far. The set is built only when the first new version is created. */
     let before: Set<number> | undefined;
     for (const element of elements) {
       const children = node < 0 ? (this.#roots[draft.key] ??= new Map()) : (this.#nodes[node] as Node).children;
@@ -416,7 +423,8 @@ export class VersionTree {
   }
 
   /**
-   * Converts draft numbers to vertex numbers. The versions are numbered after the operations, starting at `operations`.
+   * Returns the versions, with draft numbers converted to vertex numbers. Versions are numbered after the operations,
+   * so the first version is vertex `operations`.
    */
   finish(vertexOf: Int32Array, operations: number): Versions {
     const nodes = this.#nodes;

@@ -1,10 +1,13 @@
-/** Graphs over the vertices of an index: the edges of the causal order, and those that a model derives. */
+/**
+ * Graphs over the vertices of a history index. They contain the edges of the causal order and the edges that a model's
+ * check derives.
+ */
 import type { HistoryIndex } from './history-index.ts';
 
-/** The reason for a derived edge. `evidence/edges.ts` defines the names. */
+/** The rule that justifies a derived edge. See `EdgeRule` in `evidence/edges.ts` for the meaning of each rule. */
 export type DerivedRule = 'seen-before-source' | 'read-before-overwrite' | 'list-order' | 'not-in-list';
 
-/** Derived edges in the order in which they were found. Each depends on earlier edges only. */
+/** Derived edges in the order in which they were found. An edge can depend only on earlier edges. */
 export class DerivedEdges {
   from: Int32Array = new Int32Array(64);
   to: Int32Array = new Int32Array(64);
@@ -40,10 +43,11 @@ export interface EdgeColumns {
   readonly count: number;
 }
 
-/** Adjacency lists in compressed sparse row form. `edge` holds the index of a derived edge, or -1 for a causal edge. */
+/** Adjacency lists in compressed sparse row form. */
 export interface Successors {
   readonly start: Int32Array;
   readonly to: Int32Array;
+  /** For each entry of `to`, the index of the derived edge, or -1 for an edge of the causal order. */
   readonly edge: Int32Array;
 }
 

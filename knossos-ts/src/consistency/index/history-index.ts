@@ -19,9 +19,9 @@ export const nothing = -2;
 
 export interface HistoryIndex {
   readonly kind: 'register' | 'list';
-  /** Indexed by vertex. */
+  /** The operation at each vertex. */
   readonly operations: readonly Operation[];
-  /** The number of operations and versions. */
+  /** The total number of vertices: operations plus list versions. */
   readonly vertices: number;
   /** The session of each operation. Sessions are numbered by first appearance. */
   readonly session: Int32Array;
@@ -30,25 +30,32 @@ export interface HistoryIndex {
   readonly key: Int32Array;
   readonly keys: readonly Value[];
   /**
-   * For each operation, its source, which is where the value that it observed came from. This is the vertex of a write
-   * (for registers), the vertex of a version (for lists), `initially` or `nothing`.
+   * The source of each operation, that is, the origin of the value that the operation observed. A source is the vertex
+   * of a write (for registers), the vertex of a version (for lists), `initially` or `nothing`.
    */
   readonly source: Int32Array;
-  /** 1 for an operation that wrote a value. */
+  /** For each operation, 1 if it wrote a value and 0 otherwise. */
   readonly writes: Uint8Array;
-  /** The direct predecessors of each vertex in the causal order, of which there are at most two. -1 means none. */
+  /**
+   * The first direct causal predecessor of each vertex, or -1. For an operation, this is the previous operation in its
+   * session. For a list version, it is the parent version.
+   */
   readonly before: Int32Array;
+  /**
+   * The second direct causal predecessor of each vertex, or -1. For an operation, this is its source. For a list
+   * version, it is the last append.
+   */
   readonly alsoBefore: Int32Array;
   /** The vertices that write to each key, in ascending order. */
   readonly writesOf: readonly Int32Array[];
   /**
-   * The versions of lists; empty for registers. `length` and `element` are indexed by vertex minus the number of
-   * operations.
+   * The list versions. Empty for registers. To index the arrays, subtract `operations.length` from a version's vertex
+   * number.
    */
   readonly versions: Versions;
   /**
-   * Failed cas operations that did not report the current value. They cannot be expressed as an order between writes,
-   * so they are not vertices.
+   * Failed cas operations that did not report the current value. They are not vertices, because their results cannot be
+   * expressed as an order between writes.
    */
   readonly absences: readonly Absence[];
   readonly initial: Value;
@@ -67,16 +74,19 @@ export interface Versions {
 /** A failed cas that shows only that the key did not hold the expected value. */
 export interface Absence {
   readonly operation: Operation;
-  /** The previous vertex in its session, or -1. */
+  /** The vertex of the previous operation in the same session, or -1. */
   readonly after: number;
-  /** The next vertex in its session, or -1. */
+  /** The vertex of the next operation in the same session, or -1. */
   readonly until: number;
   readonly key: number;
   /** The expected value, which the key did not hold. Several operations may have written it. */
   readonly absent: Value;
 }
 
-/** An operation that no model allows in any order, found while the index is built. */
+/**
+ * An operation whose result is impossible under every model and in every order. Such operations are detected while the
+ * index is built.
+ */
 export interface Impossible {
   readonly rule: 'thin-air' | 'contradiction' | 'duplicate';
   readonly operation: Operation;

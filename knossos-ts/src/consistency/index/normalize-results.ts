@@ -23,10 +23,10 @@ export function normalizeResults(operations: readonly Operation[]): readonly Ope
   );
 }
 
-/** The functions that the index supports. Any other function is an error. */
+/** The operation types (`f`) that the index supports. Any other type is an error. */
 const functions: ReadonlySet<string> = new Set(['read', 'write', 'cas', 'append']);
 
-/** Converts a rejected write that returned the current value into a read. */
+/** If a write was rejected and reported the current value, converts the write into a read of that value. */
 function rejectedWriteAsRead(operation: Operation): Operation {
   if (operation.f !== 'write') return operation;
   const { current } = refusal(operation) ?? {};

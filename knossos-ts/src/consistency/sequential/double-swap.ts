@@ -1,6 +1,6 @@
 /**
  * Finds two cas operations that both replaced the value of the same write. Sequential consistency forbids this. Weaker
- * models allow it until some process sees both results, and the cycle that they report at that point obscures the
+ * models allow it until some process sees both results. Their checks then report a later cycle, which obscures the
  * original cause.
  */
 import type { Operation } from '../../history/operation.ts';
@@ -11,8 +11,9 @@ import { buildGraph } from '../index/graph.ts';
 import { initially, nothing, type HistoryIndex } from '../index/history-index.ts';
 
 /**
- * Returns a counterexample for the earliest two cas operations that replaced the same value and had both returned by
- * position `until`. `history` is the full history, including operations that the index omits.
+ * Returns a counterexample for the earliest pair of cas operations that replaced the same value. Only operations that
+ * had returned by history position `until` are considered. `history` is the full history, including operations that the
+ * index omits.
  */
 export function findDoubleSwap(
   index: HistoryIndex,

@@ -13,15 +13,15 @@ import { insertAbsences, isLegalOrder, resolveIds } from './order.ts';
 import { schedule } from './schedule.ts';
 
 /**
- * The search gives up after this many conflicts, plus one for every `operationsPerConflict` operations that it has
- * ordered.
+ * The search gives up after `baseConflicts` conflicts. It is allowed one more conflict for every
+ * `operationsPerConflict` operations that it has ordered.
  */
 const baseConflicts = 32;
 const operationsPerConflict = 512;
 
 /**
- * Whether the hinted order, or an order that is easy to find, explains the history. `hint` lists operation ids.
- * `history` is the full history, including operations that the index omits.
+ * Whether the history is explained by the order in `hint` (a list of operation ids) or by an order that a bounded
+ * search finds. `history` is the full history, including operations that the index omits.
  * @throws TimeUp
  */
 export function hasOrder(
@@ -48,8 +48,8 @@ function orderOfRegisters(index: HistoryIndex, watch: Watch): Int32Array | undef
 }
 
 /**
- * Derives edges from session order. If a process observed or wrote a value of a key and next observes a different value
- * of that key, the first value must have been written before the second.
+ * Derives edges from session order. If a process observes or writes one value of a key and then observes a different
+ * value, the first value must have been written before the second.
  */
 function deriveSessionEdges(index: HistoryIndex): DerivedEdges {
   const { sessionStart, key, source, writes } = index;

@@ -1,8 +1,9 @@
 /**
  * Decides sequential consistency for lists in linear time. List reads reveal the order of the appends to each key, so
- * one graph is enough. Its edges are session order, list order, edges from appends to the reads that contain them, and
- * edges from reads to the appends that they lack. A topological order of the graph is a witness, and a cycle is a
- * counterexample. Two reads of a key already form a cycle if neither is a prefix of the other.
+ * no search is needed. The check builds a graph with four kinds of edge: session order, list order, from an append to
+ * each read that contains it, and from a read to each append that it lacks. A topological order of the graph is a
+ * witness, and a cycle is a counterexample. If two reads of a key returned lists of which neither is a prefix of the
+ * other, those reads alone yield a cycle.
  */
 import { circularCausality } from '../causal/registers.ts';
 import { elementsIn, listOrders } from '../causal/lists.ts';
@@ -34,9 +35,9 @@ export function checkListOrders(index: HistoryIndex, watch: Watch): ListDecision
 }
 
 /**
- * Adds an edge from each read to the append that next extends the list that it returned. A read of the longest list has
- * no such append, and instead precedes all appends that were never observed. To express that, it is enough to link each
- * session's last read of the longest list to each session's first unobserved append.
+ * Adds an edge from each read to the next append, which extended the list that the read returned. A read of a key's
+ * longest list has no known next append, so it must precede all appends that were never observed. To express that, it
+ * is enough to link each session's last read of the longest list to each session's first unobserved append.
  */
 function addOverwrites(index: HistoryIndex, edges: DerivedEdges, watch: Watch): void {
   const { source, operations, key, session, versions } = index;
@@ -100,7 +101,7 @@ function findDivergentReads({ versions, source, operations }: HistoryIndex): [nu
   return undefined;
 }
 
-/** Returns the first operation that read this version or an extension of it. */
+/** Returns the first read that returned this version or a longer list that starts with it. */
 function readerFrom(
   { parent, length }: HistoryIndex['versions'],
   source: Int32Array,

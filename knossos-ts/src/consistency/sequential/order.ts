@@ -6,13 +6,14 @@ import { isListHistory } from '../index/build-index.ts';
 import type { Absence, HistoryIndex } from '../index/history-index.ts';
 
 /**
- * Returns true if the order contains every successful operation exactly once, respects each session, and reproduces
- * every result. Indeterminate operations are optional. False rules out only this order.
+ * Whether the order contains every successful operation exactly once, respects session order, and reproduces every
+ * result. Indeterminate operations may be left out. A result of false does not mean that no other order is legal.
  */
 export function isLegalOrder(order: readonly Operation[], history: readonly Operation[], initial: Value): boolean {
   const required = history.reduce((count, { type }) => count + (type === 'ok' ? 1 : 0), 0);
   const last = new Map<number, number>();
-  // A register may also contain a list.
+  // Decide this from the whole history. A read that returns a list is not enough, because a register can hold a list
+  // too.
   const areLists = isListHistory(history);
   const values = new Map<ValueKey, Value>();
   const lists = new Map<ValueKey, Value[]>();
@@ -60,9 +61,9 @@ export function resolveIds(ids: readonly number[], history: readonly Operation[]
 }
 
 /**
- * Inserts the failed cas operations that did not report the current value into an order of all other operations, each
- * as early as possible. Returns undefined if one does not fit between its neighbors in its session. A different order
- * might still work.
+ * Inserts the absences (failed cas operations that did not report the current value) into an order of all other
+ * operations. Each absence is placed as early as possible. Returns undefined if an absence fits nowhere between the
+ * previous and the next operation of its session. In that case a different order might still work.
  */
 export function insertAbsences(index: HistoryIndex, order: Int32Array): Operation[] | undefined {
   const { operations, absences, key } = index;
@@ -84,7 +85,7 @@ export function insertAbsences(index: HistoryIndex, order: Int32Array): Operatio
   for (const queue of queues.get(-1) ?? []) open.add(queue);
   placeReady();
   for (const vertex of order) {
-    // Fail if this operation must follow an absence in its session that has not been placed yet.
+    // Fail if an earlier absence from this operation's session has not been placed yet.
     for (const queue of open) if (queue[0]?.until === vertex) return undefined;
     const operation = operations[vertex] as Operation;
     result.push(operation);
@@ -96,7 +97,10 @@ export function insertAbsences(index: HistoryIndex, order: Int32Array): Operatio
   return open.size === 0 ? result : undefined;
 }
 
-/** Groups the absences by the vertex that they follow. Each queue holds the absences of one session, in order. */
+/**
+ * Groups the absences by the vertex that precedes them in their session. Each queue holds consecutive absences of one
+ * session.
+ */
 function groupAbsences(absences: readonly Absence[]): Map<number, Absence[][]> {
   const bySession = new Map<string, Absence[]>();
   for (const absence of absences) {

@@ -3,11 +3,14 @@
  * only after all reads of its key's current value have been added. The state is therefore determined by the number of
  * operations taken from each session (Biswas & Enea 2019).
  *
- * An operation is ready once all of its predecessors are in the order. Three kinds of ready operation are added without
- * a choice: a read; a cas that is the last reader of the current value, because nothing else may replace that value;
- * and a write that is never read, because adding it early rules out no order. The only choice is which observed write
- * comes next. The heuristic picks the write that took effect earliest in real time, which is rarely wrong for real
- * stores.
+ * An operation is ready once all of its predecessors are in the order. Three kinds of ready operation can be added
+ * immediately:
+ * - A read.
+ * - A cas that is the last reader of the current value, because nothing else may replace that value.
+ * - A write that is never read, because adding it early rules out no order.
+ *
+ * The only real choice is which observed write to add next. The heuristic picks the write that took effect earliest in
+ * real time, which is rarely wrong for real stores.
  */
 import type { Operation } from '../../history/operation.ts';
 import { initially, type HistoryIndex } from '../index/history-index.ts';
@@ -27,7 +30,7 @@ export class PartialOrder {
   /** The order so far; only the first `count` entries are valid. */
   readonly trail: Int32Array;
   count = 0;
-  /** For each key, the write of its current value, or `initially`. */
+  /** For each key, the write that set its current value, or `initially`. */
   readonly current: Int32Array;
   /** The current assumptions, oldest first. */
   readonly assumed: Precedence[] = [];
@@ -38,13 +41,16 @@ export class PartialOrder {
   readonly #position: Int32Array;
   /** The value that each step replaced, kept so that the step can be undone. */
   readonly #replaced: Int32Array;
-  /** The number of remaining readers of each write, followed by one entry per key for its initial value. */
+  /**
+   * For each write, the number of its readers that are not in the order yet. The array ends with one extra entry per
+   * key, which counts the readers of the initial value.
+   */
   readonly #readers: Int32Array;
   readonly #observed: Uint8Array;
   readonly #heap: WriteHeap;
   /**
-   * For each key, the parked writes. These are ready, but must wait until the remaining reads of the key's current
-   * value are in the order.
+   * The parked writes of each key. A parked write is ready, but must wait until the remaining reads of the key's
+   * current value are in the order.
    */
   readonly #parked: number[][];
   readonly #ready: number[] = [];
@@ -76,7 +82,7 @@ export class PartialOrder {
     return (this.#position[vertex] as number) >= 0;
   }
 
-  /** Extends the order as far as possible. Polls `isLate` periodically and returns `late` if it is true. */
+  /** Extends the order as far as possible. Polls `isLate` periodically, and returns `late` once time has run out. */
   advance(isLate: () => boolean): 'done' | 'stuck' | 'late' {
     for (let steps = 1; ; steps++) {
       if (steps % 256 === 0 && isLate()) return 'late';
@@ -96,7 +102,10 @@ export class PartialOrder {
     this.#gather();
   }
 
-  /** Removes all assumptions except the first `kept`. The order stays, because it satisfies the remaining ones. */
+  /**
+   * Removes all assumptions except the first `kept`. The order is left unchanged, because it satisfies the remaining
+   * assumptions.
+   */
   retract(kept: number): void {
     while (this.assumed.length > kept) {
       const { from, to } = this.assumed.pop() as Precedence;
@@ -126,7 +135,10 @@ export class PartialOrder {
     return this.#waiting[vertex] === 0 && !this.isTaken(vertex);
   }
 
-  /** Returns the next operation that needs no choice. Pushes the choices that it encounters onto the heap. */
+  /**
+   * Returns the next operation that can be added immediately. Ready writes that require a choice are pushed onto the
+   * heap along the way.
+   */
   #nextForced(): number | undefined {
     const { writes, source } = this.index;
     for (let vertex = this.#ready.pop(); vertex !== undefined; vertex = this.#ready.pop()) {
@@ -163,8 +175,8 @@ export class PartialOrder {
     if (from >= initially) this.#changeReaders(from, of, -1);
     if (writes[vertex] === 1) {
       this.current[of] = vertex;
-      // This may disallow other writes to the key that are already in the heap. `#nextChoice` checks each write again
-      // when it removes it from the heap.
+      // Other writes to this key that are already in the heap may no longer be allowed. That is safe, because
+      // `#nextChoice` rechecks each write that it pops.
       if (this.#observed[vertex] === 0) this.#unpark(of);
     } else if (from >= initially) this.#unpark(of);
     const { start, to } = this.#successors;
@@ -181,8 +193,8 @@ export class PartialOrder {
   }
 
   /**
-   * Requeues the parked writes of a key if its current value has at most one reader left. It does not wait for zero
-   * readers, because the last reader may itself be a parked cas.
+   * Requeues the parked writes of a key once the key's current value has at most one reader left. Waiting for zero
+   * readers would be wrong, because the last reader may itself be a parked cas.
    */
   #unpark(of: number): void {
     const current = this.current[of] as number;

@@ -1,17 +1,17 @@
 /**
- * Saturation: derives the orderings that every sequential order must respect (after Gibbons & Korach 1997 and Biswas &
- * Enea 2019), up to a fixed point. For a read r of a write w1:
+ * Saturation: repeatedly derives orderings that every sequential order must respect, until a fixed point is reached
+ * (after Gibbons & Korach 1997 and Biswas & Enea 2019). For a read r of a write w1:
  * - If another write w2 to the key precedes r, then w2 precedes w1.
  * - If w1 precedes another write w3 to the key, then r precedes w3.
  * - A read of the initial value precedes every write to the key.
  *
- * A successful cas is a single vertex that both reads and writes. Sequential consistency is not a local property, so
- * all keys and sessions share one graph. A cycle refutes the history. An acyclic result proves nothing, because the
+ * A successful cas is a single vertex that both reads and writes. Sequential consistency cannot be checked key by key,
+ * so all keys and sessions share one graph. A cycle proves a violation. An acyclic graph proves nothing, because the
  * problem is NP-complete, but it leaves few choices for the search.
  *
- * Each round computes vector clocks for the current graph in topological order. It then compares each read with the
- * last write before it and the first write after its source, in every chain. Chains of the causal order remain chains
- * as edges are added.
+ * Each round computes vector clocks for the current graph in topological order. Then, for each read and each chain, it
+ * applies the rules to two writes: the last write before the read, and the first write after the read's source. The
+ * chains of the causal order stay valid as edges are added.
  */
 import { isBefore, joinClocks, countUpTo, type ChainWrites, type Clocks } from '../causal/clocks.ts';
 import { visitPrecedingWrites } from '../causal/registers.ts';
@@ -22,12 +22,15 @@ import type { Watch } from '../../check/watch.ts';
 export interface Saturated {
   readonly edges: DerivedEdges;
   readonly successors: Successors;
-  /** `cyclic` means that the history is refuted, and `closed` that a fixed point was reached. */
+  /**
+   * `cyclic` if the edges form a cycle, which proves a violation. `closed` if a fixed point was reached without a
+   * cycle.
+   */
   readonly state: 'cyclic' | 'closed';
   readonly rounds: number;
 }
 
-/** Requires a register history with an acyclic causal order. */
+/** Saturates a register history. Its causal order must be acyclic. */
 export function saturate(index: HistoryIndex, causal: Clocks, watch: Watch): Saturated {
   return new Saturation(index, causal, watch).run();
 }
@@ -37,7 +40,7 @@ class Saturation {
   readonly #clocks: Clocks;
   readonly #watch: Watch;
   readonly #edges = new DerivedEdges();
-  /** Pairs that were already added, because a later round may find them again. */
+  /** The edges that were already added. Used to deduplicate, because a later round may derive an edge again. */
   readonly #known = new Set<number>();
   /** Marks the vertices whose clock changed in this round. */
   readonly #changed: Uint8Array;
@@ -102,14 +105,17 @@ class Saturation {
     }
   }
 
-  /** If a read observed write w, orders before w every other write to that key that precedes the read. */
+  /**
+   * Applies the first rule: if a read observed write w, every other write to that key that precedes the read must also
+   * precede w.
+   */
   #orderWritesBeforeSources(): void {
     const { source } = this.#index;
     let read = 0;
     let own = 0;
     const visit = (write: number): void => {
-      // The loop below skips reads of the initial value. Such a read already has an edge to every write to its key, so
-      // a write that precedes it forms a cycle without a further edge.
+      // `own` is never the initial value, because the loop below skips such reads. They already have an edge to every
+      // write to their key, so a preceding write forms a cycle without a further edge.
       if (!isBefore(this.#clocks, write, own)) this.#add(write, own, read, 'seen-before-source');
     };
     for (read = 0; read < source.length; read++) {
@@ -122,8 +128,8 @@ class Saturation {
   }
 
   /**
-   * If a read observed write w, orders the read before every write to that key that follows w. Only the earliest such
-   * writes need an edge, and the rest follow by transitivity.
+   * Applies the second rule: if a read observed write w, the read must precede every write to that key that follows w.
+   * Only the earliest of those writes need an edge. The rest follow by transitivity.
    */
   #orderReadsBeforeOverwrites(): void {
     const { key, writesOf } = this.#index;
@@ -165,8 +171,8 @@ class Saturation {
       if (!isImplied) this.#add(read, write, read, 'read-before-overwrite');
       return;
     }
-    // The reader is a cas, and is itself the first write after its source. It cannot precede itself, so order it before
-    // the next write in each chain instead.
+    // The reader is a cas, and is itself the first write after its source. A cas cannot precede itself, so order it
+    // before the next write in each chain instead.
     for (const column of this.#clocks.writesOf[this.#index.key[own] as number] ?? []) {
       const position = this.#firstAfter(column, own);
       const later = column.vertices[column.vertices[position] === read ? position + 1 : position];

@@ -1,9 +1,9 @@
 /**
- * Backtracking search for a sequential order of a whole history. Choices are greedy. When the order cannot be extended,
- * the blocked operations form a cycle (a conflict), which identifies a set of choices that cannot all be right. The
- * search assumes the opposite of one of these choices (a resolution) and undoes the order back to that choice. If every
- * resolution fails, it jumps back to the latest assumption involved (conflict-directed backjumping; Prosser 1993). The
- * search is complete: it finds an order if one exists.
+ * Backtracking search for a sequential order of a whole history. The search extends the order greedily. When it gets
+ * stuck, the blocked operations form a cycle (a conflict), which identifies a set of choices that cannot all be right.
+ * The search then assumes the opposite of one of these choices (a resolution) and undoes the order back to that choice.
+ * If every resolution fails, the search jumps back to the latest assumption involved in the conflict (conflict-directed
+ * backjumping; Prosser 1993). The search is complete: it finds an order if one exists.
  */
 import type { Successors } from '../index/graph.ts';
 import { type HistoryIndex, initially, nothing } from '../index/history-index.ts';
@@ -11,7 +11,7 @@ import { PartialOrder, type Precedence } from './partial-order.ts';
 
 export type Scheduled =
   | { readonly kind: 'order'; readonly order: Int32Array }
-  /** Every choice was tried. */
+  /** Every choice was tried, so no order exists. */
   | { readonly kind: 'none' }
   | { readonly kind: 'stopped'; readonly taken: number };
 
@@ -19,7 +19,7 @@ export type Scheduled =
 interface Level {
   /** The untried resolutions, most likely last. */
   readonly resolutions: Precedence[];
-  /** The earlier levels that this conflict, or a failed resolution of it, depends on. */
+  /** The earlier levels whose assumptions contributed to this conflict or to the failure of one of its resolutions. */
   readonly blamed: Set<number>;
 }
 
@@ -52,8 +52,8 @@ export function schedule(
 }
 
 /**
- * Backjumps to the latest relevant conflict that has an untried resolution, and assumes it. Returns false if there is
- * none.
+ * Jumps back to the latest relevant conflict that still has an untried resolution, and assumes that resolution. Returns
+ * false if no such conflict is left.
  */
 function tryNext(partial: PartialOrder, levels: Level[]): boolean {
   for (let level = levels.at(-1); level !== undefined; level = levels.at(-1)) {
@@ -71,10 +71,10 @@ function tryNext(partial: PartialOrder, levels: Level[]): boolean {
   return false;
 }
 
-// Conflict analysis: explains why a partial order cannot be extended. Every remaining operation A is blocked by some
-// other operation B, for one of two reasons: A must follow B, or A would overwrite a value that B still has to read.
-// The blocked operations therefore form a cycle. The second reason results from a choice, namely to order the write of
-// that value before A. Every legal order must reverse at least one of the choices on the cycle.
+// Conflict analysis explains why a partial order cannot be extended. Every remaining operation A is blocked by some
+// other operation B, so the blocked operations form a cycle. A is blocked for one of two reasons: A must follow B, or A
+// would overwrite a value that B has yet to read. The second reason results from a choice: the search placed the write
+// of that value before A. Every legal order must reverse at least one of the choices on the cycle.
 
 export interface Conflict {
   /**
@@ -86,7 +86,7 @@ export interface Conflict {
   readonly assumptions: readonly number[];
 }
 
-/** The operation that blocks another one, and the reason. */
+/** Why an operation is blocked. `by` is the operation that blocks it. */
 interface Blocker {
   readonly by: number;
   readonly resolution?: Precedence;
@@ -181,8 +181,8 @@ export class Conflicts {
   }
 
   /**
-   * Yields the operations that still have to read the key's current value, and therefore block the write `blocked`. If
-   * `blocked` could have been ordered before the write of the current value, each blocker carries that ordering as its
+   * Yields the operations that block the write `blocked` because they have yet to read the key's current value. If
+   * `blocked` could instead have come before the write of that value, each blocker includes that ordering as its
    * resolution.
    */
   *#readersBefore(partial: PartialOrder, blocked: number): Generator<Blocker, undefined> {
@@ -200,8 +200,8 @@ export class Conflicts {
   }
 
   /**
-   * Returns the first write of the cas chain that contains `write`. Nothing can be written to the key between a cas and
-   * the write that it replaces, so another write that precedes the cas must precede the whole chain.
+   * Returns the first write of the cas chain that contains `write`. No other write to the key can come between a cas
+   * and the write that the cas replaces. A write that precedes the cas must therefore precede the whole chain.
    */
   #firstOfChain(write: number): number {
     let first = write;

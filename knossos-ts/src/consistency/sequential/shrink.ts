@@ -1,7 +1,7 @@
 /**
- * Builds a counterexample when an exhaustive search found no order but there is no cycle to report. The history is
- * shrunk while it still has no order: first by removing groups of keys, then by removing operations whose value is no
- * longer observed. Neither step can make a legal history illegal.
+ * Builds a counterexample when an exhaustive search found no order but there is no cycle to report. Operations are
+ * removed as long as the rest still has no legal order: first whole groups of keys, then single operations that no
+ * remaining operation observes. Neither step can make a legal history illegal.
  */
 import { TimeUp, createWatch } from '../../check/watch.ts';
 import { observedValue, producedValue } from '../../data-types/register-values.ts';
@@ -51,8 +51,8 @@ export function shrinkToCounterexample(
 }
 
 /**
- * Removes whole keys: half of them at a time, then a quarter, and so on. This is safe because an operation observes
- * only its own key.
+ * Removes whole keys, trying half of the keys at a time, then a quarter, and so on. This is safe because an operation
+ * observes only its own key.
  */
 function shrinkKeys(all: readonly Operation[], initial: Value, isLate: () => boolean): readonly Operation[] {
   let operations = all;
@@ -101,15 +101,15 @@ function isRefuted(operations: readonly Operation[], initial: Value, isLate: () 
   }
 }
 
-// Verifies that a set of operations has no sequential order. The search is independent of the scheduler: it tracks
-// session positions and values instead of writes and their readers.
+// Verifies that a set of operations has no sequential order. This search is independent of the one in `schedule.ts`.
+// Its state consists of a position in each session and a value for each key, instead of writes and their readers.
 
 /** The maximum number of states to visit. */
 const maxStates = 100_000;
 
 /**
- * Returns true if no order exists, and false if one exists or the search hits a limit. Supports registers only.
- * Indeterminate operations in the list are assumed to have taken effect.
+ * Returns true if no order exists. Returns false if an order exists or the search reaches its state or time limit.
+ * Supports registers only. Indeterminate operations are assumed to have taken effect.
  */
 export function verifyNoOrder(operations: readonly Operation[], initial: Value, isLate: () => boolean): boolean {
   const names = [...new Set(operations.map(({ process }) => process))];

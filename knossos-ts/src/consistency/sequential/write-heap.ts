@@ -41,7 +41,7 @@ export class WriteHeap {
     return top;
   }
 
-  /** Breaks ties by vertex, so that the search is deterministic. */
+  /** Compares two writes by rank. Ties are broken by vertex number, so that the search is deterministic. */
   #isLess(one: number, other: number): boolean {
     const difference = (this.#rank[one] as number) - (this.#rank[other] as number);
     return difference < 0 || (difference === 0 && one < other);

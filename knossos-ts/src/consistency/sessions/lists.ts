@@ -88,8 +88,8 @@ export function checkReadYourWritesOfLists(index: HistoryIndex, watch: Watch = u
     if (early !== undefined) return violation(early);
     const appends = new Map<number, number[]>();
     /**
-     * Maps each append of the process to the reads of that key that the process made before it. A read is omitted if a
-     * later read returned an extension of its list.
+     * Maps each append by this process to the process's earlier reads of the same key. A read is omitted if its list is
+     * a prefix of a later read's list.
      */
     const readBefore = new Map<number, readonly number[]>();
     const reads = new Map<number, readonly number[]>();
@@ -170,7 +170,10 @@ function positionsIn(index: HistoryIndex, version: number): Map<number, number> 
   return positions;
 }
 
-/** Checks version by version that each new element is its session's next append on this key. */
+/**
+ * Checks monotonic writes. Wherever an append appears in a list, its session's previous append to that key must appear
+ * before it.
+ */
 export function checkMonotonicWritesOfLists(index: HistoryIndex, watch: Watch = unwatched): Outcome {
   const { versions, session, operations } = index;
   const reader = readerOfVersions(index);
@@ -181,7 +184,7 @@ export function checkMonotonicWritesOfLists(index: HistoryIndex, watch: Watch = 
     if (previous < 0) continue;
     watch();
     const parent = versions.parent[version] as number;
-    // Searches from the end of the list, because the session's previous append is usually close.
+    // Search from the end of the list, because the session's previous append is usually near the end.
     let at = parent;
     while (at >= operations.length && versions.element[at - operations.length] !== previous) {
       at = versions.parent[at - operations.length] as number;

@@ -1,7 +1,7 @@
 /**
- * Checks PRAM (Lipton & Sandberg 1988) for registers: each process must have a legal order of all writes and its own
- * reads that respects every session. Processes may disagree on how the writes of different sessions interleave, and the
- * reads of one process impose no order on another.
+ * Checks PRAM (Lipton & Sandberg 1988) for registers. For each process, all writes and that process's reads must have a
+ * legal order that respects every session. Processes may disagree on how the writes of different sessions interleave.
+ * The reads of one process do not constrain the order of any other process.
  */
 import { unwatched, type Watch } from '../../check/watch.ts';
 import { chainsIn, type ChainWrites } from '../causal/clocks.ts';
@@ -29,7 +29,10 @@ export function checkPramOfRegisters(index: HistoryIndex, bytes: number = 2 ** 3
   return holds;
 }
 
-/** The base order for PRAM. Its columns are the process's own session and the sessions whose writes it observed. */
+/**
+ * The base order for PRAM. It has one column for the process's own session, and one for each session from which the
+ * process observed a write.
+ */
 class SessionBase implements BaseOrder {
   readonly position: Int32Array;
   readonly #index: HistoryIndex;

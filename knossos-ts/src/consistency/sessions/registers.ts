@@ -1,14 +1,15 @@
 /**
- * Checks read your writes and monotonic reads (Terry et al. 1994) for registers, as cycles among the writes to one key.
- * A history shows only which write a read returned, not which writes the replica had applied. A guarantee is therefore
- * violated if no order of a key's writes that respects every session explains the reads of one process.
- * - Read your writes: a value that a process observed precedes its later writes, and its earlier writes precede the
- *   values that it observes. A read violates this by returning a value that the process had already overwritten.
- * - Monotonic reads: a value that a process observed precedes the values that it observes later. A read violates this
- *   by returning a value that the process had already seen overwritten.
+ * Checks read your writes and monotonic reads (Terry et al. 1994) for registers. A violation is a cycle among the
+ * writes to one key. A history shows only which write a read returned, not which writes the replica had applied. The
+ * check therefore considers every order of a key's writes that respects all sessions. A guarantee is violated if none
+ * of these orders explains the reads of some process.
+ * - Read your writes: the values that a process has observed precede its later writes, and its writes precede the
+ *   values that it observes later. A read violates this by returning a value that the process had already overwritten.
+ * - Monotonic reads: the values that a process has observed precede the values that it observes later. A read violates
+ *   this by returning a value that the process had already seen overwritten.
  *
- * Monotonic writes and writes follow reads cannot be tested further on registers, because a read reveals one write and
- * never the absence of another. They only forbid reads from the future.
+ * For registers, monotonic writes and writes follow reads forbid only reads from the future. Nothing more can be
+ * checked, because a read reveals one write and never the absence of another.
  */
 import { buildGraph } from '../index/graph.ts';
 import { initially, nothing, type HistoryIndex } from '../index/history-index.ts';
@@ -20,8 +21,8 @@ interface Stale {
   /** A write that precedes the read and follows the read's source. */
   readonly newer: number;
   /**
-   * Set if another process wrote the value that `read` returned. It is the newest write of that other process that the
-   * reading process had observed before it wrote `newer`.
+   * The newest write from the source's session that the reading process had observed before writing `newer`. Set only
+   * if the stale value was written by another process.
    */
   readonly observed: number | undefined;
 }
@@ -29,12 +30,11 @@ interface Stale {
 export function checkReadYourWrites(index: HistoryIndex): Outcome {
   const { sessionStart, key, source, session, writes } = index;
   for (let of = 0; of + 1 < sessionStart.length; of++) {
-    /**
-     * For each key, `ownWrite` is the process's last write, `seen` is the newest write that the process has observed
-     * from each other session, and `covered` is a copy of `seen` from the time of `ownWrite`.
-     */
+    /** The process's last write to each key. */
     const ownWrite = new Map<number, number>();
+    /** For each key, the newest write that the process has observed from each other session. */
     const seen = new Map<number, Map<number, number>>();
+    /** For each key, a copy of `seen` from the time of the process's last write. */
     const covered = new Map<number, Map<number, number>>();
     for (let vertex = sessionStart[of] as number; vertex < (sessionStart[of + 1] as number); vertex++) {
       const at = key[vertex] as number;
@@ -61,11 +61,9 @@ export function checkReadYourWrites(index: HistoryIndex): Outcome {
 export function checkMonotonicReads(index: HistoryIndex): Outcome {
   const { sessionStart, key, source, session } = index;
   for (let of = 0; of + 1 < sessionStart.length; of++) {
-    /**
-     * For each key, `last` is the read with which the process first observed its most recent value, and `seen` is the
-     * newest write that the process has observed from each session.
-     */
+    /** For each key, the read in which the process first observed the value that it saw most recently. */
     const last = new Map<number, number>();
+    /** For each key, the newest write that the process has observed from each session. */
     const seen = new Map<number, Map<number, number>>();
     for (let vertex = sessionStart[of] as number; vertex < (sessionStart[of + 1] as number); vertex++) {
       const at = key[vertex] as number;

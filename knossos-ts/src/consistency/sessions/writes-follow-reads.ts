@@ -1,11 +1,11 @@
 /**
- * Checks writes follow reads (Terry et al. 1994): a process that sees a write must also see everything that the
- * writer's session had read before it, transitively and across all keys.
+ * Checks writes follow reads (Terry et al. 1994): a process that sees a write must also see everything that the writer
+ * had read before writing. This applies transitively and across all keys.
  *
- * A register read reveals only one write, so for registers the guarantee only forbids reads from the future. That is
- * equivalent to an acyclic causal order, because every cycle of session order and reads-from alternates between a
- * write, its observer, and a later write in the observer's session. List reads also reveal missing appends, which this
- * file checks.
+ * A register read reveals only one write, so for registers the guarantee only forbids reads from the future. It then
+ * holds if and only if the causal order is acyclic, because every cycle in that order repeats one pattern: a write, its
+ * observer, and a later write in the observer's session. List reads also reveal missing appends, which this file
+ * checks.
  */
 import { buildGraph } from '../index/graph.ts';
 import type { HistoryIndex } from '../index/history-index.ts';
@@ -23,10 +23,13 @@ type Required = ReadonlyMap<number, ReadonlySet<number>>;
 
 const noneRequired: Required = new Map();
 
-/** The maximum number of set members that are copied before the check gives up. */
+/** The check gives up after copying this many set members in total. */
 const maxCopies = 20_000_000;
 
-/** Requires an acyclic causal order. `order` is a topological sort of it. */
+/**
+ * Checks writes follow reads for lists. The causal order must be acyclic, and `order` must list the vertices in
+ * topological order.
+ */
 export function checkWritesFollowReadsOfLists(
   index: HistoryIndex,
   order: Int32Array,
@@ -48,8 +51,9 @@ export function checkWritesFollowReadsOfLists(
 class Walk {
   copied = 0;
   readonly #index: HistoryIndex;
-  /** The dependencies accumulated by each session, and by each append or list version. */
+  /** For each session, the appends that must precede the session's next append. */
   readonly #ofSession: Required[] = [];
+  /** The dependencies of each append and each list version. */
   readonly #ofVertex = new Map<number, Required>();
 
   constructor(index: HistoryIndex) {

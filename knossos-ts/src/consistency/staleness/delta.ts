@@ -1,29 +1,30 @@
 /**
- * Delta-atomicity (Golab, Li & Shah 2011): the smallest time by which all reads must be started earlier to make the
- * history linearizable. Starting a read earlier only adds legal orders, so binary search finds it. No delta exists if
- * the violation is not caused by staleness, as with a value that was never written, a lost update, or a read from the
- * future.
+ * Delta-atomicity (Golab, Li & Shah 2011). Delta is the smallest amount of time by which the start of every read must
+ * be moved back to make the history linearizable. Starting a read earlier only adds legal orders, so binary search can
+ * find delta. No delta exists if the violation has a cause other than staleness, such as a value that was never
+ * written, a lost update, or a read from the future.
  */
 import { producedValue } from '../../data-types/register-values.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { operationsByKey } from '../../history/operations-in.ts';
 
 /**
- * Decides whether the operations are linearizable, or returns undefined if it cannot. It must use their positions in
- * the history, not their timestamps.
+ * Decides whether the operations are linearizable. Returns undefined if that cannot be decided. Implementations must
+ * use the operations' positions in the history, not their timestamps.
  */
 export type LinearizabilityDecision = (operations: readonly Operation[], initial: Value) => boolean | undefined;
 
 export type DeltaAtomicity =
   /**
-   * `delta` is in nanoseconds, and 0 for a linearizable history. It exceeds the true minimum by at most `precision`.
+   * `delta` is in nanoseconds, and is 0 for a linearizable history. It may exceed the true minimum by up to
+   * `precision`.
    */
   { readonly kind: 'delta'; readonly delta: number } | { readonly kind: 'none' } | { readonly kind: 'unknown' };
 
 /**
- * Computes the delta of a history. Linearizability is local (Herlihy & Wing 1990), so the result is the maximum over
- * all keys. Each key is first tried with the largest delta so far, which usually suffices. `precision` is in
- * nanoseconds and at least 1.
+ * Computes the delta of a history. Linearizability can be checked key by key (Herlihy & Wing 1990), so the result is
+ * the maximum over all keys. Each key is first tried with the largest delta so far, which usually suffices. `precision`
+ * is in nanoseconds, and values below 1 count as 1.
  */
 export function deltaAtomicity(
   operations: readonly Operation[],
@@ -44,7 +45,7 @@ export function deltaAtomicity(
   return isUnknown ? { kind: 'unknown' } : { kind: 'delta', delta: largest };
 }
 
-/** Finds the smallest sufficient delta that is at least `min`. */
+/** Finds the smallest delta, not less than `min`, that makes the operations linearizable. */
 function findMinDelta(
   min: number,
   operations: readonly Operation[],
@@ -76,14 +77,16 @@ const isObservation = (operation: Operation): boolean =>
 interface Point {
   readonly operation: Operation;
   readonly time: number;
-  /** Used for sorting. Points with equal times are sorted with starts before ends, and then by history position. */
+  /** Whether this is the operation's end. Among points with equal times, starts sort before ends. */
   readonly isEnd: boolean;
+  /** The position in the history, which breaks any remaining ties. */
   readonly position: number;
 }
 
 /**
- * Moves the start of the selected operations back by `delta` nanoseconds and renumbers all positions. The result may
- * violate session order, which is fine because the linearizability check treats each operation separately.
+ * Moves the start of the selected operations back by `delta` nanoseconds and renumbers all positions. Operations of one
+ * process may then overlap. That is harmless, because the linearizability check treats each operation as a separate
+ * process.
  */
 export function withEarlierReads(
   operations: readonly Operation[],

@@ -1,8 +1,10 @@
 /**
- * Measures the staleness of reads. A write w' is definitely newer than w if it was invoked after w had taken effect,
- * that is, after w or a read of w completed. For a read of w, k is the number of definitely newer writes to the key
- * that completed before the read started, and t is the time from the first of those completions to the start of the
- * read. Both are 0 if the read is not provably stale. They are lower bounds on the true staleness.
+ * Measures the staleness of reads. A write w' is definitely newer than a write w if w' was invoked after w had taken
+ * effect, that is, after w or a read of w completed. For a read of w:
+ * - k is the number of definitely newer writes to the key that completed before the read started.
+ * - t is the time from the first of those completions to the start of the read.
+ *
+ * Both are lower bounds on the true staleness, and both are 0 if the read is not provably stale.
  */
 import { observedValue, producedValue } from '../../data-types/register-values.ts';
 import type { Operation, Value } from '../../history/operation.ts';
@@ -17,15 +19,16 @@ interface Write {
   readonly completedAt: number;
   /** The history position by which the write had definitely taken effect. */
   effectiveBy: number;
-  /** The index among the writes to its key, in invocation order. */
+  /** The index of this write among all writes to the same key, in invocation order. */
   rank: number;
 }
 
 /** The writes and reads of one key. */
 interface Key {
   readonly writes: Write[];
-  /** Whether the key has plain writes and whether it has appends. If it has both, the source of a read is unknown. */
+  /** Whether the key has writes other than appends. */
   isWritten: boolean;
+  /** Whether the key has appends. If it has other writes too, the source of a read is unknown. */
   isAppendedTo: boolean;
   readonly observations: Operation[];
   /** For each observation, the index of the write that it saw, or -1 for the initial value. */
@@ -65,7 +68,7 @@ function measureKey(operations: readonly Operation[], initial: Value, visit: Rea
     key.seen.push(write);
     const source = key.writes[write];
     // A write has taken effect by the time a read of its value returns. If that read returned before the write was even
-    // called, use the write's call instead, so that the write does not count as newer than itself.
+    // invoked, use the position of the invocation instead. Otherwise the write would count as newer than itself.
     if (source !== undefined && operation.returned < source.effectiveBy)
       source.effectiveBy = Math.max(operation.returned, source.called);
   }
@@ -111,9 +114,9 @@ function collectWrites(operations: readonly Operation[]): Key {
 }
 
 /**
- * Computes k and t for every read of a key. Writes are added in completion order to two Fenwick trees (1994) indexed by
- * invocation order. For each read, one tree counts the completed writes that were invoked after its source took effect,
- * and the other finds their earliest completion.
+ * Computes k and t for every read of a key. As writes complete, they are added to two Fenwick trees (Fenwick 1994),
+ * both indexed by invocation order. For each read, `counts` gives the number of completed writes that were invoked
+ * after the read's source took effect. `earliest` gives the earliest completion time among those writes.
  */
 function measureObservations({ writes, observations, seen }: Key, visit: ReadVisitor): void {
   const byCall = writes.toSorted((one, other) => one.called - other.called);
@@ -162,7 +165,7 @@ export interface StaleRead {
   readonly operation: Operation;
   /** The number of definitely newer writes that completed before the read started. */
   readonly k: number;
-  /** Nanoseconds from the first of those completions to the start of the read. */
+  /** Nanoseconds from the earliest completion of a definitely newer write to the start of the read. */
   readonly t: number;
 }
 
@@ -224,8 +227,8 @@ export interface Summary {
   readonly p99: number;
   readonly max: number;
   /**
-   * Each bucket counts the numbers above the previous bound and at most `upTo`. The first bound is 0, and the last is
-   * the smallest bound that covers the maximum.
+   * Each bucket counts the numbers that are greater than the previous bucket's `upTo` and at most its own `upTo`. The
+   * bounds are 0, 1, 2, 4 and so on, until the maximum is covered.
    */
   readonly histogram: readonly { readonly upTo: number; readonly count: number }[];
 }

@@ -2,9 +2,16 @@
 import type { HistoryEvent, Value } from '../../history/operation.ts';
 
 /**
- * Steps are separated by semicolons: `w x 1` (write), `r x 1` (read), `c x 1 2` (successful cas), `f x 1 2` (failed cas
- * that expected 1 and saw 2), `a x 1` (append), `l x 1,2` (list read; `l x -` is empty). A leading `?` makes a step
- * indeterminate. The processes take turns, column by column.
+ * Each line lists the operations of one process, separated by semicolons:
+ * - `w x 1`: write 1 to x.
+ * - `r x 1`: read 1 from x.
+ * - `c x 1 2`: successful cas from 1 to 2.
+ * - `f x 1 2`: failed cas that expected 1 and saw 2.
+ * - `a x 1`: append 1 to x.
+ * - `l x 1,2`: read the list [1, 2]. `l x -` reads the empty list.
+ *
+ * A leading `?` makes an operation indeterminate. The processes take turns: all first operations run, then all second
+ * operations, and so on.
  */
 export function historyOf(...lines: readonly string[]): HistoryEvent[] {
   const sessions = lines.map((line) => line.split(';').map((step) => step.trim()));

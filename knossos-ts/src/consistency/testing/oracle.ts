@@ -31,8 +31,8 @@ const written = (operation: Operation): Value | undefined => {
 };
 
 /**
- * Returns the writers of the values that the operation observed, or undefined if a value other than the initial one has
- * no writer.
+ * Returns the writers of the values that the operation observed. Returns undefined if the operation observed a value
+ * that was never written and is not the initial value.
  */
 function seenBy(
   operation: Operation,
@@ -70,15 +70,15 @@ export interface SmallHistory {
   readonly operations: readonly Operation[];
   readonly initial: Value;
   readonly session: Relation;
-  /** `sees[writer][reader]`. */
+  /** `sees[writer][reader]` is true if the reader observed the writer's value. */
   readonly sees: Relation;
   readonly causal: Relation;
   readonly acyclic: boolean;
 }
 
 /**
- * Whether the operations in `members` have an order that respects `before` and explains the results of those in
- * `checked`. Operations are given by index.
+ * Whether the operations in `members` have an order that respects `before` and explains the result of every operation
+ * in `checked`. Both collections contain operation indices.
  */
 export function hasOrder(
   small: SmallHistory,
@@ -139,7 +139,7 @@ function step(
   const current = state.get(key) ?? (isList(operation.output) ? [] : initial);
   const seen = operation.f === 'read' ? operation.output : observedValue(operation);
   if (isChecked && seen !== undefined && !sameValue(current, seen)) return undefined;
-  // A failed cas without the current value shows only that the value was not the expected one.
+  // A failed cas that did not report the current value shows only that the register did not hold the expected value.
   if (isChecked && seesAbsence(operation) && sameValue(current, expectedValue(operation) ?? null)) return undefined;
   const produced = written(operation);
   return produced === undefined ? state : new Map(state).set(key, produced);
@@ -321,16 +321,17 @@ function followsReads(small: SmallHistory): boolean {
   });
 }
 
-// Decides each model from its definition, by brute force. A history satisfies a model if it does so for some subset of
-// its indeterminate operations. Other processes treat a successful cas as a write. Suitable for about eight operations
-// with unique values. It deliberately uses none of the checkers' reasoning.
+// Decides each model from its definition, by brute force, and deliberately shares no reasoning with the checkers. A
+// history satisfies a model if the successful operations plus some subset of the indeterminate operations satisfy it.
+// The expected value of a successful cas constrains only its own process; for other processes the cas is a plain write.
+// The oracle is suitable for about eight operations with unique values.
 
 export type Oracle = (model: Exclude<ConsistencyModel, 'linearizable'>) => boolean;
 
 /**
  * Returns an oracle for the history. A failed cas that did not report the current value is considered only for
- * sequential consistency. It imposes no constraint in weaker models, where the causal order could always be extended so
- * that the cas sees some other value.
+ * sequential consistency. Such a cas does not constrain the weaker models, because the causal order could always be
+ * extended so that the cas sees some other value.
  */
 export function createOracle(operations: readonly Operation[], initial: Value): Oracle {
   const possible = (all: readonly Operation[]): SmallHistory[] =>
@@ -356,7 +357,9 @@ function choices(operations: readonly Operation[]): Operation[][] {
   );
 }
 
-/** Whether every observed value was written, and no cas failed while reporting its expected value. */
+/**
+ * Whether every observed value was written, and no failed cas reported a current value equal to the one it expected.
+ */
 const hasPossibleResults = (operations: readonly Operation[], initial: Value): boolean =>
   operations.every((operation) => seenBy(operation, operations, initial) !== undefined && !isContradiction(operation));
 
@@ -407,8 +410,9 @@ const pastOf = (small: SmallHistory, index: number): number[] =>
 const processesOf = ({ operations }: SmallHistory): number[] => [...new Set(operations.map(({ process }) => process))];
 
 /**
- * Whether `order` can be extended to a total order that respects the causal order, and in which the causal past of
- * every operation explains its result.
+ * Whether `order` can be extended to a total order that satisfies causal convergence. The total order must respect the
+ * causal order. Each operation must also return the right result when only its causal predecessors are replayed in that
+ * order.
  */
 function converges(small: SmallHistory, order: readonly number[]): boolean {
   if (order.length === small.operations.length) return true;

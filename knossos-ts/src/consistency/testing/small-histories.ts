@@ -1,7 +1,7 @@
 /**
  * Generates small random histories of registers and lists, including cas, indeterminate and failed operations. About
- * half come from simulated replicas that apply each other's writes late and in any order. In the rest, a read returns
- * any value that was ever written, so every kind of violation occurs.
+ * half of the histories come from simulated replicas that apply each other's writes late and in any order. In the
+ * others, a read may return any written value, so every kind of violation occurs.
  */
 import type { Operation, Value } from '../../history/operation.ts';
 import { isList, sameValue } from '../../history/value.ts';
@@ -17,8 +17,8 @@ export interface Shape {
 }
 
 export function randomShape(random: Random): Shape {
-  // Chains of derived edges arise only in longer histories, so sometimes generate one, with two processes and three
-  // keys.
+  // Chains of derived edges arise only in longer histories, so sometimes generate a longer history with two processes
+  // and three keys.
   if (random() < 0.3) return { operations: 6 + below(random, 4), processes: 2, keys: 3, cas: false, info: false };
   return {
     operations: 3 + below(random, 6),
@@ -198,7 +198,9 @@ class Lists {
     return [...(this.#values[own]?.get(key) ?? [])];
   }
 
-  /** Sorts the list half of the time, so that some replicas converge. */
+  /**
+   * Appends the value to a replica's list. Half of the time the list is then sorted, so that some replicas converge.
+   */
   #put(to: number, key: string, value: number): void {
     const list = [...(this.#values[to]?.get(key) ?? []), value];
     this.#values[to]?.set(key, this.#random() < 0.5 ? list.toSorted((one, other) => one - other) : list);

@@ -1,6 +1,6 @@
 /**
  * Compares a model's checker with its oracle on one random history. `npm test` runs thousands of trials, and the fuzzer
- * a million.
+ * runs a million.
  */
 import { seesAbsence } from '../../data-types/register-values.ts';
 import type { Operation, Value } from '../../history/operation.ts';
@@ -32,7 +32,7 @@ export const generators: { readonly [kind: string]: (random: Random) => Operatio
   absences: smallAbsences,
 };
 
-/** One history under test. All models share its index and its oracle. */
+/** One history under test. Its index and oracle are built once and used for all models. */
 export class Trial {
   readonly #operations: readonly Operation[];
   readonly #initial: Value;
@@ -50,8 +50,9 @@ export class Trial {
   }
 
   /**
-   * Checks one model. Returns `kept`, `undecided`, or the kinds of violation: the edge rules in the counterexample, the
-   * rule that makes an operation impossible, or `exhausted` if a search refuted the history.
+   * Checks one model. Returns `kept` if the model holds, or `undecided`. For a violation, returns labels that classify
+   * it: the edge rules in the counterexample, the rule that makes an operation impossible, or `exhausted` if an
+   * exhaustive search found no order.
    * @throws Error if the checker and the oracle disagree, or a counterexample fails verification.
    */
   try(model: DecidedModel): readonly string[] {
@@ -74,8 +75,8 @@ export class Trial {
   }
 
   /**
-   * Verifies the operation that is reported as the first violation. Returns false if there is no violation.
-   * @throws Error if that operation does not end the shortest violating prefix.
+   * Checks that the counterexample blames the right operation. Returns false if there is no violation.
+   * @throws Error if the blamed operation is not the last operation of the shortest prefix that violates the model.
    */
   checkOffendingOperation(model: DecidedModel): boolean {
     const found = this.#counterexample(model);
@@ -105,7 +106,7 @@ export class Trial {
     return true;
   }
 
-  /** Undefined if the model is not known to be violated. */
+  /** Returns the counterexample, or undefined if the model is not known to be violated. */
   #counterexample(model: DecidedModel): ModelCounterexample | undefined {
     const built = this.#built;
     if (built.kind === 'impossible')
@@ -147,9 +148,9 @@ function failure(what: string, model: string, operations: readonly Operation[]):
   return new Error(`${model} ${what}\n${lines.join('\n')}`);
 }
 
-// Differential tests of the model checkers against brute force, in the form that `knossos-ts/fuzz` runs.
+// Differential tests that compare the model checkers with brute force. `knossos-ts/fuzz` runs them.
 
-/** One test per kind of history. Each generates a random history and returns its outcome for every model. */
+/** One test per kind of history. Each test generates a random history and returns the outcome for every model. */
 export const modelContests: Readonly<Record<string, (random: Random) => readonly string[]>> = Object.fromEntries(
   Object.entries(generators).map(([kind, generate]) => [
     `models:${kind}`,

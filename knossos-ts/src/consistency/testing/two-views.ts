@@ -1,8 +1,9 @@
 /**
- * Generates histories in which the edges derived from a later read force a write to precede an earlier read. One
- * process writes to three keys. A second process overwrites one of the keys and reads the first process's writes in
- * order, but sometimes reads its own value or an old one instead. Purely random histories rarely test this case,
- * because they almost always contain a simpler violation.
+ * Generates histories in which the edges derived from a later read force a write to precede an earlier read. Purely
+ * random histories rarely test this case, because they almost always contain a simpler violation.
+ *
+ * One process writes to three keys. A second process writes to one of these keys and then reads. Its reads usually see
+ * the first process's writes in order, but sometimes return its own value or the initial value instead.
  */
 import type { Operation, Value } from '../../history/operation.ts';
 import { below, pick, type Random } from '../../testing/seeded.ts';
