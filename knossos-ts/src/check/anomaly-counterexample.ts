@@ -1,4 +1,4 @@
-/** Transaction anomalies in the form of linearizability counterexamples. */
+/** Converts transaction anomalies to linearizability counterexamples. */
 import type { Value } from '../history/operation.ts';
 import type { IsolationAnomaly } from '../transactions/isolation/levels.ts';
 import type { Counterexample } from '../verdict.ts';

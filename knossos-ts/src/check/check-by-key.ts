@@ -1,4 +1,4 @@
-/** Checks a long history in batches of keys, so that only one batch at a time is materialized. */
+/** Checks a long history in batches of keys, so that only the current batch exists as objects in memory. */
 import { dataTypeNamed } from '../data-types/catalogue.ts';
 import type { HistoryEvent, Operation } from '../history/operation.ts';
 import { type GroupedOperations, longHistoryOf, type LongHistory } from '../intake/long-history.ts';
@@ -8,10 +8,16 @@ import { defaultBudget, type CheckOptions } from './options.ts';
 import { notStarted } from './key-task.ts';
 import { buildAnalysis } from './summary.ts';
 
-/** The batch size, small enough for its objects to be collected in the young generation. A single key may exceed it. */
+/**
+ * The maximum number of operations in a batch. Small batches are cheap to garbage-collect, because their objects stay
+ * in the young generation. A key with more operations forms a batch by itself.
+ */
 const maxBatchOperations = 5_000;
 
-/** Returns the stored history if its keys can be checked separately: no operation spans several keys or lacks a key. */
+/**
+ * Returns the `LongHistory` behind `history` if `checkByKey` can check it, and undefined otherwise. Ties must be
+ * `ordered`, no operation may span several keys, and operations with and without a key must not be mixed.
+ */
 export function separableHistory(
   history: Iterable<HistoryEvent>,
   { model, initial = null, ties }: CheckOptions,
@@ -22,7 +28,9 @@ export function separableHistory(
   return hasSeveralKeys ? undefined : long;
 }
 
-/** Like `check`, for a stored history. The keys share the time budget in order of first use. */
+/**
+ * Like `check`, but for a `LongHistory`. Keys are checked in order of first use, and all keys share the time budget.
+ */
 export async function checkByKey(history: LongHistory, options: CheckOptions): Promise<Analysis> {
   const started = performance.now();
   const budget = { ...defaultBudget, ...options.budget };
@@ -34,7 +42,7 @@ export async function checkByKey(history: LongHistory, options: CheckOptions): P
       milliseconds > 0
         ? await check(groups.eventsOf(from, to), { ...options, budget: { ...budget, milliseconds } })
         : undefined;
-    // The analysis of the batch lacks some keys if the time ran out while its events were being read.
+    // If the time ran out while the batch was being read, some keys are missing from the analysis.
     if (found?.keys.length === to - from) for (const key of found.keys) keys.push(restorePositions(key, groups));
     else
       for (let key = from; key < to; key++)

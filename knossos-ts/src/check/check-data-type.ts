@@ -1,6 +1,6 @@
 /**
- * Checks a history against a custom data type. It runs in the calling thread, because the data type is code and cannot
- * be sent to a worker.
+ * Checks a history against a custom data type. The check runs in the calling thread, because a data type contains
+ * functions, which cannot be sent to a worker.
  */
 import type { DataType } from '../data-types/data-type.ts';
 import type { HistoryEvent } from '../history/operation.ts';
@@ -15,8 +15,8 @@ import { unlessTimeUp, createWatch } from './watch.ts';
 const clock = (): number => performance.now();
 
 /**
- * @throws HistoryError when the history is malformed, as far as it was read within the budget. An error that the data
- * type throws makes the verdict of that key `unknown`.
+ * Checks each key of the history with the search engine. If the data type throws, the verdict of that key is `unknown`.
+ * @throws HistoryError if a malformed event is read before the time runs out.
  */
 export function checkDataType(
   history: Iterable<HistoryEvent>,

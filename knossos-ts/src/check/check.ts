@@ -1,7 +1,7 @@
 /**
- * Checks whether a history is linearizable. Each key is judged on its own, which is sufficient for linearizability
- * (Herlihy & Wing 1990, "Linearizability", locality), so keys can be checked in parallel. All work is done in slices of
- * a few milliseconds, so that a budget or an abort is never overrun by much.
+ * Checks whether a history is linearizable. A history is linearizable if each of its keys is (the locality theorem in
+ * Herlihy & Wing 1990, "Linearizability"), so keys are checked separately and can run in parallel. All work is done in
+ * slices of a few milliseconds, so the check stops soon after a deadline or an abort.
  */
 import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -29,9 +29,8 @@ const clock = (): number => performance.now();
 
 /**
  * Checks a history without blocking the event loop for long. Work is done in short slices, and long searches run in
- * worker threads.
- * @throws HistoryError when the history is malformed, as far as it was read within the budget. Any later error makes
- * the verdict `unknown`.
+ * worker threads. An error that occurs after the history has been read makes the verdict `unknown`.
+ * @throws HistoryError if a malformed event is read before the time runs out.
  */
 export async function check(history: Iterable<HistoryEvent>, options: CheckOptions): Promise<Analysis> {
   const started = clock();
@@ -43,7 +42,10 @@ export async function check(history: Iterable<HistoryEvent>, options: CheckOptio
     : incompleteAnalysis(router.reading, unfinished, started);
 }
 
-/** A check whose events are added one by one, at the caller's pace. Events are stored only as columns. */
+/**
+ * A check to which the caller adds events one at a time. The events are stored in columns (typed arrays), not as
+ * objects.
+ */
 export class StreamCheck {
   readonly #router: Router;
 
@@ -66,7 +68,7 @@ export class StreamCheck {
     return runEngines(this.#router, options, toLimits(options, started), started);
   }
 
-  /** Like `judge`, but returns undefined if more than `maxObjects` operations would have to be materialized. */
+  /** Like `judge`, but returns undefined if the check would have to create more than `maxObjects` operation objects. */
   async judgeWithin(options: CheckOptions, maxObjects: number): Promise<Analysis | undefined> {
     const started = this.#finish();
     const router = this.#router;
@@ -87,7 +89,7 @@ async function runEngines(router: Router, options: CheckOptions, limits: Limits,
   return runSearch(router, await runStructuralEngines(router, options, limits), options, limits, started);
 }
 
-/** Runs the structural engines, and returns the keys that they leave to the search. */
+/** Runs the fast engines for registers and lists (see `Router`), and returns the keys that still need a search. */
 const runStructuralEngines = async (
   router: Router,
   options: CheckOptions,
@@ -123,7 +125,7 @@ const createStopTest =
   () =>
     abortReason(options) ?? overdue(limits);
 
-/** Like `check`, but without promises and threads. It suits callers that check thousands of small histories. */
+/** Like `check`, but synchronous and single-threaded. Use this function to check thousands of small histories. */
 export function checkSync(history: Iterable<HistoryEvent>, options: SyncCheckOptions): Analysis {
   const started = clock();
   const limits = toLimits(options, started);
@@ -159,7 +161,10 @@ interface Remaining {
   decide(verdicts: readonly (Verdict | undefined)[]): void;
 }
 
-/** Returns the keys that still need a search. If the check was `stopped`, marks them unknown and returns none. */
+/**
+ * Returns the keys that still need a search. If `stopped` is set, marks those keys as unknown instead and returns an
+ * empty list.
+ */
 function findRemaining({ keys, decisions }: Router, stopped: UnknownReason | undefined): Remaining {
   const open = [...keys.keys()].filter((number) => decisions[number] === undefined);
   const decide = (verdicts: readonly (Verdict | undefined)[]): void => {
@@ -246,7 +251,10 @@ function analyze({ keys, decisions, reading, dataType, initial }: Router, starte
   return buildAnalysis(keysJudged, reading.columns.tied, clock() - started);
 }
 
-/** Downgrades a valid key to unknown, because a legal order without real time does not prove linearizability. */
+/**
+ * Downgrades a valid key to unknown. If the history has no real-time order, finding a legal order does not prove
+ * linearizability.
+ */
 const withoutRealTime = (key: KeyVerdict): KeyVerdict =>
   key.verdict.valid === true ? { ...key, verdict: unknown('error', needsRealTime) } : key;
 
@@ -259,8 +267,8 @@ function annotate(verdict: Verdict, dataType: DataType<unknown>, given: Value, h
   const named = dataType.name === 'key-value' ? withAnomaly(verdict.counterexample, given, on) : verdict.counterexample;
   const counterexample = withRecordingHint(named, given, (key) => on([key]).operations);
   const { initial } = counterexample;
-  // If the counterexample suggests an initial value, such as a map of accounts, and the data type also cannot interpret
-  // some operations, then the data type is probably the wrong one and the verdict is `unknown`. This rule does not
+  // The counterexample may suggest a different initial value, such as a map of accounts. If the data type also fails to
+  // interpret some operations, the wrong data type was probably chosen, so the verdict is `unknown`. This rule does not
   // apply to sets, queues and lists, since they start empty.
   const isCollection = dataType.isRegister !== true && dataType.name !== 'key-value' && isList(initial ?? null);
   const doubt = initial === undefined || isCollection ? undefined : reading().doubt;

@@ -12,13 +12,14 @@ export interface ImpossibleOptions {
   readonly initial?: Value;
   /** The maximum number of operations to find. Default 100. */
   readonly most?: number;
-  /** The time limit. Default 1,000. */
+  /** The time limit in milliseconds. Default 1,000. */
   readonly milliseconds?: number;
 }
 
 /**
- * Returns the ids of the impossible operations in return order, or only the first ones if a limit is reached.
- * `operations` must come from `pairOperations` and belong to one key, or to keys that transactions connect.
+ * Returns the ids of the impossible operations, in the order in which they returned. The list is incomplete if a limit
+ * is reached. `operations` must come from `pairOperations`, and must belong to a single key or to keys that
+ * transactions connect.
  */
 export function impossibleOperations(
   operations: readonly Operation[],
@@ -33,7 +34,7 @@ export function impossibleOperations(
     if (budget.milliseconds <= 0) break;
     const { verdict } = checkSync(events, { model, initial, ties: 'ordered', budget });
     if (verdict.valid !== false) break;
-    // The dequeues of a drain have fractional ids.
+    // A drain is checked as several dequeues with ids such as 7.1 and 7.2. Rounding down yields the id of the drain.
     const operation = invoked.get(Math.floor(verdict.counterexample.impossible));
     if (operation === undefined || found.has(operation)) break;
     found.add(operation);
@@ -41,7 +42,10 @@ export function impossibleOperations(
   return [...found].toSorted((one, other) => one.returned - other.returned).map(({ id }) => id);
 }
 
-/** Converts operations to events. Each gets its own process, because an indeterminate one may overlap its successor. */
+/**
+ * Converts operations to events, omitting the completions of the operations in `setAside`. Each operation gets its own
+ * process, because an indeterminate operation may overlap the next operation of the same process.
+ */
 function eventsOf(
   operations: readonly Operation[],
   setAside: ReadonlySet<Operation>,

@@ -1,8 +1,9 @@
 /**
- * Determines which operations of a history a data type can check. If the data type cannot interpret an operation's
- * function or result, the operation's effect is unknown, so later operations cannot prove a violation. The prefix
- * before its invocation can still be checked, because every legal order of the whole history starts with a legal order
- * of that prefix. If the uninterpretable operation is indeterminate, it may also have had no effect at all.
+ * Determines which operations of a history a data type can check.
+ *
+ * An operation is uninterpretable if the data type does not recognize its function or result. The effect of such an
+ * operation is unknown, so later operations cannot prove a violation. The earlier operations can still be checked,
+ * because every legal order of the whole history starts with a legal order of that prefix.
  */
 import type { DataType } from '../data-types/data-type.ts';
 import { partition, partsOf, type Part } from '../data-types/parts.ts';
@@ -23,13 +24,17 @@ export interface Doubt {
   /** The first uninterpretable operation. */
   readonly since: Operation;
   /**
-   * Whether some uninterpretable operation was acknowledged. If none was, they may all have had no effect, so a legal
-   * order of the remaining operations is enough to make the history legal.
+   * Whether some uninterpretable operation completed with `ok`. If false, all uninterpretable operations are
+   * indeterminate and may have had no effect. A legal order of the other operations then proves that the history is
+   * legal.
    */
   readonly isAcknowledged: boolean;
 }
 
-/** `history` must be ordered by invocation. */
+/**
+ * Normalizes the results in `history`, and leaves out the operations that the data type cannot interpret. Stops at the
+ * first such operation that completed with `ok`. `history` must be ordered by invocation.
+ */
 export function interpretOperations(dataType: DataType<unknown>, history: readonly Operation[]): Interpretation {
   const read = dataType.reader?.(history);
   if (read === undefined) return { operations: history };
@@ -92,8 +97,8 @@ export function partsWithUnreadable(dataType: DataType<unknown>, operations: rea
 }
 
 /**
- * The number of operations to examine. If the data type does not match the history, that becomes apparent in the first
- * operations.
+ * The maximum number of operations that `WrongType` examines. A mismatch between the data type and the history shows up
+ * early.
  */
 const maxOperations = 100_000;
 
@@ -112,8 +117,8 @@ export class WrongType {
   }
 
   /**
-   * Returns a message that names an unsupported operation, if the history has one and the violated key has no supported
-   * update.
+   * Returns a message that names an unsupported operation, if the violation is probably caused by the wrong data type.
+   * That is assumed if the history has an unsupported operation and the violated key has no supported update.
    */
   reasonFor(violated: KeyHistory): string | undefined {
     const isUpdate = (one: Operation): boolean =>
@@ -130,7 +135,10 @@ export class WrongType {
     return undefined;
   }
 
-  /** Examines only the invocation, so failed operations count as well. */
+  /**
+   * Returns the error message if the data type does not support the operation. Only the invocation is examined, so this
+   * also works for failed operations.
+   */
   #problemWith(operation: Operation): string | undefined {
     try {
       this.#dataType.reader?.([operation])(pending(operation));

@@ -28,7 +28,10 @@ import type { Counterexample } from '../verdict.ts';
 import { toCounterexample } from './anomaly-counterexample.ts';
 import { interpretOperations } from './interpret-operations.ts';
 
-/** `key` names the keys of the history. The result is undecided for unsupported operations and duplicate elements. */
+/**
+ * Checks list-append transactions. `key` is the key or list of keys to report in a counterexample. The result is
+ * undecided if the history has unsupported operations or duplicate elements.
+ */
 export function* judgeListTransactions(
   dataType: DataType<unknown>,
   key: Value,
@@ -44,8 +47,8 @@ export function* judgeListTransactions(
 }
 
 /**
- * Checks one group of keys. A large group is first checked using the columns of the whole history. If duplicate
- * elements leave that check undecided, the group is checked again on its own.
+ * Checks a group of keys that transactions connect. A large group first reuses the columns of the whole history. If
+ * duplicate elements leave the result undecided, the group is checked again with columns of its own.
  */
 export function* judgeListGroup(
   dataType: DataType<unknown>,
@@ -70,10 +73,13 @@ export class ListViolation implements Violation {
   readonly #history: ListHistory;
   readonly #offenderSearch: OffenderSearch;
   readonly #isAmbiguous: boolean;
-  /** An earlier violation, or a simpler explanation of the same violation on a single key. */
+  /**
+   * A counterexample that replaces the default. It shows either an earlier violation, or the same violation more simply
+   * on a single key.
+   */
   #other: Counterexample | undefined;
 
-  /** `proof` must show that the history is not strictly serializable. `key` names the keys of the history. */
+  /** `proof` must show that the history is not strictly serializable. `key` is the key or list of keys to report. */
   constructor(dataType: DataType<unknown>, key: Value, history: ListHistory, judged: JudgedLists, proof: Proof) {
     this.#dataType = dataType;
     this.#key = key;

@@ -1,6 +1,6 @@
 /**
- * Checks register transactions with unique values for linearizability, and explains violations. The general search
- * would take too long for them.
+ * Checks register transactions for linearizability and explains violations. Written values must be unique. The general
+ * search would take too long for such histories.
  */
 import { readTxn, keysOf } from '../data-types/cells.ts';
 import type { DataType } from '../data-types/data-type.ts';
@@ -39,14 +39,14 @@ import { toCounterexample } from './anomaly-counterexample.ts';
 import { interpretOperations, type Interpretation } from './interpret-operations.ts';
 
 /**
- * Either a legal order or the state of the failed search. After a failure, `tried.sources` may also hold direct
- * anomalies.
+ * The result of searching for an order: either a legal order, or the state of the failed search. After a failure,
+ * `tried.sources.findings` lists any direct anomalies, which are anomalies that were found without a search.
  */
 export type Ordered = { readonly order: readonly number[] } | { readonly tried: RegisterOrders };
 
 /**
- * Searches for a strictly serializable order of the prefix that ends with the return of `last`, or by default of the
- * whole history. Returns undefined if undecided, for example because of duplicate values.
+ * Searches for a strictly serializable order. If `last` is given, only the history up to the return of that transaction
+ * is considered. Returns undefined if the search cannot decide, for example because of duplicate values.
  */
 function* orderRegisters(history: RegisterHistory, last?: number): Generator<void, Ordered | undefined> {
   const { registers, positions } = history;
@@ -95,12 +95,15 @@ export function* judgeRegisterTransactions(
 }
 
 /**
- * Whether the register checker supports the operation. A rejected write that reports a value is also a read, and is
- * unsupported.
+ * Whether the register checker supports the operation. The checker does not support a rejected write that reports the
+ * current value, because such a write also acts as a read.
  */
 const isSupported = (one: Operation): boolean => one.f !== 'write' || one.type === 'fail' || isPlainWrite(one);
 
-/** Returns the first reader of each write by an indeterminate transaction, as evidence that it committed. */
+/**
+ * Returns the first reader of each value that an indeterminate transaction wrote. These readers prove that the
+ * transaction committed.
+ */
 const firstReaders = (sources: RegisterSources, transactions: readonly number[]): readonly number[] =>
   transactions.flatMap((one) =>
     sources.isOk(one) ? [] : sources.writesOf(one).flatMap((write) => sources.readersOf(write).slice(0, 1)),
@@ -109,7 +112,7 @@ const firstReaders = (sources: RegisterSources, transactions: readonly number[])
 export interface Contradiction {
   /** Operations that have no legal order. */
   readonly operations: readonly Operation[];
-  /** The violation is complete once these operations have returned. */
+  /** The history up to the last return of these operations already contains the violation. */
   readonly completedBy: readonly Operation[];
 }
 
@@ -161,14 +164,14 @@ const lastToReturn = (operations: readonly Operation[]): Operation =>
   operations.filter(({ type }) => type === 'ok').reduce((last, one) => (one.returned > last.returned ? one : last));
 
 export interface JudgedGroups {
-  /** The groups of transactions that share no key. */
+  /** The groups of connected transactions. No two groups share a key. */
   readonly parts: readonly KeyGroup[];
   readonly judgementOf: (part: number) => Judgement;
 }
 
 /**
- * Checks all register transactions at once, from columns. Returns undefined if undecided, or if one of several groups
- * is violated.
+ * Checks all register transactions at once, without creating operation objects. Returns undefined if the check cannot
+ * decide, or if it finds a violation in a history with several groups of keys.
  */
 export function* judgeRegisterColumns(input: RegisterInput): Generator<void, JudgedGroups | undefined> {
   const { registers, columns } = input;
@@ -184,7 +187,7 @@ export function* judgeRegisterColumns(input: RegisterInput): Generator<void, Jud
   return violation && { parts, judgementOf: () => violation };
 }
 
-/** The maximum number of searches for an earlier violation. Each takes as long as the original check. */
+/** The maximum number of searches for an earlier violation. Each search takes as long as the original check. */
 const maxRounds = 4;
 
 export interface RegisterInput {
@@ -198,10 +201,7 @@ export interface RegisterInput {
 interface Proof {
   /** The transactions that contradict each other. */
   readonly transactions: readonly number[];
-  /**
-   * The transaction that returned last, among `transactions` and the readers that prove that those transactions
-   * committed.
-   */
+  /** The transaction that returned last. The candidates are `transactions` and their `firstReaders`. */
   readonly last: number;
   /** The indices of the keys involved. */
   readonly keys: ReadonlySet<number>;
@@ -220,8 +220,8 @@ function* buildViolation(input: RegisterInput, tried: RegisterOrders): Generator
 }
 
 /**
- * Checks register transactions directly from columns, without materializing all of them. A legal order of the whole
- * history is also legal for any subset of its keys, so a violation is explained using only the keys involved.
+ * A violation that was found in the columns of a history. The explanation creates operation objects only for the keys
+ * involved. That is sound, because a legal order of the whole history would also be legal for any subset of its keys.
  */
 class ColumnViolation implements Violation {
   readonly kind = 'violated';
@@ -236,7 +236,7 @@ class ColumnViolation implements Violation {
     this.#found = found;
   }
 
-  /** Looks for earlier violations, maybe on other keys, and explains the first one. */
+  /** Looks for earlier violations on any key, and explains the earliest violation found. */
   *search(): Generator<void> {
     const { registers, columns } = this.#input;
     let isEarlier = false;
@@ -303,7 +303,7 @@ const nameKeys = ({ registers }: RegisterInput, keys: ReadonlySet<number>): Valu
   return values.length === 1 ? (values[0] as Value) : values;
 };
 
-/** Returns the transactions on these keys, without their parts on other keys. */
+/** Returns the transactions that use these keys, with their reads and writes of other keys removed. */
 function projectOnto(keys: ReadonlySet<number>, input: RegisterInput): Part {
   const { registers, columns } = input;
   const { key, owner, keys: names } = registers.columns;
@@ -316,7 +316,7 @@ function projectOnto(keys: ReadonlySet<number>, input: RegisterInput): Part {
   };
 }
 
-/** Returns the acknowledged transaction that returned last before `end`, or `missing`. */
+/** Returns the last acknowledged transaction to return before transaction `end` did, or `missing` if there is none. */
 function lastBefore({ registers, columns }: RegisterInput, end: number): number {
   const { returned, size } = columns;
   const { outcome } = registers.columns;
@@ -328,19 +328,21 @@ function lastBefore({ registers, columns }: RegisterInput, end: number): number 
   return last;
 }
 
-/** A size limit instead of a time limit, so that the result is deterministic. */
+/** The maximum number of operations that `withAnomaly` checks. A time limit would make the result nondeterministic. */
 const maxOperations = 20_000;
 
 /**
- * Anomalies that a single-key explanation misses, because it sees neither the individual parts of a transaction nor
- * failed transactions.
+ * The anomalies that the explanation for a single key cannot show. That explanation ignores failed transactions and the
+ * individual reads and writes within a transaction.
  */
 const missedBySingleKey: ReadonlySet<Anomaly> = new Set(['G1a', 'G1b', 'internal', 'future-read']);
 
 /**
- * Checks the keys of a counterexample up to the return of the offending operation, and adds the anomaly that this check
- * finds to the counterexample. An anomaly on a subset of the keys is also an anomaly of the whole history. `on` must
- * return at least all operations on the given keys.
+ * Adds the name of the isolation anomaly to a counterexample, and uses the anomaly's explanation if that is clearer. To
+ * find the anomaly, this function checks only the keys of the counterexample, up to the return of the offending
+ * operation. An anomaly on those keys is also an anomaly of the whole history.
+ *
+ * `on` must return all operations on the given keys, and may return others too.
  */
 export function withAnomaly(
   found: Counterexample,

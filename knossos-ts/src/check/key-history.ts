@@ -1,6 +1,6 @@
 /**
- * Access to the operations of each key. They are materialized on demand, since most keys are checked from columns
- * alone.
+ * Provides access to the operations of each key. Operation objects are created on demand, because most keys can be
+ * checked directly from the columns.
  */
 import type { Operation, Value, HistoryEvent } from '../history/operation.ts';
 import { valueKey } from '../history/value.ts';
@@ -15,8 +15,8 @@ export interface KeyHistory {
   /** The operations from position `from` up to but not including `to`, ordered by invocation. */
   slice(from: number, to: number): readonly Operation[];
   /**
-   * Returns at least the operations on the given keys, for a group of keys. If it is absent, callers use all
-   * operations.
+   * Returns all operations on the given keys, and possibly others. Only the history of a group of keys has this method;
+   * without it, callers use all operations.
    */
   on?(keys: readonly Value[]): readonly Operation[];
 }
@@ -45,10 +45,13 @@ export const keyHistoryFromColumns = (
   },
 });
 
-/** The number of events read per step, which takes well under a millisecond. */
+/** The number of events to read between two yields. Reading them takes well under a millisecond. */
 const eventsPerStep = 2_000;
 
-/** Reads a history in small steps. It pairs the events into operations, stores them in columns and groups them by key. */
+/**
+ * Reads a history in small steps. The loader pairs events into operations, stores the operations in columns and groups
+ * them by key.
+ */
 export class HistoryLoader {
   readonly columns: EventColumns;
   /** Undefined if the history is an array. */
@@ -83,7 +86,7 @@ export class HistoryLoader {
     yield;
   }
 
-  /** The positions of each key's operations. Also available when only part of the history was read. */
+  /** The operation numbers, grouped by key. Also available when only part of the history was read. */
   get partition(): Partition {
     this.#partition ??= this.columns.keys.partition();
     return this.#partition;

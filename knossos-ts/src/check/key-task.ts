@@ -1,6 +1,7 @@
 /**
- * Checks one key in time slices: first the search, and then, if no legal order exists, the explanation, which names the
- * first offending operation. The caller decides how long each slice runs and may give up between slices.
+ * Checks a key in time slices. The check first searches for a legal order. If there is none, it builds an explanation
+ * that names the first offending operation. The caller decides how long each slice runs, and may give up between
+ * slices.
  */
 import { TooLarge, type DataType, inSteps, type Steps } from '../data-types/data-type.ts';
 import type { Search } from '../engines/resumable-search.ts';
@@ -17,12 +18,15 @@ import { before, interpretOperations, type Doubt } from './interpret-operations.
 export type Clock = () => number;
 
 /**
- * The amount of search work between two readings of the clock. It takes a few tenths of a millisecond, no matter how
- * many operations on the key are concurrent.
+ * The amount of search work between two checks of the clock. This much work takes a few tenths of a millisecond, no
+ * matter how many operations are concurrent.
  */
 const workPerStep = 4_000;
 
-/** The work limit for recovering a partial order after the deadline. Without an order the explanation is shorter. */
+/**
+ * The work limit for extracting the order found so far from an interrupted search. If the limit is reached, the
+ * counterexample omits the order.
+ */
 const maxOrderWork = 100_000;
 
 export class KeyTask {
@@ -36,11 +40,11 @@ export class KeyTask {
   /** Set if the data type cannot interpret some operations. */
   #doubt: Doubt | undefined;
   #search: Search | undefined;
-  /** An operation whose return ends a prefix that is known to be violated. */
+  /** The history is known to be violated by the time this operation returns. */
   #violatedAt: Operation | undefined;
   /** A violation that was found without a search. */
   #violation: DirectViolation | undefined;
-  /** The operations that remain while the counterexample is being reduced. */
+  /** The smallest set of operations found so far that still shows the violation. */
   #reduced: readonly Operation[] | undefined;
   #explanation: Generator<void, Counterexample> | undefined;
   #spent = 0;
@@ -88,7 +92,7 @@ export class KeyTask {
     );
   }
 
-  /** Determines which operations can be judged, and by which data type. */
+  /** Normalizes the operations, drops those that cannot be checked, and returns the input for the search. */
   #interpret(): Steps {
     const { operations, doubt } = interpretOperations(this.#dataType, this.#operations);
     this.#operations = doubt?.isAcknowledged === true ? before(doubt.since, operations) : operations;
@@ -97,8 +101,9 @@ export class KeyTask {
   }
 
   /**
-   * Handles a violation that an uninterpretable, indeterminate operation might explain, by restarting on the prefix
-   * before that operation. Returns false if there is no such operation.
+   * Restarts the check on the history before the first uninterpretable operation. This is needed after a violation is
+   * found, because an indeterminate operation that was left out might explain the violation. Returns false if no
+   * restart is needed.
    */
   #retryOnPrefix(): boolean {
     if (this.#doubt === undefined || this.#doubt.isAcknowledged) return false;
@@ -169,7 +174,7 @@ export class KeyTask {
     try {
       return bareCounterexample(dataType, this.#key, operations, at, this.#search?.order(maxOrderWork));
     } catch {
-      // Omit the order, because the data type may have thrown on one of its states.
+      // Omit the order, because the data type may throw while the order is replayed.
       return bareCounterexample(dataType, this.#key, operations, at, undefined);
     }
   }
@@ -198,7 +203,7 @@ export interface NumberedTask {
 }
 
 const firstSliceMs = 100;
-/** How often the caller regains control, in milliseconds. */
+/** How often `Rounds` yields to its caller, in milliseconds. */
 export const yieldIntervalMs = 10;
 
 /**

@@ -20,13 +20,16 @@ export interface CheckOptions {
    */
   readonly workers?: number;
   readonly signal?: AbortSignal;
-  /** Adds a legal order to the verdict of each valid key. Default false: it costs about as much as the check. */
+  /**
+   * Whether to add a legal order to the verdict of each valid key. Default false, because building the order costs
+   * about as much as the check itself.
+   */
   readonly witness?: boolean;
 }
 
 /** Limits for the whole check. A key that is not decided within them is `unknown`. */
 export interface Budget {
-  /** The time limit. Default: 60,000. */
+  /** The time limit in milliseconds. Default: 60,000. */
   readonly milliseconds: number;
   /** Limit for the estimated memory of the searches, over all threads. Default 1 GiB. */
   readonly bytes: number;

@@ -1,6 +1,7 @@
 /**
- * Checks keys in worker threads. The threads fetch batches as they go, and each verdict is returned as soon as it is
- * known. If a thread ends early (an abort, its deadline, its memory), only the keys that it had not decided are lost.
+ * Checks keys in worker threads. Each thread requests another batch of keys when it is ready, and reports each verdict
+ * immediately. A thread may end early because of an abort, the deadline or lack of memory; the verdicts that it has
+ * already reported are kept.
  */
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
@@ -74,7 +75,7 @@ function inBatches(keys: readonly KeyHistory[]): NumberedHistory[][] {
   return batches;
 }
 
-/** Threads always run compiled code, even when this file runs from source. */
+/** The entry point of the worker threads. Threads always run compiled code, even when this module runs from source. */
 export const workerFile: URL = new URL(
   import.meta.url.endsWith('.ts') ? '../../dist/check/worker.js' : './worker.js',
   import.meta.url,
@@ -146,8 +147,8 @@ class PoolWorker {
         await yieldToEventLoop();
         if (this.#hasExited) return;
         if (sharedClock() < this.#deadline) continue;
-        // The thread cannot check a batch that was only partly sent. Keys from earlier batches still get their
-        // verdicts.
+        // The deadline passed while the batch was being sent, so the batch is never checked. Keys from earlier batches
+        // still get their verdicts.
         this.#exitReason = ['time', 'not started'];
         this.#send({ kind: 'finish' });
         return;

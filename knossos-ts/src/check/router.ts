@@ -1,8 +1,12 @@
 /**
- * Selects the engine for each key. Registers go to the chain-zone engine and lists to the list-append engine; both take
- * little longer than reading the history. The search handles all other data types, and the keys that those engines
- * leave undecided because values are not unique or because an operation only observed that a value was absent. The
- * structural engines run in the calling thread, since sending the data to a worker would cost more than the check.
+ * Selects the engine for each key.
+ *
+ * Registers go to the chain-zone engine, and lists go to the list-append engine. These two structural engines need no
+ * search and take little longer than reading the history. They run in the calling thread, since sending the data to a
+ * worker would cost more than the check.
+ *
+ * The search handles all other data types, and any key that a structural engine cannot decide. That happens if written
+ * values repeat, or if an operation observed only which value the register did not hold.
  */
 import { dataTypeNamed, type DataTypeName } from '../data-types/catalogue.ts';
 import type { DataType } from '../data-types/data-type.ts';
@@ -52,15 +56,17 @@ export interface RouterOptions {
 }
 
 /**
- * Whether a data type can be checked from columns, provided that its history has no transactions or repeated values.
+ * Whether the data type can be checked directly from columns, without operation objects. A history with transactions or
+ * repeated values may still need the objects.
  */
 export const hasColumns = (model: DataTypeName): boolean =>
   model === 'list-append' || registerFunctions[model] !== undefined;
 
 /** A key with at most this many operations takes under a millisecond, and is checked without yielding. */
 const maxSmallKey = 500;
-/** The fixed overhead per key, and the work between two yields, both measured in operations. */
+/** The fixed cost of checking a key, measured in operations. */
 const workPerKey = 50;
+/** The amount of work between two yields, measured in operations. */
 const workPerYield = 2_000;
 
 export class Router {
@@ -70,8 +76,9 @@ export class Router {
   readonly decisions: (Decision | undefined)[] = [];
   readonly #options: RouterOptions;
   readonly #registers: RegisterColumns | undefined;
-  /** The readers of the data types that support transactions. */
+  /** Reads the history if the data type is list-append. */
   readonly #lists: TransactionIntake<ListColumns, ListTransactions> | undefined;
+  /** Reads the history if the data type is a map of registers, which supports transactions. */
   readonly #registerIntake: TransactionIntake<RegisterColumns, RegisterTransactions> | undefined;
   #keys: readonly KeyHistory[] | undefined;
   #maxObjects = Infinity;
@@ -101,7 +108,7 @@ export class Router {
     return this.#options.initial;
   }
 
-  /** Whether the check has to materialize every operation up front. Valid after the history was read. */
+  /** Whether the check needs an object for every operation from the start. Valid once the history has been read. */
   get needsOperations(): boolean {
     const { keys } = this.reading;
     const hasKeyless = keys.length > 1 && keys.some(({ key }) => key === null);
@@ -111,8 +118,8 @@ export class Router {
   }
 
   /**
-   * Runs the structural engines after the history was read, yielding regularly. `maxObjects` limits how many operations
-   * may be materialized.
+   * Runs the structural engines, yielding regularly. The history must have been read. `maxObjects` limits how many
+   * operation objects may be created.
    */
   *judge(maxObjects: number = Infinity): Generator<void> {
     this.#maxObjects = maxObjects;
@@ -127,7 +134,10 @@ export class Router {
     else if (this.#lists !== undefined) yield* this.#judgeLists(this.#lists.single);
   }
 
-  /** Whether an uninterpretable keyless operation may have changed any key. If so, all keys are left to the search. */
+  /**
+   * Whether the history has an operation without a key that the data type cannot interpret. Such an operation may have
+   * changed any key, so this method adds it to every key and leaves all keys to the search.
+   */
   *#hasUninterpretableKeyless(): Generator<void, boolean> {
     const { keys, columns } = this.reading;
     const keyless = keys.length < 2 ? undefined : keys.find(({ key }) => key === null);
@@ -237,7 +247,7 @@ export class Router {
     try {
       return yield* refuteByKey(this.dataType, this.#options.initial, part);
     } catch {
-      // The search reports malformed operations.
+      // Leave the key to the search, which reports the malformed operation.
       return undefined;
     }
   }
@@ -286,7 +296,7 @@ export class Router {
       if (found.kind === 'violated') yield* this.#explain(number, engine, found);
       else if (found.kind === 'legal') this.decisions[number] = { verdict: this.#legal(found), engine };
     } catch {
-      // The search takes over, and reports malformed operations.
+      // Leave the key to the search, which reports the malformed operation.
     }
     this.#workSinceYield += size + workPerKey;
     if (this.#workSinceYield < workPerYield) return;
@@ -295,7 +305,8 @@ export class Router {
   }
 
   /**
-   * Explains a violation. The key stays violated even if the search for the first offending operation is interrupted.
+   * Explains a violation and records the verdict. The verdict is recorded even if the search for the first offending
+   * operation is interrupted.
    */
   *#explain(number: number, engine: EngineName, violation: Violation): Generator<void> {
     try {
@@ -314,7 +325,10 @@ export class Router {
   }
 }
 
-/** Reads a history into transaction columns if it starts with a transaction, and into simpler columns otherwise. */
+/**
+ * Chooses a reader based on the first operation of a history. If that operation is a transaction, the whole history
+ * goes to `transactions`; otherwise it goes to `single`.
+ */
 class TransactionIntake<
   Single extends OperationReader,
   Transactions extends TransactionReader,
@@ -322,7 +336,7 @@ class TransactionIntake<
   readonly single: Single;
   /** Undefined unless the first operation was a transaction. */
   transactions: Transactions | undefined;
-  /** Whether single operations follow a transaction. */
+  /** Whether the history starts with a transaction but also has other operations. */
   isMixed = false;
   readonly #createReader: () => Transactions;
   #isEmpty = true;
@@ -373,8 +387,8 @@ function registerPlace(
   const first = operations.source?.[from] ?? from;
   const dataType = ofHistory.isRegister === true ? ofHistory : ofHistory.narrowed?.([events.operation(first)]);
   if (dataType?.isRegister !== true) return undefined;
-  // The reader gets an empty history, because it needs no other operations to interpret the functions that the engine
-  // supports.
+  // An empty history is enough here. The reader can interpret the functions that this engine supports without looking
+  // at other operations.
   const read = dataType.reader?.([]);
   const operation = (number: number): Operation => {
     const recorded = events.operation(number);

@@ -32,8 +32,8 @@ function merge(keys: readonly KeyVerdict[], summary: string): Verdict {
 }
 
 /**
- * Returns the counterexample whose offending operation completed first. Times take precedence over positions, because a
- * large file is checked in parts that each have their own positions.
+ * Returns the counterexample whose offending operation completed first. Times are compared before positions, because a
+ * large file is checked in parts, and positions from different parts are not comparable.
  */
 function earlier(one: Counterexample | undefined, other: Counterexample): Counterexample {
   if (one === undefined) return other;

@@ -1,6 +1,6 @@
 /**
- * Enforces the time limit of a check. Long loops call a `Watch` once per operation, edge or session. It throws, so that
- * no half-finished result is left behind.
+ * Enforces the time limit of a check. Long loops call a `Watch` once per operation, edge or session. The `Watch` throws
+ * when the time is up, so callers never see a half-finished result.
  */
 
 /** Thrown when the deadline passes before a verdict is reached. */
@@ -19,7 +19,7 @@ export const createWatch =
     if (isLate()) throw new TimeUp();
   };
 
-/** Runs `act`, and returns undefined if its time ran out. */
+/** Returns the result of `act`, or undefined if `act` throws `TimeUp`. */
 export function unlessTimeUp<Result>(act: () => Result): Result | undefined {
   try {
     return act();

@@ -14,7 +14,7 @@ export interface WorkerSetup {
   readonly witness: boolean;
 }
 
-/** Returns the time in milliseconds. Unlike `performance.now`, it is the same in every thread. */
+/** Returns the time in milliseconds. Unlike `performance.now`, this clock has the same origin in every thread. */
 export const sharedClock = (): number => Number(process.hrtime.bigint() / 1_000n) / 1_000;
 
 /** A key's history with its index among all keys. */
@@ -33,12 +33,15 @@ export interface NumberedPart {
 export type ToWorker =
   /** A chunk of a batch. A key with many operations spans several consecutive chunks. */
   | { readonly kind: 'part'; readonly keys: readonly NumberedPart[] }
-  /** The batch is complete. */
+  /** The batch is complete, and the thread can start checking it. */
   | { readonly kind: 'begin' }
   /** No more batches will follow. */
   | { readonly kind: 'finish' };
 
 export type FromWorker =
   | { readonly kind: 'decided'; readonly number: number; readonly verdict: Verdict }
-  /** Every key of the batch has had its first time slice. Hard keys may still be undecided. */
+  /**
+   * The thread is ready for another batch. Every key has had its first time slice, but hard keys may still be
+   * undecided.
+   */
   | { readonly kind: 'ready' };

@@ -1,6 +1,6 @@
 /**
- * A growing string with `get`, `put` (replaces it) and `append`: the key-value store of Porcupine's tests. A missing
- * key holds the empty string.
+ * A string with the functions `get`, `put` and `append`, as in the key-value store of Porcupine's tests. A `put`
+ * replaces the whole string. A missing key holds the empty string.
  */
 import { reportsNotFound, reportsNoEffect } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';
@@ -75,9 +75,8 @@ function shorten(value: Value): string {
 const maxShownLength = 60;
 
 /**
- * Drops indeterminate appends and puts whose text occurs in the result of no get. They can be assumed not to have
- * happened: in a legal order, a put must overwrite their text before the next get, so leaving them out changes no
- * result.
+ * Drops indeterminate appends and puts whose text no get returned. In a legal order, a put must overwrite that text
+ * before the next get. Leaving these operations out therefore changes no result.
  */
 function withoutUnseenTexts(operations: readonly Operation[]): readonly Operation[] {
   if (!operations.some(({ type }) => type === 'info')) return operations;
@@ -89,12 +88,12 @@ function withoutUnseenTexts(operations: readonly Operation[]): readonly Operatio
 }
 
 /**
- * Lookahead pruning for a growing string. Without it, a search tries every order of concurrent appends and learns only
- * at the next get which was possible.
+ * Returns the rules that prune the search for a growing string. Without them, the search tries every order of
+ * concurrent appends, and can reject a wrong order only at the next get.
  *
- * A string that is not a prefix of any get's result stays that way until the next put, regardless of later appends, so
- * all such strings collapse into one state. Without puts, every state must also be a prefix or an extension of the
- * longest result.
+ * If a string is not a prefix of any get's result, no get can match it until the next put, whatever is appended. All
+ * such strings are therefore merged into a single state. If the history has no puts, every state must also be a prefix
+ * or an extension of the longest result.
  */
 function textLookahead(operations: readonly Operation[]): Lookahead<string> {
   const seen = textsSeen(operations);
@@ -115,7 +114,8 @@ function textLookahead(operations: readonly Operation[]): Lookahead<string> {
 const appearsIn = (seen: readonly string[], text: string): boolean => seen.some((one) => one.includes(text));
 
 /**
- * Returns the results of all gets, sorted and without prefixes of other results. That leaves about one string per put.
+ * Returns the sorted results of all gets, omitting any result that is a prefix of another. About one string per put
+ * remains.
  */
 function textsSeen(operations: readonly Operation[]): readonly string[] {
   const texts = new Set<string>();

@@ -16,7 +16,7 @@ import { unorderedQueue } from './unordered-queue.ts';
 export type { DataTypeName };
 
 /**
- * The constructor of each data type. Each takes the initial value in the form that its file documents; null always
+ * The constructor of each data type. Each constructor takes the initial value and documents its format. Null always
  * means empty.
  */
 export const dataTypes: { readonly [name in DataTypeName]: (initial: Value) => DataType<unknown> } = {

@@ -1,8 +1,8 @@
 /**
- * Keyed objects and transactions over them. An operation on one object identifies it by its key. An operation on
- * several has key null and a list of micro-operations as its value: `["r", key, value]`, `["w", key, value]` and
- * `["append", key, value]`, as Elle and Knossos write them (`read` and `write` are also accepted). A transaction is
- * atomic, and its later micro-operations see the effects of earlier ones.
+ * Maps from keys to values, and transactions over them. An operation on a single key names that key. A transaction has
+ * key null, and its value is a list of micro-operations, also called parts: `["r", key, value]`, `["w", key, value]`
+ * and `["append", key, value]`. This is the format of Elle and Knossos; `read` and `write` are also accepted. A
+ * transaction is atomic, and each micro-operation sees the effects of the earlier ones.
  */
 import { partsIn, tookEffect } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';
@@ -21,7 +21,7 @@ export interface Cell {
 export interface Micro {
   readonly f: 'r' | 'w' | 'append';
   readonly key: Value;
-  /** The value written, or the value that a read returned; undefined if that is unknown. */
+  /** The value that was written or read. Undefined for a read whose result is unknown. */
   readonly value: Value | undefined;
 }
 
@@ -32,8 +32,8 @@ export function microsOf(operation: Operation): readonly Micro[] {
   const { type, input, output } = operation;
   const reported = type === 'ok' ? partsIn(output) : undefined;
   const micros = parseMicros(operation, reported ?? input, reported !== undefined);
-  // The result must list the same parts as the input, because a part that the result omits would still have taken
-  // effect.
+  // The result must list the same micro-operations as the input. Otherwise the check would miss a write that took
+  // effect but is absent from the result.
   if (reported !== undefined && isList(input) && !isSame(parseMicros(operation, input, false), micros))
     throw malformed(
       operation,
@@ -67,7 +67,11 @@ const isSame = (requested: readonly Micro[], reported: readonly Micro[]): boolea
     return f === other?.f && sameValue(key, other.key) && (f === 'r' || sameValue(value, other.value ?? null));
   });
 
-/** Normalizes the result of a transaction as clients record it. @throws Error when the result is malformed. */
+/**
+ * Converts the recorded result of a transaction to a list of micro-operations, or to a `fail` if the transaction did
+ * not commit.
+ * @throws Error when the result is malformed.
+ */
 export function readTxn(operation: Operation): Operation {
   const { type, input, output } = operation;
   if (type === 'ok' && !isList(output) && tookEffect(output, 'committed') === false) return failed(operation);
@@ -91,7 +95,7 @@ const functions: ReadonlyMap<Value, Micro['f']> = new Map<Value, Micro['f']>(
   ).flatMap(([name, f]) => [[name, f] as const, [`:${name}`, f] as const]),
 );
 
-/** The function of a micro-operation with this name, if there is one. */
+/** Returns the canonical function for the name of a micro-operation, or undefined if the name is unknown. */
 export const partFunction = (name: Value): Micro['f'] | undefined => functions.get(name);
 
 /** The keys that the operation touches, without duplicates. */
@@ -106,7 +110,10 @@ export function keysOf(operation: Operation): readonly Value[] {
 export const withCell = (cells: Cells, key: Value, value: Value): Cells =>
   new Map(cells).set(valueKey(key), { key, value });
 
-/** How to look up cells, including missing ones, and when the result of a read matches a cell. */
+/**
+ * Defines how a transaction reads: `valueAt` returns the value of a key, even if the key was never written, and
+ * `agrees` tests whether a read's result matches that value.
+ */
 export interface Reading {
   readonly valueAt: (cells: Cells, key: Value) => Value;
   readonly agrees: (value: Value, seen: Value) => boolean;
@@ -133,7 +140,10 @@ export function appended(operation: Operation, current: Value, value: Value): Va
   throw malformed(operation, 'the target of an append', 'a list', current);
 }
 
-/** Returns the state key. Strings are quoted, because otherwise different states could have the same key. */
+/**
+ * Returns a string that identifies the state. String keys are quoted, so that different states never produce the same
+ * string.
+ */
 export function cellsKey(cells: Cells): ValueKey {
   const parts = [...cells].map(
     ([key, { value }]) => `${typeof key === 'string' ? JSON.stringify(key) : key}=${valueKey([value])}`,

@@ -1,6 +1,6 @@
 /**
- * A number that operations add to. An `add` may return the new number, as atomic counters do; one that returns nothing
- * is legal in every state. Amounts are integers of either sign, as numbers or bigints.
+ * A counter with `add` and `read`. An `add` may return the new count, as atomic counters do. An `add` that returns
+ * nothing is legal in every state. Amounts are positive or negative integers, given as numbers or bigints.
  */
 import { tookEffect } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';
@@ -78,7 +78,7 @@ function step(state: Count, operation: Operation): Count | Rejection {
   );
 }
 
-/** A missing counter is 0. */
+/** Validates an operation and normalizes its result. A read of null counts as a read of 0. */
 function read(operation: Operation): Operation {
   const { f, type, output } = operation;
   if (f !== 'read' && f !== 'add') throw unknownFunction(operation, 'A counter', functions);

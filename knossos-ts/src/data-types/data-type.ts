@@ -10,23 +10,26 @@ export interface DataType<S> {
   readonly name: string;
   readonly init: S;
   /**
-   * Returns the state after the operation, or the reason why it cannot happen in this state. Must not change `state`.
-   * Never called for a `fail`. An `info` operation has no output to compare; `step` returns the effect that it would
-   * have. Operations with equal `f`, `key`, `input`, `type` and `output` must behave the same, because engines call
-   * `step` once for all of them.
+   * Returns the state after the operation, or a `Rejection` if the operation cannot happen in this state. Must not
+   * modify `state`. Never called for a `fail`. For an `info` operation, which has no output, returns the state that
+   * would result if the operation took effect.
+   *
+   * Operations with equal `f`, `key`, `input`, `type` and `output` must behave the same, because engines call `step`
+   * once for all of them.
    */
   step(state: S, operation: Operation): S | Rejection;
-  /** Returns a key for the state. Different states must have different keys. */
+  /** Returns a key that identifies the state. Different states must have different keys. */
   key(state: S): ValueKey;
   /**
-   * Returns a function that normalizes results as clients record them. It replaces an operation's result with the form
+   * Returns a function that normalizes the results that clients recorded. That function converts a result to the form
    * that `step` expects, or turns the operation into a `fail` if the result reports no effect. It throws if it does not
-   * recognize the function or the result; later operations are then not checked. Default: results are used unchanged.
+   * recognize the operation's `f` or result, and later operations are then not checked. Default: results are used
+   * unchanged.
    */
   reader?(operations: readonly Operation[]): (operation: Operation) => Operation;
   /**
-   * Replaces each operation that takes several steps, such as a drain of a queue, by one operation per step, all within
-   * its duration. Called after `reader`. Default: each operation is one step.
+   * Splits each multi-step operation, such as a drain of a queue, into one operation per step. The steps must lie
+   * within the duration of the original operation. Called after `reader`. Default: no operation is split.
    */
   unfolded?(operations: readonly Operation[]): readonly Operation[];
   /**
@@ -44,17 +47,20 @@ export interface DataType<S> {
    * explanations of violations inspect values. Default: false.
    */
   readonly isRegister?: boolean;
-  /** Returns the state after this mutator, for data types with `overwrites`. The search also works without it. */
+  /**
+   * Returns the state after an operation that is not read-only. Applies to data types with `overwrites`, and is
+   * optional even for them.
+   */
   leaves?(mutator: Operation): S;
   /**
-   * Returns a key that is equal for operations with the same effect in every state, regardless of outcome, such as an
-   * `ok` and an `info` write of 5. If omitted or undefined, operations are equivalent when `f`, `key`, `input`, `type`
-   * and `output` are equal.
+   * Returns a key that identifies the operation's effect. Operations with the same key must behave the same in every
+   * state, even if their outcomes differ, like an `ok` and an `info` write of 5. If omitted or undefined, operations
+   * are equivalent when `f`, `key`, `input`, `type` and `output` are equal.
    */
   effect?(operation: Operation): ValueKey | undefined;
   /** Whether the operation is legal in every state, like a plain write. Default: false for all. */
   total?(operation: Operation): boolean;
-  /** Whether the operation is total and the resulting state depends on nothing else. Default: false for all. */
+  /** Whether the operation is legal in every state and always produces the same state. Default: false for all. */
   blind?(operation: Operation): boolean;
   /** Returns the operations that can affect the verdict. `operations` contains no `fail`. Default: all. */
   relevant?(operations: readonly Operation[]): readonly Operation[];
@@ -74,8 +80,8 @@ export interface DataType<S> {
    */
   partsOf?(operation: Operation): readonly Value[];
   /**
-   * Returns a simpler data type that gives the same verdict for these operations with better explanations, such as a
-   * register for a map with a single key. If omitted or undefined, this data type is used.
+   * Returns a simpler data type that gives the same verdict for these operations but better explanations. For example,
+   * a map with a single key narrows to a register. If omitted or undefined, this data type is used.
    */
   narrowed?(operations: readonly Operation[]): DataType<unknown> | undefined;
   /** Formats the state for display. */
@@ -85,32 +91,35 @@ export interface DataType<S> {
 }
 
 /**
- * Lookahead rules for pruning the search: facts about the states in all legal orders of a history. Every rule is
- * optional.
+ * Rules that prune the search by looking ahead at the whole history. Each rule must hold in every legal order. All
+ * rules are optional.
  */
 export interface Lookahead<S> {
-  /** Returns false only for a state that occurs in no legal order. */
+  /** Whether the state may be part of a legal order. Return false only if it certainly is not. */
   isViable?(state: S): boolean;
   /**
-   * Returns true only if no read-only operation is legal in this state or in any later state before a blind operation.
-   * Requires all mutators to be total.
+   * Whether no operation can read this state. Return true only if every read-only operation is illegal from this state
+   * until the next `blind` operation. Requires all mutators to be `total`.
    */
   isUnread?(state: S): boolean;
   /** Returns a simpler equivalent state, in which exactly the same remaining operations are legal. */
   simplest?(state: S): S;
   /**
-   * Returns the state after an operation, for cases in which `step` would create many more states than `simplest`
-   * keeps. Returns undefined to fall back to `step`.
+   * Replaces `step` for an operation, and returns the simplified state directly. This avoids creating many states that
+   * `simplest` would discard. Returns undefined to fall back to `step`.
    */
   after?(state: S, operation: Operation): S | undefined;
   /**
-   * Returns a key that is equal for interchangeable operations: swapping two of them never changes whether an order is
-   * legal. Returns undefined to fall back to `effect`.
+   * Returns the same key for interchangeable operations. Two operations are interchangeable if swapping them never
+   * changes whether an order is legal. Returns undefined to fall back to `effect`.
    */
   alike?(operation: Operation): ValueKey | undefined;
 }
 
-/** How to describe operations in sentences. `on` is ` on key 17 at node n1`, or the part of it that applies. */
+/**
+ * Phrases that describe operations in sentences. `on` is a location such as ` on key 17 at node n1`; the key or the
+ * node may be left out.
+ */
 export interface Words {
   /** The name of the state: `value`, `queue`. */
   readonly state: string;
@@ -138,7 +147,7 @@ export class Rejection {
   }
 }
 
-/** Operations in the form that engines judge: each is a single step, for the simplest data type that fits. */
+/** The input of an engine: operations that are each a single step, and the simplest data type that fits them. */
 export interface Steps {
   readonly dataType: DataType<unknown>;
   readonly operations: readonly Operation[];

@@ -1,7 +1,7 @@
 /**
- * A drain empties a queue. Clients do this one value at a time, and several clients may drain the same queue
- * concurrently, so a drain is not atomic. It is replaced by one dequeue per value and a final dequeue that finds the
- * queue empty. These run sequentially within the duration of the drain.
+ * Splits drains into dequeues. A drain empties a queue one value at a time, and several clients may drain the same
+ * queue concurrently, so a drain is not atomic. Each drain becomes one dequeue per value, plus a final dequeue that
+ * finds the queue empty. These dequeues run sequentially within the duration of the drain.
  */
 import type { Operation, Value } from '../history/operation.ts';
 import { isList, valueKey, type ValueKey } from '../history/value.ts';
@@ -66,7 +66,7 @@ const drainStep = ({ f, type, input }: Operation): DrainStep | undefined =>
     ? (input as unknown as DrainStep)
     : undefined;
 
-/** The dequeues of each drain that overlaps others, in order. */
+/** Returns the ordered dequeues of each drain that overlaps another operation. */
 function drainsIn(operations: readonly Operation[]): readonly (readonly Operation[])[] {
   const drains = new Map<number, Operation[]>();
   for (const operation of operations) {
@@ -81,7 +81,7 @@ function drainsIn(operations: readonly Operation[]): readonly (readonly Operatio
 
 interface DrainState<S> {
   readonly contents: S;
-  /** The number of completed steps by drain. */
+  /** For each drain, the index of its last applied dequeue. */
   readonly progress: ReadonlyMap<number, number>;
 }
 
@@ -122,11 +122,11 @@ export function withDrainOrder<S>(
 type Guess = (operations: readonly Operation[]) => readonly Operation[] | undefined;
 
 /**
- * Guesses an order for concurrent drains. In a FIFO queue, the next step belongs to the drain whose next value was
- * enqueued first. This respects both the queue's order and each drain's order whenever that is possible. The other
- * operations are ordered by the queue's own guess.
+ * Guesses an order for concurrent drains. At each step, the guess picks the drain whose next value was enqueued first.
+ * This satisfies both the FIFO order and the order within each drain, if any order does.
  *
- * `drains` holds the dequeues of each drain, in order. `guess` orders queue operations without regard to drains.
+ * `drains` holds the dequeues of each drain, in order. `guess` is the queue's own guess, which orders the other
+ * operations.
  */
 function drainOrder(
   operations: readonly Operation[],

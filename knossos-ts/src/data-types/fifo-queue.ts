@@ -1,6 +1,6 @@
 /**
- * A first-in-first-out queue with `enqueue` and `dequeue`. A dequeue that returns null found the queue empty, which is
- * an observation; null cannot be enqueued. An indeterminate dequeue takes the first value.
+ * A first-in-first-out queue with `enqueue` and `dequeue`. A dequeue that returns null observed an empty queue, so null
+ * cannot be enqueued. If an indeterminate dequeue takes effect, it removes the first value.
  */
 import { reportsNoEffect } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';
@@ -43,10 +43,10 @@ export const contentsKey = (contents: Contents): ValueKey => {
   return key;
 };
 
-/** Strings are quoted, because otherwise different lists could have the same key. */
+/** Formats a value for `contentsKey`. Strings are quoted, so that different lists never have the same key. */
 const nested = (value: Value): string => (typeof value === 'string' ? JSON.stringify(value) : String(valueKey(value)));
 
-/** A canonical order for contents whose own order does not matter. */
+/** Compares two values. Used to sort unordered collections into a canonical order. */
 export const byValue = (one: Value, other: Value): number => {
   const [left, right] = [valueKey(one), valueKey(other)];
   if (left === right) return 0;
@@ -61,8 +61,8 @@ export const foundEmpty = ({ f, type, output }: Operation): boolean =>
   f === 'dequeue' && type === 'ok' && output === null;
 
 /**
- * Drops indeterminate enqueues whose value no dequeue returned. Such an enqueue can be assumed not to have happened,
- * along with any indeterminate dequeue that would have taken its value.
+ * Drops indeterminate enqueues whose value no dequeue returned. The check can assume that such an enqueue never
+ * happened, and neither did any indeterminate dequeue that would have removed its value.
  */
 export function withoutUntaken(operations: readonly Operation[]): readonly Operation[] {
   const indeterminate = operations.filter(({ f, type }) => f === 'enqueue' && type === 'info');
@@ -82,7 +82,9 @@ export function enqueued(operation: Operation): Value | undefined {
 }
 
 /**
- * Treats `:empty`, false and an empty list as "found the queue empty", unless they may have been enqueued as values.
+ * Returns a function that normalizes the results of queue operations. A dequeue result such as `:empty`, false or an
+ * empty list becomes null, which means that the queue was empty. If that result was also enqueued as a value, it is
+ * ambiguous and the function throws.
  */
 export function queueReader(history: readonly Operation[]): (operation: Operation) => Operation {
   let values: ReadonlySet<ValueKey> | undefined;
@@ -90,8 +92,8 @@ export function queueReader(history: readonly Operation[]): (operation: Operatio
   return (operation) => {
     const { f, type, output } = operation;
     if (f === 'drain' && type === 'ok' && (output === ':exhausted' || output === 'exhausted')) {
-      // Treat this drain as having taken no values only if other drains in the history list the values that they took.
-      // Otherwise it may have taken values without listing them.
+      // This drain lists no values. If other drains in the history do list their values, this drain took nothing.
+      // Otherwise the client may simply not record drained values.
       areListed ??= history.some((other) => other.f === 'drain' && isList(other.output) && other.output.length > 0);
       if (areListed) return { ...operation, output: [] };
     }
@@ -152,15 +154,15 @@ export const queueWords: Words = {
 };
 
 /**
- * Lookahead pruning for FIFO queues. Without it, a search tries all orders of concurrent enqueues, and notices an
- * impossible order only when the values are dequeued, if ever.
+ * Returns the rules that prune the search for a FIFO queue. Without them, the search tries all orders of concurrent
+ * enqueues, and can reject a wrong order only when the values are dequeued.
  *
- * Values that no dequeue returned are interchangeable: only an indeterminate dequeue can take them, and its result is
- * never observed. Each such dequeue removes at most one of these values. The next one stays in the queue forever, and
- * so does everything behind it, so those values are never observed either.
+ * Values that no dequeue returned are interchangeable, because only an indeterminate dequeue can remove them. With n
+ * indeterminate dequeues, at most n such values can be removed. The next such value stays in the queue forever, so the
+ * state can omit all values behind it.
  *
- * If each value is enqueued once, a value cannot have been dequeued strictly before a value ahead of it in the queue.
- * Only the newest value needs checking, because the others were checked when they were added.
+ * If each value is enqueued once, the dequeue of a value cannot return before the dequeue of an earlier value is
+ * called. Only the newest value needs this check, because the others were checked when they were added.
  */
 function queueLookahead(operations: readonly Operation[], initial: Contents): Lookahead<Contents> {
   const dequeues = new Map<ValueKey, Operation>();

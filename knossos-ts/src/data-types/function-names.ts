@@ -1,6 +1,6 @@
 /** The functions of each data type, and the aliases that clients use for them. */
 
-/** The aliases of each function, in lower case and without separators. */
+/** Maps each function to its aliases. The aliases are in lower case and have no separators. */
 export type Vocabulary = { readonly [f: string]: readonly string[] };
 
 const register = { read: ['get', 'load'], write: ['put', 'set', 'store'], delete: ['remove', 'del'] };

@@ -1,6 +1,6 @@
 /**
- * A map of registers, with the usual register operations on each key and transactions over several keys. Keys that no
- * transaction connects are checked separately (`partsOf`). This is also the multi-register of Knossos.
+ * A map of registers. Each key supports the usual register operations, and transactions can span several keys. Keys
+ * that no transaction connects are checked separately (`partsOf`). Knossos calls this data type a multi-register.
  */
 import type { Operation, Value } from '../history/operation.ts';
 import { isList, sameValue, valueKey } from '../history/value.ts';
@@ -19,8 +19,8 @@ import { Rejection, type DataType, type Words } from './data-type.ts';
 import { isPlainWrite, isReadOnly, registerDataType } from './register.ts';
 
 /**
- * `initial` is the initial value of every key. If it is an object, it gives the value per key, and other keys start as
- * null.
+ * `initial` is the initial value of every key. If `initial` is an object, it maps keys to their initial values, and all
+ * other keys start as null.
  */
 export const keyValue = (initial: Value): DataType<Cells> => {
   const of = initialOf(initial);

@@ -1,7 +1,7 @@
 /**
- * Lists with appends and reads of the whole list, one list per key, and transactions over several. These are the
- * objects of Elle (Kingsbury & Alvaro 2020), because a read of such a list reveals the order of all earlier appends. A
- * read of null is a read of the empty list.
+ * A map of append-only lists. An operation appends to a list or reads a whole list, and transactions can span several
+ * keys. Elle uses this data type (Kingsbury & Alvaro 2020), because each read reveals the order of all earlier appends.
+ * A read of null counts as a read of the empty list.
  */
 import { reportsNoEffect } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';
@@ -51,7 +51,7 @@ export const listAppend = (initial: Value): DataType<Cells> => {
   };
 };
 
-/** Null ("not found") is the empty list. */
+/** Whether a read's result matches the list. A result of null ("not found") matches the empty list. */
 const agrees = (list: Value, seen: Value): boolean => sameValue(list, seen ?? []);
 
 function step(cells: Cells, operation: Operation, reading: Reading): Cells | Rejection {
@@ -74,7 +74,10 @@ function read(operation: Operation): Operation {
   throw malformed(operation, 'the result of a read', 'a list', output);
 }
 
-/** Some clients store a list as a string. Such results are rejected, because their format is unknown. */
+/**
+ * Throws unless every read in the transaction returned a list or null. Some clients store a list as a string, but the
+ * format of that string is unknown.
+ */
 function withLists(txn: Operation): Operation {
   if (txn.type !== 'ok') return txn;
   for (const { f, value = null } of microsOf(txn))
@@ -122,8 +125,7 @@ function listsSeen(operations: readonly Operation[]): ReadonlyMap<ValueKey, Seen
       const list = value as readonly Value[];
       const seen = lists.get(valueKey(key)) ?? { longest: [], elements: new Set() };
       lists.set(valueKey(key), seen);
-      // A shorter read that is not a prefix of the longest read will be rejected anyway, so it does not matter which
-      // other elements it contains.
+      // Only the longest read is kept whole. A shorter read that is not a prefix of it is rejected by the search.
       for (const element of list) seen.elements.add(valueKey(element));
       if (list.length > seen.longest.length) seen.longest = list;
     }
@@ -135,8 +137,9 @@ const isSeen = (lists: ReadonlyMap<ValueKey, Seen>, { key, value = null }: Micro
   lists.get(valueKey(key))?.elements.has(valueKey(value)) === true;
 
 /**
- * Drops indeterminate appends that no read observed. In a legal order no read of that list follows them, so they can be
- * assumed not to have happened. An indeterminate transaction is dropped if none of its appends was observed.
+ * Drops indeterminate appends that no read observed. In a legal order, no read of the same list can follow such an
+ * append, so leaving it out changes no result. An indeterminate transaction is dropped if none of its appends was
+ * observed.
  */
 function withoutUnseenAppends(operations: readonly Operation[]): readonly Operation[] {
   if (!operations.some(({ type }) => type === 'info')) return operations;
@@ -149,9 +152,9 @@ function withoutUnseenAppends(operations: readonly Operation[]): readonly Operat
 }
 
 /**
- * Lookahead pruning for append-only lists: every state of a list is a prefix or an extension of the longest list that
- * was read. Without this, a search tries every order of concurrent appends and learns only at the next read which was
- * possible.
+ * Returns the rules that prune the search for append-only lists. Every state of a list must be a prefix or an extension
+ * of the longest list that was read. Without this rule, the search tries every order of concurrent appends, and can
+ * reject a wrong order only at the next read.
  */
 function listLookahead(operations: readonly Operation[]): Lookahead<Cells> | undefined {
   const lists = listsSeen(operations);
@@ -168,7 +171,7 @@ function listLookahead(operations: readonly Operation[]): Lookahead<Cells> | und
       const long = [...cells].filter(([key, { value }]) => isList(value) && value.length > longestOf(key).length);
       if (long.length === 0) return cells;
       const simple = new Map<ValueKey, Cell>(cells);
-      // Elements after the longest list that was read are never observed.
+      // No read observes the elements beyond the longest list that was read, so replace them with a single null.
       for (const [key, cell] of long) simple.set(key, { ...cell, value: [...longestOf(key), null] });
       return simple;
     },

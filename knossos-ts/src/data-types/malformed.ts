@@ -1,6 +1,6 @@
 /**
- * Errors for operations that a data type cannot interpret. The verdict for such a history is `unknown`, with this
- * message.
+ * Errors for operations that a data type cannot interpret. Such an error makes the verdict `unknown`, and its message
+ * becomes the verdict's detail.
  */
 import type { Operation, Value } from '../history/operation.ts';
 import { showValue } from '../history/value.ts';

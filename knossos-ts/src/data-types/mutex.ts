@@ -1,6 +1,6 @@
 /**
- * A lock without owners, as in Knossos: `acquire` is legal while it is free, and `release` while it is held, by any
- * process. An acquire that returned false was refused because the lock was held, which is an observation.
+ * A lock without owners, as in Knossos. An `acquire` is legal while the lock is free. A `release` is legal while the
+ * lock is held, no matter which process acquired it. An acquire that returned false observed that the lock was held.
  */
 import { tookEffect } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';

@@ -1,8 +1,8 @@
 /**
- * A lock with owners. The input of each operation is the owner. Only one owner holds the lock at a time, and only that
- * owner can release it. An acquire may return a fencing token, which must be greater than all earlier tokens. An
- * acquire that returned false did not get the lock. That is legal even while the lock is free, since a store may give
- * up for other reasons.
+ * A lock with owners. The input of each operation names the owner. Only one owner holds the lock at a time, and only
+ * that owner can release it. An acquire may return a fencing token, which must be greater than all earlier tokens. An
+ * acquire that returned false did not get the lock. Such a refusal is legal even while the lock is free, since a store
+ * may give up for other reasons.
  */
 import { tookEffect } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';
@@ -76,9 +76,9 @@ function read(operation: Operation): Operation {
 }
 
 /**
- * Drops indeterminate acquires whose owner never released successfully, and indeterminate releases whose owner never
- * acquired successfully. Such an acquire could only block other owners, and such a release could only undo such an
- * acquire.
+ * Drops indeterminate operations that no legal order needs. If an owner never released the lock successfully, its
+ * indeterminate acquires could only block other owners. If an owner never acquired the lock successfully, its
+ * indeterminate releases could only undo an indeterminate acquire.
  */
 function withoutUnmatched(operations: readonly Operation[], initial: Value): readonly Operation[] {
   const happened = operations.filter((operation) => operation.type === 'ok' && !wasRefused(operation));

@@ -1,20 +1,22 @@
 /**
- * Guesses an order for a queue in which each value is enqueued once. For each dequeue that found the queue empty, the
- * queue is assumed to be empty at the first possible moment. These moments divide the history into segments, and each
- * value passes through the queue in the first segment in which it can be dequeued.
+ * Guesses a legal order for a queue in which each value is enqueued once. Engines verify the guess against the data
+ * type, so a wrong guess never causes a wrong verdict.
  *
- * Within a segment, value a precedes value b if a's enqueue returned before b's was called, or likewise for their
- * dequeues. The next value is any value that no other must precede. If no two values contradict each other, this always
- * succeeds (Henzinger, Sezgin & Vafeiadis, "Aspect-oriented linearizability proofs", 2013). Engines verify the guess
- * against the data type, so no verdict depends on this code.
+ * Each dequeue that found the queue empty is placed at the earliest moment when the queue can be empty. These moments
+ * divide the history into segments. Each value is assigned to the first segment in which it can be dequeued.
+ *
+ * Within a segment, value a must precede value b if a's enqueue returned before b's enqueue was called, or if the same
+ * holds for their dequeues. The guess repeatedly picks a value that has no remaining predecessor. This succeeds unless
+ * two values must each precede the other (Henzinger, Sezgin & Vafeiadis, "Aspect-oriented linearizability proofs",
+ * 2013).
  */
 import type { Operation, Value } from '../history/operation.ts';
 import { valueKey, type ValueKey } from '../history/value.ts';
 import { EmptyMoments, passagesOf, type Inflow, type Passage, type Passages } from './queue-passages.ts';
 
 /**
- * Returns the guessed order; `isOrdered` is true for a FIFO queue. Returns undefined if values repeat or were never
- * enqueued, if the queue cannot have been empty when a dequeue found it empty, or if no value can come next.
+ * Returns the guessed order. `isOrdered` is true for a FIFO queue. Returns undefined if a value repeats, if a dequeued
+ * value was never enqueued, or if the constraints on the order contradict each other.
  */
 export function queueOrder(
   operations: readonly Operation[],
@@ -58,9 +60,11 @@ function inflowsOf(operations: readonly Operation[], initial: readonly Value[]):
 }
 
 interface Segment {
-  /** The queue is empty at this position; `found` are the dequeues that observed it. */
+  /** The position at which the segment starts with an empty queue. */
   readonly from: number;
+  /** The dequeues that found the queue empty at `from`. */
   readonly found: Operation[];
+  /** The values that are enqueued and dequeued within the segment. */
   readonly passing: Passage[];
 }
 
@@ -107,7 +111,7 @@ function orderPassages(passages: readonly Passage[]): readonly Passage[] | undef
   return sequence;
 }
 
-/** Inserts into `open`, which is sorted by descending call position of the dequeue. */
+/** Inserts a passage into `open`, which is sorted by `outCalled` in descending order. */
 function insert(open: Passage[], passage: Passage): void {
   let [low, high] = [0, open.length];
   while (low < high) {

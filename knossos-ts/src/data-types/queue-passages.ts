@@ -1,10 +1,9 @@
 /**
  * Computes when each value may have entered and left a queue.
  *
- * An indeterminate dequeue may have taken any value that no other dequeue returned. It never returns, so a dequeue that
- * was called earlier can explain more. Likewise, a value that entered the queue earlier must leave earlier, so that a
- * later value can leave or the queue can be empty. The unreturned values are therefore matched to the indeterminate
- * dequeues in order. If any assignment explains the history, this one does.
+ * A value that no dequeue returned may have been removed by an indeterminate dequeue. Such values are matched to the
+ * indeterminate dequeues in order: the value that entered first goes to the dequeue that was called first. This lets
+ * the oldest values leave as early as possible, so if any matching explains the history, this matching does.
  */
 import type { Operation, Value } from '../history/operation.ts';
 
@@ -16,12 +15,16 @@ export interface Inflow {
   readonly dequeue: Operation | undefined;
 }
 
+/** A value, with the intervals in which it entered and left the queue. */
 export interface Passage {
   readonly value: Value;
   readonly enqueue: Operation | undefined;
-  /** The dequeue that returned the value, or else the indeterminate dequeue assigned to it, if one is left. */
+  /**
+   * The dequeue that returned the value, or else the indeterminate dequeue that was matched to it. Undefined if there
+   * is neither.
+   */
   readonly dequeue: Operation | undefined;
-  /** The index among the values that no dequeue returned; -1 for the others. */
+  /** The index of this value among the values that no dequeue returned, or -1 if a dequeue returned it. */
   readonly rank: number;
   /** The value enters the queue after position `inCalled` and no later than `inReturned`. */
   readonly inCalled: number;
@@ -42,8 +45,8 @@ export interface Passages {
 }
 
 /**
- * `inflows` must list the initial values in queue order, and must omit indeterminate enqueues whose value no dequeue
- * returned, since those need not have happened. `takers` are the indeterminate dequeues.
+ * Computes the passage of each value. `inflows` must list the initial values in queue order. It must omit indeterminate
+ * enqueues whose value no dequeue returned, since they need not have happened. `takers` are the indeterminate dequeues.
  */
 export function passagesOf(inflows: readonly Inflow[], takers: readonly Operation[]): Passages {
   const byCall = takers.toSorted((one, other) => one.called - other.called);
@@ -66,11 +69,11 @@ export function passagesOf(inflows: readonly Inflow[], takers: readonly Operatio
   return { all, untaken: all.filter((passage) => passage.rank >= 0) };
 }
 
-/** Finds the moments at which the queue may have been empty. Query it with ascending positions. */
+/** Finds the moments at which the queue may have been empty. Calls to `from` must use ascending positions. */
 export class EmptyMoments {
   readonly #all: readonly Passage[];
   #next = 0;
-  /** The position until which at least one of the values so far is certainly in the queue. */
+  /** The queue cannot be empty before this position, because a value that was already examined is still in it. */
   #until = -Infinity;
 
   constructor({ all }: Passages) {

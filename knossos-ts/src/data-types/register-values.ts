@@ -1,6 +1,6 @@
 /**
- * The values that register operations write and require. An insert is a cas from null, which means absent, and a delete
- * is a write of null.
+ * Determines which values a register operation writes and which it expects. Null means that the register is empty, so
+ * an insert is a cas from null, and a delete is a write of null.
  */
 import type { InsertResult } from '../history/results.ts';
 import type { CasResult, Operation, Value } from '../history/operation.ts';
@@ -33,8 +33,8 @@ export function expectedValue({ f, input }: Operation): Value | undefined {
 }
 
 /**
- * The value that the register must have had for this operation to happen with this result; undefined if any value is
- * possible.
+ * Returns the value that the register must have held for the operation to produce its result. Returns undefined if the
+ * result implies no particular value.
  */
 export function observedValue(operation: Operation): Value | undefined {
   if (operation.f === 'read') return operation.type === 'ok' ? operation.output : undefined;
@@ -43,8 +43,8 @@ export function observedValue(operation: Operation): Value | undefined {
 }
 
 /**
- * Whether the operation observed only that the register did not hold a particular value, as a refused cas does if it
- * does not return the current value.
+ * Whether the operation observed only that the register did not hold a particular value. An example is a refused cas
+ * that does not return the current value.
  */
 export const seesAbsence = (operation: Operation): boolean => {
   const refused = refusal(operation);
@@ -73,7 +73,10 @@ export function refusal(operation: Operation): Refusal | undefined {
   return result.current === undefined ? { swapped: false } : { swapped: false, current: result.current };
 }
 
-/** Parses `{written: false, current}` or `{deleted: false, current}`: the value was `current` and did not change. */
+/**
+ * Parses the result of a refused write or delete: `{written: false}` or `{deleted: false}`, optionally with the
+ * `current` value. Returns undefined for other results.
+ */
 function undone({ f, output }: Operation): Refusal | undefined {
   if (typeof output !== 'object' || output === null || isList(output)) return undefined;
   if (output[f === 'write' ? 'written' : 'deleted'] !== false) return undefined;

@@ -1,6 +1,7 @@
 /**
- * Registers. A cas that did not swap is an observation: of the current value if the store returned it, and otherwise of
- * the fact that the value was not the expected one. An insert is a cas from null, which means absent.
+ * The register data types. A cas that did not swap still observes the register. If the store returned the current
+ * value, the cas acts as a read of that value. Otherwise it shows only that the register did not hold the expected
+ * value. An insert is a cas from null, which means that the register is empty.
  */
 import { parseCasResult, parseInsertResult, reportsNotFound, reportsNoEffect } from '../history/results.ts';
 import type { Value, Operation } from '../history/operation.ts';
@@ -72,8 +73,8 @@ export function registerDataType(
 }
 
 /**
- * Returns the effect key. A write and a cas to the same value differ in their preconditions, but an ok and an
- * indeterminate operation with the same input are equivalent.
+ * Implements `DataType.effect`. A write and a cas to the same value get different keys, because the cas has a
+ * precondition. An ok and an indeterminate operation with the same input get the same key.
  */
 function effect(operation: Operation): ValueKey {
   const [seen, left] = [observedValue(operation), producedValue(operation)];
@@ -81,7 +82,7 @@ function effect(operation: Operation): ValueKey {
   return `${part(seen)} ${part(left)} ${part(refused)}`;
 }
 
-/** Strings are quoted, because otherwise different effects could have the same key. */
+/** Formats a value for an effect key. Strings are quoted, so that different effects never have the same key. */
 const part = (value: Value | undefined): string => (value === undefined ? '' : String(valueKey([value])));
 
 export const isPlainWrite = (operation: Operation): boolean =>
@@ -144,7 +145,10 @@ const expectState = (state: Value, seen: Value, what: string): Value | Rejection
  * on the register.
  */
 function registerReader(history: readonly Operation[]): (operation: Operation) => Operation {
-  /** A result such as "not found" or "not done" is ambiguous if it may have been written as a value. */
+  /**
+   * Throws if some operation tried to write this result as a value. A result such as "not found" would then be
+   * ambiguous.
+   */
   const assertNeverWritten = (operation: Operation): void => {
     const { f, output } = operation;
     if (!history.some((other) => sameValue(attemptedValue(other) ?? null, output))) return;
@@ -186,10 +190,11 @@ const article = (f: string): string => (f === 'insert' ? 'an insert' : `a ${f}`)
 
 /**
  * Drops indeterminate writes whose value was never observed. In any legal order such a write is overwritten before the
- * next read, so the order stays legal without it. These writes cause exponential blowup in other checkers.
+ * next read, so the order stays legal without it. Keeping these writes would make the search exponentially slower.
  *
- * This is sound only if no operation observes an absence. For example, if the initial value is 0 and an `info` write of
- * 1 is followed by a refused cas from 0 that does not return the current value, the write must have happened.
+ * This is sound only if `seesAbsence` is false for every operation. For example, suppose that the initial value is 0,
+ * and an `info` write of 1 is followed by a refused cas from 0. The write must then have happened, although no
+ * operation saw the value 1.
  *
  * `operations` must be register operations, without any `fail`.
  */

@@ -1,7 +1,7 @@
 /**
- * A set of values with `add`, `remove`, `contains`, and `read` of the whole set. Without removals it is the grow-only
- * set of Jepsen's set tests. An add or a remove may return whether it changed the set (true or false); null reveals
- * nothing.
+ * A set of values with `add`, `remove`, `contains`, and a `read` of the whole set. Without removals, this is the
+ * grow-only set of Jepsen's set tests. An add or a remove may return true or false to report whether it changed the
+ * set. A result of null is legal in either case.
  */
 import type { Operation, Value } from '../history/operation.ts';
 import { abridged, isList, sameValue, showValue, valueKey, type ValueKey } from '../history/value.ts';
@@ -52,7 +52,9 @@ export function membersSeen(operation: Operation): Members {
 
 const seen = new WeakMap<Operation, Members>();
 
-/** An element that a read returned more than once, which is impossible for a set. */
+/**
+ * Returns an element that occurs more than once in a read's result, if there is any. A set can never return duplicates.
+ */
 export function seenTwice(operation: Operation): Value | undefined {
   const { output } = operation;
   if (!isList(output) || output.length === membersSeen(operation).length) return undefined;
@@ -61,8 +63,8 @@ export function seenTwice(operation: Operation): Value | undefined {
 }
 
 /**
- * Whether the element of an add, a remove or a contains was in the set before the operation; undefined if the result
- * does not show it.
+ * Returns whether an add, remove or contains found its element already in the set. Returns undefined if the result does
+ * not reveal that.
  */
 export function presenceSeen(operation: Operation): boolean | undefined {
   const { f, type, output } = operation;
@@ -103,7 +105,7 @@ function read(operation: Operation): Operation {
 
 const functions: ReadonlySet<string> = new Set(['add', 'remove', 'contains']);
 
-/** Reads are read-only, and so is an add or remove that reported no change. */
+/** Whether the operation leaves the set unchanged: a read, a contains, or an add or remove that returned false. */
 function readOnly(operation: Operation): boolean {
   const { f, type, output } = operation;
   return f === 'read' || f === 'contains' || (type === 'ok' && output === false);
@@ -179,11 +181,11 @@ export const setWords: Words = {
 };
 
 /**
- * Lookahead pruning for sets. Without it, a search tries all orders of concurrent operations until a later read rules
- * them out.
+ * Returns the rule that prunes the search for a set. Without it, the search tries all orders of concurrent operations
+ * until a later read rules them out.
  *
- * In a set without removals, each state contains the result of every smaller read and is contained in the result of
- * every larger read. Returns undefined if the history has removals or no reads.
+ * Without removals, a set only grows. Each state must therefore be a superset of every smaller read result, and a
+ * subset of every larger read result. Returns undefined if the history has removals or no reads.
  */
 function setLookahead(
   operations: readonly Operation[],

@@ -1,4 +1,4 @@
-/** The values that an operation observed and tried to write, for operations of every data type. */
+/** Lists the values that an operation observed or tried to write. Works for all data types. */
 import type { Operation, Value } from '../history/operation.ts';
 import { isList } from '../history/value.ts';
 import { microsOf } from './cells.ts';
@@ -34,7 +34,7 @@ const transactionTouches = (operation: Operation, reads: boolean): readonly Touc
   );
 
 /**
- * Splits an observed value into the values that were written: the elements of a list, the value itself, or none for
- * null.
+ * Returns the individual values in a read's result: the elements of a list, nothing for null, and otherwise the value
+ * itself.
  */
 export const elementsOf = (value: Value): readonly Value[] => (isList(value) ? value : value === null ? [] : [value]);

@@ -1,7 +1,7 @@
 /**
- * A queue whose dequeue returns any of its values. An indeterminate dequeue may have taken any of them, so the
- * state is the set of all possible contents (the subset construction of Rabin & Scott 1959). Without such dequeues the
- * set has one element.
+ * A queue whose dequeue may return any queued value. It is unknown which value an indeterminate dequeue removed, so the
+ * state is the set of all possible contents (the subset construction of Rabin & Scott 1959). Without indeterminate
+ * dequeues, that set has a single element.
  */
 import type { Operation, Value } from '../history/operation.ts';
 import { sameValue, showValue, valueKey, type ValueKey } from '../history/value.ts';
@@ -21,7 +21,7 @@ import {
 } from './fifo-queue.ts';
 import { queueOrder } from './queue-order.ts';
 
-/** All possible contents, each sorted. */
+/** Every possible content of the queue. The values within each content are sorted. */
 export type Possibilities = readonly Contents[];
 
 /** `initial` is null or the list of initial values. */
@@ -42,7 +42,10 @@ export const unorderedQueue = (initial: Value): DataType<Possibilities> => ({
   words: queueWords,
 });
 
-/** Indeterminate dequeues matter only if some dequeue found the queue empty. */
+/**
+ * Drops the operations that cannot affect the verdict. Indeterminate dequeues matter only if some dequeue found the
+ * queue empty.
+ */
 function relevant(operations: readonly Operation[]): readonly Operation[] {
   const some = withoutUntaken(operations);
   if (some.some(foundEmpty)) return some;
@@ -84,7 +87,10 @@ function withValue(contents: Contents, value: Value): Contents {
   return contents.toSpliced(low, 0, value);
 }
 
-/** Limit on the work for one indeterminate dequeue (contents × values²), which is a fraction of a second and 100 MB. */
+/**
+ * The work limit for an indeterminate dequeue. Work is the number of possible contents times the square of the queue
+ * length. This limit corresponds to a fraction of a second and about 100 MB.
+ */
 const maxWork = 2 ** 22;
 
 function checkWorkLimit(state: Possibilities): void {
@@ -108,10 +114,12 @@ function distinct(all: readonly Contents[]): Possibilities {
 }
 
 /**
- * Lookahead pruning for unordered queues. Values that no dequeue returned are interchangeable, because the result of an
- * indeterminate dequeue is never observed. If each value is enqueued once, such a dequeue cannot have taken a value
- * that another dequeue returned. Only the possible contents that retain the most returned values are therefore kept;
- * the others are dead ends.
+ * Returns the rules that prune the search for an unordered queue.
+ *
+ * Values that no dequeue returned are interchangeable, because the result of an indeterminate dequeue is never
+ * observed. If each value is enqueued once, an indeterminate dequeue cannot have removed a value that another dequeue
+ * returned. Possible contents that have lost such a value are dead ends, so only the contents with the most returned
+ * values are kept.
  */
 export function unorderedLookahead(
   operations: readonly Operation[],
@@ -133,8 +141,8 @@ export function unorderedLookahead(
   };
   const takeUnreturned = (contents: Contents): Contents => {
     const index = contents.findIndex((value) => !isTaken(value));
-    // If every value in the queue is returned by some other dequeue, removing any of them leads to a dead end, so
-    // simply remove the first.
+    // If other dequeues return every value in the queue, any removal leads to a dead end, so just remove the first
+    // value.
     return contents.toSpliced(Math.max(index, 0), 1);
   };
   return {

@@ -32,8 +32,8 @@ import { withPlainFile } from './plain-file.ts';
 import { withCopy } from './temporary-file.ts';
 
 /**
- * Checks the history at `path`, in any format. The path may also be a folder that contains a history, a pipe, or a gzip
- * file. An explicit time budget includes reading the file; the default budget starts afterward.
+ * Checks the history at `path`, in any format. The path may also name a pipe, a gzip file, or a folder that contains a
+ * history. An explicit time budget includes reading the file; the default budget starts afterward.
  * @throws HistoryError with the line number if the history is malformed. File system errors are passed on.
  */
 export async function checkFile(path: string, options: CheckFileOptions = {}): Promise<FileAnalysis> {
@@ -79,8 +79,8 @@ function validateInitial(model: FileModel, { initial = null }: CheckFileOptions)
 }
 
 /**
- * Checks an invariant while reading the file. If the model is being detected, it checks all invariants at once, because
- * only the last read may show which one applies.
+ * Checks an invariant while reading the file. If no model was specified, all invariants are checked at once, because
+ * the right choice may not be known until the last read.
  */
 async function checkInvariant(
   reading: Reading,
@@ -112,7 +112,8 @@ async function checkInvariant(
 
 async function checkLinearizable(open: () => Reading, task: LargeTask): Promise<Judged> {
   const { options, limit, size } = task;
-  // These data types are stored in columns, without an object per operation, so a larger file may still fit.
+  // Registers and lists are stored in columns, without an object per operation, so a file above the limit may still fit
+  // in memory.
   const mayFit = options.bytesAtOnce === undefined && hasColumns(options.model) && columnsFitInMemory(size);
   const whole =
     size <= limit
@@ -128,11 +129,11 @@ interface Task {
   readonly startedAt: number;
 }
 
-/** Approximate size of an operation's two events in a file. */
+/** The approximate number of bytes that the two events of an operation take in a file. */
 const bytesPerOperation = 200;
 
 interface WholeTask extends Task {
-  /** Maximum number of operations to materialize as heap objects. Default: no limit. */
+  /** The maximum number of operation objects to create. Default: no limit. */
   readonly maxSearched?: number;
 }
 

@@ -1,8 +1,10 @@
 /**
- * Checks the events of a file in the order in which they happened. It assumes at first that the lines are in that
- * order, and rereads and sorts the file only if a line is out of order. If the events have indices, the indices define
- * the order. Timestamps are less reliable, because they may come from different client clocks. A violation in timestamp
- * order is therefore reported only if it also occurs in line order, or if no order at all explains the operations.
+ * Checks the events of a file in the order in which they happened. The lines are first assumed to be in that order. If
+ * a line turns out to be out of order, the file is read again and sorted.
+ *
+ * If the events have indices, the indices define the order. Timestamps are less reliable, because they may come from
+ * different client clocks. A violation in timestamp order is therefore reported only if it also occurs in line order,
+ * or if no order at all explains the operations.
  */
 import { filePieces } from '../formats/history-file.ts';
 import { readHistory, type HistoryReading, type ReadOptions } from '../formats/read-history.ts';
@@ -30,8 +32,11 @@ export interface HistoryCheck<Result> {
   readonly confirmed: (result: Result, other: Result, doubt: Doubt) => Result;
 }
 
+/** Describes how to downgrade verdicts when the order of the events is uncertain. */
 export interface Doubt {
+  /** The explanation to put in each downgraded verdict. */
   readonly detail: string;
+  /** Whether valid verdicts are kept (`believed`) or downgraded to `unknown` (`doubted`). */
   readonly holds: 'believed' | 'doubted';
 }
 
@@ -117,13 +122,15 @@ async function unlessBroken<Result>(judge: () => Promise<Result>): Promise<Resul
   }
 }
 
-/** Time limit in milliseconds: without ordering constraints, a legal order may take long to find. */
+/**
+ * The time limit in milliseconds for a check that treats all operations as concurrent. Such a search can be very slow.
+ */
 const unorderedTimeLimit = 5_000;
 
 const judgeUnordered = <Result>(open: () => Reading, check: HistoryCheck<Result>): Promise<Result> =>
   check.judge(() => withoutOrder(open), unorderedTimeLimit);
 
-/** Makes all operations concurrent, each in its own process. */
+/** Returns the history with all operations made concurrent. Each operation gets its own process. */
 const withoutOrder = (open: () => Reading): Reading => {
   const first = open();
   const { format, independent, torn } = first;

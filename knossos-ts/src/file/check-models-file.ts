@@ -1,6 +1,6 @@
 /**
- * Checks which consistency models the history in a file satisfies. The file is read as a whole, because the keys are
- * not independent for these models.
+ * Checks which consistency models the history in a file satisfies. The file is never partitioned by key, because these
+ * models cannot be checked one key at a time.
  */
 import { checkModels } from '../consistency/check-models.ts';
 import { requestedLevels, requestedModels, type ModelsOptions } from '../consistency/options.ts';
@@ -85,8 +85,8 @@ async function checkPlain(path: string, options: ModelsFileOptions, startedAt: n
 }
 
 /**
- * Reads and checks the events. With `mayStream`, transactions are checked without keeping their events; if that is
- * inconclusive, the file is read again.
+ * Reads and checks the events. If `mayStream` is true, transactions are checked without keeping their events in memory.
+ * If that check is inconclusive, the file is read again and the events are kept.
  */
 async function readAndCheck(
   open: () => Reading,

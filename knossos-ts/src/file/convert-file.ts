@@ -12,8 +12,9 @@ import { orderFile, type OrderedFile, type Reading, inLineOrder } from './ordere
 const chunkLength = 2 ** 16;
 export interface ConvertOptions extends ReadOptions {
   /**
-   * Number of characters to buffer before writing any output. Buffering helps because written output cannot be taken
-   * back, and a line that is out of order usually appears early in the file. Default: 33,554,432.
+   * The number of characters to buffer before writing any output. Default: 33,554,432. Once output has been written, it
+   * is too late to sort the events. A line that is out of order usually appears early, while the output is still
+   * buffered.
    */
   readonly held?: number;
 }

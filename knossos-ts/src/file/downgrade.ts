@@ -1,6 +1,6 @@
 /**
- * Downgrades verdicts to `unknown` if the file does not justify them: the order of its events is uncertain, or the
- * history tests nothing.
+ * Downgrades verdicts to `unknown` if the file does not justify them. That is the case if the order of the events is
+ * uncertain, or if the history could not have revealed a violation.
  */
 import { buildAnalysis } from '../check/summary.ts';
 import { maximal, type ConsistencyModel } from '../consistency/models.ts';
@@ -45,7 +45,7 @@ const unorderedKey = (key: Value): ValueKey =>
   valueKey(isList(key) ? key.map((one) => String(valueKey([one]))).toSorted() : key);
 
 /**
- * Whether linearizability is broken although no weaker model is. Only such a violation depends on the order of events
+ * Whether linearizability is violated although no weaker model is. Only such a violation depends on the order of events
  * across processes.
  */
 export const isBrokenDirectly = (verdict: ModelVerdict | undefined): boolean =>
@@ -86,7 +86,7 @@ export function confirmModels<Models extends ModelsAnalysis>(
 const verdictIn = ({ levels, transactions }: ModelsAnalysis, level: IsolationLevel): LevelVerdict | undefined =>
   levels?.get(level)?.valid ?? transactions?.isolation?.levels.get(level);
 
-/** Whether a level is ruled out, and the proof needs real time. */
+/** Whether the isolation level is violated, and the violation depends on the real-time order. */
 function needsTime(analysis: ModelsAnalysis, level: IsolationLevel): boolean {
   if (!usesRealTime(level) || verdictIn(analysis, level) === true) return false;
   const requested = analysis.levels?.get(level);
@@ -109,7 +109,10 @@ export const confirmLevels = <A extends ModelsAnalysis>(analysis: A, other: Mode
       : needsTime(analysis, level) && verdictIn(other, level) !== false,
   );
 
-/** Replaces the doubted verdicts of isolation levels with `unknown`, and drops their anomalies. */
+/**
+ * Replaces each isolation level's verdict with `unknown` if `isDoubted` returns true, and drops the anomalies of that
+ * level.
+ */
 export function downgradeLevels<A extends ModelsAnalysis>(
   analysis: A,
   detail: string,
@@ -139,7 +142,7 @@ export function downgradeLevels<A extends ModelsAnalysis>(
 
 type Counts = Pick<FileAnalysis, 'operations' | 'succeeded' | 'hasObservation'>;
 
-/** Returns why the history tests nothing, or undefined if it could have shown a violation. */
+/** Returns why the history could not have revealed a violation, or undefined if it could have. */
 export function whyUntested({ operations, succeeded, hasObservation }: Counts): string | undefined {
   if (succeeded === 0)
     return `nothing was checked: ${operations === 0 ? 'the history has no operations' : 'no operation succeeded'}`;
@@ -148,8 +151,8 @@ export function whyUntested({ operations, succeeded, hasObservation }: Counts): 
 }
 
 /**
- * Replaces `true` verdicts with `unknown` if no operation succeeded or none observed the object. Every order is legal
- * then, which says nothing about the store.
+ * Replaces `true` verdicts with `unknown` if no operation succeeded or no operation observed the state. Every order of
+ * such a history is legal, so passing proves nothing about the store.
  */
 export function unlessUntested<A extends Analysis & Counts>(analysis: A): A {
   const why = whyUntested(analysis);

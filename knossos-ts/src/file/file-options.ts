@@ -8,8 +8,8 @@ import type { Analysis } from '../verdict.ts';
 
 export interface FileOptions extends CheckOptions, ReadOptions {
   /**
-   * Maximum number of bytes to hold in memory. A smaller file is read as a whole, a larger one in parts of this size.
-   * Default: one eighth of Node's heap (`--max-old-space-size`); more for registers and lists if there is free memory.
+   * The maximum number of bytes of the file to hold in memory. A larger file is checked in parts of this size. Default:
+   * one eighth of Node's heap (`--max-old-space-size`); more for registers and lists if there is free memory.
    */
   readonly bytesAtOnce?: number;
   /** Folder for the parts of a large file. Default: the system's temporary folder. */
@@ -28,9 +28,9 @@ export interface Detection {
   /** The functions of the history, in the order of their first invocation. */
   readonly functions: readonly string[];
   /**
-   * How well the model fits. `exact`: the model supports all operations. `partial`: the model is only the closest
-   * match. `strict`: the model supports the operations, but requires linearizability of a data type that stores often
-   * make only eventually consistent.
+   * How well the model fits the history. `exact`: the model supports all operations. `partial`: the model is only the
+   * closest match. `strict`: the model supports all operations but requires linearizability, whereas stores often
+   * guarantee only eventual consistency for this data type.
    */
   readonly fit: 'exact' | 'partial' | 'strict';
 }
@@ -38,8 +38,8 @@ export interface Detection {
 /** Properties of a file that affect how its verdict should be interpreted. */
 export interface ReadingFacts {
   /**
-   * The first line that is out of timestamp order, if the events have no indices. The check then uses timestamp order,
-   * and a violation that occurs only in that order is `unknown`.
+   * The first line that is out of timestamp order, if the events have no indices. The events are then checked in
+   * timestamp order. A violation that occurs only in timestamp order is reported as `unknown`.
    */
   readonly disorder?: string;
   /** Set if the file records only the order within each process. */
@@ -65,7 +65,10 @@ export interface FileAnalysis extends ReadingFacts, Analysis {
   readonly succeeded?: number;
   /** Whether any operation observed another process's write. Undefined if unknown. */
   readonly observed?: boolean;
-  /** Whether some operation returned a result that could have been wrong. If not, the verdict is `unknown`. */
+  /**
+   * Whether some operation returned a result that the check can verify, such as a read. If not, the verdict is
+   * `unknown`.
+   */
   readonly hasObservation?: boolean;
   /** Set if updates returned values that the check ignores, such as the previous value. */
   readonly ignoredResults?: {
@@ -80,7 +83,7 @@ export interface FileAnalysis extends ReadingFacts, Analysis {
   readonly readMilliseconds: number;
 }
 
-/** Returns the options with the remaining time as their budget. Infinity leaves the budget unchanged. */
+/** Returns the options with a time budget of `milliseconds`. Infinity leaves the budget unchanged. */
 export const withTime = (options: FileOptions, milliseconds: number): FileOptions =>
   milliseconds === Infinity
     ? options

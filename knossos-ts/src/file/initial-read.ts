@@ -26,7 +26,7 @@ export class InitialReadFinder {
   readonly #writes = new FirstWrites();
   #events = 0;
   #found: { readonly operation: Operation; readonly seen: Touch } | undefined;
-  /** Whether some key was seen to start with the assumed value. */
+  /** Whether some read has confirmed the assumed initial value, which rules out a different value. */
   #isRefuted = false;
 
   constructor(assumed: Value = null) {

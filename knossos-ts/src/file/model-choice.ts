@@ -1,7 +1,7 @@
 /**
- * Chooses the model to check a file against: the specified one, or else a detected one. Detection runs during the
- * check. The check starts with a guess and restarts when an operation rules that guess out, usually within the first
- * few events.
+ * Chooses the model to check a file against. If the user specified no model, the model is detected during the check.
+ * The check starts with a guess and restarts when an operation rules that guess out, usually within the first few
+ * events.
  */
 import { buildAnalysis } from '../check/summary.ts';
 import { partFunction } from '../data-types/cells.ts';
@@ -31,8 +31,8 @@ export class ModelChoice {
   }
 
   /**
-   * Reruns `check` until it gets through the whole history with the right model. This terminates, because the
-   * detector's state only grows and is finite.
+   * Runs `check` with the current model, and restarts it whenever the detected model changes. The loop terminates,
+   * because the detector only accumulates facts, and there are finitely many.
    */
   async settle(check: (model: FileModel) => Promise<Judged>): Promise<Judged> {
     for (;;) {
@@ -46,9 +46,11 @@ export class ModelChoice {
 
   /**
    * Returns a function that a check inside `settle` must call on every event. The function passes the event to the
-   * model detector, and replaces the event's `f` with the name that the data type uses. Invariants do their own
-   * renaming and are all checked at the same time, so the detector need not distinguish a set from a counter before the
-   * final read.
+   * model detector, and throws if the detected model changes. It returns the event with `f` replaced by the name that
+   * the data type uses.
+   *
+   * Invariants are an exception. They rename functions themselves. They are also all checked at once, so a change from
+   * one invariant to another needs no restart.
    */
   watcher(): (event: HistoryEvent) => HistoryEvent {
     const guess = this.model;
@@ -63,7 +65,7 @@ export class ModelChoice {
     };
   }
 
-  /** Adds the model to the analysis, and makes a violation `unknown` if it may be caused by a wrong choice of model. */
+  /** Adds the model to the analysis. A violation becomes `unknown` if a wrong choice of model may have caused it. */
   conclude(analysis: Judged): FileAnalysis {
     const { model } = this;
     const detected = this.#detector.detection;
@@ -91,7 +93,7 @@ export class ModelChoice {
   }
 }
 
-/** Makes each violation `unknown` for which `doubt` returns a reason. */
+/** Downgrades a violation to `unknown` if `doubt` returns a reason for it. */
 function downgradeViolations(analysis: Judged, doubt: (found: Counterexample) => string | undefined): Judged {
   if (analysis.verdict.valid !== false) return analysis;
   const keys = analysis.keys.map((one): KeyVerdict => {
@@ -104,7 +106,7 @@ function downgradeViolations(analysis: Judged, doubt: (found: Counterexample) =>
   return { ...analysis, ...buildAnalysis(keys, analysis.tied, analysis.milliseconds) };
 }
 
-/** Kinds of values, as bits of a set. */
+/** The kinds of values. Each kind is a bit, so a set of kinds fits in a number. */
 const kind = { null: 1, boolean: 2, number: 4, text: 8, emptyText: 16, list: 32, map: 64 } as const;
 const collection = kind.list | kind.map;
 const anyText = kind.text | kind.emptyText;
@@ -121,7 +123,7 @@ interface Usage {
   results: number;
 }
 
-/** The usages in a history, under one model's function names. */
+/** Looks up how a history uses each function, by the function names of a particular model. */
 interface View {
   /** Returns the usage of a function, including its aliases. */
   readonly of: (f: string) => Usage;
@@ -132,8 +134,8 @@ interface View {
 const only = (kinds: number, allowed: number): boolean => (kinds & ~(allowed | kind.null)) === 0;
 
 /**
- * Whether the history fits a register. If reads return only collections but no operation wrote a collection, the object
- * is a set or a bank, not a register.
+ * Whether the history fits a register. If reads return only collections but no operation wrote a collection, the
+ * history belongs to a set or a bank instead.
  */
 function fitsRegister({ of, part }: View): boolean {
   const read = (of('read').results | part('r').results) & ~kind.null;
@@ -142,8 +144,8 @@ function fitsRegister({ of, part }: View): boolean {
 }
 
 /**
- * Whether the history fits a string with appends. If there are no appends, the object is treated as a register instead,
- * unless a get returned the empty string although no put wrote it.
+ * Whether the history fits `append-string`. All values must be strings. There must also be an append, or a get that
+ * returned the empty string although no put wrote it.
  */
 const fitsText = ({ of }: View): boolean =>
   only(of('get').results | of('put').inputs | of('append').inputs, anyText) &&
@@ -165,14 +167,19 @@ const candidates: readonly (readonly [FileModel, (view: View) => boolean])[] = [
   ['set', ({ of }) => (of('remove').inputs | of('contains').inputs) !== 0],
 ];
 
-/** No model has this many functions, so further names are ignored. */
+/** The maximum number of function names to track. No model has nearly this many, so further names are ignored. */
 const maxFunctions = 100;
 
-/** Usages by name. Every event is looked up here, and with so few names a linear search is faster than a map. */
+/**
+ * Records the `Usage` of each function name. There are so few names that a linear search is faster than a map, which
+ * matters because every event needs a lookup.
+ */
 class Usages<Name> {
   readonly all: (Usage & { readonly name: Name })[] = [];
 
-  /** Returns whether the kind of the value is new for this name. */
+  /**
+   * Records an input or a result of the function `name`. Returns true if that kind of value is new for the function.
+   */
   add(name: Name, isResult: boolean, value: Value): boolean {
     const usage = this.#of(name);
     const bit = kindOf(value);
@@ -201,9 +208,9 @@ class Usages<Name> {
 }
 
 /**
- * Detects the model of a history from its function names and the kinds of their values. It chooses the weakest model that
- * fits, because a history does not say what the store guarantees. Registers are the exception: they are checked for
- * linearizability, as in Knossos.
+ * Detects the model of a history from its function names and the kinds of their values. The detector chooses the
+ * weakest model that fits, because a history does not record what the store guarantees. Registers are the exception:
+ * they are checked for linearizability, as in Knossos.
  */
 export class ModelDetector {
   readonly #functions = new Usages<string>();
@@ -215,7 +222,7 @@ export class ModelDetector {
     return (this.#detection ??= this.#detect());
   }
 
-  /** Whether some insert returned whether the key was new. */
+  /** Whether some insert reported in its result if the key was new. */
   get hasInsertResults(): boolean {
     return (this.#view('key-value').of('insert').results & (kind.boolean | kind.map)) !== 0;
   }
@@ -275,14 +282,14 @@ export class ModelDetector {
 
 export interface Detected {
   readonly model: FileModel;
-  /** Whether some insert returned whether the key was new. */
+  /** Whether some insert reported in its result if the key was new. */
   readonly hasInsertResults: boolean;
 }
 
 /**
- * Returns why a violation of a detected model may be a false positive, with advice on enforcing the model, or undefined
- * if the violation is certain. A history does not say what the store guarantees, and objects with different semantics
- * use the same function names.
+ * Returns why a violation of a detected model may be a false positive, or undefined if the violation is certain. The
+ * message also explains how to enforce the model. Detection can be wrong, because a history does not record what the
+ * store guarantees, and different data types use the same function names.
  */
 function detectionDoubt(found: Counterexample, detected: Detected): string | undefined {
   const { model } = detected;
@@ -295,12 +302,12 @@ function detectionDoubt(found: Counterexample, detected: Detected): string | und
 }
 
 /**
- * Returns why a violation by transactions may be a false positive. The store may guarantee any isolation level, so the
- * violation is certain only if it rules out even the weakest level.
+ * Returns why a violation in a transactional history may be a false positive. The store may guarantee only a weak
+ * isolation level, so the violation is certain only if it rules out even the weakest level.
  */
 function levelDoubt({ anomaly, initial }: Counterexample, model: FileModel): string | undefined {
-  // In a history with repeated values, a read of a value that was never written is not reported as a named anomaly. It
-  // can be recognized because the counterexample has `initial` set.
+  // A read of a value that was never written is also a certain violation. If values repeat, that read has no anomaly
+  // name, but its counterexample has `initial` set.
   if (anomaly?.level === 'read-uncommitted' || initial !== undefined) return undefined;
   const what =
     anomaly === undefined
@@ -330,7 +337,10 @@ function otherSemantics(offending: Operation, others: readonly Operation[], dete
   }
 }
 
-/** Some clients invoke a read with a zero value as a placeholder, or copy its result into the invocation. */
+/**
+ * Whether a read has a real argument. Null, 0, the empty string and a copy of the result do not count, because some
+ * clients use them as placeholders.
+ */
 const hasArgument = ({ input, output }: Operation): boolean =>
   input !== null && input !== '' && input !== 0 && !sameValue(input, output);
 

@@ -1,7 +1,7 @@
 /**
- * Measures whether a history was able to reveal a violation. If no operation succeeded, every order is legal. If no
- * process observed a write of another process, almost every order is legal. The scan for such an observation stops at
- * the first one, which usually comes early.
+ * Determines whether a history could have revealed a violation. If no operation succeeded, every order is legal. If no
+ * process observed another process's write, almost every order is legal. Tracking of writes stops as soon as a process
+ * observes another's write, which usually happens early.
  */
 import { partFunction } from '../data-types/cells.ts';
 import { elementsOf, seenBy, writtenBy } from '../data-types/touches.ts';
@@ -32,7 +32,7 @@ export class ObservationTracker {
   constructor(model?: FileModel) {
     this.#model = model;
     this.#results = new ResultTracker(model);
-    // Invariants decide for themselves whether they were tested.
+    // Each invariant determines for itself whether the history tested it.
     if (model !== undefined && isInvariant(model)) this.#observed = undefined;
   }
 
@@ -55,7 +55,8 @@ export class ObservationTracker {
   }
 
   summary(): Observations {
-    // For these types, every read reflects all earlier operations, so any two processes observe each other.
+    // In these models every result depends on all earlier operations, so two processes that succeed have observed each
+    // other.
     const observed =
       this.#model !== undefined && cumulativeModels.has(this.#model) ? this.#successful.size > 1 : this.#observed;
     return { succeeded: this.#succeeded, ...(observed === undefined ? {} : { observed }), ...this.#results.summary() };
@@ -93,7 +94,7 @@ const cumulativeModels: ReadonlySet<FileModel> = new Set(['counter', 'mutex', 'o
 
 const severalWriters = -1;
 
-/** Placeholder positions, which are irrelevant here. */
+/** Placeholder positions for `createOperation`. The tracker never reads them. */
 const noPositions = { called: 0, returned: 0 };
 
 const writeKey = (key: Value, value: Value): ValueKey => valueKey([key, value]);
@@ -103,14 +104,14 @@ const writeKey = (key: Value, value: Value): ValueKey => valueKey([key, value]);
 /** Whether the result of the function reveals nothing more than whether the call took effect. */
 const isBlind = (f: string): boolean =>
   f === 'write' || f === 'put' || f === 'delete' || f === 'append' || f === 'enqueue' || f === 'release';
-/** Whether the function may return state: a count, or whether the set changed. */
+/** Whether the function's result may reveal state, such as the new count or whether a set changed. */
 const isReporting = (f: string): boolean => f === 'add' || f === 'remove';
 /** Whether the function adds to a collection. A read that precedes the first such call cannot reveal a lost element. */
 const isGrowing = (f: string): boolean => f === 'add' || f === 'append' || f === 'enqueue';
 
 /**
- * Determines whether any result in a history could have been wrong, and which results the check ignores. A plain write is
- * legal in every state, so a history of writes passes whatever the store did.
+ * Determines whether a history has any result that the check can verify, and counts the results that the check ignores.
+ * For example, a history of plain writes passes whatever the store did, because a write is legal in every state.
  */
 export class ResultTracker {
   readonly #model: FileModel | undefined;

@@ -1,6 +1,6 @@
 /**
- * Sorts a file whose lines are out of order, by index or else by time. Events are interpreted only after sorting,
- * because a completion depends on its invocation.
+ * Sorts a file whose lines are out of order. Events are sorted by index if they have one, and by time otherwise. They
+ * are interpreted only after sorting, because the meaning of a completion depends on its invocation.
  */
 import { formats } from '../formats/catalogue.ts';
 import { isNoTime } from '../formats/exact-times.ts';
@@ -107,8 +107,8 @@ function interpretEntries(
 }
 
 /**
- * Reorders events with equal timestamps, which may be in any order in the file, so that each process invokes before it
- * completes.
+ * Reorders events with equal timestamps so that each invocation precedes its completion. The file may list such events
+ * in any order.
  */
 function* orderTies(entries: Iterable<Entry>): Generator<Entry> {
   const busy = new Set<number>();
@@ -118,7 +118,7 @@ function* orderTies(entries: Iterable<Entry>): Generator<Entry> {
   let waiting: Entry[] = [];
   for (const entry of entries) {
     if (waiting.length > 0 && waiting[0]?.position !== entry.position) {
-      // No order fits these events. Pass them on, so that `WellFormed` reports the error.
+      // No order of the waiting events is well-formed. Pass them on, so that `WellFormed` reports the error.
       yield* waiting;
       waiting = [];
     }
@@ -230,17 +230,22 @@ function* readRun(run: Spill): Generator<Entry> {
   }
 }
 
+/** The range of positions and times that the events of a process cover. */
 interface Span {
-  /** Positions of the first and last event, from 0. */
+  /** The position of the first event, counting from 0. */
   readonly first: number;
+  /** The position of the last event. */
   last: number;
+  /** The earliest timestamp. */
   from: number;
+  /** The latest timestamp. */
   to: number;
 }
 
 /**
  * Detects a file that concatenates the logs of several clients. Such a file consists of blocks of lines that share no
- * process, and some block starts before an earlier one ends. Its line order says nothing about the order of events.
+ * process, and some block has a timestamp earlier than the end of a previous block. The line order of such a file does
+ * not reflect the order of the events.
  */
 export class ConcatenationDetector {
   readonly #spans = new Map<number, Span>();

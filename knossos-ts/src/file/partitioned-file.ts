@@ -1,6 +1,7 @@
 /**
- * Partitions a file that is larger than memory by key, and checks it part by part. One pass suffices unless an
- * operation uses several keys. In that case the first pass finds the key groups, and a second pass partitions.
+ * Partitions a file that is larger than memory by key, and checks it part by part. One pass is enough unless an
+ * operation uses several keys. In that case the first pass finds the groups of connected keys, and a second pass writes
+ * the partitions.
  */
 import { StreamCheck } from '../check/check.ts';
 import { unreadableWithoutKey } from '../check/interpret-operations.ts';
@@ -29,8 +30,8 @@ export interface PartitionedFile extends Disposable {
   readonly seen: ObservationTracker;
   readonly parts: readonly FilePart[];
   /**
-   * Returns the events of a part. A nemesis event marks either a history without real time or a point where time went
-   * backward.
+   * Returns the events of a part. Any nemesis event among them is a marker. It means either that the history has no
+   * real-time order, or that the timestamps jumped backward at that point.
    */
   readonly events: (part: FilePart) => Iterable<HistoryEvent>;
   /** Number of events that share a timestamp with another. */
@@ -92,9 +93,11 @@ export async function partitionByKey(
 }
 
 /**
- * Writes each event to the temporary file of its key. If two events of one key have equal timestamps, they are also
- * tied in the whole history, unless the timestamps jumped backward somewhere between them. To preserve that
- * information, each file gets a marker before its first event after such a jump.
+ * Writes each event to the temporary file of its key.
+ *
+ * Two events with equal timestamps count as concurrent, unless the timestamps jumped backward somewhere between them.
+ * The jump may have occurred on a key in another file. Each file therefore gets a marker before its first event after a
+ * jump.
  */
 class Partitioner {
   readonly #groups: KeyGroups;
@@ -102,11 +105,9 @@ class Partitioner {
   readonly #open = new Map<number, Group>();
   #lastTime = Number.NaN;
   #isTie = false;
-  /**
-   * The number of times that the timestamps have jumped backward: the total so far, and for each bucket the total at
-   * the time of its last marker.
-   */
+  /** The number of times that the timestamps have jumped backward so far. */
   #setbacks = 0;
+  /** For each bucket, the value of `#setbacks` when its last marker was written. */
   readonly #markedSetbacks: Uint32Array;
   tied = 0;
 
@@ -197,7 +198,10 @@ interface PartCheckOptions {
   readonly limit: number;
 }
 
-/** Maximum size of a single key, as a multiple of the memory limit. By default, that is half of Node's heap. */
+/**
+ * The maximum size of a single key's events, as a multiple of the memory limit. With the default limit, this is half of
+ * Node's heap.
+ */
 const maxKeySize = 4;
 
 /**
@@ -263,7 +267,7 @@ async function checkPart(
 export interface Group {
   /** Index of the temporary file that holds the group's events. */
   readonly bucket: number;
-  /** Size of those events in bytes. */
+  /** The size of the group's events in bytes. */
   length: number;
   operations: number;
   /** The index of the group's first event. */
@@ -279,7 +283,7 @@ export class KeyGroups {
   readonly #groups = new Map<ValueKey, Group>();
   /** Whether some operation uses several keys. */
   hasTies = false;
-  /** Whether some operation may have changed any object. */
+  /** Whether some operation may have changed any key. If so, all keys form a single group. */
   #isWhole = false;
 
   /** Groups are distributed round-robin over `buckets` files. */
@@ -293,7 +297,7 @@ export class KeyGroups {
     return [...this.#groups.values()];
   }
 
-  /** Returns the group of an invocation, and creates it for the first event of a key. */
+  /** Returns the group that an invocation belongs to, creating the group if necessary. */
   of(event: HistoryEvent): Group {
     const name = this.#groupKey(event);
     const known = this.#groups.get(name);

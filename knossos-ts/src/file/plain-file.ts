@@ -70,7 +70,10 @@ async function inFolder<T>(file: string, work: (file: string) => Promise<T>): Pr
   }
 }
 
-/** Standard input may be a socket, which cannot be opened by its path. */
+/**
+ * Returns the file descriptor in a path such as `/dev/fd/3`, or 0 (standard input) for other paths. A socket can be
+ * opened only by its descriptor.
+ */
 const parseDescriptor = (path: string): number => Number(/\/fd\/(\d+)$/.exec(path)?.[1] ?? 0);
 
 /**
@@ -81,7 +84,7 @@ const maxExpansion = 250;
 /** Decompressed size in bytes that is always allowed, because a small file of repeated lines is harmless. */
 const alwaysAllowed = 2 ** 26;
 
-/** Whether the file starts with the gzip magic number. Its name is irrelevant. */
+/** Whether the file starts with the gzip magic number. The file name is ignored. */
 function isGzip(path: string): boolean {
   const file = openSync(path, 'r');
   try {

@@ -75,7 +75,10 @@ export const heapLimit = (): number => getHeapStatistics().heap_size_limit;
 
 const usedHeap = (): number => getHeapStatistics().used_heap_size;
 
-/** Estimated off-heap memory for a register history: bytes per byte of the file, plus a fixed overhead. */
+/**
+ * Estimates the off-heap memory for a register history: `perByte` bytes for each byte of the file, plus `overhead`
+ * bytes.
+ */
 const [perByte, overhead] = [0.55, 100 * 2 ** 20];
 
 /** Whether the columns for a file of `size` bytes fit in half of the free memory. */

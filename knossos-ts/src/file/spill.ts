@@ -1,6 +1,6 @@
 /**
- * Stores parts of a history in temporary files, each of which holds some keys and fits into memory. Disposing of the
- * spill deletes the files.
+ * Stores parts of a history in temporary files. Each file holds some of the keys and fits in memory. Disposing of a
+ * `Spill` deletes its files.
  */
 import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,7 +17,10 @@ const pageBytes = 2 ** 16;
 interface Bucket {
   readonly path: string;
   readonly file: number;
-  /** A buffer rather than strings, because millions of short-lived strings would slow down the garbage collector. */
+  /**
+   * The output that has not been written yet. It is kept in a buffer, because millions of short-lived strings would
+   * slow down the garbage collector.
+   */
   page: Buffer;
   used: number;
 }
@@ -35,7 +38,7 @@ export class Spill implements Disposable {
     }
   }
 
-  /** Returns the number of bytes written. */
+  /** Appends an event to the file with this number. Returns the number of bytes written. */
   write(number: number, event: HistoryEvent): number {
     return this.writeLine(number, formatPlainLine(event));
   }

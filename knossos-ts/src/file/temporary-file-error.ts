@@ -1,6 +1,6 @@
 /**
- * Reports failures to write temporary files, such as a full disk, a missing folder or a denied permission. These say
- * nothing about the history, so each message names the folder and the fix.
+ * Reports failures to write temporary files, such as a full disk, a missing folder or a denied permission. These
+ * failures are not caused by the history, so each message names the folder and the fix.
  */
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -56,8 +56,8 @@ export async function withTemporaryFiles<T>(
 }
 
 /**
- * Whether the error concerns a temporary file. A failed write always does, because no other files are written. An error
- * about a missing file needs a closer look at its path, because the history file can be in the same parent folder.
+ * Whether the error concerns a temporary file. A failed write always does, because no other files are written. For
+ * other errors the path must be checked, because the history file can be in the same parent folder.
  */
 function concernsTemporaryFile(error: unknown, parent: string): error is NodeJS.ErrnoException {
   if (!(error instanceof Error)) return false;
@@ -66,5 +66,5 @@ function concernsTemporaryFile(error: unknown, parent: string): error is NodeJS.
   return path === undefined ? syscall === 'write' : path === parent || path.startsWith(join(parent, temporaryPrefix));
 }
 
-/** Prefix of the names of temporary folders. The parent folder may also contain a history. */
+/** The name prefix of temporary folders. It distinguishes them from a history in the same parent folder. */
 export const temporaryPrefix = 'knossos-temporary-';

@@ -1,20 +1,20 @@
 /**
- * Growable typed arrays for the columns of a history, and their allocation.
+ * Growable typed arrays that store a history in columns, with one array per field.
  *
- * Large columns are allocated in shared memory, although no other thread uses them. The reason is that ordinary
- * off-heap allocations trigger the garbage collector, which would then traverse all events of the history. That takes
- * several seconds for ten million operations and frees nothing. Shared memory does not trigger the collector. The
- * drawback is that the columns of repeated checks would accumulate, so `notifyCollector` triggers a collection between
- * checks.
+ * Large columns are allocated in shared memory, although no other thread uses them. An ordinary off-heap allocation
+ * would trigger the garbage collector, which would then traverse all events of the history. For ten million operations,
+ * that takes several seconds and frees nothing. Shared memory does not trigger the collector. The drawback is that the
+ * columns of repeated checks would accumulate, so `notifyCollector` triggers a collection between checks.
  */
 
 const large = 2 ** 16;
 
 /**
- * A collection traverses the whole heap, so it is triggered only once the allocated shared memory exceeds two
- * thresholds: a fixed number of bytes, and a multiple of the used heap.
+ * A collection traverses the whole heap, so it is triggered only after this many bytes of shared memory have been
+ * allocated.
  */
 const minBytesToCollect = 2 ** 26;
+/** The allocated shared memory must also be at least this multiple of the used heap. */
 const minHeapRatioToCollect = 2;
 /** Size in bytes of the allocation that triggers the collector. */
 const triggerBytes = 2 ** 26;
@@ -30,15 +30,18 @@ function shared(bytes: number): SharedArrayBuffer {
 export function notifyCollector(): void {
   if (allocated < minBytesToCollect || allocated < minHeapRatioToCollect * process.memoryUsage().heapUsed) return;
   allocated = 0;
-  // This buffer is never written, so it uses no physical memory, but it counts toward the collector's trigger.
+  // Allocating this buffer triggers a collection. The buffer is never written, so it uses no physical memory.
   void new ArrayBuffer(triggerBytes);
 }
 
 const growth = 8;
-/** The minimum capacity to which a large column grows. It is enough for the operations of most histories. */
+/** The minimum capacity to which a large column grows. Most histories have fewer operations than this. */
 const minLargeCapacity = 2 ** 22;
 
-/** Returns the next capacity of a full column. Large steps avoid copying, and untouched memory costs nothing. */
+/**
+ * Returns the next capacity of a full column. Columns grow in large steps to avoid copying; unused capacity takes no
+ * physical memory.
+ */
 export const nextCapacity = (length: number): number =>
   Math.max(length * growth, length < large ? 0 : minLargeCapacity);
 

@@ -1,8 +1,8 @@
 /**
- * Stores a history in columns. For each operation, in invocation order, it records the positions of its two events and
- * its key as a small integer. If the events are given as an array, their other fields are read from that array. If they
- * are streamed, the relevant fields are copied into columns too. `Operation` objects are created on demand, since very
- * few operations are ever displayed.
+ * Stores a history in columns. Operations are numbered in invocation order. For each operation, the columns hold the
+ * positions of its two events and the number of its key. If the events are given as an array, the other fields are read
+ * from that array. If the events are streamed, those fields are copied into columns too. `Operation` objects are
+ * created on demand, since very few operations are ever displayed.
  *
  * Invocations are paired with completions by Jepsen's rules: a process has at most one operation in progress, and never
  * acts again after an `info`, because that operation may still be running.
@@ -16,11 +16,9 @@ import { KeyColumn } from './key-column.ts';
 import { createOperation, PackedOperations, type OperationValues } from './packed-operations.ts';
 import { TimeTies, type TieRule } from './time-ties.ts';
 
-/**
- * The states of a process that has no operation in progress. An `idle` process may invoke another operation, and a
- * `retired` process may not.
- */
+/** The state of a process whose last operation ended in `info`. Such a process must not invoke another operation. */
 const retired = -2;
+/** The state of a process that has no operation in progress and may invoke the next. */
 const idle = -1;
 
 /** How the times of events are interpreted. */
@@ -34,7 +32,7 @@ export interface Timing {
 export interface OperationReader {
   /** Called for each invocation. Operations are numbered by invocation, from 0. */
   invoked(f: string, input: Value, event: HistoryEvent): void;
-  /** Not called for operations that never complete. */
+  /** Called for each completion. Some operations never complete. */
   completed(operation: number, f: string, type: Operation['type'], output: Value): void;
   /**
    * Whether the reader itself stores the values of operations with function `f`. If so, the columns do not store a
@@ -56,7 +54,7 @@ export class EventColumns {
   /** The position of each operation's completion, or -1 if it has none. */
   readonly #returned: IntColumn;
   readonly #reader: OperationReader | undefined;
-  /** The operation in progress of each process, or `idle` or `retired`. */
+  /** For each process, the number of its operation in progress, or `idle` or `retired`. */
   readonly #processes = new IntTable(256);
   readonly #largeProcesses = new Map<number, number>();
   #timing: Timing;
@@ -126,7 +124,7 @@ export class EventColumns {
     return (this.#ends ??= this.#ties.widened(this.#returned.all, this.#read));
   }
 
-  /** Whether this function was invoked. */
+  /** Whether any operation has the function `f`. */
   has(f: string): boolean {
     return this.#packed?.hasFunction(f) ?? this.called.some((position) => this.#events[position]?.f === f);
   }
@@ -241,8 +239,8 @@ export class EventColumns {
   }
 
   /**
-   * Returns a 32-bit number for a process. A process id that is a non-negative 31-bit integer is its own number. Other
-   * ids are numbered from -1 downward.
+   * Returns a 32-bit number for a process. Integer ids from 0 to 2^31 - 1 are used unchanged. Other ids are numbered
+   * from -1 downward.
    */
   #number(process: number): number {
     if ((process | 0) === process && process >= 0) return process;

@@ -1,7 +1,7 @@
 /**
- * A map from 32-bit integers to 32-bit integers that allocates no objects. Adjacent keys share a block of values, and
- * blocks are found by hashing with open addressing. Sequential keys, such as most processes and written values,
- * therefore take six bytes each and are cache-friendly, and regular key patterns do not create long clusters.
+ * A map from 32-bit integers to 32-bit integers that allocates no objects. The values of adjacent keys are stored
+ * together in a block, and an open-addressing hash table locates the blocks. Most process ids and written values are
+ * sequential. Such keys take six bytes each, are cache-friendly, and do not form long clusters in the hash table.
  */
 import { cellsOf, nextCapacity, larger } from './columns.ts';
 
@@ -16,9 +16,9 @@ export class IntTable {
    * number 0 marks a free slot.
    */
   #slots: Int32Array;
-  /** The backing array of `#slots`. */
+  /** The allocated array, of which `#slots` may use only a prefix. `clear` reuses this array. */
   #backing: Int32Array;
-  /** The values by block and key; `none` if there is no value. */
+  /** The blocks of values, stored one after another. A key without a value has `none`. */
   #values: Int32Array;
   #mask: number;
   /** The shift that reduces a hash to a slot index. */
@@ -53,8 +53,8 @@ export class IntTable {
   }
 
   /**
-   * Returns the number of a key. Keys are numbered from 0 in the order in which they first occur. Do not combine it
-   * with `set`.
+   * Returns the number of a key. Keys are numbered from 0 in the order in which they first occur. Do not use this
+   * method and `set` on the same table.
    */
   numberOf(key: number): number {
     const cell = this.#cell(key);
@@ -79,14 +79,14 @@ export class IntTable {
     this.#size = 0;
   }
 
-  /** Returns the cell of a key's value, and creates its block if necessary. */
+  /** Returns the index of a key's value in `#values`, and creates the key's block if necessary. */
   #cell(key: number): number {
     const slot = this.#findSlot(key >> bits) * 2;
     const block = this.#slots[slot + 1] as number;
     return (block === 0 ? this.#addBlock(slot, key >> bits) : (block - 1) * perBlock) + (key & within);
   }
 
-  /** Creates a block and returns the cell of its first value. */
+  /** Creates a block, and returns the index in `#values` at which the block starts. */
   #addBlock(slot: number, keys: number): number {
     const first = this.#blocks * perBlock;
     if (first + perBlock > this.#values.length) this.#values = larger(this.#values, nextCapacity(this.#values.length));

@@ -10,9 +10,9 @@ import { ValueCodes } from './value-codes.ts';
  */
 export interface Partition {
   readonly starts: Int32Array;
-  /** Undefined if there is only one key, whose members are all operations. */
+  /** Undefined if there is only one key. All operations then belong to that key. */
   readonly members: Int32Array | undefined;
-  /** The index of each operation in `members`. Empty if there is only one key, or if it was not requested. */
+  /** The index of each operation in `members`. Empty if there is only one key, or if `withIndices` was false. */
   readonly indices: Int32Array;
 }
 
@@ -50,7 +50,7 @@ export class KeyColumn {
     return number === none ? undefined : number;
   }
 
-  /** Groups the operations by a counting sort: two passes over small integers. */
+  /** Groups the operations by key, using a counting sort. */
   partition(withIndices: boolean = true): Partition {
     const { cells: numbers, length } = this.#numbers;
     const starts = new Int32Array(this.keys.length + 1);

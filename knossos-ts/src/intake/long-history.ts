@@ -11,7 +11,7 @@ const histories = new WeakMap<object, LongHistory>();
 /** Returns the long history behind a lazy array of events or operations, or undefined for an ordinary array. */
 export const longHistoryOf = (array: object): LongHistory | undefined => histories.get(array);
 
-/** Random access creates events in blocks of this size. */
+/** The number of events in a block. Accessing an event by index creates all events of its block. */
 const perBlock = 1_024;
 
 export class LongHistory {
@@ -57,7 +57,7 @@ export class LongHistory {
     return this.#register(lazyArray(length, at, () => this.#between(0, length)));
   }
 
-  /** The operations in invocation order. This and the members below require a complete history. */
+  /** The operations in invocation order. Use this and the members below only after the last event has been added. */
   get operations(): readonly Operation[] {
     const columns = this.#columns;
     const all = function* all(): Generator<Operation> {
@@ -75,9 +75,7 @@ export class LongHistory {
     return this.#packed.hasFunction(f);
   }
 
-  /**
-   * Builds an index of the operations by key. It takes four bytes per operation, so do not keep it longer than needed.
-   */
+  /** Builds an index of the operations by key. The index takes four bytes per operation, so release it when done. */
   grouped(): GroupedOperations {
     return new GroupedOperations(this.#columns, this.#packed);
   }
@@ -95,7 +93,7 @@ export class LongHistory {
     return this.#packed.completion(number, this.#columns.keys.keyOf(number), position);
   }
 
-  /** Yields the events from position `from`, which must start a block, up to but excluding `to`. */
+  /** Yields the events from position `from` up to but excluding `to`. `from` must be the start of a block. */
   *#between(from: number, to: number): Generator<HistoryEvent> {
     const { called, returned } = this.#columns;
     /** The operations in progress, by the position of their completion. */
@@ -166,7 +164,8 @@ export class GroupedOperations {
   eventsOf(from: number, to: number): readonly HistoryEvent[] {
     const members = this.#between(from, to);
     const { called, returned, keys } = this.#columns;
-    // Each sort key is position * range + 2 * member index, plus 1 for a completion.
+    // Encode each event as a single number that sorts by position: position * range + 2 * member index, plus 1 for a
+    // completion.
     const range = 2 * members.length;
     const order = new Float64Array(range);
     let count = 0;

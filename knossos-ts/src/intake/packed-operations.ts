@@ -8,8 +8,9 @@ import { isList } from '../history/value.ts';
 import { FloatColumn, IntColumn, NarrowColumn } from './columns.ts';
 
 /**
- * Values are stored as codes, chosen so that common values have small codes. A non-negative integer below this limit is
- * its own code. Even negative codes refer to pairs of such integers, and odd negative codes to all other values.
+ * Values are stored as integer codes, and common values get small codes. A non-negative integer below this limit is its
+ * own code. An even negative code refers to a pair of such integers in `#pairs`. An odd negative code refers to any
+ * other value, in `#others`.
  */
 const limit = 2 ** 30;
 
@@ -19,7 +20,7 @@ const other = -1;
 /** The most common cas results. */
 const resultsOfCas: readonly Value[] = [{ swapped: true }, { swapped: false }];
 
-/** The completion types. `#types` stores an index into this list in the lowest two bits of each entry. */
+/** The event types. The lowest two bits of each entry in `#types` are an index into this list. */
 const types = ['invoke', 'ok', 'fail', 'info'] as const;
 
 export interface OperationValues {
@@ -30,8 +31,8 @@ export interface OperationValues {
 
 export class PackedOperations {
   /**
-   * The difference between an event's index and its position. It rarely changes, so only the changes are stored, each
-   * with the first position to which it applies.
+   * The offsets between event indices and positions. The offset rarely changes, so each entry records a new offset and
+   * the first position to which it applies.
    */
   readonly #offsets: { readonly from: number; readonly offset: number }[] = [];
   readonly #processes = new NarrowColumn();
@@ -47,16 +48,17 @@ export class PackedOperations {
   readonly #outputs = new NarrowColumn();
   readonly #invokedAt = new FloatColumn();
   /**
-   * The duration of each operation in nanoseconds, as an unsigned 32-bit integer, or `other` if that would be inexact.
+   * The duration of each operation in nanoseconds, as an unsigned 32-bit integer. A duration that cannot be stored
+   * exactly is marked as `other`.
    */
   readonly #durations = new IntColumn();
-  /** The times of completions whose duration is `other`. */
+  /** The completion times of the operations whose duration is marked as `other`. */
   readonly #otherEnds = new Map<number, number>();
   #offset = 0;
   readonly #pairs = new IntColumn();
   /**
-   * The values that are neither small integers nor pairs of them. The most common ones come first, so that they get
-   * small codes.
+   * The values that are neither small integers nor pairs of small integers. The most common values come first, so that
+   * they get small codes.
    */
   readonly #others: Value[] = [null, ...resultsOfCas];
   readonly #keepsEvents: boolean;
@@ -151,7 +153,7 @@ export class PackedOperations {
     const [index, process, type] = [this.indexAt(position), this.#processOf(number), this.#typeOf(number)];
     const time = this.#endOf(number);
     const value = this.#outputOf(number);
-    // Spreading the common fields would take five times as long.
+    // Each variant is written out, because object spread would take five times as long.
     if (error === undefined)
       return node === undefined
         ? { index, time, process, type, f, key, value }
@@ -240,8 +242,8 @@ interface Kind {
 const maxLinearSearch = 4;
 
 /**
- * Numbers the kinds of operation. A kind is a combination of function, node and error, which many operations have in
- * common. One column of kind numbers replaces three references per operation.
+ * Assigns a number to each kind of operation. A kind is a combination of function, nodes and error, and many operations
+ * share the same kind. Each operation then stores a single number instead of several references.
  */
 class KindTable {
   readonly #kinds: Kind[] = [];
@@ -311,8 +313,8 @@ export function createOperation(
 }
 
 /**
- * Returns the operation with its node set. It copies each field explicitly, because object spread used to dominate the
- * time for checking small histories.
+ * Returns the operation with its node set. Each field is copied explicitly, because object spread would dominate the
+ * time to check a small history.
  */
 function withNode(node: string | undefined, operation: Omit<Operation, 'node'>): Operation {
   if (node === undefined) return operation;

@@ -12,7 +12,7 @@ import { cellsOf, IntColumn } from './columns.ts';
 export type TieRule = 'concurrent' | 'ordered';
 
 export class TimeTies {
-  /** The positions of the first and last event of each tie, alternating. */
+  /** The first and last position of each tie, stored as consecutive pairs. */
   readonly #bounds = new IntColumn(16);
   /** Number of events that share their time with another. */
   events = 0;

@@ -1,6 +1,6 @@
 /**
  * Encodes values as 32-bit integers, so that they fit in columns. Most values in a test are small integers, which are
- * their own codes. All others are numbered from 2^30 in order of first occurrence.
+ * their own codes. Other values get codes from 2^30 upward, in order of first occurrence.
  */
 import type { Value } from '../history/operation.ts';
 import { valueKey, type ValueKey } from '../history/value.ts';
