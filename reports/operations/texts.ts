@@ -11,7 +11,7 @@ const placeholder = '\0';
 /** Matches numbers that survive parsing and printing unchanged, and whose differences are safe integers. */
 const number = /(?<!\d)(?:0|[1-9]\d{0,14})(?!\d)/g;
 
-/** Writes the strings to `integers` and returns their templates. `topics` has one entry per string. */
+/** Encodes each string into `integers` as a template index and numbers. Returns the distinct templates. `topics` has one entry per string. */
 export function writeTexts(
   texts: readonly string[],
   topics: ArrayLike<number>,

@@ -12,7 +12,7 @@ const maxRuns = 30;
 const maxExpanded = 12;
 const maxPlans = 200;
 
-/** Returns the rows of each plan that ran more than once, oldest first. Plans are in the order of `first`. */
+/** Returns the rows of each plan that ran more than once, oldest to newest. The argument `first` orders the plans. */
 function planHistories({ commands }: Listing, first: readonly ListedRow[]): readonly (readonly ListedRow[])[] {
   const lines = new Map<string, ListedRow[]>(first.map(({ change }) => [change.line, []]));
   for (const { rows } of commands) {

@@ -75,7 +75,7 @@ export function presenceSeen(operation: Operation): boolean | undefined {
 
 /**
  * Returns a function that normalizes results. A null input counts as an element only if some read returned null as a
- * member of the set. Otherwise the program that recorded the history probably omitted a zero, and the function throws.
+ * member of the set. Otherwise the function throws: the element was probably 0, and the recorder omitted it.
  */
 function reader(history: readonly Operation[]): (operation: Operation) => Operation {
   const rename = renamer(vocabularies.set);

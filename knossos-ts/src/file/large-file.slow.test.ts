@@ -34,7 +34,7 @@ function fileOf(name: string, operations: number, valueAt: (number: number) => u
   return path;
 }
 
-/** Checks the file with a 128 MB heap, where files of up to 22 MB are always read as a whole. */
+/** Checks the file with a 128 MB heap. At that size, files of up to 22 MB are never split. */
 async function check(path: string): Promise<{ readonly valid: unknown; readonly parts: number }> {
   const script = `
     const { checkFile } = await import(${JSON.stringify(library)});

@@ -27,7 +27,7 @@ export interface SkewedClock {
   skew(fault: FaultId, skew: ClockSkew | null): Promise<void>;
   /** The machine's wall clock, in milliseconds since 1970. */
   clock(): Promise<number>;
-  /** Returns how many milliseconds a helper process that uses the node's clock file is ahead of the machine. */
+  /** Returns the node's clock offset in milliseconds, as measured by a process that uses its clock file. */
   ahead(): Promise<number>;
 }
 

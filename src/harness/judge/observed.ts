@@ -54,7 +54,7 @@ const successFields: ReadonlyMap<string, string> = new Map([
   ['txn', 'committed'],
 ]);
 
-/** Whether the store rejected the operation because of its current value, as in a failed cas. */
+/** Whether the store rejected the operation because of the key's current value, as in a failed cas. */
 export function isRefused({ f, type, output }: Pick<OperationData, 'f' | 'type' | 'output'>): boolean {
   if (type !== 'ok') return false;
   if (f === 'acquire' || f === 'release') return output === false;

@@ -52,7 +52,7 @@ test.each(dataTypeNames)(
         refuted++;
       }
     }
-    // The possible states at the start of a window can only be listed if mutators overwrite.
+    // Expect refutations only if updates overwrite the state. Otherwise, a window's initial states cannot be listed.
     expect(refuted).toBeGreaterThan(dataTypes[name](null).overwrites === true ? runs / 100 : -1);
   },
 );
