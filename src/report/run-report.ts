@@ -4,6 +4,8 @@
  */
 import type { Counterexample, Edge, Operation, TransactionEdge } from 'knossos-ts';
 import type { Incident, RoleChange } from './incident.ts';
+import type { MessageTrace } from './message-trace.ts';
+import type { Shrinkage } from './shrinkage.ts';
 
 export interface RunReport {
   readonly schema: 1;
@@ -26,6 +28,10 @@ export interface RunReport {
   readonly outcome: RunOutcome;
   /** The failures of the run: violated claims first, then by time. Missing in older reports. */
   readonly incidents?: readonly Incident[];
+  /** The messages that led to the first incident. Set only for simulated failures that were saved. */
+  readonly messageTrace?: MessageTrace;
+  /** Set if this run is the result of shrinking another run. */
+  readonly shrunk?: Shrinkage;
   /** The role changes of all nodes, sorted by time. Missing in older reports. */
   readonly roles?: readonly RoleChange[];
   /** All checked models, claimed or not, strongest first. */

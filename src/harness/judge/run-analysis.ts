@@ -108,6 +108,7 @@ export async function analyze(
     command: repeatCommand(test, recording.program, recording.customResultsFolder),
     outcome: judge({ ...describeSubject(test), models, findings, coverage, notes, decidable, unclaimed }),
     ...(await findIncidents({ ...found, readLogs, likelyCause, dataType: keyType(test.workload) })),
+    ...(plan.shrunk === undefined ? {} : { shrunk: plan.shrunk }),
     models: models.map((model) => ({ ...model, counterexamples: model.counterexamples.slice(0, maxCounterexamples) })),
     ...(limits.onlyClaims === true ? {} : measureConsistency(recording, models, operations, limits)),
     ...(replicas === null ? {} : { convergence: replicas.report }),

@@ -10,6 +10,7 @@ import type { ScriptedFault } from '../../nemesis/scripted-scheduler.ts';
 import type { NemesisSelection } from '../../nemesis/selection.ts';
 import type { SystemOptions } from '../../protocol/protocol.ts';
 import { plainClaim, type AnyConsistencyModel, type Bug, type Claim, type System } from '../../protocol/system.ts';
+import type { Shrinkage } from '../../report/shrinkage.ts';
 import { type PlannedNetwork, maxRoundTrip } from './network.ts';
 
 /** A user's file that defines parts of the run. */
@@ -72,6 +73,8 @@ export interface RunPlan {
   readonly stopsEarly?: boolean | undefined;
   /** `--claim`: if set, the history is checked against this model instead of the system's claims. */
   readonly promise?: AnyConsistencyModel | undefined;
+  /** Set if this run is the result of shrinking another run. */
+  readonly shrunk?: Shrinkage | undefined;
 }
 
 export interface PlannedSchedule {

@@ -7,6 +7,7 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Duration } from '../../core/time.ts';
 import { anyConsistencyModels } from '../../protocol/system.ts';
 import type { RunReport } from '../../report/run-report.ts';
+import type { Shrinkage } from '../../report/shrinkage.ts';
 import { storedOptions } from '../../core/aliases.ts';
 import type { PlannedNetwork } from '../plan/network.ts';
 import type { RunPlan, Source } from '../plan/plan.ts';
@@ -65,6 +66,31 @@ const sourceSchema = v.object({
 const nodeLimits = v.object({ memory: v.nullable(number), cpus: v.nullable(number) });
 const cluster = v.object({ nodes: v.string(), faults: v.nullable(v.string()) });
 
+const runSize = v.object({
+  faults: count(0),
+  disturbances: count(0),
+  operations: count(0),
+  clients: count(0),
+  nodes: count(1),
+  seconds: number,
+});
+const message = { from: v.string(), to: v.string(), type: v.string(), at: number };
+const shrinkage: v.GenericSchema<unknown, Shrinkage> = v.object({
+  from: v.nullable(v.string()),
+  seed: v.exactOptional(count(0)),
+  before: runSize,
+  after: runSize,
+  isComplete: v.boolean(),
+  neededFaults: v.array(count(1)),
+  neededDisturbances: v.array(
+    v.variant('kind', [
+      v.object({ kind: v.literal('clock-offset'), node: v.string(), by: number }),
+      v.object({ kind: v.literal('lost'), ...message }),
+      v.object({ kind: v.picklist(['delayed', 'duplicated', 'replayed']), delay: number, ...message }),
+    ]),
+  ),
+});
+
 const schema: v.GenericSchema<unknown, PlanFile> = v.object({
   schema: v.literal(1),
   startedAt: v.string(),
@@ -97,6 +123,7 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
     liveness: v.optional(v.boolean(), false),
     stopsEarly: v.optional(v.boolean()),
     promise: v.optional(v.picklist(anyConsistencyModels)),
+    shrunk: v.optional(shrinkage),
   }),
 });
 

@@ -1,0 +1,54 @@
+/**
+ * The messages that led to a simulated failure, and an account of them in prose. The HTML report draws both. Times are
+ * in nanoseconds since the start of the run.
+ */
+import type { Interval } from './incident.ts';
+
+export interface MessageTrace {
+  /** The period that the trace covers. For a shrunk run this is usually the whole run. */
+  readonly window: Interval;
+  /** Sorted by `sentAt`. */
+  readonly messages: readonly TracedMessage[];
+  /** The number of messages in the window that were left out to limit the size of the report. */
+  readonly leftOut: number;
+  /** At most 15 sentences, in time order. */
+  readonly story: readonly StorySentence[];
+}
+
+/** One copy of a message. A duplicated message appears once per copy. */
+export interface TracedMessage {
+  /** Unique within the trace. */
+  readonly id: number;
+  /** A node such as `n1`, the client of a process such as `c3`, or an operator such as `members-1`. */
+  readonly from: string;
+  readonly to: string;
+  readonly type: string;
+  /** The message as JSON, truncated if it is very long. */
+  readonly body: string;
+  readonly sentAt: number;
+  /** When the recipient handled the message. Null if it never did. */
+  readonly receivedAt: number | null;
+  readonly fate: MessageFate;
+}
+
+/**
+ * - `late`: delayed by a fault, by the network or by a paused recipient.
+ * - `duplicate`: a further copy of a message.
+ * - `cut`: dropped by a partition.
+ * - `lost`: dropped by the network or by a packet fault.
+ * - `down`: the recipient was not running.
+ * - `pending`: still in flight when the trace ends.
+ */
+export type MessageFate = 'delivered' | 'late' | 'duplicate' | 'cut' | 'lost' | 'down' | 'pending';
+
+export interface StorySentence {
+  readonly text: string;
+  /** The period that the sentence describes. */
+  readonly during: Interval;
+  /** The nodes and clients that the sentence is about. */
+  readonly actors: readonly string[];
+  /** The ids of the messages, operations and faults that the sentence refers to. */
+  readonly messages: readonly number[];
+  readonly operations: readonly number[];
+  readonly faults: readonly number[];
+}
