@@ -11,6 +11,7 @@ import { coverageLabel, modelNoun } from '../src/report/labels.ts';
 import type { ModelReport, RunReport } from '../src/report/run-report.ts';
 import { getIncidentFaults, getIncidents } from './incidents.ts';
 import { notableModels } from './notable-models.ts';
+import { shrinkageLines } from './shrinkage.ts';
 import { type Verdict, getReasons, getVerdict } from './verdict.ts';
 import {
   clip,
@@ -41,6 +42,7 @@ export function summaryText(run: RunReport, { folder, colour }: Pick<ReportFiles
   const paint: Paint = (tone, text) => (colour ? styleText(styles[tone], text, { validateStream: false }) : text);
   const rows: readonly Row[] = [
     ['tested', versionLines(run)],
+    ['shrunk', run.shrunk === undefined ? [] : shrinkageLines(run.shrunk)],
     ['models', modelLines(run, paint)],
     ['staleness', stalenessLines(run)],
     ['replicas', replicaLines(run)],

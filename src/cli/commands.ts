@@ -19,7 +19,9 @@ import {
   mergeFlags,
   replayFlags,
   runsFlags,
+  savedRunFlags,
   serveFlags,
+  shrinkFlags,
   testFlags,
 } from './flag-definitions.ts';
 import type { FlagValues } from './flag-values.ts';
@@ -98,7 +100,7 @@ const results: Commands = {
       description:
         'run folder, history file, folder with a history file, or - for standard input (default: the latest run)',
     },
-    flags: async () => ({ ...replayFlags, ...(await import('./commands/analyze-flags.ts')).historyFileFlags }),
+    flags: async () => ({ ...savedRunFlags, ...(await import('./commands/analyze-flags.ts')).historyFileFlags }),
     examples: [
       ['analyze', 'The latest run'],
       ['analyze history.edn', 'A Jepsen history; its data type is detected'],
@@ -107,11 +109,24 @@ const results: Commands = {
     run: async (flags, terminal) => (await import('./commands/analyze.ts')).analyzeCommand(flags, terminal),
   },
   replay: {
-    summary: 'repeat a saved simulation run, step for step',
+    summary: 'repeat a saved run: step for step in simulation, with the same faults on real nodes',
     positional: { name: 'path', placeholder: 'PATH', description: 'run folder (default: the latest run)' },
     flags: () => replayFlags,
-    examples: [['replay store/raft-register-kill/20261122T084501.210Z', 'Repeat this run with the current code']],
+    examples: [
+      ['replay store/raft-register-kill/20261122T084501.210Z', 'Repeat this run with the current code'],
+      ['replay --test-count 10', 'Count how often a failure on real nodes recurs'],
+    ],
     run: async (flags, terminal) => (await import('./commands/replay.ts')).replayCommand(flags, terminal),
+  },
+  shrink: {
+    summary: 'reduce a failed run to a smaller run with the same kind of failure',
+    positional: { name: 'path', placeholder: 'PATH', description: 'run folder (default: the latest run)' },
+    flags: () => shrinkFlags,
+    examples: [
+      ['shrink', 'The latest run'],
+      ['shrink store/etcd-register-kill/latest --time-limit 30m', 'A run on real nodes, for up to half an hour'],
+    ],
+    run: async (flags, terminal) => (await import('./commands/shrink.ts')).shrinkCommand(flags, terminal),
   },
   runs: {
     summary: 'list saved results, newest first',

@@ -316,10 +316,25 @@ export const doctorFlags: Flags = {
   json,
 };
 
-export const replayFlags: Flags = {
+export const savedRunFlags: Flags = {
   config: withValue('FILE', "the run's configuration or store file, if it has moved (default: the path in test.json)"),
   store,
   json,
+};
+
+export const replayFlags: Flags = {
+  'test-count': withValue('N', 'on real nodes: number of runs, all with the same faults and seed (default 1)'),
+  pull,
+  ...savedRunFlags,
+};
+
+export const shrinkFlags: Flags = {
+  'time-limit': withValue(
+    'TIME',
+    'time to spend on shrinking (default on real nodes: 10m, or 20 runs if that is longer)',
+  ),
+  pull,
+  ...savedRunFlags,
 };
 
 const earlierResults = withValue(

@@ -19,15 +19,15 @@ describe('bad arguments', () => {
   const cases: readonly (readonly [readonly string[], string])[] = [
     [
       [],
-      'Choose a command: test, explore, matrix, bugs, analyze, replay, runs, serve, merge, list, init, doctor, images, clean, completion. See harness --help.',
+      'Choose a command: test, explore, matrix, bugs, analyze, replay, shrink, runs, serve, merge, list, init, doctor, images, clean, completion. See harness --help.',
     ],
     [
       ['tets'],
-      'Unknown command "tets". Did you mean test? Known: analyze, bugs, clean, completion, doctor, explore, images, init, list, matrix, merge, replay, runs, serve, test.',
+      'Unknown command "tets". Did you mean test? Known: analyze, bugs, clean, completion, doctor, explore, images, init, list, matrix, merge, replay, runs, serve, shrink, test.',
     ],
     [
       ['anlyze', 'history.jsonl'],
-      'Unknown command "anlyze". Did you mean analyze? Known: analyze, bugs, clean, completion, doctor, explore, images, init, list, matrix, merge, replay, runs, serve, test.',
+      'Unknown command "anlyze". Did you mean analyze? Known: analyze, bugs, clean, completion, doctor, explore, images, init, list, matrix, merge, replay, runs, serve, shrink, test.',
     ],
     [
       ['list', 'rfat'],

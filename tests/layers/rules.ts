@@ -58,6 +58,7 @@ export const layers: readonly Layer[] = [
   { path: 'src/nemesis', allowed: ['src/core', 'src/environments/faults.ts'], external: false },
   { path: 'src/report', allowed: ['src/core', 'knossos-ts'], external: true },
   { path: 'src/harness', allowed: [...engine, ...interfaces], external: true },
+  { path: 'src/shrink', allowed: [...engine, ...interfaces, 'src/harness'], external: true },
   { path: 'src/explore', allowed: ['src/core', 'src/harness'], types: ['src/report'], external: true },
   {
     path: 'src/matrix',
@@ -79,6 +80,7 @@ export const layers: readonly Layer[] = [
     allowed: [
       ...engine,
       'src/harness',
+      'src/shrink',
       'src/explore',
       'src/matrix',
       'src/environments',

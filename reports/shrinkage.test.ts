@@ -1,0 +1,28 @@
+import { expect, test } from 'vitest';
+import type { Shrinkage } from '../src/report/shrinkage.ts';
+import { shrinkageLines } from './shrinkage.ts';
+
+const shrinkage: Shrinkage = {
+  from: null,
+  before: { faults: 70, disturbances: 0, operations: 2700, clients: 10, nodes: 5, seconds: 20 },
+  after: { faults: 1, disturbances: 0, operations: 8, clients: 2, nodes: 3, seconds: 0.4321 },
+  isComplete: true,
+  neededFaults: [1],
+  neededDisturbances: [],
+};
+
+test('shows the sizes before and after', () => {
+  expect(shrinkageLines(shrinkage)).toEqual([
+    'from 70 faults, 2,700 operations, 10 clients, 5 nodes, 20.0 s',
+    'to   1 fault, 8 operations, 2 clients, 3 nodes, 432 ms',
+  ]);
+});
+
+test('counts disturbances if there were any, and says if shrinking is incomplete', () => {
+  const before = { ...shrinkage.before, disturbances: 31 };
+  expect(shrinkageLines({ ...shrinkage, before, isComplete: false })).toEqual([
+    'from 70 faults, 31 network or clock events, 2,700 operations, 10 clients, 5 nodes, 20.0 s',
+    'to   1 fault, 0 network or clock events, 8 operations, 2 clients, 3 nodes, 432 ms',
+    'shrinking stopped early, so a smaller run may exist',
+  ]);
+});

@@ -1,0 +1,73 @@
+/** Opens a saved run for the commands that run it again: `replay` and `shrink`. */
+import { readFileSync, realpathSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import * as v from 'valibot';
+import type { Catalogue } from '../../harness/plan/catalogue.ts';
+import { latestRun } from '../../harness/results/run-folders.ts';
+import { type StoredPlan, readStoredPlan } from '../../harness/results/stored-plan.ts';
+import type { Reporter } from '../../report/reporter.ts';
+import type { RunReport } from '../../report/run-report.ts';
+import type { Failure } from '../../shrink/failure.ts';
+import { catalogue as own } from '../catalogue.ts';
+import { configureForSavedRun } from '../configuration.ts';
+import { type FlagValues, defaultResultsFolder, readString } from '../flag-values.ts';
+import { requireFolder } from '../results/writable.ts';
+
+/** The plan refers to the configuration file where it was found. */
+export interface SavedRun extends StoredPlan {
+  /** The path as the user gave it, for messages. It may be the `latest` link, which the next run replaces. */
+  readonly path: string;
+  /** The absolute path of the run's folder, without links. */
+  readonly folder: string;
+  /** The run's name, such as `raft-register-partition/20261120T134502.123Z`. */
+  readonly name: string;
+  /** Null if results.json is missing or damaged. */
+  readonly report: RunReport | null;
+  readonly catalogue: Catalogue;
+  /** Additional reports from the user's configuration. */
+  readonly reports: readonly Reporter[];
+  /** The results folder for new runs. */
+  readonly store: string;
+}
+
+export interface FailedRun extends SavedRun {
+  readonly report: RunReport;
+  readonly failure: Failure;
+}
+
+/** Opens the run named on the command line, or the latest run. Throws a UsageError if it cannot be run again. */
+export async function openSavedRun(flags: FlagValues): Promise<SavedRun> {
+  const store = readString(flags, 'store') ?? defaultResultsFolder;
+  const path = readString(flags, 'path') ?? latestRun(store);
+  const { plan, ...stored } = readStoredPlan(path);
+  requireFolder(store, '--store');
+  const folder = realpathSync(path);
+  const { catalogue, reports, source } = await configureForSavedRun(plan.source, own, readString(flags, 'config'));
+  return {
+    ...stored,
+    plan: { ...plan, source: plan.source && (source ?? plan.source) },
+    path,
+    folder,
+    name: `${basename(dirname(folder))}/${basename(folder)}`,
+    report: readReport(folder),
+    catalogue,
+    reports,
+    store,
+  };
+}
+
+/** The fields of results.json that identify a failure. */
+const verdicts = v.object({
+  outcome: v.object({ headline: v.string() }),
+  models: v.array(v.object({ model: v.string() })),
+  findings: v.array(v.object({ kind: v.string(), at: v.number(), text: v.string() })),
+});
+
+function readReport(folder: string): RunReport | null {
+  try {
+    const content: unknown = JSON.parse(readFileSync(join(folder, 'results.json'), 'utf8'));
+    return v.is(verdicts, content) ? (content as unknown as RunReport) : null;
+  } catch {
+    return null;
+  }
+}
