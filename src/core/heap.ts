@@ -18,6 +18,11 @@ export class Heap<T> {
     return this.#entries[0]?.at ?? Infinity;
   }
 
+  /** The next item, without removing it. */
+  get next(): T | undefined {
+    return this.#entries[0]?.item;
+  }
+
   push(at: number, item: T): void {
     const entries = this.#entries;
     const entry = { at, order: this.#order++, item };

@@ -20,32 +20,10 @@ export interface Random {
 
 export const seeded = (seed: number | string): Random => new Sfc32(String(seed));
 
-class Sfc32 implements Random {
-  readonly #path: string;
-  #a: number;
-  #b: number;
-  #c: number;
-  #counter = 1;
-
-  constructor(path: string) {
-    this.#path = path;
-    this.#a = spread(path, 0x9e3779b9);
-    this.#b = spread(path, 0x85ebca6b);
-    this.#c = spread(path, 0xc2b2ae35);
-    for (let round = 0; round < 12; round++) this.#next();
-  }
-
-  #next(): number {
-    const result = (this.#a + this.#b + this.#counter++) | 0;
-    this.#a = this.#b ^ (this.#b >>> 9);
-    this.#b = (this.#c + (this.#c << 3)) | 0;
-    this.#c = ((this.#c << 21) | (this.#c >>> 11)) + result;
-    return result >>> 0;
-  }
-
-  unit(): number {
-    return this.#next() / 4294967296;
-  }
+/** Derives all kinds of draws from `unit`. */
+export abstract class RandomBase implements Random {
+  abstract unit(): number;
+  abstract fork(name: string): Random;
 
   below(bound: number): number {
     return Math.floor(this.unit() * bound);
@@ -67,6 +45,35 @@ class Sfc32 implements Random {
       [result[last], result[other]] = [result[other] as T, result[last] as T];
     }
     return result;
+  }
+}
+
+class Sfc32 extends RandomBase {
+  readonly #path: string;
+  #a: number;
+  #b: number;
+  #c: number;
+  #counter = 1;
+
+  constructor(path: string) {
+    super();
+    this.#path = path;
+    this.#a = spread(path, 0x9e3779b9);
+    this.#b = spread(path, 0x85ebca6b);
+    this.#c = spread(path, 0xc2b2ae35);
+    for (let round = 0; round < 12; round++) this.#next();
+  }
+
+  #next(): number {
+    const result = (this.#a + this.#b + this.#counter++) | 0;
+    this.#a = this.#b ^ (this.#b >>> 9);
+    this.#b = (this.#c + (this.#c << 3)) | 0;
+    this.#c = ((this.#c << 21) | (this.#c >>> 11)) + result;
+    return result >>> 0;
+  }
+
+  unit(): number {
+    return this.#next() / 4294967296;
   }
 
   fork(name: string): Random {

@@ -2,6 +2,7 @@
  * The interface that every environment implements. An environment runs a cluster: in the simulation, as local processes
  * or in containers. It can also attach to a cluster that is already running.
  */
+import type { Choices } from '../core/choices.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Cancel, Duration, Instant } from '../core/time.ts';
 import type { Attempt } from '../protocol/client.ts';
@@ -54,6 +55,8 @@ export interface Deployment {
   readonly quickChecks?: boolean;
   /** Overrides the default network conditions between nodes. Simulation only. */
   readonly networkProfile?: Partial<NetworkProfile>;
+  /** Records or overrides the random choices of the run. Simulation only. */
+  readonly choices?: Choices | undefined;
 }
 
 /**
@@ -108,6 +111,16 @@ export interface Cluster extends AsyncDisposable {
    * that can count cheaply implement it.
    */
   inputs?(): { readonly [pair: string]: number };
+  /** Absent outside the simulation. */
+  readonly sequencer?: Sequencer;
+}
+
+/** Places the actions of a script exactly, even among events that happen at the same instant. */
+export interface Sequencer {
+  /** The number of the cluster's events that have started at the current instant. */
+  readonly order: number;
+  /** Runs `fire` at the instant, as soon as `order` events have run at it, or after its last event. */
+  place(at: Instant, order: number, fire: () => void): Cancel;
 }
 
 export interface StoreVersion {

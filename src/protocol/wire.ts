@@ -51,6 +51,20 @@ export function decodeFrame(text: string): Frame {
   return frame as Frame;
 }
 
+const typePrefix = '"type":"';
+
+/** Returns the type of an encoded frame, without decoding it. The search starts at the index `start`. */
+export function frameType(frame: string, start = 0): string {
+  const from = frame.indexOf(typePrefix, start) + typePrefix.length;
+  return frame.slice(from, frame.indexOf('"', from));
+}
+
+/** Like `frameType`, but returns the type of the inner message if the frame is addressed to a child machine. */
+export function messageType(frame: string): string {
+  const type = frameType(frame);
+  return type === 'harness/scoped' ? frameType(frame, frame.indexOf(type)) : type;
+}
+
 export const clientId = (process: number): ClientId => `c${process}` as ClientId;
 
 /** Builds an error reply in Maelstrom's format. outcomes.ts defines the meaning of the codes. */

@@ -1,23 +1,25 @@
 import { HarnessError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { seeded } from '../../core/random.ts';
-import { type Duration, milliseconds } from '../../core/time.ts';
+import { type Random, seeded } from '../../core/random.ts';
+import { type Duration, type Instant, milliseconds } from '../../core/time.ts';
 import type { Crash } from '../../protocol/host.ts';
 import { asProtocol } from '../../protocol/system.ts';
+import { decodeFrame, messageType } from '../../protocol/wire.ts';
 import { crashDetails } from '../../runtimes/crash-format.ts';
 import { SimulatedClients } from '../../runtimes/simulated/clients.ts';
-import { defaultProfile, SimulatedNetwork } from '../../runtimes/simulated/network.ts';
+import type { MessageObserver } from '../../runtimes/simulated/message-observer.ts';
+import { type TransportHooks, defaultProfile, SimulatedNetwork } from '../../runtimes/simulated/network.ts';
 import { SimulatedNode } from '../../runtimes/simulated/node.ts';
 import { type StepObserver, Timeline } from '../../runtimes/simulated/timeline.ts';
-import type { Cluster, Deployment, Finding, NetworkProfile, World } from '../environment.ts';
+import type { Cluster, Deployment, Finding, NetworkProfile, Sequencer, World } from '../environment.ts';
 import { Membership } from '../membership.ts';
 import { TriggerDetector } from './triggers.ts';
-import { Echoes } from './echoes.ts';
+import { Echoes, ScriptedEchoes } from './echoes.ts';
 import { SimulatedFaults } from './faults.ts';
 import { InputCount } from './input-count.ts';
 import { InputWaiter } from './input-waiter.ts';
 import { NodeLogs } from './node-logs.ts';
-import { withWatchers } from './node-step.ts';
+import { type StepWatcher, withWatchers } from './node-step.ts';
 import { StormDetector } from './storm.ts';
 
 /** Settings of the event loop. They do not affect the simulated events. */
@@ -25,12 +27,14 @@ export interface LoopOptions {
   readonly yieldEvery: number;
   readonly stormLimit: number;
   readonly observe?: StepObserver | undefined;
+  readonly messages?: MessageObserver | undefined;
 }
 
 export class SimulatedCluster implements Cluster {
   readonly nodes: readonly NodeId[];
   readonly world: World;
   readonly faults: SimulatedFaults;
+  readonly sequencer: Sequencer;
   readonly #yieldEvery: number;
   readonly #storm: StormDetector;
   readonly #timeline: Timeline;
@@ -40,25 +44,25 @@ export class SimulatedCluster implements Cluster {
   /** Null if the deployment has no directory. */
   readonly #logs: NodeLogs | null;
 
-  constructor(deployment: Deployment, { yieldEvery, stormLimit, observe }: LoopOptions) {
+  constructor(deployment: Deployment, { yieldEvery, stormLimit, observe, messages }: LoopOptions) {
     this.#yieldEvery = yieldEvery;
     this.#storm = new StormDetector(stormLimit);
     this.#timeline = new Timeline(observe);
     const random = seeded(deployment.seed);
     const timeline = this.#timeline;
-    const { directory } = deployment;
+    this.sequencer = timeline;
+    const { directory, choices } = deployment;
+    choices?.useClock(() => timeline.now());
     const logs = directory === null ? null : new NodeLogs(directory, () => timeline.now());
     this.#logs = logs;
     this.nodes = deployment.nodes;
     const find = (id: NodeId): SimulatedNode | undefined => this.#nodes.get(id);
     const profile = resolveProfile(deployment);
-    const echoes = new Echoes(timeline, random.fork('echoes'), profile, (to, frame) => find(to)?.receivePeer(frame));
-    const network = new SimulatedNetwork(timeline, random.fork('network'), profile, (to, frame) =>
-      echoes.deliver(to, frame),
-    );
+    const hooks = { choices, messages };
+    const { network, echoWatchers } = createNetwork({ timeline, random, profile, hooks, find });
     const [inputWaiter, triggers] = [new InputWaiter(), new TriggerDetector(random.fork('cues'))];
-    const watchers = [this.#inputs, inputWaiter, triggers, ...(profile.echoShare > 0 ? [echoes] : [])];
-    const clients = new SimulatedClients(timeline, random.fork('clients'), find, profile);
+    const watchers = [this.#inputs, inputWaiter, triggers, ...echoWatchers];
+    const clients = new SimulatedClients(timeline, random.fork('clients'), find, profile, hooks);
     const onCrash = (self: NodeId, crash: Crash): void => {
       clients.reset(self);
       if (crash.finding)
@@ -75,6 +79,7 @@ export class SimulatedCluster implements Cluster {
           sync: deployment.bug?.sync ?? 'always',
           timeline,
           random: random.fork(`node ${self}`),
+          choices,
           network: {
             send: (to, frame) => network.send(self, to, frame),
             answer: (client, frame) => clients.answer(self, client, frame),
@@ -87,10 +92,14 @@ export class SimulatedCluster implements Cluster {
     this.world = {
       now: () => timeline.now(),
       after: (delay, fire) =>
-        timeline.after(delay, () => {
-          timeline.trace('control', 'timer', '');
-          fire();
-        }),
+        timeline.after(
+          delay,
+          () => {
+            timeline.trace('control', 'timer', '');
+            fire();
+          },
+          false,
+        ),
       connect: (client, receive) => clients.connect(client, receive),
     };
     const { nodes, world } = this;
@@ -144,6 +153,39 @@ export class SimulatedCluster implements Cluster {
     for (const node of this.#nodes.values()) node.close();
     this.#logs?.flush();
   }
+}
+
+interface NetworkParts {
+  readonly timeline: Timeline;
+  readonly random: Random;
+  readonly profile: NetworkProfile;
+  readonly hooks: TransportHooks;
+  readonly find: (id: NodeId) => SimulatedNode | undefined;
+}
+
+/** Creates the network between the nodes, with its echoes. */
+function createNetwork({ timeline, random, profile, hooks, find }: NetworkParts): {
+  readonly network: SimulatedNetwork;
+  readonly echoWatchers: readonly StepWatcher[];
+} {
+  const { choices, messages } = hooks;
+  const echo = (to: NodeId, frame: string, at: Instant): void => {
+    choices?.replayed({ from: decodeFrame(frame).src, to, type: messageType(frame), at, delay: timeline.now() - at });
+    find(to)?.receivePeer(frame, messages?.replayed(to, frame));
+  };
+  const replays = choices?.replays ?? null;
+  const echoes =
+    replays === null
+      ? new Echoes(timeline, random.fork('echoes'), profile, echo)
+      : new ScriptedEchoes(timeline, replays, echo);
+  const network = new SimulatedNetwork(
+    timeline,
+    random.fork('network'),
+    profile,
+    (to, frame, transit) => echoes.watch(to, frame, () => find(to)?.receivePeer(frame, transit)),
+    hooks,
+  );
+  return { network, echoWatchers: echoes instanceof Echoes && profile.echoShare > 0 ? [echoes] : [] };
 }
 
 /** Applies the defaults, and ensures that slow frames are never faster than normal ones. */

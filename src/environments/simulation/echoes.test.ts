@@ -16,10 +16,12 @@ function setUp() {
   const timeline = new Timeline();
   const profile = { delay: [milliseconds(1), milliseconds(2)], echoShare: 1, echoWithin: milliseconds(1000) } as const;
   let got: string[] = [];
-  const echoes: Echoes = new Echoes(timeline, seeded(1), profile, (_to, frame) => {
+  const echoes: Echoes = new Echoes(timeline, seeded(1), profile, (_to, frame) => receive(frame));
+  const receive = (frame: string): void => {
     got.push(frame);
     echoes.onStep(makeStep({ type: frame.slice(0, 4) }));
-  });
+  };
+  const deliver = (frame: string): void => echoes.watch(n1, frame, () => receive(frame));
   const after = (wait: number, action: () => void): readonly string[] => {
     got = [];
     timeline.after(milliseconds(wait), action);
@@ -29,10 +31,10 @@ function setUp() {
   const become = (role: string) => () => echoes.onStep(makeStep({ type: 'timer' }, { after: { role } }));
   const restart = (): void => echoes.onStart(n1);
   after(0, restart);
-  after(0, () => echoes.deliver(n1, 'welcome'));
+  after(0, () => deliver('welcome'));
   after(0, become('candidate'));
-  after(0, () => echoes.deliver(n1, 'vote'));
-  return { after, become, restart, deliver: (frame: string) => echoes.deliver(n1, frame) };
+  after(0, () => deliver('vote'));
+  return { after, become, restart, deliver };
 }
 
 test('replays the frames that a node received when it was last in the same situation', () => {

@@ -7,9 +7,11 @@
  * Votes from one election thus arrive during another, and responses to one incarnation reach a later one. Any network
  * that duplicates and delays frames can do this, but it rarely happens by chance.
  */
+import type { Replay } from '../../core/choices.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
 import { type Instant, nanoseconds } from '../../core/time.ts';
+import { decodeFrame, messageType } from '../../protocol/wire.ts';
 import type { Timeline } from '../../runtimes/simulated/timeline.ts';
 import type { NetworkProfile } from '../environment.ts';
 import { type NodeStep, type StepWatcher, messageShape, involvedNodes } from './node-step.ts';
@@ -39,11 +41,15 @@ const maxSaved = 100;
 /** The probability of an echo after an ordinary step, relative to the probability on entering a situation. */
 const strayFactor = 0.1;
 
+/** Delivers a frame again that first arrived at `arrivedAt`. */
+type Echo = (to: NodeId, frame: string, arrivedAt: Instant) => void;
+
+/** Draws echoes from the seed. */
 export class Echoes implements StepWatcher {
   readonly #timeline: Timeline;
   readonly #random: Random;
   readonly #profile: Pick<NetworkProfile, 'delay' | 'echoShare' | 'echoWithin'>;
-  readonly #receive: (to: NodeId, frame: string) => void;
+  readonly #receive: Echo;
   readonly #memories = new Map<NodeId, Memory>();
   /** The frame being delivered. Null during an echo, so that echoes do not cause further echoes indefinitely. */
   #arriving: string | null = null;
@@ -52,7 +58,7 @@ export class Echoes implements StepWatcher {
     timeline: Timeline,
     random: Random,
     profile: Pick<NetworkProfile, 'delay' | 'echoShare' | 'echoWithin'>,
-    receive: (to: NodeId, frame: string) => void,
+    receive: Echo,
   ) {
     this.#timeline = timeline;
     this.#random = random;
@@ -60,10 +66,10 @@ export class Echoes implements StepWatcher {
     this.#receive = receive;
   }
 
-  /** Delivers a frame from the network to its node. */
-  deliver(to: NodeId, frame: string): void {
+  /** Observes a frame from the network while `deliver` hands it to its node. */
+  watch(_to: NodeId, frame: string, deliver: () => void): void {
     this.#arriving = frame;
-    this.#receive(to, frame);
+    deliver();
     this.#arriving = null;
   }
 
@@ -115,6 +121,39 @@ export class Echoes implements StepWatcher {
   #echo(node: NodeId, saved: SavedFrame): void {
     if (!this.#isReplayable(saved)) return;
     const delay = nanoseconds(Math.floor((this.#random.unit() * this.#profile.delay[1]) / 2));
-    this.#timeline.after(delay, () => this.#receive(node, saved.frame));
+    this.#timeline.after(delay, () => this.#receive(node, saved.frame, saved.at));
+  }
+}
+
+/**
+ * Delivers the echoes of a script. Each one repeats the frame of its link and type that arrived closest to the scripted
+ * time, so an echo is always a frame that was really sent in this run.
+ */
+export class ScriptedEchoes {
+  readonly #timeline: Timeline;
+  /** The frames that have arrived, for each recipient and type that the script replays. */
+  readonly #arrivals = new Map<string, { readonly from: string; readonly frame: string; readonly at: Instant }[]>();
+
+  constructor(timeline: Timeline, replays: readonly Replay[], receive: Echo) {
+    this.#timeline = timeline;
+    for (const { from, to, type, at, delay } of replays) {
+      const arrivals = this.#arrivals.get(`${to} ${type}`) ?? [];
+      this.#arrivals.set(`${to} ${type}`, arrivals);
+      timeline.after(nanoseconds(at + delay), () => {
+        let closest: (typeof arrivals)[number] | undefined;
+        for (const one of arrivals)
+          if (one.from === from && Math.abs(one.at - at) < Math.abs((closest?.at ?? Infinity) - at)) closest = one;
+        if (closest !== undefined) receive(to as NodeId, closest.frame, closest.at);
+      });
+    }
+  }
+
+  /** Observes a frame from the network while `deliver` hands it to its node. */
+  watch(to: NodeId, frame: string, deliver: () => void): void {
+    if (this.#arrivals.size > 0)
+      this.#arrivals
+        .get(`${to} ${messageType(frame)}`)
+        ?.push({ from: decodeFrame(frame).src, frame, at: this.#timeline.now() });
+    deliver();
   }
 }

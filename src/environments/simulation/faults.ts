@@ -37,10 +37,10 @@ export class SimulatedFaults implements Faults {
   readonly #nodes: NodeFaults;
   readonly #handlers: Handlers;
 
-  constructor(parts: SimulatedParts, membership: (faults: Faults) => Membership) {
+  constructor(parts: SimulatedParts, membership: (faults: Pick<Faults, 'inspect'>) => Membership) {
     this.#parts = parts;
     this.#nodes = new NodeFaults(parts);
-    const members = membership(this);
+    const members = membership({ inspect: (node, done) => this.#nodes.query(node, (it) => it.inspect(), done) });
     this.#handlers = {
       partition: new LinkFaults(parts),
       kill: this.#nodes,
@@ -71,7 +71,7 @@ export class SimulatedFaults implements Faults {
   }
 
   inspect(node: NodeId, done: Done<Inspection>): void {
-    this.#nodes.query(node, (it) => it.inspect(), done);
+    this.#nodes.query(node, (it) => it.inspect(), done, true);
   }
 
   awaitInput(random: Random, done: (nodes: readonly NodeId[]) => void): void {
@@ -90,12 +90,12 @@ export class SimulatedFaults implements Faults {
     // Null is also the value of a key that was never written, so a node that is down needs a separate check.
     const held = (it: SimulatedNode): { readonly value: Json } | null =>
       it.inspect() === null ? null : { value: it.peek(key) };
-    this.#nodes.query(node, held, (result) => done(result.ok ? { ok: true, value: result.value.value } : result));
+    this.#nodes.query(node, held, (result) => done(result.ok ? { ok: true, value: result.value.value } : result), true);
   }
 
   /** Defers the callback until the current step has finished, so that no fault hits a node in the middle of a step. */
   #afterStep<T>(done: (seen: T) => void): typeof done {
-    return (seen) => void this.#parts.timeline.after(nanoseconds(0), () => done(seen));
+    return (seen) => void this.#parts.timeline.after(nanoseconds(0), () => done(seen), false);
   }
 
   /** Returns the handler for the kind of the fault. TypeScript cannot infer the match for a union. */

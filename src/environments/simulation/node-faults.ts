@@ -95,8 +95,11 @@ export class NodeFaults implements FaultHandler<NodeFault> {
     });
   }
 
-  /** Reads a value from a node. Fails if the node is down, or stays paused until the timeout. */
-  query<T>(id: NodeId, read: (node: SimulatedNode) => T | null, done: Done<T>): void {
+  /**
+   * Reads a value from a node. Fails if the node is down, or stays paused until the timeout. A query by the control
+   * node `isPassive`: it is not part of a script.
+   */
+  query<T>(id: NodeId, read: (node: SimulatedNode) => T | null, done: Done<T>, isPassive = false): void {
     let responded = false;
     const report: Done<T> = (value) => {
       if (responded) return;
@@ -104,13 +107,13 @@ export class NodeFaults implements FaultHandler<NodeFault> {
       done(value);
     };
     const node = getNode(this.#parts, id);
+    const { timeline } = this.#parts;
     node.whenRunning(() => {
       const value = read(node);
-      this.#parts.timeline.after(0 as Duration, () =>
-        report(value === null ? { ok: false, error: `${id} is down` } : { ok: true, value }),
-      );
-    });
-    this.#parts.timeline.after(this.#timing.timeout, () => report({ ok: false, error: `${id} did not respond` }));
+      const respond = (): void => report(value === null ? { ok: false, error: `${id} is down` } : { ok: true, value });
+      timeline.after(0 as Duration, respond, !isPassive);
+    }, isPassive);
+    timeline.after(this.#timing.timeout, () => report({ ok: false, error: `${id} did not respond` }), !isPassive);
   }
 
   #confirmSilent(ids: readonly NodeId[], words: string, done: Done<string>): void {

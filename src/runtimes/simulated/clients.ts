@@ -3,12 +3,15 @@
  * run on the control node. Only requests can be delayed. A node that is down refuses connections, so no byte of the
  * request is sent. A node that dies before replying resets the connection.
  */
+import { chosenStream } from '../../core/choices.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
 import type { Duration } from '../../core/time.ts';
 import { microseconds, milliseconds } from '../../core/time.ts';
 import type { ClientId, RequestBody, ResponseBody } from '../../protocol/wire.ts';
 import { decodeFrame, encodeFrame, withField } from '../../protocol/wire.ts';
+import type { Transit } from './message-observer.ts';
+import type { TransportHooks } from './network.ts';
 import type { SimulatedNode } from './node.ts';
 import type { Timeline } from './timeline.ts';
 
@@ -46,6 +49,7 @@ export class SimulatedClients {
   /** A separate stream, so that late requests do not affect the other random numbers. */
   readonly #late: Random;
   readonly #profile: ClientProfile;
+  readonly #hooks: TransportHooks;
   readonly #node: (id: NodeId) => SimulatedNode | undefined;
   readonly #clients = new Map<ClientId, Client>();
 
@@ -54,7 +58,9 @@ export class SimulatedClients {
     random: Random,
     node: (id: NodeId) => SimulatedNode | undefined,
     profile: ClientProfile = noDelays,
+    hooks: TransportHooks = {},
   ) {
+    this.#hooks = hooks;
     this.#timeline = timeline;
     this.#random = random;
     this.#late = random.fork('late');
@@ -69,7 +75,10 @@ export class SimulatedClients {
     return {
       request: (attempt, to, body) => {
         const frame = encodeFrame(id, to, withField(body, { msg_id: attempt }));
-        this.#schedule(() => this.#arrive(client, attempt, to, frame), isUndelayed ? 0 : this.#drawExtraDelay());
+        const transit = this.#hooks.messages?.sent(id, to, frame);
+        const extraDelay = isUndelayed ? 0 : this.#chooseExtraDelay(id, to, body.type);
+        if (extraDelay > 0) transit?.delayed();
+        this.#schedule(id, () => this.#arrive(client, attempt, to, frame, transit), extraDelay);
       },
       close: () => {
         if (this.#clients.get(id) === client) this.#clients.delete(id);
@@ -79,12 +88,14 @@ export class SimulatedClients {
 
   /** Delivers a node's reply. It is lost if the client has closed, or if the node has died since the request. */
   answer(from: NodeId, to: ClientId, frame: string): void {
-    this.#schedule(() => {
+    const transit = this.#hooks.messages?.sent(from, to, frame);
+    this.#schedule(to, () => {
       const client = this.#clients.get(to);
-      if (client === undefined) return;
+      if (client === undefined) return transit?.dropped('down');
       const body = decodeFrame(frame).body as ResponseBody;
       const attempt = body['in_reply_to'] as number;
-      if (client.pending.get(from)?.delete(attempt) !== true) return;
+      if (client.pending.get(from)?.delete(attempt) !== true) return transit?.dropped('lost');
+      transit?.handled();
       this.#timeline.trace(to, 'reply', frame);
       client.receive.reply(attempt, body);
     });
@@ -97,21 +108,22 @@ export class SimulatedClients {
       if (attempts === undefined) continue;
       client.pending.delete(node);
       for (const attempt of attempts)
-        this.#schedule(() => this.#fail(id, client, attempt, 'after', `connection to ${node} was reset`));
+        this.#schedule(id, () => this.#fail(id, client, attempt, 'after', `connection to ${node} was reset`));
     }
   }
 
-  #arrive(client: Client, attempt: number, to: NodeId, frame: string): void {
+  #arrive(client: Client, attempt: number, to: NodeId, frame: string, transit: Transit | undefined): void {
     const node = this.#node(to);
     if (node === undefined || !node.running) {
       const id = decodeFrame(frame).src as ClientId;
-      this.#schedule(() => this.#fail(id, client, attempt, 'before', `connection to ${to} was refused`));
+      transit?.dropped('down');
+      this.#schedule(id, () => this.#fail(id, client, attempt, 'before', `connection to ${to} was refused`));
       return;
     }
     let pending = client.pending.get(to);
     if (pending === undefined) client.pending.set(to, (pending = new Set()));
     pending.add(attempt);
-    node.receiveClient(frame);
+    node.receiveClient(frame, transit);
   }
 
   #fail(id: ClientId, client: Client, attempt: number, when: 'before' | 'after', why: string): void {
@@ -120,12 +132,17 @@ export class SimulatedClients {
     client.receive.undeliverable(attempt, when, why);
   }
 
-  #schedule(fire: () => void, extraDelay = 0): void {
-    this.#timeline.after((minLatency + this.#random.below(maxLatency - minLatency) + extraDelay) as Duration, fire);
+  #schedule(id: ClientId, fire: () => void, extraDelay = 0): void {
+    const random = chosenStream(this.#hooks.choices, `${id} latency`, this.#random);
+    this.#timeline.after((minLatency + random.below(maxLatency - minLatency) + extraDelay) as Duration, fire);
   }
 
-  #drawExtraDelay(): number {
+  #chooseExtraDelay(from: ClientId, to: NodeId, type: string): number {
     const { lateShare, latest } = this.#profile;
-    return lateShare > 0 && this.#late.chance(lateShare) ? Math.floor(this.#late.unit() * latest) : 0;
+    if (lateShare === 0) return 0;
+    const draw = (): number => (this.#late.chance(lateShare) ? Math.floor(this.#late.unit() * latest) : 0);
+    const { choices } = this.#hooks;
+    if (choices === undefined) return draw();
+    return choices.transmission({ from, to, type }, [0, 0], () => ({ delay: draw(), duplicates: [] })).delay ?? 0;
   }
 }

@@ -4,11 +4,14 @@
  * sent in one direction from then on. A link fault delays, drops, duplicates or holds frames. If a link has both, the
  * cut wins.
  */
+import { type Choices, type Transmission, chosenStream } from '../../core/choices.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
 import { microseconds, milliseconds } from '../../core/time.ts';
 import type { Cancel, Duration } from '../../core/time.ts';
+import { frameType, messageType } from '../../protocol/wire.ts';
 import { copyDelays, type LinkFault } from './link-fault.ts';
+import type { MessageObserver, Transit } from './message-observer.ts';
 import type { Timeline } from './timeline.ts';
 
 export interface SimulatedProfile {
@@ -34,12 +37,29 @@ export const defaultProfile: SimulatedProfile = {
   oldest: milliseconds(0),
 };
 
-type Deliver = (to: NodeId, frame: string) => void;
+type Deliver = (to: NodeId, frame: string, transit?: Transit) => void;
+
+/** Optional hooks into the transport of messages. */
+export interface TransportHooks {
+  readonly choices?: Choices | undefined;
+  readonly messages?: MessageObserver | undefined;
+}
+
+interface Packet {
+  readonly from: NodeId;
+  readonly to: NodeId;
+  /** Null for a probe. */
+  readonly frame: string | null;
+  readonly transit: Transit | undefined;
+  readonly arrive: () => void;
+}
+
+const noDuplicates: readonly number[] = [];
 
 interface FaultyLink {
   readonly faults: Set<LinkFault>;
-  /** Delivery callbacks of the frames that a fault is holding back. */
-  held: (() => void)[];
+  /** The packets that a fault is holding back. */
+  held: Packet[];
 }
 
 /** Maximum number of frames that a link holds back, like the queue of a real peer. The oldest are dropped first. */
@@ -54,6 +74,7 @@ export class SimulatedNetwork {
   /** A separate stream for late duplicates, for the same reason. */
   readonly #lateDuplicateRandom: Random;
   readonly #deliver: Deliver;
+  readonly #hooks: TransportHooks;
   /** The number of active faults that cut each link. */
   readonly #cuts = new Map<string, number>();
   readonly #dropped = new Map<string, number>();
@@ -65,7 +86,14 @@ export class SimulatedNetwork {
   #lastSevered = 0;
   readonly #faultyLinks = new Map<string, FaultyLink>();
 
-  constructor(timeline: Timeline, random: Random, profile: SimulatedProfile, deliver: Deliver) {
+  constructor(
+    timeline: Timeline,
+    random: Random,
+    profile: SimulatedProfile,
+    deliver: Deliver,
+    hooks: TransportHooks = {},
+  ) {
+    this.#hooks = hooks;
     this.#timeline = timeline;
     this.#random = random;
     this.#faultRandom = random.fork('trouble');
@@ -76,10 +104,13 @@ export class SimulatedNetwork {
 
   send(from: NodeId, to: NodeId, frame: string): void {
     const number = ++this.#sent;
+    const transit = this.#hooks.messages?.sent(from, to, frame);
     const arrive = (): void => {
-      if (number > this.#lastSevered || number > (this.#severed.get(linkName(from, to)) ?? 0)) this.#deliver(to, frame);
+      if (number > this.#lastSevered || number > (this.#severed.get(linkName(from, to)) ?? 0))
+        this.#deliver(to, frame, transit);
+      else transit?.dropped('cut');
     };
-    this.#transmit(from, to, arrive, frame);
+    this.#transmit({ from, to, frame, transit, arrive });
   }
 
   /** Drops the frames that are in flight on the link. */
@@ -93,7 +124,7 @@ export class SimulatedNetwork {
    * arrives.
    */
   probe(from: NodeId, to: NodeId, arrived: () => void): void {
-    this.#transmit(from, to, arrived);
+    this.#transmit({ from, to, frame: null, transit: undefined, arrive: arrived });
   }
 
   cut(from: NodeId, to: NodeId): void {
@@ -131,7 +162,7 @@ export class SimulatedNetwork {
       if (isHeld(link.faults)) return;
       const { held } = link;
       link.held = [];
-      for (const arrive of held) this.#transmit(from, to, arrive);
+      for (const packet of held) this.#transmit(packet, true);
     };
   }
 
@@ -150,36 +181,62 @@ export class SimulatedNetwork {
     return (this.profile.slowest + max) as Duration;
   }
 
-  #transmit(from: NodeId, to: NodeId, arrive: () => void, frame?: string): void {
+  /** Every fault of the link applies to a probe and to a packet that `wasHeld`, whatever its message type. */
+  #transmit(packet: Packet, wasHeld = false): void {
+    const { from, to, frame, transit } = packet;
     if (this.isCut(from, to)) {
       const link = linkName(from, to);
       this.#dropped.set(link, (this.#dropped.get(link) ?? 0) + 1);
-      return;
+      return transit?.dropped('cut');
     }
     const faultyLink = this.#faultyLinks.size === 0 ? undefined : this.#faultyLinks.get(linkName(from, to));
-    if (faultyLink === undefined) return this.#carry(arrive, 0);
-    const faults = frame === undefined ? faultyLink.faults : selectFaults(faultyLink.faults, frame);
+    if (faultyLink === undefined) return this.#carry(packet, 0);
+    const faults = frame === null || wasHeld ? faultyLink.faults : selectFaults(faultyLink.faults, frame);
     if (isHeld(faults)) {
-      faultyLink.held.push(arrive);
-      if (faultyLink.held.length > maxHeldFrames) faultyLink.held.shift();
+      transit?.delayed();
+      faultyLink.held.push(packet);
+      if (faultyLink.held.length > maxHeldFrames) faultyLink.held.shift()?.transit?.dropped('lost');
       return;
     }
-    for (const extraDelay of copyDelays(faults, this.#faultRandom)) this.#carry(arrive, extraDelay);
+    const random =
+      frame === null
+        ? this.#faultRandom
+        : chosenStream(this.#hooks.choices, `${linkName(from, to)} ${messageType(frame)} faults`, this.#faultRandom);
+    const extraDelays = copyDelays(faults, random);
+    if (extraDelays.length === 0) transit?.dropped('lost');
+    for (const extraDelay of extraDelays) this.#carry(packet, extraDelay);
   }
 
-  #carry(arrive: () => void, extraDelay: number): void {
+  #carry({ from, to, frame, transit, arrive }: Packet, extraDelay: number): void {
+    const { choices } = this.#hooks;
+    const normal = this.profile.delay;
+    const { delay, duplicates } =
+      choices === undefined || frame === null
+        ? this.#draw()
+        : choices.transmission({ from, to, type: messageType(frame) }, normal, () => this.#draw());
+    if (delay === null) transit?.dropped('lost');
+    else {
+      if (extraDelay + delay > normal[1]) transit?.delayed();
+      this.#timeline.after((extraDelay + delay) as Duration, arrive, frame !== null);
+    }
+    for (const later of duplicates) this.#timeline.after((extraDelay + later) as Duration, arrive, frame !== null);
+  }
+
+  #draw(): Transmission {
     const { loss, duplication, oldShare, oldest } = this.profile;
-    if (oldShare > 0 && this.#lateDuplicateRandom.chance(oldShare))
-      this.#timeline.after((extraDelay + Math.floor(this.#lateDuplicateRandom.unit() * oldest)) as Duration, arrive);
-    if (this.#random.chance(loss)) return;
-    this.#timeline.after(this.#drawDelay(extraDelay), arrive);
-    if (this.#random.chance(duplication)) this.#timeline.after(this.#drawDelay(extraDelay), arrive);
+    const late =
+      oldShare > 0 && this.#lateDuplicateRandom.chance(oldShare)
+        ? [Math.floor(this.#lateDuplicateRandom.unit() * oldest)]
+        : noDuplicates;
+    if (this.#random.chance(loss)) return { delay: null, duplicates: late };
+    const delay = this.#drawDelay();
+    return { delay, duplicates: this.#random.chance(duplication) ? [...late, this.#drawDelay()] : late };
   }
 
-  #drawDelay(extraDelay: number): Duration {
+  #drawDelay(): number {
     const { delay, slowShare, slowest } = this.profile;
     const max = this.#random.chance(slowShare) ? slowest : delay[1];
-    return (extraDelay + delay[0] + Math.floor(this.#random.unit() * (max - delay[0]))) as Duration;
+    return delay[0] + Math.floor(this.#random.unit() * (max - delay[0]));
   }
 }
 
@@ -188,11 +245,8 @@ const isHeld = (faults: Iterable<LinkFault>): boolean => {
   return false;
 };
 
-const typePrefix = '"type":"';
-
 function selectFaults(faults: Iterable<LinkFault>, frame: string): readonly LinkFault[] {
-  const from = frame.indexOf(typePrefix) + typePrefix.length;
-  const kind = frame.slice(from, frame.indexOf('"', from));
+  const kind = frameType(frame);
   return [...faults].filter(({ concerns }) => concerns?.(kind) ?? true);
 }
 

@@ -2,6 +2,7 @@
  * A simulated node. Its disk and clocks survive crashes, and each incarnation gets a new host. A paused node handles no
  * input: inputs are queued, up to a limit, and delivered all at once when it resumes, as after SIGSTOP.
  */
+import { type Choices, chosenStream } from '../../core/choices.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import type { Json } from '../../core/json.ts';
@@ -16,6 +17,7 @@ import type { ProtocolTypes, Protocol, SystemOptions } from '../../protocol/prot
 import { formatCrash } from '../crash-format.ts';
 import { SimulatedClocks } from './clocks.ts';
 import { SimulatedDisk } from './disk.ts';
+import type { Transit } from './message-observer.ts';
 import type { Timeline } from './timeline.ts';
 
 export interface SimulatedNodeOptions {
@@ -26,6 +28,7 @@ export interface SimulatedNodeOptions {
   readonly sync: 'always' | 'every-second';
   readonly timeline: Timeline;
   readonly random: Random;
+  readonly choices?: Choices | undefined;
   readonly network: NodeNetwork;
   /** Receives the node's log lines. Default: no logging. */
   readonly log?: ((text: string) => void) | undefined;
@@ -35,6 +38,14 @@ export interface SimulatedNodeOptions {
 /** Maximum number of frames queued for a paused node, like the buffers of its sockets. Further frames are dropped. */
 const maxQueuedFrames = 1_000;
 
+/** An input that a node handles as soon as it is not paused. */
+interface Delivery {
+  readonly fire: () => void;
+  /** Set for inspections by the control node, which do not affect the node. */
+  readonly isPassive?: boolean;
+  readonly transit?: Transit | undefined;
+}
+
 export class SimulatedNode {
   readonly disk: SimulatedDisk;
   readonly clocks: SimulatedClocks;
@@ -43,7 +54,7 @@ export class SimulatedNode {
   readonly #order: Random;
   #incarnation = 0;
   #paused = false;
-  #backlog: (() => void)[] = [];
+  #backlog: Delivery[] = [];
   /** Number of frames that arrived since the node was paused. */
   #frames = 0;
   /** The number of records that the previous incarnation wrote, whether durable or not. */
@@ -54,10 +65,11 @@ export class SimulatedNode {
     this.#order = options.random.fork('backlog');
     // Every node has a different clock offset, so that a protocol that compares clocks of different nodes fails.
     const wallOffset = options.random.fork('wall').below(milliseconds(100)) - milliseconds(50);
-    this.clocks = new SimulatedClocks(options.timeline, wallOffset);
-    this.disk = new SimulatedDisk(options.random.fork('disk'), (delay, fire) => {
+    const { choices, self } = options;
+    this.clocks = new SimulatedClocks(options.timeline, choices?.clockOffset(self, wallOffset) ?? wallOffset);
+    this.disk = new SimulatedDisk(chosenStream(choices, `${self} disk`, options.random.fork('disk')), (delay, fire) => {
       const incarnation = this.#incarnation;
-      options.timeline.after(delay, () => this.#deliver(incarnation, fire));
+      options.timeline.after(delay, () => this.#deliver(incarnation, { fire }));
     });
   }
 
@@ -77,9 +89,9 @@ export class SimulatedNode {
   /** Starts the next incarnation from the records on disk. */
   start(): void {
     if (this.#host !== null) return;
-    const { self, nodes, protocol, options, sync, random, timeline, log } = this.#options;
+    const { self, nodes, protocol, options, sync, random, timeline, log, choices } = this.#options;
     this.#incarnation++;
-    const fresh = random.fork(`life ${this.#incarnation}`);
+    const fresh = chosenStream(choices, self, random.fork(`life ${this.#incarnation}`));
     this.clocks.restart(instant(random.fork(`monotonic ${this.#incarnation}`).below(milliseconds(1000))));
     log?.(formatStart(this.#incarnation, protocol.name, options.bug));
     const { records, cut } = this.disk.read();
@@ -119,18 +131,24 @@ export class SimulatedNode {
   resume(shuffles = false): void {
     if (this.#paused && this.running) this.#options.log?.('was resumed');
     this.#paused = false;
-    const backlog = shuffles ? this.#order.shuffle(this.#backlog) : this.#backlog;
+    const backlog = shuffles ? this.#shuffle(this.#backlog) : this.#backlog;
     this.#backlog = [];
-    for (const fire of backlog)
-      this.#options.timeline.after(0 as Duration, () => this.#deliver(this.#incarnation, fire));
+    for (const delivery of backlog)
+      this.#options.timeline.after(
+        0 as Duration,
+        () => this.#deliver(this.#incarnation, delivery),
+        delivery.isPassive !== true,
+      );
   }
 
-  receivePeer(frame: string): void {
-    this.#deliverFrame(() => this.#traced('peer', frame, () => this.#host?.receivePeer(frame)));
+  receivePeer(frame: string, transit?: Transit): void {
+    const fire = (): void => this.#traced('peer', frame, () => this.#host?.receivePeer(frame));
+    this.#deliverFrame({ fire, transit });
   }
 
-  receiveClient(frame: string): void {
-    this.#deliverFrame(() => this.#traced('client', frame, () => this.#host?.receiveClient(frame)));
+  receiveClient(frame: string, transit?: Transit): void {
+    const fire = (): void => this.#traced('client', frame, () => this.#host?.receiveClient(frame));
+    this.#deliverFrame({ fire, transit });
   }
 
   /** Returns null while the node is down. */
@@ -143,12 +161,28 @@ export class SimulatedNode {
   }
 
   /** Calls `fire` now, or when the node resumes. Never calls it if the node dies first. */
-  whenRunning(fire: () => void): void {
-    this.#deliver(this.#incarnation, fire);
+  whenRunning(fire: () => void, isPassive = false): void {
+    this.#deliver(this.#incarnation, { fire, isPassive });
   }
 
   sawProbe(nonce: number): boolean {
     return this.#host?.sawProbe(nonce) ?? false;
+  }
+
+  /** A script has no inspections, so it records the rank of each other input instead of the shuffle's random numbers. */
+  #shuffle(backlog: readonly Delivery[]): readonly Delivery[] {
+    const { choices, self } = this.#options;
+    const shuffled = this.#order.shuffle(backlog);
+    if (choices === undefined) return shuffled;
+    const ranks = new Map(shuffled.map((delivery, rank) => [delivery, rank]));
+    const rankOf = (delivery: Delivery): number => ranks.get(delivery) ?? 0;
+    for (const delivery of backlog)
+      if (delivery.isPassive !== true)
+        ranks.set(
+          delivery,
+          choices.number(`${self} backlog`, () => rankOf(delivery)),
+        );
+    return backlog.toSorted((one, other) => rankOf(one) - rankOf(other));
   }
 
   #traced(kind: string, input: string, fire: () => void): void {
@@ -162,22 +196,27 @@ export class SimulatedNode {
     return {
       now: () => this.clocks.now(),
       after: (delay, fire) =>
-        this.clocks.after(delay, () => this.#deliver(incarnation, () => this.#traced('timer', '', fire))),
+        this.clocks.after(delay, () => this.#deliver(incarnation, { fire: () => this.#traced('timer', '', fire) })),
       network: this.#options.network,
       disk: this.disk,
     };
   }
 
-  #deliver(incarnation: number, fire: () => void): void {
-    if (this.#host === null || incarnation !== this.#incarnation) return;
-    if (this.#paused) this.#backlog.push(fire);
-    else fire();
+  #deliver(incarnation: number, delivery: Delivery): void {
+    if (this.#host === null || incarnation !== this.#incarnation) return delivery.transit?.dropped('down');
+    if (this.#paused) {
+      delivery.transit?.delayed();
+      this.#backlog.push(delivery);
+      return;
+    }
+    delivery.transit?.handled();
+    delivery.fire();
   }
 
   /** Delivers a frame. Only frames count toward the queue limit; timers and disk completions are never dropped. */
-  #deliverFrame(fire: () => void): void {
-    if (this.#paused && ++this.#frames > maxQueuedFrames) return;
-    this.#deliver(this.#incarnation, fire);
+  #deliverFrame(delivery: Delivery): void {
+    if (this.#paused && ++this.#frames > maxQueuedFrames) return delivery.transit?.dropped('lost');
+    this.#deliver(this.#incarnation, delivery);
   }
 
   #end(reason: string, tearing: boolean): void {
@@ -200,6 +239,7 @@ export class SimulatedNode {
     // If there is no host, the node crashed during startup and wrote nothing.
     this.#written = this.#host?.records ?? this.#written;
     this.#host = null;
+    for (const { transit } of this.#backlog) transit?.dropped('down');
     this.#backlog = [];
   }
 }

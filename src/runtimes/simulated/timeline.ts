@@ -9,6 +9,13 @@ import type { Cancel, Duration, Instant } from '../../core/time.ts';
 
 interface Entry {
   fire: (() => void) | null;
+  readonly isCounted: boolean;
+}
+
+/** An action that is due once `order` events have run at its instant. */
+interface Placed {
+  fire: (() => void) | null;
+  readonly order: number;
 }
 
 /** The hash is updated in chunks of this many characters, which is cheaper than one call per event. */
@@ -20,10 +27,12 @@ export type StepObserver = (at: Instant, who: string, kind: string, input: strin
 export class Timeline {
   readonly #observe: StepObserver | null;
   readonly #heap = new Heap<Entry>();
+  readonly #placed = new Heap<Placed>();
   readonly #hash = createHash('sha256');
   #piece = '';
   #now = 0;
   #events = 0;
+  #order = 0;
 
   constructor(observe: StepObserver | null = null) {
     this.#observe = observe;
@@ -38,9 +47,27 @@ export class Timeline {
     return this.#events;
   }
 
-  after(delay: Duration, fire: () => void): Cancel {
-    const entry: Entry = { fire };
+  /** The number of counted events that have started at the current instant. It tells simultaneous events apart. */
+  get order(): number {
+    return this.#order;
+  }
+
+  /**
+   * Schedules an event. The timers and inspections of the control node are not counted in `order`, because they differ
+   * between a run and its script.
+   */
+  after(delay: Duration, fire: () => void, isCounted = true): Cancel {
+    const entry: Entry = { fire, isCounted };
     this.#heap.push(this.#now + Math.max(0, delay), entry);
+    return () => {
+      entry.fire = null;
+    };
+  }
+
+  /** Runs `fire` at the instant, as soon as `order` counted events have run at it, or after its last event. */
+  place(at: Instant, order: number, fire: () => void): Cancel {
+    const entry: Placed = { fire, order };
+    this.#placed.push(Math.max(at, this.#now), entry);
     return () => {
       entry.fire = null;
     };
@@ -56,15 +83,24 @@ export class Timeline {
 
   /** Runs the next event. Returns false if there is none. */
   advance(): boolean {
-    while (this.#heap.size > 0) {
-      const at = this.#heap.nextAt;
-      const entry = this.#heap.pop();
+    while (this.#heap.size > 0 || this.#placed.size > 0) {
+      const queue = this.#placed.size > 0 && this.#isPlacedDue() ? this.#placed : this.#heap;
+      const at = queue.nextAt;
+      const entry = queue.pop();
       if (entry === undefined || entry.fire === null) continue;
+      if (at !== this.#now) this.#order = 0;
       this.#now = at;
+      if ('isCounted' in entry && entry.isCounted) this.#order++;
       entry.fire();
       return true;
     }
     return false;
+  }
+
+  #isPlacedDue(): boolean {
+    const at = this.#placed.nextAt;
+    if (at !== this.#heap.nextAt) return at < this.#heap.nextAt;
+    return (this.#placed.next?.order ?? 0) <= (at === this.#now ? this.#order : 0);
   }
 
   /** The hash of all steps so far, as 16 hexadecimal digits. */
