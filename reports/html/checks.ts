@@ -1,17 +1,27 @@
 /** The sections on unmet coverage and on operation errors. Each is omitted if it is empty. */
-import { formatCount } from '../../src/core/format.ts';
+import { formatCount, pluralize } from '../../src/core/format.ts';
 import { coverageLabel } from '../../src/report/labels.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { type Content, html } from './markup.ts';
+import { fold } from './fold.ts';
+import { type Content, type Markup, html } from './markup.ts';
 import { mark } from './marks.ts';
 
 const maxEntries = 50;
 
-export const hasGaps = ({ coverage }: RunReport): boolean => coverage.some(({ met }) => !met);
+/** Renders a list, which is collapsed on narrow screens if it is long. */
+const list = (entries: readonly Markup[], summary: string): Content =>
+  fold(
+    entries.length > 4 ? 'narrow' : 'none',
+    summary,
+    html`<ul class="card list">
+      ${entries.slice(0, maxEntries)}
+    </ul>`,
+  );
 
 export function coverageSection(run: RunReport): Content {
-  if (!hasGaps(run)) return null;
-  const sorted = [...run.coverage.filter(({ met }) => !met), ...run.coverage.filter(({ met }) => met)];
+  const unmet = run.coverage.filter(({ met }) => !met);
+  if (unmet.length === 0) return null;
+  const sorted = [...unmet, ...run.coverage.filter(({ met }) => met)];
   return html`<section id="coverage" aria-labelledby="coverage-title">
     <div class="section-head">
       <div>
@@ -19,23 +29,22 @@ export function coverageSection(run: RunReport): Content {
         <p>A run must meet these requirements for its verdict to count. Otherwise it is inconclusive.</p>
       </div>
     </div>
-    <ul class="card list">
-      ${sorted.slice(0, maxEntries).map(
+    ${list(
+      sorted.map(
         ({ name, met, text }) =>
           html`<li>
             ${mark(met ? 'ok' : 'open')}<span
               ><b>${coverageLabel(name)}${!met && ': not met'}</b><span class="why">${text}</span></span
             >
           </li>`,
-      )}
-    </ul>
+      ),
+      `${formatCount(unmet.length)} of ${pluralize(sorted.length, 'requirement')} not met`,
+    )}
   </section>`;
 }
 
-export const hasErrors = ({ operationErrors = [] }: RunReport): boolean => operationErrors.length > 0;
-
-export function errorsSection(run: RunReport): Content {
-  if (!hasErrors(run)) return null;
+export function errorsSection({ operationErrors = [] }: RunReport): Content {
+  if (operationErrors.length === 0) return null;
   return html`<section id="errors" aria-labelledby="errors-title">
     <div class="section-head">
       <div>
@@ -46,13 +55,14 @@ export function errorsSection(run: RunReport): Content {
         </p>
       </div>
     </div>
-    <ul class="card list">
-      ${(run.operationErrors ?? []).slice(0, maxEntries).map(
+    ${list(
+      operationErrors.map(
         ({ type, text, count: times }) =>
           html`<li>
             ${mark('open')}<span><b>${formatCount(times)} ${type}</b><span class="why">${text}</span></span>
           </li>`,
-      )}
-    </ul>
+      ),
+      pluralize(operationErrors.length, 'distinct error'),
+    )}
   </section>`;
 }

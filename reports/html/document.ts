@@ -4,6 +4,7 @@
  * markup.ts could neither run nor send data anywhere.
  */
 import { createHash } from 'node:crypto';
+import { capitalize } from '../../src/core/format.ts';
 import { type Content, type Markup, html, scriptElement, styleElement } from './markup.ts';
 
 export interface PageContent {
@@ -18,7 +19,7 @@ export interface PageContent {
   readonly skipLink: string;
   /** The breadcrumb next to the logo. */
   readonly breadcrumb: string;
-  readonly sections: readonly (readonly [id: string, title: string])[];
+  /** The navigation links to each `<section>` that has an id. */
   readonly main: Markup;
   readonly footer: Content;
 }
@@ -45,7 +46,7 @@ export function renderDocument(page: PageContent): string {
           <div class="wrap">
             <a class="brand" href="#main">${logo}harness</a>
             <span class="crumb">${page.breadcrumb}</span>
-            <nav aria-label="Sections">${page.sections.map(([id, title]) => html`<a href="#${id}">${title}</a>`)}</nav>
+            <nav aria-label="Sections">${sectionLinks(page.main)}</nav>
           </div>
         </header>
         <main id="main" class="wrap">${page.main}</main>
@@ -56,6 +57,18 @@ export function renderDocument(page: PageContent): string {
     </html> `;
   return document.toString();
 }
+
+/**
+ * Links to the sections in page order. A link is named by the section's `data-nav` attribute, or else by its id. Text
+ * from a run cannot add a link, because its `<` is escaped.
+ */
+const sectionLinks = (main: Markup): readonly Markup[] =>
+  [...main.toString().matchAll(/<section\s[^>]*>/g)].flatMap(([tag]) => {
+    const id = /\sid="([\w-]+)"/.exec(tag)?.[1];
+    if (id === undefined) return [];
+    const title = /\sdata-nav="([\w -]+)"/.exec(tag)?.[1] ?? capitalize(id.replaceAll('-', ' '));
+    return html`<a href="#${id}">${title}</a>`;
+  });
 
 const hash = (asset: string): string => `'sha256-${createHash('sha256').update(asset).digest('base64')}'`;
 

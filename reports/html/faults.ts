@@ -2,7 +2,8 @@
 import type { HistoryEvent } from 'knossos-ts';
 import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
 import type { FaultReport, RunReport } from '../../src/report/run-report.ts';
-import { formatDuration } from '../wording.ts';
+import { formatDuration, tally } from '../wording.ts';
+import { type FoldOn, fold } from './fold.ts';
 import { faultClass, mark, meter } from './marks.ts';
 import { type Markup, html } from './markup.ts';
 
@@ -39,9 +40,23 @@ export function faultsSection({ faults: all, plan }: RunReport, history: readonl
         </p>
       </div>
     </div>
-    <div class="card">${all.length === 0 ? html`<p class="empty">${emptyText}</p>` : table}</div>
+    ${fold(foldOn(all.length), summarize(all), html`<div class="card">${all.length === 0 ? html`<p class="empty">${emptyText}</p>` : table}</div>`)}
     ${all.length > rows.length && html`<p class="sub">${pluralize(all.length - rows.length, 'more fault')} in results.json.</p>`}
   </section>`;
+}
+
+/** On a phone, three rows fill the screen. */
+const foldOn = (rows: number): FoldOn => (rows > 12 ? 'all' : rows > 2 ? 'narrow' : 'none');
+
+/** Returns a line such as `70 faults: 40 kill, 30 partition; 2 not confirmed`. */
+function summarize(all: readonly FaultReport[]): string {
+  const unconfirmed = all.filter(({ proof }) => !proof.held).length;
+  const unhealed = all.filter(({ healed }) => !healed.held).length;
+  return [
+    `${pluralize(all.length, 'fault')}: ${tally(all.map(({ nemesis }) => nemesis))}`,
+    ...(unconfirmed === 0 ? [] : [`${formatCount(unconfirmed)} not confirmed`]),
+    ...(unhealed === 0 ? [] : [`${formatCount(unhealed)} not healed`]),
+  ].join('; ');
 }
 
 const readFunctions: ReadonlySet<string> = new Set(['read', 'elements', 'count']);

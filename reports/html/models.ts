@@ -1,41 +1,42 @@
 /** The models section: the verdict of each consistency model, followed by staleness and convergence. */
 import { formatCount, pluralize } from '../../src/core/format.ts';
-import type { Distribution, ModelReport, RunReport } from '../../src/report/run-report.ts';
+import type { ConsistencyReport, Distribution, ModelReport, RunReport } from '../../src/report/run-report.ts';
 import { getIncidents } from '../incidents.ts';
 import { notableModels } from '../notable-models.ts';
 import { clip, describeDelta, formatDuration, modelTitle, claimStatus } from '../wording.ts';
+import { fold } from './fold.ts';
 import { type Tone, mark, meter } from './marks.ts';
 import { type Content, type Markup, html } from './markup.ts';
 
-/** Returns false if only the claimed models were checked, since the top of the page already shows them. */
-export const hasModels = ({ consistency }: RunReport): boolean => consistency !== undefined;
-
+/** Returns null if only the claimed models were checked, since the top of the page already shows them. */
 export function modelsSection(run: RunReport): Content {
-  if (!hasModels(run)) return null;
+  if (run.consistency === undefined) return null;
   const { shown, rest } = notableModels(run);
   return html`<section id="models" aria-labelledby="models-title">
     <div class="section-head">
       <div>
         <h2 id="models-title">Consistency models</h2>
-        <p>${introduction(run)}</p>
+        <p>${introduction(run.consistency)}</p>
       </div>
     </div>
-    <ul class="card list">
-      ${shown.map((model) => entry(model, run))}
-      ${rest !== '' && html`<li>${mark('note')}<span class="why">${rest}</span></li>`}
-      ${numbers(run).map(
-        ([title, text, drawn = null]) =>
-          html`<li>
-            ${mark('note')}<span><b>${title}</b><span class="why">${text}</span>${drawn}</span>
-          </li>`,
-      )}
-    </ul>
+    ${fold(
+      'narrow',
+      'Verdict of each model',
+      html`<ul class="card list">
+        ${shown.map((model) => entry(model, run))}
+        ${rest !== '' && html`<li>${mark('note')}<span class="why">${rest}</span></li>`}
+        ${numbers(run).map(
+          ([title, text, drawn = null]) =>
+            html`<li>
+              ${mark('note')}<span><b>${title}</b><span class="why">${text}</span>${drawn}</span>
+            </li>`,
+        )}
+      </ul>`,
+    )}
   </section>`;
 }
 
-function introduction({ consistency }: RunReport): string {
-  if (consistency === undefined) return 'Only the claimed models were checked.';
-  const { holds, breaks } = consistency;
+function introduction({ holds, breaks }: ConsistencyReport): string {
   const strongest = `Strongest ${holds.length === 1 ? 'model that holds' : 'models that hold'}: ${holds.join(', ') || 'none'}.`;
   return breaks.length === 0 ? strongest : `${strongest} Weakest violated: ${breaks.join(', ')}.`;
 }

@@ -100,6 +100,16 @@ test('models are listed with their verdicts, and implied verdicts share one line
   );
 });
 
+test('the navigation links to every section', () => {
+  const links = named(named(read(weakerClaim()), 'nav')[0]!, 'a');
+  expect(links.map(({ attributes }) => attributes.get('href'))).toEqual(
+    sections(read(weakerClaim()))
+      .slice(1)
+      .map((id) => `#${id}`),
+  );
+  expect(links.map(textOf)).toEqual(expect.arrayContaining(['Allowed anomalies', 'Models', 'Faults', 'Files']));
+});
+
 describe('the summary', () => {
   const order = (fixture: Fixture): readonly string[] =>
     named(read(fixture), 'section')[0]!.children.flatMap((child) => textOf(child).slice(0, 60));
@@ -184,6 +194,16 @@ describe('the faults', () => {
     expect(second).toMatchInlineSnapshot(
       `"kill minority n2 n5 from 33.12 s until the end no probe answered within 2 s not confirmed: the run ended before it was healed not confirmed: 85.0% 702 of 826 ok 98 of 220 writes succeeded"`,
     );
+  });
+
+  test('are collapsed under a summary if there are many', () => {
+    const { run, history } = inconclusive();
+    const faults = Array.from({ length: 10 }, () => run.faults).flat();
+    const root = read({ run: { ...run, faults }, history });
+    const folded = named(root, 'details').filter(({ attributes }) => !attributes.has('open'));
+    expect(folded.map((details) => textOf(named(details, 'summary')[0]!))).toEqual([
+      '20 faults: 10 partition, 10 kill; 10 not confirmed; 10 not healed',
+    ]);
   });
 
   test('are replaced by a message if there were none', () => {

@@ -32,7 +32,6 @@ export function indexPage({ listing, store, version, isServed = false }: IndexPa
     isServed,
     skipLink: 'Skip to the results',
     breadcrumb: store,
-    sections: [...(history === null ? [] : [['trends', 'Trends'] as const]), ['results', 'Results']],
     main: html`${isServed && running} ${statusSection(listing)} ${history}
     ${listing.commands.length > 0 && results(listing)}`,
     footer: html`Times are in UTC.${!isServed && ' This page is self-contained and works offline.'}

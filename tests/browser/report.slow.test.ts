@@ -12,13 +12,22 @@ if (executable === null) console.log('Skipped the browser tests of the run page:
 
 const all: { readonly [name: string]: () => Fixture } = { ...fixtures, hostile };
 const names = Object.keys(all);
+
+const repeat = <T>(items: readonly T[], times: number): T[] => Array.from({ length: times }, () => items).flat();
+
+/** A run with as many faults and incidents as `explore` produces. */
+function crowded(): Fixture {
+  const { run, history } = violated();
+  return { run: { ...run, faults: repeat(run.faults, 30), incidents: repeat(run.incidents ?? [], 6) }, history };
+}
+
 let pages: Pages;
 
 const open = (name: string, query = ''): Promise<Visit> => pages.visit(name, query);
 
 describe.skipIf(executable === null)('the page of a run, opened from disk', () => {
   beforeAll(async () => {
-    pages = await Pages.open(all);
+    pages = await Pages.open({ ...all, crowded });
   });
   afterAll(async () => {
     await pages?.[Symbol.asyncDispose]();
@@ -201,6 +210,19 @@ describe.skipIf(executable === null)('the page of a run, opened from disk', () =
     );
     expect(await page.locator('button:visible, select:visible, header:visible').count()).toBe(0);
     expect(await page.evaluate('getComputedStyle(document.body).backgroundColor')).toBe('rgb(255, 255, 255)');
+    await page.close();
+  });
+
+  test('on a phone, long lists are collapsed and the navigation reaches the last section', async () => {
+    const { page } = await open('crowded');
+    await page.setViewportSize({ width: 390, height: 844 });
+    await page.reload();
+    expect(await page.locator('details.other:visible, .faults:visible, .files:visible').count()).toBe(0);
+    expect(await page.evaluate<number>('document.documentElement.scrollHeight')).toBeLessThan(9 * 844);
+    await page.locator('header nav a').last().click();
+    expect(page.url()).toMatch(/#files$/);
+    await page.locator('#faults summary').click();
+    expect(await page.locator('.faults').isVisible()).toBe(true);
     await page.close();
   });
 

@@ -3,6 +3,7 @@ import { unpack } from '../../operations/unpack.ts';
 import { enableCopyButtons } from './copy-buttons.ts';
 import type { PageElement, PageWindow, PageDocument } from './dom.ts';
 import type { Tooltip } from './drawing/drawing.ts';
+import { foldOnNarrowScreens } from './folds.ts';
 import { followLinks } from './go-to.ts';
 import { IncidentView } from './incident-view.ts';
 import { listOperations } from './operations/operations-view.ts';
@@ -23,6 +24,7 @@ export class Page {
     const page = this.#page;
     applyTheme(page);
     enableCopyButtons(page);
+    foldOnNarrowScreens(page);
     const tooltip: Tooltip = (element, lines) => this.#addTooltip(element, lines);
     const roots = [...page.document.querySelectorAll('[data-incident]')];
     const views = roots.map((root) => new IncidentView(page, root, tooltip));

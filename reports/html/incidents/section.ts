@@ -8,6 +8,7 @@ import { modelNoun } from '../../../src/report/labels.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
 import { getIncidents } from '../../incidents.ts';
 import { clip, formatTime, formatValue, formatKey } from '../../wording.ts';
+import { fold } from '../fold.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 import { renderCase } from './case.ts';
 import { incidentContext } from './context.ts';
@@ -15,10 +16,8 @@ import { nodeLog } from './log.ts';
 
 const sectionLimits = { incidents: 12, cases: 10, log: 200, logOfOthers: 40 } as const;
 
-export const hasIncidents = (run: RunReport): boolean => getIncidents(run).length > 0;
-
 /** Returns the section title. A history that satisfies the claimed model may still violate a stronger one. */
-export const incidentsTitle = (run: RunReport): string =>
+const incidentsTitle = (run: RunReport): string =>
   getIncidents(run).some(({ promised }) => promised) ? 'Violations' : 'Allowed anomalies';
 
 export function incidentsSection(run: RunReport, history: readonly HistoryEvent[]): Content {
@@ -26,7 +25,7 @@ export function incidentsSection(run: RunReport, history: readonly HistoryEvent[
   const [first, ...others] = all.slice(0, sectionLimits.incidents);
   if (first === undefined) return null;
   const left = all.length - sectionLimits.incidents;
-  return html`<section id="incidents" aria-labelledby="incidents-title">
+  return html`<section id="incidents" data-nav="${incidentsTitle(run)}" aria-labelledby="incidents-title">
     <div class="section-head">
       <div>
         <h2 id="incidents-title">${incidentsTitle(run)}</h2>
@@ -37,14 +36,18 @@ export function incidentsSection(run: RunReport, history: readonly HistoryEvent[
       ${!first.promised && html`<p class="sentence">${first.sentence}</p>`}
       ${body(first, run, history, sectionLimits.log)}
     </article>
-    ${others.map(
-      (incident) =>
-        html`<details class="card other" data-incident>
-          <summary><b>${formatTitle(incident)}</b> <span>${clip(incident.sentence, 400)}</span></summary>
-          <article aria-label="${formatTitle(incident)}">
-            ${incidentContext(incident, run)} ${body(incident, run, history, sectionLimits.logOfOthers)}
-          </article>
-        </details>`,
+    ${fold(
+      others.length > 1 ? 'narrow' : 'none',
+      pluralize(others.length, 'more incident'),
+      others.map(
+        (incident) =>
+          html`<details class="card other" data-incident>
+            <summary><b>${formatTitle(incident)}</b> <span>${clip(incident.sentence, 400)}</span></summary>
+            <article aria-label="${formatTitle(incident)}">
+              ${incidentContext(incident, run)} ${body(incident, run, history, sectionLimits.logOfOthers)}
+            </article>
+          </details>`,
+      ),
     )}
     ${left > 0 && html`<p class="sub">${pluralize(left, 'more incident')} in results.json.</p>`}
   </section>`;

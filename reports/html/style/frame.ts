@@ -48,6 +48,7 @@ export const frameStyle: string = css`
     margin-left: auto;
     display: flex;
     gap: 2px;
+    flex: 0 0 auto;
   }
   header nav a {
     font-size: 13px;
@@ -86,5 +87,32 @@ export const frameStyle: string = css`
     font-size: 12.5px;
     line-height: 1.45;
     pointer-events: none;
+  }
+
+  /* The links scroll sideways. The faded edge shows that more follow. */
+  @media screen and (max-width: 1000px) {
+    header .wrap {
+      gap: 10px;
+    }
+    .crumb {
+      display: none;
+    }
+    header nav {
+      flex-shrink: 1;
+      padding-right: 16px;
+      overflow-x: auto;
+      scrollbar-width: none;
+      mask-image: linear-gradient(to left, transparent, #000 24px);
+    }
+    header nav a {
+      padding: 12px 8px;
+      outline-offset: -2px;
+    }
+  }
+  @media screen and (max-width: 480px) {
+    .brand {
+      gap: 0;
+      font-size: 0;
+    }
   }
 `;

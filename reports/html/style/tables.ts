@@ -99,6 +99,24 @@ export const tablesStyle: string = css`
     font-size: 12px;
     white-space: pre-wrap;
   }
+  .fold {
+    margin-top: 12px;
+  }
+  .fold > summary {
+    padding: 11px 16px;
+    border: 1px solid var(--line);
+    border-radius: 12px;
+    background: var(--card);
+    font-weight: 500;
+  }
+  .fold[open] > summary {
+    margin-bottom: 12px;
+  }
+  @media (min-width: 721px), print {
+    [data-fold='narrow'][open] > summary {
+      display: none;
+    }
+  }
   .files {
     display: grid;
     grid-template-columns: repeat(4, minmax(0, 1fr));
@@ -186,6 +204,9 @@ export const tablesStyle: string = css`
     .wrap {
       max-width: none;
       padding: 0;
+    }
+    .fold::details-content {
+      content-visibility: visible;
     }
     .card {
       box-shadow: none;

@@ -137,9 +137,6 @@ export const verdictStyle: string = css`
   }
 
   @media screen and (max-width: 1000px) {
-    header nav {
-      display: none;
-    }
     .facts {
       grid-template-columns: repeat(2, minmax(0, 1fr));
     }
