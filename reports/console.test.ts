@@ -51,7 +51,7 @@ test('a pass under a weaker claim shows which models hold and how stale the read
   expect(summaryText(weakerClaim().run, plain)).toContain(`
   models      ✗ linearizable  does not hold (not claimed): 21 of 51 keys are not linearizable
               ✓ sequential    holds (claimed): no anomalies found
-              1 weaker model also holds (pram)
+              1 model implied by sequential consistency also holds (pram)
   staleness   380 of 4,410 reads were stale, by up to 9 writes and 165 ms
               lag of all reads: p50 0 writes and 0 ns, p99 3 writes and 44.2 ms
               The history is linearizable if reads may be 188 ms stale (Delta-atomicity).

@@ -15,6 +15,7 @@ import { shrinkageLines } from './shrinkage.ts';
 import { type Verdict, getReasons, getVerdict } from './verdict.ts';
 import {
   clip,
+  describeBugDefaults,
   describeDelta,
   formatDuration,
   formatTime,
@@ -43,6 +44,7 @@ export function summaryText(run: RunReport, { folder, colour }: Pick<ReportFiles
   const rows: readonly Row[] = [
     ['tested', versionLines(run)],
     ['shrunk', run.shrunk === undefined ? [] : shrinkageLines(run.shrunk)],
+    ['options', describeBugDefaults(run.plan).map((line) => sanitize(line))],
     ['models', modelLines(run, paint)],
     ['staleness', stalenessLines(run)],
     ['replicas', replicaLines(run)],
@@ -153,13 +155,13 @@ function replicaLines({ convergence }: RunReport): readonly string[] {
   return [`${pluralize(convergence.lost, 'acknowledged write')} lost`];
 }
 
-function operationLines({ counts, functions, durations, leaderChanges }: RunReport): readonly string[] {
+function operationLines({ plan, counts, functions, durations, leaderChanges }: RunReport): readonly string[] {
   const split = `${formatCount(counts.ok)} ok, ${formatCount(counts.fail)} fail, ${formatCount(counts.info)} info`;
   const each = functions
     .map(({ f, operations, ok }) => `${sanitize(f)} ${formatCount(ok)} of ${formatCount(operations)} ok`)
     .join(', ');
   const leaders = leaderChanges === null ? '' : `; ${pluralize(leaderChanges, 'leader change')}`;
-  const took = `ran for ${formatDuration(durations.run * 1e9)}, checked in ${formatDuration(durations.check * 1e9)}${leaders}`;
+  const took = `ran for ${formatDuration(durations.run * 1e9)}${plan.environment === 'sim' ? ' of virtual time' : ''}, checked in ${formatDuration(durations.check * 1e9)}${leaders}`;
   return [
     `${formatCount(counts.operations)} total: ${split}; ${formatCount(counts.okDuringFaults)} ok during faults`,
     ...(each === '' ? [] : [each]),

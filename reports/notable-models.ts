@@ -4,6 +4,7 @@
  * line.
  */
 import { pluralize } from '../src/core/format.ts';
+import { modelNoun } from '../src/report/labels.ts';
 import type { ModelReport, RunReport } from '../src/report/run-report.ts';
 
 export interface NotableModels {
@@ -18,9 +19,10 @@ export function notableModels({ models, consistency }: Pick<RunReport, 'models' 
   const isShown = ({ model, claimed, keys }: ModelReport): boolean =>
     claimed || extreme.has(model) || keys.violated > 0 || model === 'eventual';
   const others = models.filter((model) => !isShown(model));
+  const [holds, breaks] = [consistency.holds, consistency.breaks].map((names) => names.map(modelNoun).join(' or '));
   const groups = [
-    [true, 'weaker model also holds', 'weaker models also hold'],
-    [false, 'stronger model does not hold either', 'stronger models do not hold either'],
+    [true, `model implied by ${holds} also holds`, `models implied by ${holds} also hold`],
+    [false, `model that requires ${breaks} does not hold either`, `models that require ${breaks} do not hold either`],
     ['unknown', 'model is undecided', 'models are undecided'],
   ] as const;
   const rest = groups.flatMap(([verdict, singular, plural]) => {

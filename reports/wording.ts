@@ -1,7 +1,7 @@
 /** Formats times, values and operations for reports. Text from the system under test is made printable. */
 import { type Operation, printable, type Value } from 'knossos-ts';
 import { capitalize, formatCount } from '../src/core/format.ts';
-import type { DeltaReport, FaultReport, ModelReport, RunReport } from '../src/report/run-report.ts';
+import type { DeltaReport, FaultReport, ModelReport, RunPlanSummary, RunReport } from '../src/report/run-report.ts';
 import type { RunSummary } from '../src/report/run-summary.ts';
 
 /** Formats seeds as `seed 118`, `20 seeds from 1` or `20 seeds from 1, 3 of them failed`. */
@@ -156,3 +156,10 @@ export function claimStatus({ claimed, judged }: ModelReport, { plan }: Pick<Run
   if (plan.promise !== undefined) return claimed ? 'required by --claim' : 'not required';
   return claimed ? (judged ? 'claimed' : 'claimed but not enforced') : 'not claimed';
 }
+
+/** Returns a sentence that lists the defaults that the planted bug changed. Empty if it changed none. */
+export const describeBugDefaults = ({
+  bug,
+  bugDefaults = [],
+}: Pick<RunPlanSummary, 'bug' | 'bugDefaults'>): readonly string[] =>
+  bugDefaults.length === 0 ? [] : [`The bug ${bug} changes the defaults to ${bugDefaults.join(' ')}.`];

@@ -17,12 +17,19 @@ export function facts(run: RunReport): Markup {
   return html`<dl class="facts">
     ${fact('Operations', formatCount(counts.operations), `${formatCount(counts.ok)} ok · ${formatCount(counts.fail)} fail · ${formatCount(counts.info)} info`)}
     ${fact('System', plan.system, `${version ?? bug} · ${plan.environment}, ${pluralize(plan.nodes.length, 'node')}`)}
-    ${fact('Duration', formatDuration(durations.run * 1e9), `setup ${formatDuration(durations.setup * 1e9)} · checked in ${formatDuration(durations.check * 1e9)}`)}
+    ${fact(plan.environment === 'sim' ? 'Virtual time' : 'Duration', formatDuration(durations.run * 1e9), `setup ${formatDuration(durations.setup * 1e9)} · checked in ${formatDuration(durations.check * 1e9)}`)}
     ${fact('Seed', String(plan.seed), `harness ${versions.harness} · Node ${versions.node}`)}
     ${fact('Workload', plan.workload, settings.join(' · ') || pluralize(plan.concurrency, 'client'))}
     ${fact('Succeeded during faults', during === 0 ? '–' : formatCount(counts.okDuringFaults), during === 0 ? 'no fault was active' : `${formatPercent(counts.ok, counts.operations)} of all operations succeeded`)}
     ${fact('Coverage', `${met} of ${coverage.length} met`, 'requirements for a conclusive run')}
     ${fact('Leader changes', leaderChanges === null ? '–' : formatCount(leaderChanges), trace === null ? '' : `trace ${trace.hash.slice(0, 12)} of ${pluralize(trace.events, 'event')}`)}
+    ${
+      plan.bugDefaults !== undefined &&
+      html`<div class="wide">
+        <dt>Defaults changed by the bug ${plan.bug}</dt>
+        <dd><code>${plan.bugDefaults.join(' ')}</code></dd>
+      </div>`
+    }
   </dl>`;
 }
 

@@ -36,7 +36,7 @@ export function faultsSection({ faults: all, plan }: RunReport, history: readonl
       <div>
         <h2 id="faults-title">Faults</h2>
         <p>
-          ${all.length === 0 ? 'No fault was injected.' : 'Each fault was probed while it was active and again after healing. An unconfirmed fault makes the run inconclusive.'}
+          ${all.length === 0 ? 'No fault was injected.' : 'Each fault was probed while it was active and again after healing. An unconfirmed fault makes the run inconclusive. An operation that blocks until the healing counts as unserved, even if it then succeeds.'}
         </p>
       </div>
     </div>

@@ -84,7 +84,7 @@ test('models are listed with their verdicts, and implied verdicts share one line
     [
       "Linearizable: does not hold 21 of 51 keys are not linearizable",
       "Sequential: holds (claimed) no anomalies found",
-      "1 weaker model also holds (pram)",
+      "1 model implied by sequential consistency also holds (pram)",
     ]
   `);
   const [, sequential, weakest, staleness, convergence] = models(weakerClaimViolated());
@@ -108,6 +108,14 @@ test('the navigation links to every section', () => {
       .map((id) => `#${id}`),
   );
   expect(links.map(textOf)).toEqual(expect.arrayContaining(['Allowed anomalies', 'Models', 'Faults', 'Files']));
+});
+
+test('the page names the defaults that a planted bug changed', () => {
+  const { run, history } = planted();
+  const plan = { ...run.plan, bug: 'forget-vote', bugDefaults: ['--node-count 3'] };
+  expect(textOf(read({ run: { ...run, plan }, history }))).toContain(
+    'Defaults changed by the bug forget-vote --node-count 3',
+  );
 });
 
 describe('the summary', () => {

@@ -104,3 +104,21 @@ test('the plan is the repeat command without its program, seed and results folde
   expect(extractPlan('./bin/harness test --system raft --env sim --seed 7')).toBe('--system raft --env sim');
   expect(extractSettings('./bin/harness test --system quorum --set system.read=1 --seed 7')).toBe('read=1');
 });
+
+test('the duration of a simulated run excludes virtual time', () => {
+  const run = { ...valid().run, durations: { setup: 1, run: 60, check: 2 } };
+  const secondsIn = (environment: string): number =>
+    summarizeRun({ ...run, plan: { ...run.plan, environment } }).seconds;
+  expect([secondsIn('local'), secondsIn('sim')]).toEqual([63, 3]);
+});
+
+test('the flags that a planted bug implies appear only in the repeat command of its row', () => {
+  const { run } = valid();
+  const command = 'harness test --system raft --bug b --node-count 3 --set reads=lease --set keys=2 --env sim --seed 1';
+  const plan = { ...run.plan, bug: 'b', bugDefaults: ['--node-count 3', '--set reads=lease'] };
+  expect(summarizeRun({ ...run, plan, command })).toMatchObject({
+    set: 'keys=2',
+    plan: '--system raft --bug b --set keys=2 --env sim',
+    repeat: command,
+  });
+});

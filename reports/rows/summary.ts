@@ -2,7 +2,7 @@
 import { computeFigures } from '../../src/report/figures.ts';
 import type { Evidence, Incident, RoleChange } from '../../src/report/incident.ts';
 import { modelNoun } from '../../src/report/labels.ts';
-import type { RunOutcome, RunReport } from '../../src/report/run-report.ts';
+import type { RunOutcome, RunPlanSummary, RunReport } from '../../src/report/run-report.ts';
 import type { RunSummary } from '../../src/report/run-summary.ts';
 import { getIncidents, getIncidentFaults } from '../incidents.ts';
 import { getReasons, getVerdict } from '../verdict.ts';
@@ -27,7 +27,8 @@ export function summarizeRun(run: RunReport, folder: string | null = run.name): 
     ...(run.versions.store === undefined ? {} : { version: run.versions.store }),
     seeds: { first: plan.seed, count: 1, failed: outcome.exitCode === 1 ? 1 : 0 },
     startedAt,
-    seconds: durations.setup + durations.run + durations.check,
+    // A report does not record the wall-clock time of the simulation itself. A command that ran it replaces this value.
+    seconds: durations.setup + (plan.environment === 'sim' ? 0 : durations.run) + durations.check,
     kind: outcome.kind,
     exitCode: rowExitCode(outcome, plan.bug),
     brief: first === undefined ? labelOutcome(run) : labelIncident(first),
@@ -45,7 +46,10 @@ export type Identity = Pick<
   'title' | 'system' | 'bug' | 'set' | 'workload' | 'nemesis' | 'environment' | 'plan' | 'repeat'
 >;
 
-/** Returns the fields of a row that identify what was tested. `command` is the command that repeats the run. */
+/**
+ * Returns the fields of a row that identify what was tested. `command` is the command that repeats the run. The flags
+ * that a planted bug implies are left out, so that a matrix cell remains one plan with or without the bug.
+ */
 export function identifyRun(
   {
     system,
@@ -53,11 +57,13 @@ export function identifyRun(
     workload,
     environment,
     nemesis,
-  }: Pick<RunSummary, 'system' | 'bug' | 'workload' | 'environment' | 'nemesis'>,
+    bugDefaults = [],
+  }: Pick<RunSummary, 'system' | 'bug' | 'workload' | 'environment' | 'nemesis'> & Pick<RunPlanSummary, 'bugDefaults'>,
   command: string,
 ): Identity {
-  const tested = { system, bug, set: extractSettings(command), workload, nemesis: nemesis === '' ? 'none' : nemesis };
-  return { ...tested, title: formatTitle(tested), environment, plan: extractPlan(command), repeat: command };
+  const short = bugDefaults.reduce((rest, flag) => rest.replace(` ${flag} `, ' '), command);
+  const tested = { system, bug, set: extractSettings(short), workload, nemesis: nemesis === '' ? 'none' : nemesis };
+  return { ...tested, title: formatTitle(tested), environment, plan: extractPlan(short), repeat: command };
 }
 
 type Titled = Pick<RunSummary, 'system' | 'bug' | 'set' | 'workload' | 'nemesis'>;

@@ -20,7 +20,9 @@ describe('runSeeds', () => {
   it('stops at the lowest failing seed, regardless of worker speed', async () => {
     for (const delay of [(seed: number) => 100 - seed, (seed: number) => seed, (seed: number) => (seed % 3) * 40]) {
       const workers = [worker(delay, [5, 6, 7]), worker(delay, [5, 6, 7]), worker(delay, [5, 6, 7])];
-      const totals = await runSeeds({ first: 1, count: 50 }, workers, () => {}, never);
+      const reported: number[] = [];
+      const totals = await runSeeds({ first: 1, count: 50 }, workers, ({ seed }) => void reported.push(seed), never);
+      expect(reported).toEqual([1, 2, 3, 4, 5]);
       expect(totals).toMatchObject({ count: 5, first: 1, last: 5, kinds: { valid: 4, violated: 1 } });
     }
   });
@@ -68,13 +70,12 @@ describe('runSeeds', () => {
     const ended: number[] = [];
     const slow = async (seed: number): Promise<SeedResult> => {
       if (seed === 1) await promise;
+      ended.push(seed);
+      // Release the first seed only after the other worker has had every chance to run further ahead.
+      if (seed === 1000) setImmediate(finish);
       return fakeSeedResult(seed);
     };
-    const onResult = ({ seed }: SeedResult): void => {
-      ended.push(seed);
-      if (seed === 1000) finish();
-    };
-    const totals = await runSeeds({ first: 1, count: 5000 }, [slow, slow], onResult, never);
+    const totals = await runSeeds({ first: 1, count: 5000 }, [slow, slow], () => {}, never);
     expect(ended.indexOf(1)).toBe(999);
     expect(totals).toMatchObject({ count: 5000, first: 1, last: 5000 });
   });

@@ -16,7 +16,8 @@ const maxAhead = 1_000;
 
 /**
  * Distributes the seeds, in order, over `workers` until a seed fails or the signal aborts. The totals end at the lowest
- * failing seed, so they do not depend on worker speed. `onResult` is called as soon as each seed finishes.
+ * failing seed, so they do not depend on worker speed. `onResult` receives the results that count toward the
+ * totals, in seed order.
  */
 export async function runSeeds(
   seeds: Seeds,
@@ -39,7 +40,9 @@ export async function runSeeds(
     const before = due;
     for (let result = waiting.get(due); due < end && result !== undefined; result = waiting.get(due)) {
       waiting.delete(due++);
-      if (result !== null) totals = mergeTotals(totals, toTotals(result));
+      if (result === null) continue;
+      totals = mergeTotals(totals, toTotals(result));
+      onResult(result);
     }
     if (due === before) return;
     wake?.();
@@ -60,7 +63,6 @@ export async function runSeeds(
       waiting.set(seed, result);
       if (result !== null && isFailing(result) && seeds.keepGoing !== true) end = Math.min(end, seed + 1);
       flush();
-      if (result !== null) onResult(result);
     }
   };
   await Promise.all(workers.map(work));

@@ -64,6 +64,8 @@ export interface RunReport {
 export interface RunPlanSummary {
   readonly system: string;
   readonly bug: string | null;
+  /** The flags whose defaults the planted bug changed, such as `--node-count 3`. Missing if there are none. */
+  readonly bugDefaults?: readonly string[];
   readonly systemOptions: { readonly [name: string]: string | number | boolean };
   readonly workload: string;
   readonly workloadOptions: { readonly [name: string]: string | number | boolean };
@@ -243,7 +245,8 @@ export interface FaultReport {
 }
 
 /**
- * `ok` counts the operations that succeeded during the fault. `all` also includes those that completed later or never.
+ * `ok` counts the operations that succeeded during the fault. `all` also includes those that failed, timed out or were
+ * blocked until the healing, but not those that were merely in flight at that moment.
  */
 export interface Served {
   readonly ok: number;

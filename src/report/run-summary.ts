@@ -32,7 +32,7 @@ export interface RunSummary {
   };
   /** The start time in ISO 8601 format. */
   readonly startedAt: string;
-  /** The duration on the run's own clock, which is virtual in a simulation. */
+  /** The wall-clock duration. `figures.worked` has the time on the run's own clock. */
   readonly seconds: number;
   readonly kind: RunOutcome['kind'];
   readonly exitCode: RunOutcome['exitCode'];

@@ -57,3 +57,12 @@ it('matrix refuses a schedule instead of passing without its faults', async () =
     `"harness matrix takes its faults from --nemesis and cannot follow a schedule. Use harness test --schedule FILE."`,
   );
 });
+
+it('matrix refuses a schedule in the defaults of the configuration', async () => {
+  using project = new TempProject();
+  writeFileSync(project.path('harness.config.mjs'), `export default { defaults: { schedule: 'faults.json' } };`);
+  const { code, err } = await project.inProcess(
+    ...'matrix --env sim --system raft --nemesis kill --seeds 1'.split(' '),
+  );
+  expect([code, err]).toEqual([254, expect.stringMatching(/^The configuration sets a default schedule, /)]);
+});

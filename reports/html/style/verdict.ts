@@ -97,6 +97,9 @@ export const verdictStyle: string = css`
     grid-template-columns: repeat(4, minmax(0, 1fr));
     gap: 18px 32px;
   }
+  .facts .wide {
+    grid-column: 1 / -1;
+  }
   .facts dt {
     font-size: 12px;
     color: var(--ink-3);

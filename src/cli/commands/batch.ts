@@ -1,5 +1,4 @@
 /** A batch is a campaign in which every seed runs the same plan: `test --seeds`, or one cell of a matrix. */
-import { identifyRun } from '../../../reports/index.ts';
 import { type BatchReport, batchReport, checkRerun, representativeSeed } from '../../harness/batch.ts';
 import { repeatCommand } from '../../harness/plan/command.ts';
 import { faultNemesisNames } from '../../harness/plan/plan.ts';
@@ -11,7 +10,13 @@ import { formatBatch } from '../execution/campaign-text.ts';
 import { programName } from '../program.ts';
 import { SeedPool } from '../execution/seed-pool.ts';
 import { type RemainingSeeds, savedRunRow, campaignRow } from '../execution/campaign-row.ts';
-import { type RunCommand, type TestCommand, customResultsFolder, planTest } from '../execution/run-test.ts';
+import {
+  type RunCommand,
+  type TestCommand,
+  customResultsFolder,
+  identifyTest,
+  planTest,
+} from '../execution/run-test.ts';
 import { requireFolder } from '../results/writable.ts';
 
 export interface BatchOptions extends Pick<Campaign<BatchReport>, 'onResult' | 'printSummary'> {
@@ -85,7 +90,7 @@ export async function batchCommand(command: TestCommand, count: number, signal: 
   const test = planTest(command, totals.count === 0 ? request.seed : representativeSeed(report, totals));
   const repeat = repeatCommand(test, programName(), customResultsFolder(command));
   if (report.failing !== null) print(`\nRepeat this seed with:\n  ${repeat}`);
-  const identity = identifyRun({ ...test.plan, nemesis: test.plan.nemeses.join(',') }, repeat);
+  const identity = identifyTest(test, repeat);
   rows.add(campaignRow({ ...batch, identity, kept: savedRunRow(run) }));
   if (saveError !== null) rows.lose(`run of seed ${test.plan.seed}`, saveError);
   return (await rows.end(report.outcome.exitCode)).exitCode;

@@ -1,5 +1,4 @@
 /** `harness explore`: runs many simulated seeds in parallel, each with randomly drawn options. */
-import { identifyRun } from '../../../reports/index.ts';
 import { pluralize } from '../../core/format.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import { type Exploration, judgeExploration } from '../../explore/exploration.ts';
@@ -38,7 +37,7 @@ import {
   singleSeedCommand,
 } from '../execution/work-flags.ts';
 import { type Terminal, interruptible } from '../terminal.ts';
-import { type TestCommand, planTest } from '../execution/run-test.ts';
+import { type TestCommand, bugRemarks, identifyTest, planTest } from '../execution/run-test.ts';
 import { requireFolder } from '../results/writable.ts';
 
 /** The maximum number of failed runs that are saved to the results folder. */
@@ -70,6 +69,7 @@ export async function exploreCommand(given: FlagValues, terminal: Terminal): Pro
   if (catalogue.systems[request.system]?.leadership === 'leaderless')
     for (const remark of randomPrimaryRemarks(request.system, request.nemesis.match(/[\w-]+:primary/g) ?? []))
       announce(remark);
+  for (const remark of bugRemarks(planTest({ ...command, request: draw(first) }, first))) announce(remark);
   const options: ExploreOptions = {
     seeds: { first, count, keepGoing: flags['keep-going'] === true },
     totalSeeds: wanted,
@@ -167,10 +167,10 @@ function summarize(
   fullCommand: (seed: number) => string,
 ): RunSummary {
   const { report, totals, saved } = result;
-  const { system, nemesis = 'all', seed } = command.request;
+  const { nemesis = 'all', seed } = command.request;
   const test = planTest(command, seed);
   const identity = {
-    ...identifyRun({ ...test.plan, system, nemesis }, repeatCommand(test, programName())),
+    ...identifyTest(test, repeatCommand(test, programName()), nemesis),
     repeat: fullCommand(totals.count === 0 ? first : representativeSeed(report, totals)),
   };
   const missing = count - totals.count;

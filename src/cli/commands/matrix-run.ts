@@ -1,7 +1,7 @@
 /** Runs the cells of a matrix, saves its record after each cell, and prints the table. */
 import { availableParallelism } from 'node:os';
 import pLimit from 'p-limit';
-import { identifyRun, formatTitle } from '../../../reports/index.ts';
+import { formatTitle } from '../../../reports/index.ts';
 import { UsageError, UnsupportedError, messageOf } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import type { PullPolicy } from '../../environments/docker/images/pull-policy.ts';
@@ -22,7 +22,7 @@ import type { ChosenEnvironment, EnvironmentChoice } from '../execution/environm
 import { programName } from '../program.ts';
 import { SeedPool } from '../execution/seed-pool.ts';
 import type { Terminal } from '../terminal.ts';
-import { type RunCommand, customResultsFolder, planTest } from '../execution/run-test.ts';
+import { type RunCommand, customResultsFolder, identifyTest, planTest } from '../execution/run-test.ts';
 import { unlessAborted } from './test.ts';
 
 export interface Matrix {
@@ -45,8 +45,7 @@ export function cellTitle(cell: Cell): string {
     const { set, workload } = cell.labels;
     return formatTitle({ ...cell.labels, set: set.replaceAll(',', ', '), workload: workload ?? 'register' });
   }
-  const { plan } = cell.test;
-  return identifyRun({ ...plan, nemesis: plan.nemeses.join(',') }, repeatCommand(cell.test, programName())).title;
+  return identifyTest(cell.test, repeatCommand(cell.test, programName())).title;
 }
 
 /**
@@ -160,8 +159,7 @@ async function runCell({ command, planned, seeds, pool, signal }: CellRun): Prom
   const print = (text: string): void => void details.push(text);
   const identify = (seed: number) => {
     const test = tryExpand(command, seed) ?? { ...planned, plan: { ...planned.plan, seed } };
-    const { plan } = test;
-    const identity = identifyRun({ ...plan, nemesis: plan.nemeses.join(',') }, repeatCommand(test, programName()));
+    const identity = identifyTest(test, repeatCommand(test, programName()));
     return { identity, startedAt };
   };
   const { seed } = command.request;

@@ -31,6 +31,10 @@ export async function matrixCommand(given: FlagValues, terminal: Terminal): Prom
       'harness matrix takes its faults from --nemesis and cannot follow a schedule. Use harness test --schedule FILE.',
     );
   const { earlier, flags, catalogue, reports, source } = await loadSettings(withPluralAxes(given));
+  if (flags['schedule'] !== undefined)
+    throw new UsageError(
+      'The configuration sets a default schedule, but harness matrix takes its faults from --nemesis. Remove schedule from the defaults, and pass --schedule to harness test instead.',
+    );
   const store = readString(flags, 'store') ?? defaultResultsFolder;
   requireFolder(store, '--store');
   const shard = parseShardFlag(flags);

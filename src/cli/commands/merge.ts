@@ -235,7 +235,8 @@ async function judgeExplorationShards(
     rows.print(formatDetails({ ...details, summary: '', program: programName(), shortCommand, fullCommand }));
   } else json(formatJson(explored, seconds, fullCommand));
   const left = remainingShards(group, part, totals.count);
-  rows.add(campaignRow({ identity: row, startedAt: timing.startedAt, report: explored, totals, kept, folders, left }));
+  const { startedAt } = timing;
+  rows.add(campaignRow({ identity: row, startedAt, seconds, report: explored, totals, kept, folders, left }));
   return (await rows.end(explored.outcome.exitCode, (whole) => ({ ...whole, ...timing }))).exitCode;
 }
 

@@ -20,7 +20,7 @@ import { readNodeLimits, readRequest } from '../execution/request.ts';
 import { progressView } from '../execution/progress.ts';
 import { createCommandRows } from '../results/row-reporters.ts';
 import { type Terminal, interruptible } from '../terminal.ts';
-import { type TestCommand, runTest, showRun, planTest } from '../execution/run-test.ts';
+import { type TestCommand, bugRemarks, runTest, showRun, planTest } from '../execution/run-test.ts';
 
 export async function testCommand(given: FlagValues, terminal: Terminal): Promise<number> {
   const { catalogue, reports, flags, source } = await configure(given, own);
@@ -43,7 +43,8 @@ export async function testCommand(given: FlagValues, terminal: Terminal): Promis
   const announce = json ? terminal.note : (text: string) => rows.print(text);
   announce(`Environment: ${choice.name}, because ${choice.reason}. Seed: ${request.seed}.`);
   if (request.nemesis?.trim() === 'all') announce(describeSelection(plan.nemeses, catalogue, choice.name));
-  // A single run prints this remark in its summary instead.
+  // A single run prints these remarks in its summary instead.
+  if (count > 1) for (const remark of bugRemarks(planned)) announce(remark);
   if (count > 1 && planned.system.leadership === 'leaderless')
     for (const remark of randomPrimaryRemarks(plan.system, primaryTargets(planned))) announce(remark);
   for (const warning of scheduleWarnings(plan)) terminal.note(warning);
@@ -121,12 +122,13 @@ export async function unlessAborted<T>(open: () => Promise<T>, signal: AbortSign
 
 async function runSingle(command: TestCommand, test: Test, signal: AbortSignal): Promise<number> {
   const view = await progressView(process.stderr, () => performance.now(), command.rows.progressEvery);
+  const start = performance.now();
   try {
     const finished = await runTest(command, test, signal, (progress) => view.show(progress));
     view.end();
     await showRun(command, finished);
     const { report, folder } = finished;
-    command.rows.add(summarizeRun(report, folder?.name ?? null));
+    command.rows.add({ ...summarizeRun(report, folder?.name ?? null), seconds: (performance.now() - start) / 1000 });
     if (finished.saveError !== null) command.rows.lose('run', finished.saveError);
     return (await command.rows.end(report.outcome.exitCode)).exitCode;
   } catch (error) {

@@ -23,6 +23,7 @@ function row({ bug = null, totals: more = {}, kept, ...given }: Overrides): RunS
   return campaignRow({
     identity,
     startedAt: '',
+    seconds: 1.5,
     report,
     totals,
     kept: kept ?? null,
@@ -61,4 +62,8 @@ test('the row is undecided if no seed found the planted bug', () => {
   expect(render({ bug: 'stale-read' })).toBe(missed);
   expect(render({ bug: 'stale-read', kept: rowOf({ exitCode: 2, kind: 'inconclusive' }) })).toBe(missed);
   expect(render({})).toBe('✓ raft × partition   passed, 10 seeds, 0 operations');
+});
+
+test('the duration is wall-clock time, not the virtual time of the seeds', () => {
+  expect(row({ totals: { figures: { ...emptyTotals.figures, worked: 200 } } }).seconds).toBe(1.5);
 });

@@ -10,6 +10,8 @@ import type { RunSummary } from '../../report/run-summary.ts';
 export interface CampaignRowInput {
   readonly identity: Identity;
   readonly startedAt: string;
+  /** The wall-clock duration. */
+  readonly seconds: number;
   readonly report: BatchReport;
   readonly totals: SeedTotals;
   /** The row of the saved run, if any. */
@@ -34,6 +36,7 @@ export const savedRunRow = (stored: Pick<FinishedRun, 'report' | 'folder'> | nul
 export function campaignRow({
   identity,
   startedAt,
+  seconds,
   report,
   totals,
   kept,
@@ -53,7 +56,7 @@ export function campaignRow({
     ...(kept?.version === undefined ? {} : { version: kept.version }),
     seeds: { first: totals.first, count: totals.count, failed, ...unrun },
     startedAt,
-    seconds: totals.figures.worked,
+    seconds,
     kind: outcome.kind,
     exitCode,
     brief,

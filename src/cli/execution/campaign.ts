@@ -86,7 +86,7 @@ async function runSimulated(
 ): Promise<FinishedSeeds> {
   let first: SeedResult | null = null;
   const onResult = (result: SeedResult): void => {
-    if (first === null || result.seed < first.seed) first = result;
+    first ??= result;
     campaign.onResult(result);
   };
   const totals = await runSeeds(

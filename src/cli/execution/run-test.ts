@@ -1,10 +1,10 @@
 /** Runs a single test and prints its result. Shared by all commands that run tests. */
-import { identifyRun } from '../../../reports/index.ts';
+import { type Identity, describeBugDefaults, identifyRun } from '../../../reports/index.ts';
 import { inSeconds } from '../../core/time.ts';
 import type { Progress } from '../../harness/drive/phases.ts';
 import { defaultCheckLimits } from '../../harness/judge/model-reports.ts';
 import type { Catalogue } from '../../harness/plan/catalogue.ts';
-import { repeatCommand } from '../../harness/plan/command.ts';
+import { bugDefaults, repeatCommand } from '../../harness/plan/command.ts';
 import { expand, type PlanRequest } from '../../harness/plan/expand.ts';
 import type { Test } from '../../harness/plan/plan.ts';
 import { writeReports, type FinishedRun, type RunSettings, run } from '../../harness/run.ts';
@@ -39,6 +39,14 @@ export const planTest = (
   seed: number,
 ): Test => expand({ ...request, seed }, { ...environment, reason }, catalogue);
 
+/** Returns the fields of a row that identify the test. `command` is its repeat command. */
+export const identifyTest = (test: Test, command: string, nemesis: string = test.plan.nemeses.join(',')): Identity =>
+  identifyRun({ ...test.plan, nemesis, bugDefaults: bugDefaults(test) }, command);
+
+/** Returns a remark on the defaults that the planted bug changed. Empty if it changed none. */
+export const bugRemarks = (test: Test): readonly string[] =>
+  describeBugDefaults({ bug: test.plan.bug, bugDefaults: bugDefaults(test) });
+
 /** Returns the results folder if a printed command has to name it, and undefined for the default folder. */
 export const customResultsFolder = ({ store }: Pick<RunCommand, 'store'>): string | undefined =>
   store === defaultResultsFolder ? undefined : store;
@@ -52,7 +60,7 @@ export async function runTest(
 ): Promise<FinishedRun> {
   const settings = buildRunSettings(command, test, signal);
   const { plan } = test;
-  const { title } = identifyRun({ ...plan, nemesis: plan.nemeses.join(',') }, repeatCommand(test, settings.program));
+  const { title } = identifyTest(test, repeatCommand(test, settings.program));
   const about = `${plan.environment}, seed ${plan.seed}`;
   using status = new StatusFile(command.store, { title, about }, inSeconds(plan.timeLimit));
   const show = (progress: Progress): void => {

@@ -134,6 +134,8 @@ const timedOperation = (f: string, type: Operation['type'], invokedAt: number, c
   completedAt,
 });
 
+const normal = { reads: 0, writes: 0 };
+
 it('counts reads and writes during a fault, and only the waiting time within the fault', () => {
   const operations = [
     timedOperation('read', 'ok', 50, 90),
@@ -145,10 +147,35 @@ it('counts reads and writes during a fault, and only the waiting time within the
     timedOperation('write', 'info', 160, Infinity),
     timedOperation('read', 'ok', 200, 210),
   ];
-  expect(servedDuring({ from: 100, to: 200 }, operations)).toEqual({
+  expect(servedDuring({ from: 100, to: 200 }, operations, normal)).toEqual({
     reads: { ok: 1, all: 2 },
     writes: { ok: 1, all: 3 },
     waited: 10 + 10 + 10 + 50 + 40,
+  });
+});
+
+describe('an operation that succeeds after the healing', () => {
+  /** The fault is active from 1000 to 2000 ns. Without it, writes take 10 ns. */
+  const writesOf = (...times: (readonly [number, number])[]) => {
+    const writes = [...times, [3500, 3510] as const].map(([from, to]) => ({
+      ...timedOperation('write', 'ok', from, to),
+      called: from / 100,
+      returned: to / 100,
+    }));
+    return faultReports(logged(begin, answer('begun'), end, answer('ended')), writes, ['n2'])[0]?.served?.writes;
+  };
+
+  it('is not counted if its latency is normal', () => {
+    expect(writesOf([1100, 1110], [1990, 2010])).toEqual({ ok: 1, all: 1 });
+  });
+
+  it('is not counted if a slower one was served during the fault', () => {
+    expect(writesOf([1100, 1400], [1900, 2100])).toEqual({ ok: 1, all: 1 });
+  });
+
+  it('is unserved if it was blocked', () => {
+    expect(writesOf([1100, 2010])).toEqual({ ok: 0, all: 1 });
+    expect(writesOf([1100, 1110], [1900, 2010])).toEqual({ ok: 1, all: 2 });
   });
 });
 
@@ -190,7 +217,9 @@ test('the index finds the same operations as a full scan', () => {
     expect([...around.calledBetween(from, to)]).toEqual(
       operations.filter(({ called }) => called > from && called < to),
     );
-    expect(servedDuring({ from, to }, around.near(from, to))).toEqual(servedDuring({ from, to }, operations));
+    expect(servedDuring({ from, to }, around.near(from, to), normal)).toEqual(
+      servedDuring({ from, to }, operations, normal),
+    );
     const later = operations.filter((one) => hasWritten(one) && one.returned > from);
     const first = later.length === 0 ? null : Math.min(...later.map(({ completedAt }) => completedAt));
     expect(around.writtenAfter(from)).toBe(first);

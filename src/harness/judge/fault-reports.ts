@@ -5,7 +5,7 @@
 import type { Operation } from 'knossos-ts';
 import type { Link } from '../../environments/faults.ts';
 import type { FaultReport } from '../../report/run-report.ts';
-import { type LoggedFault, isWithin } from './fault-log.ts';
+import { type LoggedFault, isWithin, overlapsAnyFault } from './fault-log.ts';
 import { findFirstIndex } from './spans.ts';
 import { isWrite, writtenBy } from './observed.ts';
 
@@ -22,6 +22,7 @@ export function faultReports(
     operations,
     faults.map(({ healConfirmed }) => healConfirmed),
   );
+  const normal = normalLatencies(faults, operations);
   return faults.map((logged) => {
     const during = { ok: 0, fail: 0, info: 0 };
     const writes = { ok: 0, all: 0 };
@@ -46,7 +47,7 @@ export function faultReports(
       proof,
       healed,
       during,
-      served: servedDuring(active, around.near(active.from, active.to)),
+      served: servedDuring(active, around.near(active.from, active.to), normal),
       writes: { ...writes, againAfter: timeToNextWrite(logged, around) },
     };
   });
@@ -61,23 +62,57 @@ function timeToNextWrite({ healConfirmed, endedAt }: LoggedFault, around: Operat
   return endedAt === null || written === null ? null : written - endedAt;
 }
 
+/** A latency in nanoseconds for each kind of operation. */
+type Latencies = Record<'reads' | 'writes', number>;
+
+const kindOf = (operation: Operation): keyof Latencies => (isWrite(operation) ? 'writes' : 'reads');
+
+/** Returns the longest latency that counts as normal: three times the median of the successes outside all faults. */
+function normalLatencies(faults: readonly LoggedFault[], operations: readonly Operation[]): Latencies {
+  const overlapsFault = overlapsAnyFault(faults);
+  const all = { reads: [] as number[], writes: [] as number[] };
+  for (const operation of operations) {
+    if (operation.type === 'ok' && !overlapsFault(operation))
+      all[kindOf(operation)].push(operation.completedAt - operation.invokedAt);
+  }
+  const limit = (latencies: readonly number[]): number =>
+    3 * (Float64Array.from(latencies).toSorted()[latencies.length >> 1] ?? 0);
+  return { reads: limit(all.reads), writes: limit(all.writes) };
+}
+
 /**
  * Counts the operations that were in progress at any point during a fault, and sums the time that clients waited. `to`
  * must be finite: either the request to heal the fault or the end of the run.
+ *
+ * An operation that succeeded only after `to` counts as unserved if the fault blocked it: it took longer than `normal`,
+ * and longer than every operation of its kind that was served during the fault. Otherwise it was merely in flight, and
+ * is not counted.
  */
 export function servedDuring(
   { from, to }: { readonly from: number; readonly to: number },
   operations: Iterable<Operation>,
+  normal: Readonly<Latencies>,
 ): NonNullable<FaultReport['served']> {
   const served = { reads: { ok: 0, all: 0 }, writes: { ok: 0, all: 0 }, waited: 0 };
   if (from >= to) return served;
+  const slowest = { ...normal };
+  const late: Operation[] = [];
   for (const operation of operations) {
     const { type, invokedAt, completedAt } = operation;
     if (invokedAt >= to || completedAt <= from) continue;
-    const kind = isWrite(operation) ? served.writes : served.reads;
-    kind.all++;
-    if (type === 'ok' && completedAt < to) kind.ok++;
     served.waited += Math.min(completedAt, to) - Math.max(invokedAt, from);
+    const kind = kindOf(operation);
+    if (type !== 'ok') served[kind].all++;
+    else if (completedAt >= to) late.push(operation);
+    else {
+      served[kind].all++;
+      served[kind].ok++;
+      if (invokedAt >= from) slowest[kind] = Math.max(slowest[kind], completedAt - invokedAt);
+    }
+  }
+  for (const operation of late) {
+    const kind = kindOf(operation);
+    if (operation.completedAt - operation.invokedAt > slowest[kind]) served[kind].all++;
   }
   return served;
 }

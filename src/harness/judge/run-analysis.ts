@@ -5,7 +5,7 @@ import { inSeconds, nanoseconds } from '../../core/time.ts';
 import { anyConsistencyModels, type Violation } from '../../protocol/system.ts';
 import type { Counts, FindingReport, FunctionReport, RunPlanSummary, RunReport } from '../../report/run-report.ts';
 import { storedOptions } from '../../core/aliases.ts';
-import { repeatCommand } from '../plan/command.ts';
+import { bugDefaults, repeatCommand } from '../plan/command.ts';
 import {
   type RunPlan,
   type Test,
@@ -104,7 +104,7 @@ export async function analyze(
     name: recording.name,
     startedAt: recording.startedAt,
     versions: recording.versions,
-    plan: summarizePlan(plan),
+    plan: summarizePlan(plan, bugDefaults(test)),
     command: repeatCommand(test, recording.program, recording.customResultsFolder),
     outcome: judge({ ...describeSubject(test), models, findings, coverage, notes, decidable, unclaimed }),
     ...(await findIncidents({ ...found, readLogs, likelyCause, dataType: keyType(test.workload) })),
@@ -269,9 +269,10 @@ function countOperations(
   return { counts, functions: names.map((f) => ({ f, ...(functions.get(f) ?? none) })) };
 }
 
-const summarizePlan = (plan: RunPlan): RunPlanSummary => ({
+const summarizePlan = (plan: RunPlan, setByBug: readonly string[]): RunPlanSummary => ({
   system: plan.system,
   bug: plan.bug,
+  ...(setByBug.length === 0 ? {} : { bugDefaults: setByBug }),
   workload: plan.workload,
   ...storedOptions(plan),
   nemeses: plan.nemeses,

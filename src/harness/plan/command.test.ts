@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { repeatCommand } from './command.ts';
+import { bugDefaults, repeatCommand } from './command.ts';
 import type { PlanRequest } from './expand.ts';
 import { fakeTest } from '../testing/fake-test.ts';
 
@@ -65,7 +65,7 @@ describe('the command that repeats a run', () => {
     const workload = (needs: Partial<typeof bug>): string[] =>
       repeatCommand({ ...test, bug: { ...bug, ...needs } }, 'harness').match(/--workload \S+/g) ?? [];
     expect(workload({ workload: 'other' })).toEqual(['--workload scribble']);
-    expect(workload({ workload: 'scribble' })).toEqual([]);
+    expect(workload({ workload: 'scribble' })).toEqual(['--workload scribble']);
   });
 
   it('includes only non-default options, plus the seed and the environment', () => {
@@ -79,8 +79,14 @@ describe('the command that repeats a run', () => {
         'harness',
       ),
     ).toBe(
-      'harness test --system ledger --bug blot --workload scribble --nemesis cut --set system.size=4 --set lines=2 --env sim --seed 7',
+      'harness test --system ledger --bug blot --workload scribble --nemesis cut --set pages=2 --set system.size=4 --set lines=2 --env sim --seed 7',
     );
+  });
+
+  it.each(['blot', 'smear'])('repeats the control run if --bug %s is removed', (bug) => {
+    const test = fakeTest({ bug, nodeCount: undefined });
+    const control = fakeTest(requestOf(repeatCommand(test, 'harness').replace(` --bug ${bug}`, '')));
+    expect(control.plan).toEqual({ ...test.plan, bug: null });
   });
 
   it('includes the nodes and the fault script of an existing cluster', () => {
@@ -106,4 +112,14 @@ describe('the command that repeats a run', () => {
       }),
     );
   });
+});
+
+it('lists the defaults that a planted bug changed, unless the user replaced them', () => {
+  expect(bugDefaults(fakeTest({ bug: 'smear', nodeCount: undefined }))).toEqual([
+    '--workload scribble',
+    '--node-count 4',
+  ]);
+  expect(bugDefaults(fakeTest({ bug: 'smear', nodeCount: 2 }))).toEqual(['--workload scribble']);
+  expect(bugDefaults(fakeTest({ bug: 'blot' }))).toEqual(['--set pages=2']);
+  expect(bugDefaults(fakeTest({ bug: 'blot', set: ['pages=3'] }))).toEqual([]);
 });

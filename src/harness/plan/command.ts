@@ -1,5 +1,6 @@
 /**
  * Builds the command that repeats a run: its seed, its environment, and every option that differs from the defaults.
+ * It spells out the defaults that a planted bug changes, so that the command without `--bug` is the control run.
  */
 import { relative } from 'node:path';
 import { inSeconds } from '../../core/time.ts';
@@ -10,24 +11,26 @@ import { withFallbacks, workloadFallbacks } from './options.ts';
 import { formatNetwork } from './network.ts';
 
 /** `program` is how the user invokes the harness, such as `./bin/harness`. */
-export function repeatCommand({ plan, system, bug, workload }: Test, program: string, resultsFolder?: string): string {
+export function repeatCommand(test: Test, program: string, resultsFolder?: string): string {
+  const { plan, system, bug, workload } = test;
   const defaults = defaultsOf(plan.environment);
   const args = [program, 'test', ...systemArgs(plan)];
-  const addIfChanged = (flag: string, value: string, fallback: string): void => {
-    if (value !== fallback || plan.source?.defaults.map(currentFlagName).includes(flag.slice(2)) === true)
+  const addIfChanged = (flag: string, value: string, fallback: string, ofBug?: string | number): void => {
+    const isDefault = value === fallback && value === String(ofBug ?? fallback);
+    if (!isDefault || plan.source?.defaults.map(currentFlagName).includes(flag.slice(2)) === true)
       args.push(flag, quote(value));
   };
   if (plan.bug !== null) args.push('--bug', quote(plan.bug));
-  addIfChanged('--workload', plan.workload, bug?.workload ?? defaults.workload);
+  addIfChanged('--workload', plan.workload, defaults.workload, bug?.workload);
   addIfChanged('--nemesis', plan.nemeses.join(','), defaults.nemesis);
   if (plan.cluster === undefined)
-    addIfChanged('--node-count', String(plan.nodes.length), String(bug?.nodeCount ?? defaults.nodeCount));
+    addIfChanged('--node-count', String(plan.nodes.length), String(defaults.nodeCount), bug?.nodeCount);
   addIfChanged('--concurrency', formatConcurrency(plan.concurrency, plan.nodes.length), defaults.concurrency);
   addIfChanged('--rate', String(plan.rate), String(defaults.rate));
   // With a schedule the default depends on the file, so always include the time limit.
   addIfChanged('--time-limit', String(inSeconds(plan.timeLimit)), plan.schedule ? '' : String(defaults.timeLimit));
-  const interval = bug?.nemesisInterval ?? defaults.nemesisInterval;
-  addIfChanged('--nemesis-interval', String(inSeconds(plan.nemesisInterval)), String(interval));
+  const interval = String(inSeconds(plan.nemesisInterval));
+  addIfChanged('--nemesis-interval', interval, String(defaults.nemesisInterval), bug?.nemesisInterval);
   if (plan.strikes !== undefined) args.push('--fault-bursts', String(inSeconds(plan.strikes)));
   if (plan.shifts !== undefined) args.push('--quorum-churn', String(plan.shifts));
   if (plan.schedule !== undefined) args.push('--schedule', quote(plan.schedule.file));
@@ -40,20 +43,11 @@ export function repeatCommand({ plan, system, bug, workload }: Test, program: st
   if (plan.liveness) args.push('--liveness');
   if (plan.stopsEarly === true) args.push('--stop-early');
   if (plan.promise !== undefined) args.push('--claim', plan.promise);
-  const unset = {
-    system: withFallbacks(system.options, bug?.options ?? {}),
-    workload: workloadFallbacks(workload, system),
-  };
-  const names = [...system.options, ...workload.options].map(({ name }) => name);
-  const settings = (owner: 'system' | 'workload', values: OptionValues): void => {
-    for (const [name, value] of Object.entries(values)) {
-      if (value === unset[owner][name]) continue;
-      const ambiguous = names.filter((other) => other === name).length > 1;
-      args.push('--set', quote(`${ambiguous ? `${owner}.` : ''}${name}=${value}`));
-    }
-  };
-  settings('system', plan.systemOptions);
-  settings('workload', plan.workloadOptions);
+  const systemDefaults = withFallbacks(system.options);
+  args.push(
+    ...setFlags(test, 'system', plan.systemOptions, [systemDefaults, { ...systemDefaults, ...bug?.options }]),
+    ...setFlags(test, 'workload', plan.workloadOptions, [workloadFallbacks(workload, system)]),
+  );
   if (plan.cluster === undefined) args.push('--env', plan.environment);
   else args.push('--nodes', quote(plan.cluster.nodes));
   const script = plan.cluster?.faults ?? null;
@@ -61,6 +55,44 @@ export function repeatCommand({ plan, system, bug, workload }: Test, program: st
   args.push('--seed', String(plan.seed));
   if (resultsFolder !== undefined) args.push('--store', quote(resultsFolder));
   return args.join(' ');
+}
+
+/** Returns a `--set` flag for each value that differs from any of `defaults`. */
+function setFlags(
+  { system, workload }: Test,
+  owner: 'system' | 'workload',
+  values: OptionValues,
+  defaults: readonly OptionValues[],
+): readonly string[] {
+  const names = [...system.options, ...workload.options].map(({ name }) => name);
+  return Object.entries(values)
+    .filter(([name, value]) => defaults.some((fallbacks) => fallbacks[name] !== value))
+    .map(([name, value]) => {
+      const isAmbiguous = names.filter((other) => other === name).length > 1;
+      return `--set ${quote(`${isAmbiguous ? `${owner}.` : ''}${name}=${value}`)}`;
+    });
+}
+
+/**
+ * Returns the flags whose defaults the planted bug changed, as they appear in the repeat command. Omits flags that the
+ * user set to another value.
+ */
+export function bugDefaults(test: Test): readonly string[] {
+  const { plan, system, bug } = test;
+  if (bug === null) return [];
+  const defaults = defaultsOf(plan.environment);
+  const flags = [
+    ['--workload', plan.workload, defaults.workload, bug.workload],
+    ['--node-count', plan.nodes.length, defaults.nodeCount, bug.nodeCount],
+    ['--nemesis-interval', inSeconds(plan.nemesisInterval), defaults.nemesisInterval, bug.nemesisInterval],
+  ] as const;
+  const options = Object.entries(bug.options).filter(([name, value]) => plan.systemOptions[name] === value);
+  return [
+    ...flags
+      .filter(([, value, fallback, ofBug]) => value === ofBug && value !== fallback)
+      .map(([flag, value]) => `${flag} ${quote(String(value))}`),
+    ...setFlags(test, 'system', Object.fromEntries(options), [withFallbacks(system.options)]),
+  ];
 }
 
 /**

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { repeatCommand } from '../plan/command.ts';
 import { readRecording } from './read-run.ts';
 import { formatStoredPlan } from './stored-plan.ts';
 import { fakeCatalogue, fakeTest } from '../testing/fake-test.ts';
@@ -41,4 +42,18 @@ it('suggests analyzing the history file that remains', () => {
   expect(refused({ 'test.json': plan.slice(0, 100), 'history.jsonl': '' })).toThrow(
     new RegExp(`test\\.json is damaged: .*\\. ${again} To check only the history: harness analyze .*/history\\.jsonl$`),
   );
+});
+
+it.each([
+  ['the store lacked the operation', 'harness test', []],
+  ['the user set its weight', 'harness test --set swaps=0', ['--set swaps=0']],
+])('the repeat command has the settings of the original if %s', (_, command, settings) => {
+  const stored = JSON.parse(plan) as object;
+  writeFileSync(
+    join(folder, 'test.json'),
+    JSON.stringify({ ...stored, command, plan: fakeTest({ set: ['swaps=0'] }).plan }),
+  );
+  writeFileSync(join(folder, 'history.jsonl'), '');
+  const { test } = readRecording(folder, fakeCatalogue, 'harness').recording;
+  expect(repeatCommand(test, 'harness').match(/--set \S+/g) ?? []).toEqual(settings);
 });

@@ -2,11 +2,12 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { HistoryError, type RecordedFile, readRecordedFile } from 'knossos-ts';
+import { upgradeCommand } from '../../core/aliases.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import type { Recording } from '../judge/run-analysis.ts';
 import type { Catalogue } from '../plan/catalogue.ts';
 import { resolve } from '../plan/expand.ts';
-import type { Source } from '../plan/plan.ts';
+import type { Source, Test } from '../plan/plan.ts';
 import { withUsageErrors } from './history-errors.ts';
 import { type RunFolder, openRunFolder } from './run-folders.ts';
 import { readStoredPlan, repairAdvice } from './stored-plan.ts';
@@ -29,11 +30,28 @@ export function readRecording(
   const { events, torn } = withUsageErrors(file, () => readEvents(file));
   const name = `${basename(dirname(folder))}/${basename(folder)}`;
   const { startedAt, versions, plan } = stored;
-  const test = resolve({ ...plan, source: plan.source && (source ?? plan.source) }, catalogue);
+  const resolved = resolve({ ...plan, source: plan.source && (source ?? plan.source) }, catalogue);
+  const test = withoutUnsupported(resolved, upgradeCommand(stored.command, plan));
   const recording = { test, name, startedAt, versions, program, setup: readSetupTime(folder), events, torn };
   const shown = relative('.', folder);
   const location = { path: folder, alternative: 'analyze a copy of it elsewhere' };
   return { recording, folder: openRunFolder(shown.startsWith('..') ? folder : shown, name, location) };
+}
+
+/**
+ * Removes the operations that the system did not support in the run. Those of a store are known only while its client
+ * is connected, but the plan shows them: their weight is 0 although `command` does not set it.
+ */
+function withoutUnsupported(test: Test, command: string): Test {
+  const { plan, system, workload } = test;
+  const settings = command.split(' ').map((word) => word.replace(/^workload\./, ''));
+  const unsupported = workload.options
+    .filter(
+      ({ name, fallback }) => fallback !== 0 && plan.workloadOptions[name] === 0 && !settings.includes(`${name}=0`),
+    )
+    .map(({ shareOf }) => shareOf);
+  if (unsupported.length === 0) return test;
+  return { ...test, system: { ...system, operations: system.operations.filter((f) => !unsupported.includes(f)) } };
 }
 
 function readEvents(file: string): RecordedFile {
