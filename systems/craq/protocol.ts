@@ -211,6 +211,7 @@ function onOperation(node: CraqNode, request: RequestId, operation: Operation): 
         errorBody(codes.crash, `Session ${session} has already moved past operation ${sequence}`),
       );
     case 'done':
+      node.effects.log?.(`treated session ${session}, sequence ${sequence} on ${operation.key} as a duplicate`);
       if (known.seq <= node.store.committed) return node.effects.reply(request, known.response);
       return awaitCommit(node, request, known.seq);
     case 'new': {
@@ -304,9 +305,11 @@ function linkOnHeartbeat(node: CraqNode): void {
   const { link } = node;
   if (node.successor === null) return;
   link.silence++;
-  const { acked } = link;
+  const { acked, next } = link;
   if (acked !== null && acked === link.ackedBefore) link.next = acked + 1;
   link.ackedBefore = acked;
+  if (link.next < next)
+    node.effects.log?.(`successor ${node.successor} has not acknowledged entry ${link.next}; resending from there`);
   const mayFeed = acked !== null && link.next > node.store.base && link.next <= node.store.last;
   if (mayFeed) propagate(node);
   else sendHeartbeat(node);
@@ -318,7 +321,7 @@ function onUpdate(node: CraqNode, from: NodeId, update: Update): void {
   if (update.outline?.life === node.incarnation) reconcileLog(node, update.outline);
   if (!node.isReconciled) return acknowledge(node);
   appendEntries(node, update.entries);
-  if (update.isCurrent && store.last >= update.last && !node.isCurrent) becomeCurrent(node);
+  if (update.isCurrent && store.last >= update.last && !node.isCurrent) becomeCurrent(node, update.last);
   if (update.base > store.last) startFetch(node, from);
   const before = store.committed;
   commitIfTail(node);
@@ -336,6 +339,7 @@ function onAcknowledge(node: CraqNode, from: NodeId, reply: Acknowledge): void {
   if (link.acked === null) {
     link.acked = node.settings.bugs.has('skip-resend-after-repair') ? store.last : have;
     link.next = link.acked + 1;
+    node.effects.log?.(`successor ${from} has entries up to ${have}; sending from entry ${link.next}`);
     sendHeartbeat(node);
   } else if (have > link.acked) {
     link.acked = have;
@@ -345,6 +349,7 @@ function onAcknowledge(node: CraqNode, from: NodeId, reply: Acknowledge): void {
   if (hasGap && have === link.acked && have !== link.retransmittedAt) {
     link.retransmittedAt = have;
     link.next = have + 1;
+    node.effects.log?.(`successor ${from} reported a gap; resending from entry ${link.next}`);
   }
   if (!node.isReconciled) return;
   commitTo(node, committed);
@@ -352,9 +357,11 @@ function onAcknowledge(node: CraqNode, from: NodeId, reply: Acknowledge): void {
 }
 
 /** Notifies the successor and the manager that this node holds all entries committed in earlier epochs. */
-function becomeCurrent(node: CraqNode): void {
+function becomeCurrent(node: CraqNode, predecessorLast: number): void {
   node.isCurrent = true;
-  node.effects.log?.(`has all entries committed before epoch ${node.epoch}`);
+  node.effects.log?.(
+    `marked itself up to date in epoch ${node.epoch}; log ends at entry ${node.store.last}, its predecessor's at ${predecessorLast}`,
+  );
   node.shouldRenew = true;
   sendHeartbeat(node);
 }
@@ -392,6 +399,9 @@ function reconcileLog(node: CraqNode, { committed, runs }: Outline): void {
     agreed++;
   }
   store.truncate(agreed, node.effects);
+  node.effects.log?.(
+    `reconciled with ${node.predecessor}, which has entries up to ${runs.at(-1)?.until ?? committed}; log ends at entry ${store.last}`,
+  );
   node.isReconciled = true;
 }
 
@@ -509,6 +519,7 @@ function onVersionQuery(node: CraqNode, from: NodeId, { epoch, life, number }: V
   const mayReply = node.isTail || node.settings.bugs.has('version-query-to-neighbour');
   if (epoch !== node.epoch || !mayReply || !node.mayServe) return;
   commitIfTail(node);
+  node.effects.log?.(`answered a version query from ${from}: committed up to entry ${node.store.committed}`);
   node.send(from, { type: 'version-reply', epoch, life, number, committed: node.store.committed });
 }
 

@@ -225,13 +225,21 @@ export class Store {
   #compact(disk: Disk): void {
     this.#compactedAt = this.#committed;
     const entries = this.slice(this.#committed + 1, this.#last, Infinity);
+    const items = this.items();
+    disk.log?.(formatCompaction(this.#committed, this.#base, items));
     const records: CraqRecord[] = [
       { kind: 'configuration', configuration: this.#configuration },
-      { kind: 'state', seq: this.#committed, items: this.items() },
+      { kind: 'state', seq: this.#committed, items },
     ];
     if (entries.length > 0) records.push({ kind: 'entries', entries, committed: this.#committed });
     disk.compact(records);
   }
+}
+
+function formatCompaction(committed: number, base: number, items: readonly Item[]): string {
+  const newest = items.reduce((max, item) => (item.kind === 'version' ? Math.max(max, item.seq) : max), 0);
+  const versions = newest === 0 ? 'no versions' : `versions up to entry ${newest}`;
+  return `wrote a snapshot at entry ${committed} with ${versions}; the log retains the entries after ${base}`;
 }
 
 // ---------------------------------------------------------------------------------------------------------------------

@@ -10,17 +10,17 @@ describe('the node log shows', () => {
     cluster.read('n2');
     expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
-        "n1 issued stamp 1 n1.1.2 for a write of a",
+        "n1 issued stamp 1 n1.1.2 for a write of a; n1 n2 have nothing",
         "n1 stored a = 1, stamp 1 n1.1.2",
         "n2 stored a = 1, stamp 1 n1.1.2",
         "n3 stored a = 1, stamp 1 n1.1.2",
-        "n1 replied: a = 1, stamp 1 n1.1.2 is stored on n1 n2",
-        "n1 issued stamp 2 n1.1.5 for a write of a",
+        "n1 replied: a = 1, stamp 1 n1.1.2 is stored on n1 n2; quorum is 2",
+        "n1 issued stamp 2 n1.1.5 for a write of a; n1 n2 have 1 (stamp 1 n1.1.2)",
         "n1 stored a = 2, stamp 2 n1.1.5, replacing 1, stamp 1 n1.1.2",
         "n2 stored a = 2, stamp 2 n1.1.5, replacing 1, stamp 1 n1.1.2",
         "n3 stored a = 2, stamp 2 n1.1.5, replacing 1, stamp 1 n1.1.2",
-        "n1 replied: a = 2, stamp 2 n1.1.5 is stored on n1 n2",
-        "n2 read a = 2, stamp 2 n1.1.5, the newest on n2 n1",
+        "n1 replied: a = 2, stamp 2 n1.1.5 is stored on n1 n2; quorum is 2",
+        "n2 read a = 2; n2 n1 have 2 (stamp 2 n1.1.5)",
       ]
     `);
   });
@@ -40,7 +40,7 @@ describe('the node log shows', () => {
         "n3 stored a = 2, stamp 2 A",
         "n4 stored a = 2, stamp 2 A",
         "n5 stored a = 2, stamp 2 A",
-        "n1 replied: a = 2, stamp 2 A is stored on n1 n2 n3",
+        "n1 replied: a = 2, stamp 2 A is stored on n1 n2 n3; quorum is 3",
       ]
     `);
   });
@@ -77,6 +77,7 @@ describe('the node log shows', () => {
     expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
         "n1 recovered 1 key and 0 hints",
+        "n1 recovered a = 1, stamp 1 n1.1.2",
       ]
     `);
   });

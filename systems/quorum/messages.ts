@@ -172,5 +172,23 @@ export const formatStore = (version: Version, before: Version | null): string =>
   `stored ${formatVersion(version)}${before === null ? '' : `, replacing ${brief(before.value)}, ${formatStamp(before.stamp)}`}`;
 
 /** The log line for a read. `asked` lists the replicas whose versions were compared. */
-export const formatRead = (key: string, version: Version | null, asked: Iterable<NodeId>): string =>
-  `read ${key} = ${version === null ? 'nothing' : `${brief(version.value)}, ${formatStamp(version.stamp)}`}, the newest on ${[...asked].join(' ')}`;
+const formatValue = (version: Version | null): string =>
+  version === null ? 'nothing' : `${brief(version.value)} (${formatStamp(version.stamp)})`;
+
+/** Describes the replies to a query: `n1 n2 have 3 (stamp 2 n1.1.5), n3 has nothing`. */
+export function formatAnswers(answers: ReadonlyMap<NodeId, Version | null>): string {
+  const replicas = new Map<string, NodeId[]>();
+  for (const [node, version] of answers) {
+    const value = formatValue(version);
+    replicas.set(value, [...(replicas.get(value) ?? []), node]);
+  }
+  return [...replicas]
+    .map(([value, nodes]) => `${nodes.join(' ')} ${nodes.length === 1 ? 'has' : 'have'} ${value}`)
+    .join(', ');
+}
+
+export const formatRead = (
+  key: string,
+  version: Version | null,
+  answers: ReadonlyMap<NodeId, Version | null>,
+): string => `read ${key} = ${version === null ? 'nothing' : brief(version.value)}; ${formatAnswers(answers)}`;

@@ -23,6 +23,7 @@ import {
   type QueryReply,
   type StoreReply,
   type Version,
+  formatAnswers,
   formatRead,
   formatStamp,
   formatVersion,
@@ -39,6 +40,9 @@ import {
 import { Replica } from './replica.ts';
 import { parseSettings, type Settings } from './settings.ts';
 
+/** The number of keys whose versions are logged after a restart. */
+const maxLoggedKeys = 8;
+
 export const quorumProtocol: Protocol<QuorumTypes> = {
   name: 'quorum',
   start: (_now, context, records, effects) => new QuorumMachine(context, records, effects),
@@ -54,7 +58,11 @@ export class QuorumMachine implements Machine<QuorumTypes> {
     this.node = new QuorumNode(context, records);
     this.#coordinator = new Coordinator(this.node);
     const { keyCount, hintCount } = this.node.replica;
-    if (context.life > 1) effects.log?.(formatRecovery(keyCount, hintCount));
+    if (context.life > 1 && effects.log !== undefined) {
+      effects.log(formatRecovery(keyCount, hintCount));
+      for (const version of this.node.replica.latestAdded(maxLoggedKeys))
+        effects.log(`recovered ${formatVersion(version)}`);
+    }
     this.#scheduleRepair(effects);
   }
 
@@ -225,7 +233,7 @@ class Coordinator {
     const { settings } = this.#node;
     if (settings.versions === 'stamp' && !settings.bugs.has('wall-clock-versions'))
       return this.#query('stamp', request, key, step);
-    this.#issueStamp(request, key, { counter: Math.floor(step.now.wall), id: this.#nextStampId() }, step);
+    this.#issueStamp(request, key, { counter: Math.floor(step.now.wall), id: this.#nextStampId() }, null, step);
   }
 
   onRead(request: RequestId, key: string, step: Step): void {
@@ -318,13 +326,23 @@ class Coordinator {
         query.request,
         query.key,
         stampAfter(findNewest(query.answers)?.stamp ?? null, this.#nextStampId()),
+        query.answers,
         step,
       );
     else this.#answerRead(query, step);
   }
 
-  #issueStamp(request: RequestId, key: string, stamp: Stamp, { effects }: Step): void {
-    effects.log?.(`issued ${formatStamp(stamp)} for a write of ${key}`);
+  /** `answers` is null if the stamp comes from the wall clock. */
+  #issueStamp(
+    request: RequestId,
+    key: string,
+    stamp: Stamp,
+    answers: QueryRound['answers'] | null,
+    { effects }: Step,
+  ): void {
+    effects.log?.(
+      `issued ${formatStamp(stamp)} for a write of ${key}${answers === null ? ', from the wall clock' : `; ${formatAnswers(answers)}`}`,
+    );
     effects.reply(request, stampBody(stamp));
   }
 
@@ -333,7 +351,7 @@ class Coordinator {
     const { w, writeBack, bugs } = this.#node.settings;
     const version = findNewest(answers);
     const respond = (response: ResponseBody): void => {
-      step.effects.log?.(formatRead(key, version, answers.keys()));
+      step.effects.log?.(formatRead(key, version, answers));
       step.effects.reply(request, response);
     };
     if (version === null) return respond(errorBody(codes.keyDoesNotExist, `Key ${key} does not exist`));
@@ -371,7 +389,9 @@ class Coordinator {
     if (store.storedOn.size === this.#node.settings.n) this.#rounds.delete(id);
     if (store.isComplete || store.storedOn.size < store.needed) return;
     store.isComplete = true;
-    effects.log?.(`replied: ${formatVersion(store.version)} is stored on ${[...store.storedOn].join(' ')}`);
+    effects.log?.(
+      `replied: ${formatVersion(store.version)} is stored on ${[...store.storedOn].join(' ')}; quorum is ${store.needed}`,
+    );
     effects.reply(store.request, store.answer);
   }
 

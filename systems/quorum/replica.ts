@@ -9,6 +9,7 @@
  * A version is only ever replaced by a newer one, so stores are idempotent and commutative. Retries, handoff,
  * anti-entropy and read repair may deliver the same version late, repeatedly and in any order.
  */
+import { pluralize } from '../../src/core/format.ts';
 import type { NodeId } from '../../src/core/ids.ts';
 import type { Effects } from '../../src/protocol/protocol.ts';
 import {
@@ -18,6 +19,7 @@ import {
   type Version,
   formatStore,
   formatStamp,
+  formatVersion,
   compareStamps,
   isNewer,
 } from './messages.ts';
@@ -58,6 +60,11 @@ export class Replica {
     return this.#versions.size;
   }
 
+  /** Returns the versions of the `count` keys that were added last. */
+  latestAdded(count: number): readonly Version[] {
+    return [...this.#versions.values()].slice(-count);
+  }
+
   /** Returns up to `limit` keys k with after < k <= until, in sorted order. By default, it returns all keys. */
   keys(after: string | null = null, until: string | null = null, limit: number = Infinity): readonly string[] {
     return this.#keys.between(after, until, limit);
@@ -71,6 +78,8 @@ export class Replica {
 
   /** Stores the version if it is newer than the current one. */
   store(version: Version, disk: Disk): void {
+    if (disk.log !== undefined && isNewer(this.get(version.key), version))
+      disk.log(`received the outdated version ${formatVersion(version)}`);
     if (isNewer(version, this.get(version.key))) this.#replace(version, disk);
   }
 
@@ -133,8 +142,16 @@ export class Replica {
       [...held.values()].map(({ key, stamp }): QuorumRecord => ({ kind: 'hint', to, key, stamp })),
     );
     disk.compact([...versions, ...hints]);
+    disk.log?.(formatCompaction(versions, hints.length, record.key));
     this.#records = versions.length + hints.length;
   }
+}
+
+/** Describes a compacted log, and its version of the key whose record triggered the compaction. */
+function formatCompaction(versions: readonly QuorumRecord[], hintCount: number, key: string): string {
+  const kept = versions.find((record) => record.key === key);
+  const content = kept?.kind === 'version' ? `with ${formatVersion(kept)}` : `without ${key}`;
+  return `compacted the log to ${pluralize(versions.length, 'version')} and ${pluralize(hintCount, 'hint')}, ${content}`;
 }
 
 /** A replica's keys in sorted order, so that anti-entropy can compare replicas range by range. */

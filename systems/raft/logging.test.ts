@@ -21,13 +21,14 @@ describe('the node logs show', () => {
         "n1 became candidate in term 1",
         "n2 voted for n1 in term 1 (candidate's log is empty)",
         "n3 voted for n1 in term 1 (candidate's log is empty)",
-        "n1 became leader in term 1 with votes from n1 n2",
+        "n1 counted the vote that n2 granted in term 1",
+        "n1 became leader in term 1 with votes from n1 n2; members are n1 n2 n3",
         "n2 following n1 in term 1",
         "n3 following n1 in term 1",
-        "n1 committed entry 1 of term 1: no-op",
-        "n1 committed entry 2 of term 1: open-session",
-        "n1 committed entry 3 of term 1: write 1 to a, session 2, sequence 1",
-        "n1 read a = 1 as leader in term 1, applied up to entry 3",
+        "n1 committed entry 1 of term 1: no-op; matched on n1 n2",
+        "n1 committed entry 2 of term 1: open-session; matched on n1 n2",
+        "n1 committed entry 3 of term 1: write 1 to a, session 2, sequence 1; matched on n1 n2",
+        "n1 read a = 1 as leader in term 1 after heartbeat round 1, applied up to entry 3",
       ]
     `);
   });
@@ -46,12 +47,15 @@ describe('the node logs show', () => {
         "n2 no leader for 851 ms, starting pre-vote for term 2",
         "n2 became candidate in term 2",
         "n3 voted for n2 in term 2 (candidate's log ends with entry 3 of term 1)",
-        "n2 became leader in term 2 with votes from n2 n3",
+        "n2 counted the vote that n3 granted in term 2",
+        "n2 became leader in term 2 with votes from n2 n3; members are n1 n2 n3",
         "n3 following n2 in term 2",
-        "n2 committed entry 3 of term 1: write 1 to a, session 2, sequence 1",
-        "n2 committed entry 4 of term 2: no-op",
+        "n2 committed entry 3 of term 1: write 1 to a, session 2, sequence 1; matched on n2 n3",
+        "n2 committed entry 4 of term 2: no-op; matched on n2 n3",
+        "n3 applied entry 3 of term 1: write 1 to a, session 2, sequence 1",
         "n1 no leader for 847 ms, starting pre-vote for term 2",
         "n1 following n2 in term 2",
+        "n2 follower n1 rejected the append after entry 4; next index is 4, with 0 appends in flight",
         "n1 truncated entry 4",
       ]
     `);
@@ -81,7 +85,7 @@ describe('the node logs show', () => {
     cluster.start('n2');
     expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
-        "n2 restarted in term 1, voted for n1; log ends with entry 3 of term 1",
+        "n2 restarted in term 1, voted for n1; log ends with entry 3 of term 1; members are n1 n2 n3",
       ]
     `);
   });
@@ -95,7 +99,7 @@ describe('the node logs show', () => {
         "n1 switched to configuration n1 n2 at entry 4",
         "n2 switched to configuration n1 n2 at entry 4",
         "n3 switched to configuration n1 n2 at entry 4",
-        "n1 committed entry 4 of term 1: members are n1 n2",
+        "n1 committed entry 4 of term 1: members are n1 n2; matched on n1 n2",
       ]
     `);
   });
@@ -111,9 +115,10 @@ describe('the node logs show', () => {
     cluster.advance(200);
     expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
-        "n2 compacted the log up to entry 6",
+        "n2 compacted the log up to entry 6; snapshot has members n1 n2 n3",
         "n1 sending n3 a snapshot up to entry 6: the entries it needs are compacted",
-        "n3 installed a snapshot up to entry 6 from n1",
+        "n1 follower n3 rejected the append after entry 5; next index is 5, with 0 appends in flight",
+        "n3 installed a snapshot up to entry 6 from n1; commit index was 0",
       ]
     `);
   });

@@ -13,6 +13,7 @@ interface NodeView {
   readonly votedFor: NodeId | null;
   readonly leader: NodeId | null;
   readonly log: Log;
+  readonly membership: { readonly members: readonly NodeId[] };
   readonly stateMachine: StateMachine;
   readonly lastApplied: number;
   readonly snapshotIndex: number;
@@ -22,10 +23,10 @@ interface NodeView {
 }
 
 /** Describes the state that a node recovered from disk. */
-export function formatRecovery({ term, votedFor, log, snapshotIndex }: NodeView): string {
+export function formatRecovery({ term, votedFor, log, snapshotIndex, membership }: NodeView): string {
   const voted = votedFor === null ? '' : `, voted for ${votedFor}`;
   const snapshot = snapshotIndex === 0 ? '' : `, snapshot up to entry ${snapshotIndex}`;
-  return `restarted in term ${term}${voted}; log ${formatLogEnd(log.lastIndex, log.lastTerm)}${snapshot}`;
+  return `restarted in term ${term}${voted}; log ${formatLogEnd(log.lastIndex, log.lastTerm)}${snapshot}; members are ${membership.members.join(' ')}`;
 }
 
 export const formatVote = (candidate: NodeId, { term, lastIndex, lastTerm }: Vote): string =>
@@ -46,26 +47,27 @@ function rejectionReason(node: NodeView, term: number, minTerm: number): string 
   return `own log ${formatLogEnd(node.log.lastIndex, node.log.lastTerm)}`;
 }
 
-/** Describes a committed entry. `isDuplicate` means that its session had already applied the command. */
-export function formatCommit(
+/** Describes an applied entry. `isDuplicate` means that its session had already applied the command. */
+export function formatApplied(
   index: number,
   { term, command }: Entry,
   response: ResponseBody | null,
   isDuplicate: boolean,
 ): string {
-  const commits = `committed ${formatEntry(index, term)}`;
-  if (command.kind === 'members') return `${commits}: members are ${command.members.join(' ')}`;
-  if (command.kind !== 'operation') return `${commits}: ${command.kind}`;
+  const entry = formatEntry(index, term);
+  if (command.kind === 'members') return `${entry}: members are ${command.members.join(' ')}`;
+  if (command.kind !== 'operation') return `${entry}: ${command.kind}`;
   const { operation, session, sequence } = command;
   const outcome = isDuplicate ? ' (duplicate)' : response?.type === 'error' ? ' (failed)' : '';
-  return `${commits}: ${formatOperation(operation)}, session ${session}, sequence ${sequence}${outcome}`;
+  return `${entry}: ${formatOperation(operation)}, session ${session}, sequence ${sequence}${outcome}`;
 }
 
 export const formatTruncation = (from: number, to: number): string =>
   `truncated ${from === to ? `entry ${from}` : `entries ${from} to ${to}`}`;
 
-export const formatRead = (node: NodeView, key: string): string =>
-  `read ${key} = ${brief(node.stateMachine.peek(key))} as ${node.role.kind} in term ${node.term}, applied up to entry ${node.lastApplied}`;
+/** `basis` names the reason why the node may serve the read, such as `under its lease`. */
+export const formatRead = (node: NodeView, key: string, basis?: string): string =>
+  `read ${key} = ${brief(node.stateMachine.peek(key))} as ${node.role.kind} in term ${node.term}${basis === undefined ? '' : ` ${basis}`}, applied up to entry ${node.lastApplied}`;
 
 export const formatMilliseconds = (nanoseconds: number): string => `${Math.round(nanoseconds / 1e6)} ms`;
 

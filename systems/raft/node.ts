@@ -15,7 +15,7 @@ import { codes } from '../../src/protocol/outcomes.ts';
 import type { Effects, NodeContext, RequestId } from '../../src/protocol/protocol.ts';
 import { errorBody, type ErrorBody, type ResponseBody } from '../../src/protocol/wire.ts';
 import type { Entry, RaftDialect, RaftRecord, Snapshot, SnapshotItem } from './messages.ts';
-import { formatRead, formatCommit, formatTruncation } from './logging.ts';
+import { formatRead, formatApplied, formatTruncation } from './logging.ts';
 import { Log } from './log.ts';
 import { Membership } from './membership.ts';
 import { parseSettings, type Settings } from './settings.ts';
@@ -212,10 +212,8 @@ export class RaftNode {
       const entry = this.log.at(this.lastApplied + 1);
       const response = this.stateMachine.apply(this.lastApplied + 1, entry.command);
       this.lastApplied++;
-      if (this.role.kind !== 'leader') continue;
-      if (this.logsOperations)
-        this.effects.log?.(formatCommit(this.lastApplied, entry, response, this.stateMachine.wasDuplicate));
-      if (response === null) continue;
+      if (this.logsOperations && this.effects.log !== undefined) this.#logApplied(entry, response);
+      if (this.role.kind !== 'leader' || response === null) continue;
       const request = this.role.leadership.commands.get(this.lastApplied);
       if (request === undefined) continue;
       this.role.leadership.commands.delete(this.lastApplied);
@@ -231,14 +229,24 @@ export class RaftNode {
     this.effects.reply(request, isLocal ? { ...response, index: this.lastApplied } : response);
   }
 
-  answerRead(request: RequestId, key: string): void {
-    if (this.logsOperations) this.effects.log?.(formatRead(this, key));
+  answerRead(request: RequestId, key: string, basis?: string): void {
+    if (this.logsOperations) this.effects.log?.(formatRead(this, key, basis));
     this.answer(request, this.stateMachine.read(key));
   }
 
   /** Redirects the client to the leader. The error is definite: the request had no effect. */
   redirectToLeader(request: RequestId): void {
     this.effects.reply(request, notLeaderError(this.leader));
+  }
+
+  /** A leader logs every entry. Other nodes log only the operations of earlier terms, which keeps their logs short. */
+  #logApplied(entry: Entry, response: ResponseBody | null): void {
+    const { role, lastApplied: index } = this;
+    if (role.kind !== 'leader' && (entry.term === this.#term || entry.command.kind !== 'operation')) return;
+    const text = formatApplied(index, entry, response, this.stateMachine.wasDuplicate);
+    if (role.kind !== 'leader') return this.effects.log?.(`applied ${text}`);
+    const matched = role.leadership.followers.filter(({ matchIndex }) => matchIndex >= index).map(({ id }) => id);
+    this.effects.log?.(`committed ${text}; matched on ${[this.self, ...matched].join(' ')}`);
   }
 
   /** Updates the configuration after the log has changed from index `from` onward. */
@@ -404,9 +412,12 @@ export function majorityValue(
 
 function compactIfDue(node: RaftNode): void {
   if (node.lastApplied - node.snapshotIndex < node.settings.snapshotEvery) return;
-  node.effects.log?.(`compacted the log up to entry ${node.lastApplied}`);
+  const snapshot = takeSnapshot(node);
+  node.effects.log?.(
+    `compacted the log up to entry ${snapshot.index}; snapshot has members ${snapshot.members.join(' ')}`,
+  );
   const discardUpTo = Math.min(node.snapshotIndex, ...retainedIndexes(node));
-  node.rewriteDisk(takeSnapshot(node));
+  node.rewriteDisk(snapshot);
   node.log.compactUpTo(discardUpTo);
   node.membership.compactUpTo(discardUpTo);
 }

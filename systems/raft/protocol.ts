@@ -5,6 +5,7 @@
  * The sections cover leader election, leadership, log replication, linearizable reads, leases, membership changes and
  * leadership transfer, in that order. The node's state is in node.ts, and snapshot transfer is in snapshots.ts.
  */
+import { pluralize } from '../../src/core/format.ts';
 import type { NodeId } from '../../src/core/ids.ts';
 import type { Inspection } from '../../src/core/inspection.ts';
 import type { Json } from '../../src/core/json.ts';
@@ -176,6 +177,7 @@ function onVoteReply(node: RaftNode, from: NodeId, reply: VoteReply): void {
   if (reply.term > node.term) return node.onHigherTerm(reply.term, from);
   if (node.role.kind !== 'candidate' || !reply.granted || reply.term !== node.term) return;
   node.role.votes.add(from);
+  node.effects.log?.(`counted the vote that ${from} granted in term ${reply.term}`);
   if (node.role.votes.size >= node.membership.majority) becomeLeader(node);
 }
 
@@ -238,7 +240,9 @@ function becomeLeader(node: RaftNode): void {
     transfer: null,
   };
   if (node.role.kind === 'candidate')
-    node.effects.log?.(`became leader in term ${node.term} with votes from ${[...node.role.votes].join(' ')}`);
+    node.effects.log?.(
+      `became leader in term ${node.term} with votes from ${[...node.role.votes].join(' ')}; members are ${node.membership.members.join(' ')}`,
+    );
   node.role = { kind: 'leader', leadership };
   node.leader = node.self;
   node.incoming = null;
@@ -382,6 +386,9 @@ function onRejected(node: RaftNode, leadership: LeaderState, follower: Follower,
   follower.inFlight = [];
   if (clampToLogBase(node, follower)) startSnapshotTransfer(node, leadership, follower);
   else sendAppend(node, leadership, follower, []);
+  node.effects.log?.(
+    `follower ${follower.id} rejected the append after entry ${reply.previousIndex}; next index is ${follower.nextIndex}, with ${pluralize(follower.inFlight.length, 'append')} in flight`,
+  );
 }
 
 function stream(node: RaftNode, leadership: LeaderState, follower: Follower): void {
@@ -510,7 +517,8 @@ function confirmChange(node: RaftNode, request: RequestId, type: ChangeType): vo
 function onRead(node: RaftNode, leadership: LeaderState, request: RequestId, key: string): void {
   const { reads, bugs } = node.settings;
   const mayAnswer = reads === 'lease' && node.commitIndex >= leadership.noOp && holdsLease(node, leadership);
-  if (mayAnswer || bugs.has('stale-read')) return node.answerRead(request, key);
+  if (mayAnswer || bugs.has('stale-read'))
+    return node.answerRead(request, key, mayAnswer ? 'under its lease' : undefined);
   const index = Math.max(node.commitIndex, leadership.noOp);
   leadership.reads.push({ request, key, index, round: leadership.round + 1 });
   if (leadership.confirmed === leadership.round) startRound(node, leadership);
@@ -532,7 +540,7 @@ function answerReads(node: RaftNode, leadership: LeaderState): void {
   let answered = 0;
   for (const read of leadership.reads) {
     if (read.round > leadership.confirmed || read.index > node.lastApplied) break;
-    node.answerRead(read.request, read.key);
+    node.answerRead(read.request, read.key, node.effects.log && `after heartbeat round ${read.round}`);
     answered++;
   }
   if (answered > 0) leadership.reads.splice(0, answered);
@@ -703,6 +711,7 @@ function continueTransfer(node: RaftNode, { transfer, followers }: LeaderState):
   const target = followers.find(({ id }) => id === transfer.to);
   if (target?.matchIndex !== node.log.lastIndex) return;
   transfer.timeoutNowSent = true;
+  node.effects.log?.(`sent timeout-now to ${transfer.to}`);
   node.effects.send(transfer.to, { type: 'timeout-now', term: node.term });
 }
 

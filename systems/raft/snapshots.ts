@@ -54,6 +54,7 @@ export function onInstallSnapshot(node: RaftNode, from: NodeId, chunk: InstallSn
     if (isNext) for (const item of chunk.items) incoming.items.push(item);
     if (!isNext || !chunk.isLast) {
       const received = incoming.items.length;
+      if (isNext) node.effects.log?.(`received the chunk at offset ${offset} of the snapshot up to entry ${index}`);
       return node.effects.send(from, { type: 'snapshot-reply', term, round, index, offset, received });
     }
     install(node, chunk, incoming.items);
@@ -69,7 +70,9 @@ function incomingSnapshot(node: RaftNode, { term, index }: InstallSnapshot): Inc
 
 function install(node: RaftNode, { index, lastTerm, members }: InstallSnapshot, items: readonly SnapshotItem[]): void {
   const snapshot: Snapshot = { index, term: lastTerm, members, items };
-  node.effects.log?.(`installed a snapshot up to entry ${index} from ${node.leader}`);
+  node.effects.log?.(
+    `installed a snapshot up to entry ${index} from ${node.leader}; commit index was ${node.commitIndex}`,
+  );
   node.incoming = null;
   node.restore(snapshot);
   node.rewriteDisk(snapshot);

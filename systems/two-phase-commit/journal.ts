@@ -7,6 +7,7 @@
  * forgotten. The coordinator forgets a transaction when every participant has acknowledged the decision. A participant
  * forgets it when a PREPARE reports that the coordinator's oldest unfinished transaction is newer.
  */
+import { pluralize } from '../../src/core/format.ts';
 import type { NodeId } from '../../src/core/ids.ts';
 import type { Effects } from '../../src/protocol/protocol.ts';
 import {
@@ -21,7 +22,7 @@ import {
 } from './messages.ts';
 import type { Settings } from './settings.ts';
 
-type Disk = Pick<Effects<TwoPhaseTypes>, 'persist' | 'compact'>;
+type Disk = Pick<Effects<TwoPhaseTypes>, 'persist' | 'compact' | 'log'>;
 
 export interface Decided {
   readonly id: TransactionId;
@@ -56,6 +57,11 @@ export class Journal {
 
   get keyCount(): number {
     return this.#values.size;
+  }
+
+  /** Returns the committed values of the `count` keys that were added last. */
+  latestAdded(count: number): readonly Write[] {
+    return [...this.#values.values()].slice(-count);
   }
 
   isLocked(key: string): boolean {
@@ -192,6 +198,7 @@ export class Journal {
     if (this.#records < counts + this.#settings.compactEvery) return;
     const records = this.#snapshot();
     disk.compact(records);
+    disk.log?.(formatCheckpoint(record, records));
     this.#records = records.length;
   }
 
@@ -204,4 +211,13 @@ export class Journal {
       ...this.ready().map((transaction): TwoPhaseRecord => ({ kind: 'prepare', ...transaction })),
     ];
   }
+}
+
+/** Describes the records of a checkpoint, and the record that triggered it. */
+function formatCheckpoint(trigger: TwoPhaseRecord, records: readonly TwoPhaseRecord[]): string {
+  const count = (...kinds: readonly string[]): number => records.filter(({ kind }) => kinds.includes(kind)).length;
+  const prepared = records.flatMap((record) => (record.kind === 'prepare' ? [formatId(record.id)] : []));
+  const after = 'id' in trigger ? ` after the ${trigger.kind} record of ${formatId(trigger.id)}` : '';
+  const content = `${pluralize(count('value'), 'value')}, ${pluralize(count('commit', 'abort'), 'decision')}`;
+  return `wrote a checkpoint${after}: ${content}, prepared transactions: ${prepared.join(' ') || 'none'}`;
 }

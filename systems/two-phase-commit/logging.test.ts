@@ -12,10 +12,11 @@ describe('the node log shows', () => {
         "n1 preparing n1.1.1 (a = 1); a is locked by n1.1.1",
         "n2 voted to commit n1.1.1 (a = 1); a is locked by n1.1.1",
         "n3 voted to commit n1.1.1 (a = 1); a is locked by n1.1.1",
-        "n1 committed n1.1.1: n1 n2 n3 voted commit",
+        "n1 committed n1.1.1 (a = 1): n1 n2 n3 voted commit",
         "n1 replied to the client of n1.1.1 with write_ok",
         "n2 committed n1.1.1 (a = 1), as decided by n1",
         "n3 committed n1.1.1 (a = 1), as decided by n1",
+        "n1 forgot n1.1.1: n2 n3 acknowledged the decision",
         "n2 read a = 1, version 1",
       ]
     `);
@@ -39,12 +40,14 @@ describe('the node log shows', () => {
         "n3 voted to abort n1.1.1 (a = 1), because a is locked by n3.1.1",
         "n1 voted to abort n3.1.1 (a = 3), because a is locked by n1.1.1",
         "n2 voted to abort n3.1.1 (a = 3), because a is locked by n1.1.1",
-        "n1 aborted n1.1.1: n3 voted abort",
+        "n1 aborted n1.1.1 (a = 1): n3 voted abort",
         "n1 replied to the client of n1.1.1 with code 30",
-        "n3 aborted n3.1.1: n1 voted abort",
+        "n3 aborted n3.1.1 (a = 3): n1 voted abort",
         "n3 replied to the client of n3.1.1 with code 30",
+        "n3 forgot n3.1.1: n1 n2 acknowledged the decision",
         "n2 aborted n1.1.1 (a = 1), as decided by n1",
         "n2 read a = nothing",
+        "n1 forgot n1.1.1: n3 n2 acknowledged the decision",
       ]
     `);
   });
@@ -61,10 +64,11 @@ describe('the node log shows', () => {
         "n1 preparing n1.1.1 (a = 5); a is locked by n1.1.1",
         "n2 voted to commit n1.1.1 (a = 5); a is locked by n1.1.1",
         "n2 asking n1 for the decision on n1.1.1",
-        "n1 aborted n1.1.1: only n1 n2 voted in time",
+        "n1 aborted n1.1.1 (a = 5): only n1 n2 voted in time",
         "n1 replied to the client of n1.1.1 with code 11",
         "n2 aborted n1.1.1 (a = 5), as decided by n1",
         "n3 aborted n1.1.1 (never prepared here), as decided by n1",
+        "n1 forgot n1.1.1: n2 n3 acknowledged the decision",
       ]
     `);
   });
@@ -82,10 +86,12 @@ describe('the node log shows', () => {
       [
         "n3 asking n1 for the decision on n1.1.1",
         "n2 asking n1 for the decision on n1.1.1",
-        "n1 recovered 0 keys; undecided transactions: n1.1.1",
+        "n1 recovered 0 keys and 1 undecided transaction",
+        "n1 recovered undecided n1.1.1 (a = 5); a is locked by n1.1.1",
         "n1 aborted n1.1.1: it was undecided when the node crashed",
         "n2 aborted n1.1.1 (a = 5), as decided by n1",
         "n3 aborted n1.1.1 (a = 5), as decided by n1",
+        "n1 forgot n1.1.1: n2 n3 acknowledged the decision",
       ]
     `);
   });

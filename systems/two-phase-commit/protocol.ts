@@ -32,6 +32,9 @@ import {
 import { parseOperation, execute, isReadOnly, keysOf, type Operation } from './operations.ts';
 import { parseSettings, type Settings } from './settings.ts';
 
+/** The number of keys whose values are logged after a restart. */
+const maxLoggedKeys = 8;
+
 export const twoPhaseProtocol: Protocol<TwoPhaseTypes> = {
   name: 'two-phase-commit',
   start: (now, context, records, effects) => new TwoPhaseMachine({ now, effects }, context, records),
@@ -50,7 +53,8 @@ export class TwoPhaseMachine implements Machine<TwoPhaseTypes> {
     this.#coordinator = new Coordinator(this.node);
     this.#participant = new Participant(this.node);
     this.#readers = new Readers(this.node);
-    if (context.life > 1) step.effects.log?.(formatRecovery(this.node.journal));
+    if (context.life > 1 && step.effects.log !== undefined)
+      for (const line of formatRecovery(this.node.journal)) step.effects.log(line);
     this.#coordinator.recover(step);
     this.#participant.requestDecisions(step);
     this.#setTimer(step);
@@ -299,14 +303,14 @@ class Coordinator {
   }
 
   #commit(voting: Voting, step: Step): void {
-    step.effects.log?.(`committed ${formatId(voting.transaction.id)}: ${formatVoters(voting)} voted commit`);
+    step.effects.log?.(`committed ${formatTransaction(voting.transaction)}: ${formatVoters(voting)} voted commit`);
     this.#decide(voting.transaction.id, 'commit', step);
     this.#answer(voting, voting.answer, step);
   }
 
   /** Aborts the transaction. The client's error is definite, because a decision is final. */
   #abort(voting: Voting, error: ErrorBody, why: string, step: Step): void {
-    step.effects.log?.(`aborted ${formatId(voting.transaction.id)}: ${why}`);
+    step.effects.log?.(`aborted ${formatTransaction(voting.transaction)}: ${why}`);
     this.#decide(voting.transaction.id, 'abort', step);
     this.#answer(voting, error, step);
   }
@@ -342,6 +346,7 @@ class Coordinator {
     this.#acks.set(name, acks.add(from));
     if (acks.size < peers.length) return;
     this.#acks.delete(name);
+    effects.log?.(`forgot ${name}: ${[...acks].join(' ')} acknowledged the decision`);
     journal.end(id, effects);
   }
 
@@ -355,7 +360,10 @@ class Coordinator {
       const decision = journal.decisionOn(id);
       return decision === null ? [] : { id, decision };
     });
-    for (const message of buildDecisionMessages(decided, settings)) effects.send(from, message);
+    for (const message of buildDecisionMessages(decided, settings)) {
+      effects.log?.(`answered ${from} with ${message.type} for ${message.ids.map(formatId).join(' ')}`);
+      effects.send(from, message);
+    }
   }
 
   /** Resends decisions to the participants that have not acknowledged them. */
@@ -406,6 +414,7 @@ class Participant {
     const { id, keys } = transaction;
     journal.forgetOlder(oldest);
     const vote = (type: 'vote-commit' | 'vote-abort'): void => step.effects.send(from, { type, id });
+    if (step.effects.log !== undefined) this.#logRepeatedPrepare(transaction, step);
     if (!settings.bugs.has('accept-old-prepare')) {
       // The transaction has finished, so the coordinator needs no vote.
       if (journal.isFinished(id)) return;
@@ -460,6 +469,16 @@ class Participant {
     const fresh = ids.map(formatId).filter((name) => !this.#requested.has(name));
     for (const name of fresh) this.#requested.add(name);
     if (fresh.length > 0) effects.log?.(`asking ${peer} for the decision on ${fresh.join(' ')}`);
+  }
+
+  /** Logs a PREPARE for a transaction that this node already knows. */
+  #logRepeatedPrepare(transaction: Transaction, { effects }: Step): void {
+    const { journal } = this.#node;
+    const { id } = transaction;
+    const record = journal.isReady(id) ? 'prepare' : journal.decisionOn(id);
+    if (record === null && !journal.isFinished(id)) return;
+    const state = record === null ? 'is already finished' : `already has a record (${record})`;
+    effects.log?.(`received PREPARE for ${formatTransaction(transaction)}, which ${state}`);
   }
 
   /** Implements the `unilateral-abort` bug: aborts transactions whose decision has not arrived in time. */
@@ -533,9 +552,15 @@ class Readers {
 }
 
 /** The log line of a node that has restarted. */
-function formatRecovery(journal: Journal): string {
-  const open = journal.ready().map(({ id }) => formatId(id));
-  return `recovered ${pluralize(journal.keyCount, 'key')}; undecided transactions: ${open.length === 0 ? 'none' : open.join(' ')}`;
+function formatRecovery(journal: Journal): readonly string[] {
+  const open = journal.ready();
+  return [
+    `recovered ${pluralize(journal.keyCount, 'key')} and ${pluralize(open.length, 'undecided transaction')}`,
+    ...journal
+      .latestAdded(maxLoggedKeys)
+      .map(({ key, value, version }) => `recovered ${key} = ${brief(value)}, version ${version}`),
+    ...open.map((one) => `recovered undecided ${formatTransaction(one)}; ${formatLocks(journal, one.keys)}`),
+  ];
 }
 
 /** Formats a transaction as `n1.1.3 (k2 = 7)`. */
