@@ -3,8 +3,8 @@ import { pluralize } from '../src/core/format.ts';
 import type { RunSize, Shrinkage } from '../src/report/shrinkage.ts';
 import { formatDuration } from './wording.ts';
 
-/** Returns the sizes before and after, and a remark if a smaller run may exist. */
-export function shrinkageLines({ before, after, isComplete }: Shrinkage): readonly string[] {
+/** Formats the size of a run before and after shrinking. */
+export function formatSizes({ before, after }: Shrinkage): readonly [before: string, after: string] {
   const hasDisturbances = before.disturbances + after.disturbances > 0;
   const format = ({ faults, disturbances, operations, clients, nodes, seconds }: RunSize): string =>
     [
@@ -15,9 +15,15 @@ export function shrinkageLines({ before, after, isComplete }: Shrinkage): readon
       pluralize(nodes, 'node'),
       formatDuration(Math.round(seconds * 1e9)),
     ].join(', ');
+  return [format(before), format(after)];
+}
+
+/** Returns the sizes before and after, and a remark if a smaller run may exist. */
+export function shrinkageLines(shrinkage: Shrinkage): readonly string[] {
+  const [before, after] = formatSizes(shrinkage);
   return [
-    `from ${format(before)}`,
-    `to   ${format(after)}`,
-    ...(isComplete ? [] : ['shrinking stopped early, so a smaller run may exist']),
+    `from ${before}`,
+    `to   ${after}`,
+    ...(shrinkage.isComplete ? [] : ['shrinking stopped early, so a smaller run may exist']),
   ];
 }

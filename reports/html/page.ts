@@ -13,6 +13,9 @@ import { fold } from './fold.ts';
 import { verdictSection, verdictTone, verdictLabel } from './verdict-section.ts';
 import { incidentsSection } from './incidents/section.ts';
 import { type Markup, html } from './markup.ts';
+import { messagesSection } from './messages/section.ts';
+import { isInFolder } from './paths.ts';
+import { shrinkageNote } from './shrinkage.ts';
 import { modelsSection } from './models.ts';
 import { operationsSection } from './operations.ts';
 import { plotsSection } from './plots.ts';
@@ -33,9 +36,10 @@ export function page(run: RunReport, history: readonly HistoryEvent[]): string {
     script: pageScript,
     skipLink: 'Skip to the verdict',
     breadcrumb: `${system} · ${plan.workload} · ${nemeses} · ${formatDate(run.startedAt)}`,
-    main: html`${verdictSection(run)} ${incidentsSection(run, history)} ${plotsSection(run, all)} ${facts(run)}
-    ${modelsSection(run)} ${coverageSection(run)} ${errorsSection(run)} ${faultsSection(run, history)}
-    ${operationsSection(run, all)} ${files(run)}`,
+    main: html`${verdictSection(run)} ${shrinkageNote(run)} ${messagesSection(run, history)}
+    ${incidentsSection(run, history)} ${plotsSection(run, all)} ${facts(run)} ${modelsSection(run)}
+    ${coverageSection(run)} ${errorsSection(run)} ${faultsSection(run, history)} ${operationsSection(run, all)}
+    ${files(run)}`,
     footer: html`This page is self-contained and works offline.
       <span
         >harness ${run.versions.harness} · report schema ${run.schema} · <span class="mono">${run.name}</span></span
@@ -56,6 +60,3 @@ const fileList = (all: RunReport['files']): Markup =>
   html`<ul class="files">
     ${all.map(({ path, summary }) => html`<li>${isInFolder(path) ? html`<a href="${path}">${path}</a>` : html`<span class="mono">${path}</span>`}<small>${summary}</small></li>`)}
   </ul>`;
-
-/** Whether a path is a plain relative path inside the run folder, with no scheme, host or `..`. */
-const isInFolder = (path: string): boolean => /^[\w+-][\w.+-]*(?:\/[\w+-][\w.+-]*)*$/.test(path);

@@ -14,6 +14,7 @@ import {
   valid,
   violated,
 } from './runs.ts';
+import { traced } from './traced-run.ts';
 
 /** One run per kind of incident. */
 export const incidentRuns: { readonly [name: string]: () => Fixture } = {
@@ -27,6 +28,7 @@ export const incidentRuns: { readonly [name: string]: () => Fixture } = {
 export const fixtures: { readonly [name: string]: () => Fixture } = {
   valid,
   ...incidentRuns,
+  traced,
   older,
   planted,
   missed,

@@ -3,6 +3,7 @@ import type { HistoryEvent } from 'knossos-ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { crashed, diverged, stuck, transactions } from './incident-runs.ts';
 import { type Fixture, finding, inconclusive, planted } from './runs.ts';
+import { traced } from './traced-run.ts';
 
 /** Strings that would execute if they were treated as HTML or as script. */
 export const attacks: readonly string[] = [
@@ -30,7 +31,7 @@ export const oddities: readonly string[] = [
 ];
 
 /** Fields with values that the report schema fixes, so a system cannot choose them. */
-const fixed: ReadonlySet<string> = new Set(['kind', 'type', 'rule', 'valid', 'state', 'startedAt']);
+const fixed: ReadonlySet<string> = new Set(['kind', 'type', 'rule', 'valid', 'state', 'fate', 'startedAt']);
 
 /** Returns a run in which every string contains an attack, and some are huge. Numbers and structure are unchanged. */
 export function hostile(): Fixture {
@@ -54,6 +55,8 @@ export function hostile(): Fixture {
   const others = [transactions(), diverged(), crashed(), stuck()];
   const whole: RunReport = {
     ...run,
+    messageTrace: traced(500).run.messageTrace!,
+    shrunk: traced(500).run.shrunk!,
     findings: finding().run.findings,
     incidents: [...(run.incidents ?? []), ...others.flatMap((other) => other.run.incidents ?? [])],
     coverage: inconclusive().run.coverage,

@@ -8,6 +8,7 @@ import { followLinks } from './go-to.ts';
 import { IncidentView } from './incident-view.ts';
 import { listOperations } from './operations/operations-view.ts';
 import { showPlots } from './plots/plots-view.ts';
+import { showMessages } from './messages/messages-view.ts';
 import { applyTheme } from './theme.ts';
 
 /** Initializes the page: theme, tooltips, Copy buttons, incidents, operations and plots. */
@@ -36,6 +37,7 @@ export class Page {
       width = page.innerWidth;
       drawAll();
     });
+    showMessages(page);
     followLinks(page);
     const data = loadOperations(page.document);
     void listOperations(page, data);

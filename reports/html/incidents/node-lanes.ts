@@ -85,7 +85,7 @@ export function faultBands(
 }
 
 /** Returns the nodes affected by a fault. For a partition, these are the nodes outside the largest group. */
-function affectedNodes({ nodes, sides = [] }: FaultReport): readonly string[] {
+export function affectedNodes({ nodes, sides = [] }: FaultReport): readonly string[] {
   const [largest, ...others] = sides.toSorted((one, other) => other.length - one.length);
   return largest === undefined || others.length === 0 ? nodes : others.flat();
 }

@@ -3,6 +3,7 @@ import { baseStyle } from './base.ts';
 import { frameStyle } from './frame.ts';
 import { verdictStyle } from './verdict.ts';
 import { drawingStyle } from './drawing.ts';
+import { messagesStyle } from './messages.ts';
 import { nodeLogStyle } from './node-log.ts';
 import { palette } from './palette.ts';
 import { marksStyle } from './marks.ts';
@@ -19,6 +20,7 @@ export const stylesheet: string = [
   verdictStyle,
   incidentsStyle,
   drawingStyle,
+  messagesStyle,
   nodeLogStyle,
   plotsStyle,
   operationsStyle,

@@ -3,11 +3,10 @@ import type { Item, Scene } from '../../incidents/scene.ts';
 import type { PageDocument, PageElement } from '../dom.ts';
 import type { PlacedText, TextStyle } from './labels.ts';
 import { layOut, type Picture, type PlacedArrow, type PlacedBar, type PlacedFault } from './layout.ts';
+import { type Attributes, svgElement } from './svg.ts';
 
 /** Shows `lines` in a tooltip while `element` is hovered or focused. */
 export type Tooltip = (element: PageElement, lines: readonly string[]) => void;
-
-type Attributes = { readonly [name: string]: string | number };
 
 export class Drawing {
   readonly #document: PageDocument;
@@ -59,10 +58,7 @@ export class Drawing {
   }
 
   #element(name: string, attributes: Attributes, ...children: readonly PageElement[]): PageElement {
-    const element = this.#document.createElementNS('http://www.w3.org/2000/svg', name);
-    for (const [attribute, value] of Object.entries(attributes)) element.setAttribute(attribute, String(value));
-    element.append(...children);
-    return element;
+    return svgElement(this.#document, name, attributes, ...children);
   }
 
   #text({ text, style, x, y, colour }: PlacedText): PageElement {

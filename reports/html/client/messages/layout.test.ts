@@ -1,0 +1,67 @@
+import { expect, test } from 'vitest';
+import { traced } from '../../../testing/traced-run.ts';
+import { buildDiagram } from '../../messages/build-diagram.ts';
+import { details } from '../../messages/diagram.ts';
+import { font, layOutColumns, measureRows, placeRows, wrap } from './layout.ts';
+import { type Filter, arrangeRows } from './rows.ts';
+
+const { run, history } = traced();
+const diagram = buildDiagram(run, run.messageTrace!, history);
+const story: Filter = { detail: details.story, hiddenTypes: new Set(), showsLogs: true };
+const all = arrangeRows(diagram, { ...story, detail: details.all });
+
+test('orders the rows by time, puts causes before effects, and gives a broadcast one row', () => {
+  const rows = arrangeRows(diagram, story);
+  const captions = measureRows(rows, layOutColumns(diagram, rows, 900)).map(({ caption }, index) => {
+    const sentence = rows.sentenceRows.indexOf(index);
+    return `${sentence === -1 ? '' : `(${sentence + 1}) `}${caption.lead}${caption.rest}`.trim();
+  });
+  expect(captions.filter((text) => text !== '')).toMatchInlineSnapshot();
+});
+
+test('an arrow ends below its start, at the arrival of its own message', () => {
+  expect(all.arrows).toHaveLength(diagram.messages.length);
+  for (const { message, start, end } of all.arrows) {
+    expect([all.rows[start]?.at, all.rows[end ?? -1]?.at ?? null]).toEqual([message.sentAt, message.receivedAt]);
+    expect(end ?? Infinity).toBeGreaterThan(start);
+  }
+});
+
+test('filters hide message types and log lines', () => {
+  const { rows, arrows } = arrangeRows(diagram, {
+    ...story,
+    hiddenTypes: new Set(['append', 'append-reply']),
+    showsLogs: false,
+  });
+  expect(new Set(arrows.map(({ message }) => message.type))).toEqual(
+    new Set(['write', 'write_ok', 'vote', 'vote-reply', 'read', 'read_ok']),
+  );
+  expect(rows.filter((row) => row.kind === 'event' && row.event.kind === 'log')).toEqual([]);
+});
+
+test('a narrow diagram gives up its captions before its lanes, and scrolls sideways only as a last resort', () => {
+  const summarize = (available: number): readonly unknown[] => {
+    const { width, captionLength } = layOutColumns(diagram, all, available);
+    return [width, captionLength > 0];
+  };
+  expect([900, 350, 100].map(summarize)).toEqual([
+    [900, true],
+    [350, false],
+    [166, false],
+  ]);
+});
+
+test.each([0.05, 0.3, 0.7, 1, 3])('at zoom %d, texts do not overlap and the failure keeps its text', (zoom) => {
+  const placed = placeRows(measureRows(all, layOutColumns(diagram, all, 900)), zoom, null).filter(
+    ({ lines }) => lines > 0,
+  );
+  for (const [index, { y, lines }] of placed.entries()) {
+    expect(placed[index + 1]?.y ?? Infinity).toBeGreaterThanOrEqual(y + lines * font.lineHeight - 0.01);
+  }
+  expect(placed.filter(({ row }) => row.kind === 'event' && row.event.kind === 'failure')).toHaveLength(1);
+});
+
+test('wraps after spaces, splits long words, and marks omitted text', () => {
+  expect(wrap('term=2 commit=10 round=3', 12, 3)).toEqual(['term=2 commi', 't=10 round=3']);
+  expect(wrap('commit=10 term=2 round=3', 12, 2)).toEqual(['commit=10 ', 'term=2 roun…']);
+});

@@ -1,0 +1,69 @@
+import { expect, test } from 'vitest';
+import type { RunReport } from '../../../src/report/run-report.ts';
+import { crashed, diverged, stuck } from '../../testing/incident-runs.ts';
+import { traced } from '../../testing/traced-run.ts';
+import { buildDiagram } from './build-diagram.ts';
+import { type Diagram, details } from './diagram.ts';
+import { summarizeBody } from './message-text.ts';
+import { findRepeats } from './repeats.ts';
+
+const { run, history } = traced();
+const trace = run.messageTrace!;
+
+test('hides only heartbeats that repeat the content and the fate of the previous one', () => {
+  const { messages } = buildDiagram(run, trace, history);
+  const changes = messages.filter(({ detail, to }) => detail === details.changes && to === 'n2');
+  expect(changes.map(({ sentAt, type, fate }) => `${sentAt / 1e6} ${type} ${fate}`)).toEqual([
+    '110 append delivered',
+    '510 append cut',
+    '701 vote-reply duplicate',
+  ]);
+});
+
+test('the first heartbeat during an operation is not a repeat', () => {
+  const heartbeats = trace.messages.filter(({ to, type, fate }) => to === 'n2' && type === 'append' && fate === 'cut');
+  const repeats = findRepeats(heartbeats, [{ from: 600e6, to: 800e6 }]);
+  expect(heartbeats.filter(({ id }) => !repeats.has(id)).map(({ sentAt }) => sentAt)).toEqual([510e6, 610e6]);
+});
+
+test('a repeat that the story refers to, and a message that the failure depends on, are always shown', () => {
+  const repeat = trace.messages.find(({ sentAt }) => sentAt === 960e6)!;
+  const story = [{ ...trace.story[1]!, messages: [repeat.id] }];
+  const { messages } = buildDiagram(run, { ...trace, story }, history);
+  const shown = messages.filter(({ detail }) => detail === details.story);
+  expect(shown.map(({ sentAt, type }) => `${sentAt / 1e6} ${type}`)).toEqual([
+    '703 append',
+    '960 append',
+    '1100 read',
+    '1101 read_ok',
+  ]);
+});
+
+test('clients that the story does not name share a lane if there are many', () => {
+  const more = Array.from({ length: 9 }, (_, index) => ({
+    ...trace.messages[0]!,
+    id: 1000 + index,
+    from: `c${10 + index}`,
+  }));
+  const { lanes, messages } = buildDiagram(run, { ...trace, messages: [...more, ...trace.messages] }, history);
+  expect(lanes.map(({ name, clock }) => `${name}${clock}`)).toEqual(['others', 'c0', 'c1', 'n1', 'n2', 'n3−40.0 ms']);
+  expect(messages[8]?.lanes).toEqual([0, 3]);
+});
+
+test('marks the failure of every kind of incident', () => {
+  const failures = ({ lanes, events }: Diagram): readonly string[] =>
+    events
+      .filter(({ kind }) => kind === 'failure')
+      .map(({ lane, label }) => `${lanes[lane ?? -1]?.name ?? 'all'} ${label}`);
+  const whole = { window: { from: 0, to: 100e9 }, messages: [], leftOut: 0, story: [] };
+  const runs: readonly { run: RunReport; history: typeof history }[] = [traced(), crashed(), diverged(), stuck()];
+  expect(runs.map((one) => failures(buildDiagram(one.run, whole, one.history)))).toMatchInlineSnapshot();
+});
+
+test.each([
+  ['{"type":"append","term":2,"entries":[{"key":"k1","value":null}]}', 'term=2 entries=[{key=k1 value=null}]'],
+  ['{"type":"write","a":"7","b":"null","c":"x y"}', 'a="7" b="null" c="x y"'],
+  ['{"type":"append","entr…', '{"type":"append","entr…'],
+])('summarizes %s', (body, summary) => {
+  expect(summarizeBody(body)).toBe(summary);
+});

@@ -1,0 +1,156 @@
+/** Builds the message diagram of a run: chooses the lanes, and assigns each item its level of detail. */
+import { type HistoryEvent, type Operation, operationsIn, printable } from 'knossos-ts';
+import type { Incident, LogLine } from '../../../src/report/incident.ts';
+import type { MessageTrace, TracedMessage } from '../../../src/report/message-trace.ts';
+import type { RunReport } from '../../../src/report/run-report.ts';
+import type { Disturbance } from '../../../src/report/shrinkage.ts';
+import { getIncidents } from '../../incidents.ts';
+import { clip, formatDuration } from '../../wording.ts';
+import { laneName } from '../incidents/node-lanes.ts';
+import { type Detail, type Diagram, type DiagramLane, type DiagramMessage, details } from './diagram.ts';
+import { findRepeats } from './repeats.ts';
+import { Timeline, clientOf, findSentences } from './timeline.ts';
+
+/** Further clients share one lane. */
+const maxClientLanes = 5;
+/** The page opens with all messages except repeats if there are at most this many, and otherwise with the story. */
+const maxInitialMessages = 80;
+/** A log line belongs to a message if its node sent or received the message within this time, in nanoseconds. */
+const logDistance = 3e6;
+
+export function buildDiagram(run: RunReport, trace: MessageTrace, history: readonly HistoryEvent[]): Diagram {
+  const [incident] = getIncidents(run);
+  const offending = offendingOperation(incident);
+  const { from, to } = trace.window;
+  const operations = operationsIn(history).filter(
+    ({ invokedAt, completedAt }) => invokedAt <= to && completedAt >= from,
+  );
+  const storyIds = new Set([offending, ...trace.story.flatMap((sentence) => sentence.operations)]);
+  const inStory = operations.filter(({ id }) => storyIds.has(id));
+  const served = matchOperations(trace.messages, operations);
+  const drawn = new Set([...inStory, ...served.values()]);
+  const { lanes, laneOf } = chooseLanes(run, trace, inStory, incident);
+  const repeats = findRepeats(
+    trace.messages,
+    inStory.map((one) => ({ from: one.invokedAt, to: one.completedAt })),
+  );
+  const disturbances = run.shrunk?.neededDisturbances ?? [];
+
+  const messages = trace.messages.map((message): DiagramMessage => {
+    const { id, ...traced } = message;
+    const operation = served.get(id);
+    const sentences = findSentences(trace, (sentence) => sentence.messages.includes(id));
+    const isRepeat = repeats.has(id) && (operation === undefined || message.sentAt > operation.invokedAt);
+    const isInStory =
+      sentences.length > 0 ||
+      disturbances.some((disturbance) => isDisturbed(message, disturbance)) ||
+      (operation !== undefined && storyIds.has(operation.id) && !isRepeat);
+    return {
+      ...traced,
+      from: laneName(traced.from),
+      to: laneName(traced.to),
+      type: clip(printable(traced.type), 40),
+      body: printable(clip(traced.body, 2000)),
+      lanes: [laneOf(traced.from), laneOf(traced.to)],
+      detail: isInStory ? details.story : isRepeat ? details.all : details.changes,
+      sentences,
+      color: operation !== undefined && operation.id === offending ? 'bad' : '',
+    };
+  });
+
+  const timeline = new Timeline(trace, laneOf);
+  for (const fault of run.faults) timeline.addFault(fault);
+  for (const node of run.plan.nodes) timeline.addRoles((run.roles ?? []).filter((change) => change.node === node));
+  for (const operation of drawn) {
+    timeline.addOperation(
+      operation,
+      storyIds.has(operation.id) ? details.story : details.changes,
+      operation.id === offending,
+    );
+  }
+  const storyMessages = messages.filter(({ detail }) => detail === details.story);
+  // Nodes log their role changes in brackets, and the lanes already show those.
+  for (const line of incident?.log.filter(({ text }) => !/^\[.*\]$/u.test(text)) ?? []) {
+    timeline.addLogLine(line, logDetail(line, storyMessages));
+  }
+  if (incident !== undefined) timeline.addFailure(incident, run.findings);
+
+  const changes = messages.filter(({ detail }) => detail <= details.changes);
+  return {
+    lanes,
+    messages,
+    events: timeline.events,
+    periods: timeline.periods,
+    sentenceTimes: trace.story.map(({ during }) => during.from),
+    detail: changes.length <= maxInitialMessages || storyMessages.length === 0 ? details.changes : details.story,
+  };
+}
+
+function offendingOperation(incident: Incident | undefined): number | undefined {
+  const evidence = incident?.evidence;
+  if (evidence?.kind === 'replicas') return evidence.lost?.id;
+  return evidence !== undefined && 'impossible' in evidence ? evidence.impossible : undefined;
+}
+
+/** Maps the id of each message from or to a client to the operation that the client had in progress. */
+function matchOperations(
+  messages: readonly TracedMessage[],
+  operations: readonly Operation[],
+): ReadonlyMap<number, Operation> {
+  const byClient = new Map<string, Operation[]>();
+  for (const operation of operations) {
+    const own = byClient.get(clientOf(operation)) ?? [];
+    own.push(operation);
+    byClient.set(clientOf(operation), own);
+  }
+  return new Map(
+    messages.flatMap(({ id, from, to, sentAt }) => {
+      const operation = (byClient.get(from) ?? byClient.get(to))?.findLast(({ invokedAt }) => invokedAt <= sentAt);
+      return operation === undefined || operation.completedAt < sentAt ? [] : [[id, operation] as const];
+    }),
+  );
+}
+
+const isDisturbed = ({ from, to, type, sentAt }: TracedMessage, disturbance: Disturbance): boolean =>
+  disturbance.kind !== 'clock-offset' &&
+  disturbance.from === from &&
+  disturbance.to === to &&
+  disturbance.type === type &&
+  disturbance.at === sentAt;
+
+function logDetail({ node, at }: LogLine, storyMessages: readonly DiagramMessage[]): Detail {
+  const name = laneName(node);
+  const isNear = (time: number | null): boolean => time !== null && Math.abs(time - at) <= logDistance;
+  const belongs = storyMessages.some(
+    ({ from, to, sentAt, receivedAt }) => (from === name && isNear(sentAt)) || (to === name && isNear(receivedAt)),
+  );
+  return belongs ? details.story : details.changes;
+}
+
+/** Gives each node a lane. Clients get their own lanes as far as there is room, starting with those of the story. */
+function chooseLanes(
+  { plan, shrunk }: RunReport,
+  { messages, story }: MessageTrace,
+  inStory: readonly Operation[],
+  incident: Incident | undefined,
+): { readonly lanes: readonly DiagramLane[]; readonly laneOf: (actor: string) => number } {
+  const clientsIn = (actors: readonly string[]): readonly string[] =>
+    [...new Set(actors)].filter((actor) => !plan.nodes.includes(actor));
+  const named = clientsIn([...inStory.map(clientOf), ...story.flatMap(({ actors }) => actors)]);
+  const all = clientsIn([...named, ...messages.flatMap(({ from, to }) => [from, to])]);
+  const own = all.length <= maxClientLanes ? all : named.slice(-maxClientLanes);
+  // The first lane is for all other actors. Like any client lane, it is drawn only if it has something to show.
+  const actors = ['others', ...own, ...plan.nodes];
+  const offenders = incident === undefined || incident.nodes.length === plan.nodes.length ? [] : incident.nodes;
+  const lanes = actors.map((actor): DiagramLane => {
+    const offset = shrunk?.neededDisturbances.find((one) => one.kind === 'clock-offset' && one.node === actor);
+    return {
+      name: laneName(actor),
+      isNode: plan.nodes.includes(actor),
+      isOffending: offenders.includes(actor),
+      clock:
+        offset?.kind === 'clock-offset' ? `${offset.by < 0 ? '−' : '+'}${formatDuration(Math.abs(offset.by))}` : '',
+    };
+  });
+  return { lanes, laneOf: (actor) => Math.max(0, actors.indexOf(actor)) };
+}

@@ -1,0 +1,44 @@
+/** Describes messages in words, for the diagram and for the listing below it. */
+import type { TracedMessage } from '../../../src/report/message-trace.ts';
+import { formatDuration } from '../../wording.ts';
+import { fates } from './fates.ts';
+
+/** Returns the fields of a message body, or null if the body is truncated or is not an object. */
+export function parseBody(body: string): { readonly [field: string]: unknown } | null {
+  try {
+    const parsed: unknown = JSON.parse(body);
+    return isRecord(parsed) ? parsed : null;
+  } catch {
+    return null;
+  }
+}
+
+const isRecord = (value: unknown): value is { readonly [field: string]: unknown } =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+/** Fields that the route and the arrow already show. */
+const envelope: ReadonlySet<string> = new Set(['type', 'msg_id', 'in_reply_to']);
+
+/** Formats a body without its type and its JSON punctuation: `term=2 entries=[{key=k1 value=7}]`. */
+export function summarizeBody(body: string): string {
+  const fields = parseBody(body);
+  return fields === null ? body : formatFields(Object.entries(fields).filter(([name]) => !envelope.has(name)));
+}
+
+const formatFields = (fields: readonly (readonly [string, unknown])[]): string =>
+  fields.map(([name, value]) => `${name}=${formatField(value)}`).join(' ');
+
+function formatField(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(formatField).join(' ')}]`;
+  if (isRecord(value)) return `{${formatFields(Object.entries(value))}}`;
+  // A string keeps its quotes if it could be mistaken for another type.
+  const isWord = typeof value === 'string' && /^(?!(?:true|false|null)$)[a-z][\w.:/-]*$/i.test(value);
+  return isWord ? value : JSON.stringify(value);
+}
+
+/** Describes what became of a message: `delivered after 1.20 ms`, `late, arrived after 340 ms`, `lost`. */
+export function describeFate({ fate, sentAt, receivedAt }: Omit<TracedMessage, 'id'>): string {
+  const { name } = fates[fate];
+  if (receivedAt === null) return name;
+  return `${name}${fate === 'delivered' ? '' : ', arrived'} after ${formatDuration(receivedAt - sentAt)}`;
+}

@@ -1,0 +1,37 @@
+/** Finds routine traffic, such as heartbeats and retransmissions, which the diagram hides by default. */
+import type { Interval } from '../../../src/report/incident.ts';
+import type { TracedMessage } from '../../../src/report/message-trace.ts';
+import { parseBody } from './message-text.ts';
+
+/** Numeric fields that only pair a request with its reply, and therefore differ between two heartbeats. */
+const counters: ReadonlySet<string> = new Set(['round', 'number', 'msg_id', 'in_reply_to']);
+
+/**
+ * Returns the ids of the messages that have the same content and fate as the previous message of their type on their
+ * link. The first such message during each of the `operations` is not a repeat, because it may serve that operation, as
+ * a heartbeat confirms leadership for a read.
+ */
+export function findRepeats(messages: readonly TracedMessage[], operations: readonly Interval[]): ReadonlySet<number> {
+  const previous = new Map<string, { readonly content: string; readonly sentAt: number }>();
+  const repeats = new Set<number>();
+  for (const { id, from, to, type, body, fate, sentAt } of messages) {
+    const stream = JSON.stringify([from, to, type, fate === 'duplicate']);
+    const content = `${fate} ${withoutCounters(body)}`;
+    const last = previous.get(stream);
+    previous.set(stream, { content, sentAt });
+    if (last?.content !== content) continue;
+    const isFirst = operations.some(
+      (during) => last.sentAt < during.from && during.from <= sentAt && sentAt <= during.to,
+    );
+    if (!isFirst) repeats.add(id);
+  }
+  return repeats;
+}
+
+function withoutCounters(body: string): string {
+  const fields = parseBody(body);
+  if (fields === null) return body;
+  return JSON.stringify(
+    Object.entries(fields).filter(([name, value]) => !counters.has(name) || typeof value !== 'number'),
+  );
+}

@@ -1,0 +1,157 @@
+/** The section with the message diagram and the story. The story and its messages are readable without the script. */
+import type { HistoryEvent } from 'knossos-ts';
+import { formatCount, pluralize } from '../../../src/core/format.ts';
+import type { MessageFate, MessageTrace } from '../../../src/report/message-trace.ts';
+import type { RunReport } from '../../../src/report/run-report.ts';
+import { formatExactTime, formatTime } from '../../wording.ts';
+import { type Content, type Markup, dataElement, html } from '../markup.ts';
+import { buildDiagram } from './build-diagram.ts';
+import { type Diagram, details } from './diagram.ts';
+import { fates } from './fates.ts';
+import { describeFate, summarizeBody } from './message-text.ts';
+
+const limits = { types: 40, listed: 200 } as const;
+
+export function messagesSection(run: RunReport, history: readonly HistoryEvent[]): Content {
+  const trace = run.messageTrace;
+  if (trace === undefined) return null;
+  const diagram = buildDiagram(run, trace, history);
+  return html`<section id="messages" aria-labelledby="messages-title">
+    <div class="section-head">
+      <div>
+        <h2 id="messages-title">What happened</h2>
+        <p>${describeTrace(trace)}</p>
+      </div>
+    </div>
+    <div class="card messages" data-messages>
+      <div class="diagram" data-diagram hidden>
+        ${toolbar(diagram)}
+        <div
+          class="viewport"
+          data-viewport
+          tabindex="0"
+          role="group"
+          aria-label="Message diagram. The arrow keys step through its rows."
+        >
+          <div class="lane-heads" data-heads></div>
+          <div data-canvas></div>
+        </div>
+        <div
+          class="inspector"
+          data-content
+          aria-live="polite"
+          tabindex="0"
+          role="group"
+          aria-label="Content of the selected row"
+        >
+          <span
+            >Point at a message, tap it, or step with ↑ and ↓ to see its content. Zoom with + and −, Ctrl and the wheel,
+            or two fingers.</span
+          >
+        </div>
+        ${legend(diagram)}
+      </div>
+      ${story(trace)} ${listing(diagram)} ${dataElement('data-diagram-content', diagram)}
+    </div>
+  </section>`;
+}
+
+function describeTrace({ window, messages, leftOut }: MessageTrace): string {
+  const omitted = leftOut === 0 ? '' : ` The report omits ${pluralize(leftOut, 'other message')} of this period.`;
+  return `${pluralize(messages.length, 'message')} from ${formatTime(window.from)} to ${formatTime(window.to)}, in order and not to scale.${omitted}`;
+}
+
+const detailButtons = [
+  [details.story, 'Story', 'Only the messages and operations of the story'],
+  [details.changes, 'No repeats', 'Hide heartbeats and other messages that repeat the previous one'],
+  [details.all, 'All', 'Every message'],
+] as const;
+
+function toolbar({ messages, events }: Diagram): Markup {
+  const counts = new Map<string, number>();
+  for (const { type } of messages) counts.set(type, (counts.get(type) ?? 0) + 1);
+  const types = [...counts].toSorted(([, one], [, other]) => other - one).slice(0, limits.types);
+  return html`<div class="tools noprint">
+    <div class="switch" role="group" aria-label="Messages to show">
+      ${detailButtons.map(
+        ([level, name, title]) =>
+          html`<button type="button" data-detail="${level}" title="${title}">
+            ${name} <small>${formatCount(messages.filter(({ detail }) => detail <= level).length)}</small>
+          </button>`,
+      )}
+    </div>
+    <button class="button" type="button" data-show-types aria-expanded="false">Types</button>
+    ${events.some(({ kind }) => kind === 'log') && html`<button class="button" type="button" data-logs aria-pressed="true">Logs</button>`}
+    <div class="zoom-buttons" role="group" aria-label="Zoom of the diagram">
+      <button class="button" type="button" data-scale="-" aria-label="Zoom the diagram out">−</button>
+      <button class="button" type="button" data-scale="+" aria-label="Zoom the diagram in">+</button>
+      <button class="button" type="button" data-scale="f">Fit</button>
+      <button class="button" type="button" data-scale="0">Reset</button>
+    </div>
+    <div class="types" data-types role="group" aria-label="Message types to show" hidden>
+      ${types.map(
+        ([type, count]) =>
+          html`<button type="button" data-type="${type}" aria-pressed="true">
+            ${type} <small>${formatCount(count)}</small>
+          </button>`,
+      )}
+    </div>
+  </div>`;
+}
+
+function legend({ messages, periods, events }: Diagram): Markup {
+  const occurring = (Object.keys(fates) as MessageFate[]).filter((fate) => messages.some((one) => one.fate === fate));
+  const entry = (name: string, shape: Markup): Markup =>
+    html`<li><svg viewBox="-26 -7 32 14" aria-hidden="true">${shape}</svg>${name}</li>`;
+  const bar = (look: string): Markup =>
+    html`<rect class="period ${look}" x="-14" y="-7" width="8" height="14" rx="2" />`;
+  return html`<ul class="key" aria-label="Legend">
+    ${occurring.map((fate) =>
+      entry(
+        fates[fate].name,
+        html`<g class="message fate-${fate}"
+          ><path class="shaft" d="M-26 0H0" /><path class="tip" d="${fates[fate].tip}"
+        /></g>`,
+      ),
+    )}
+    ${periods.some(({ kind }) => kind === 'operation') && entry('operation', bar('is-operation t-read'))}
+    ${periods.some(({ kind }) => kind === 'leads') && entry('leader', bar('is-leads'))}
+    ${events.some(({ kind }) => kind === 'log') && entry('log line', html`<rect class="log-mark" x="-13" y="-3" width="6" height="6" />`)}
+  </ul>`;
+}
+
+const story = (trace: MessageTrace): Content =>
+  trace.story.length > 0 &&
+  html`<ol class="story" aria-label="The story of the failure">
+    ${trace.story.map(
+      ({ text, during }, index) =>
+        html`<li>
+          <button type="button" data-sentence="${index}" aria-pressed="false">
+            <span class="number">${index + 1}</span><span>${text} <small>${formatTime(during.from)}</small></span>
+          </button>
+        </li>`,
+    )}
+  </ol>`;
+
+function listing({ messages }: Diagram): Content {
+  const all = messages.filter(({ detail }) => detail === details.story);
+  if (all.length === 0) return null;
+  const left = all.length - limits.listed;
+  return html`<details class="listing">
+    <summary>The story's ${pluralize(all.length, 'message')} as text</summary>
+    <ol>
+      ${left > 0 && html`<li>${pluralize(left, 'earlier message')} in results.json</li>`}
+      ${all.slice(-limits.listed).map(
+        (message) =>
+          html`<li>
+            <span>${message.sentences.map((index) => html`<span class="number">${index + 1}</span>`)}</span>
+            <span>${formatExactTime(message.sentAt)} ${message.from} → ${message.to}</span>
+            <span
+              ><b>${message.type}</b> ${summarizeBody(message.body)}
+              <i class="fate-${message.fate}">${describeFate(message)}</i></span
+            >
+          </li>`,
+      )}
+    </ol>
+  </details>`;
+}

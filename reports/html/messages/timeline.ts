@@ -1,0 +1,170 @@
+/** Collects the events and periods of the message diagram: operations, faults, roles, log lines and the failure. */
+import { type Operation, printable } from 'knossos-ts';
+import type { Incident, LogLine, RoleChange } from '../../../src/report/incident.ts';
+import type { MessageTrace, StorySentence } from '../../../src/report/message-trace.ts';
+import type { FaultReport, FindingReport } from '../../../src/report/run-report.ts';
+import { clip, faultName, formatDuration, formatKey, formatOperation, formatValue } from '../../wording.ts';
+import { formatRole } from '../incidents/context.ts';
+import { affectedNodes } from '../incidents/node-lanes.ts';
+import { faultClass, functionClass } from '../marks.ts';
+import { type Detail, type DiagramEvent, type DiagramItem, type Period, details } from './diagram.ts';
+
+const maxTextLength = 400;
+
+const plain = (text: string): string => clip(printable(clip(text, maxTextLength)), 2 * maxTextLength);
+
+/** Returns the name of a process's client in a trace. */
+export const clientOf = ({ process }: Operation): string => `c${process}`;
+
+/** Returns the indexes of the sentences that satisfy `refers`. */
+export const findSentences = (
+  { story }: MessageTrace,
+  refers: (sentence: StorySentence) => boolean,
+): readonly number[] => story.flatMap((sentence, index) => (refers(sentence) ? [index] : []));
+
+export class Timeline {
+  readonly events: DiagramEvent[] = [];
+  readonly periods: Period[] = [];
+  readonly #trace: MessageTrace;
+  readonly #laneOf: (actor: string) => number;
+
+  constructor(trace: MessageTrace, laneOf: (actor: string) => number) {
+    this.#trace = trace;
+    this.#laneOf = laneOf;
+  }
+
+  addOperation(operation: Operation, detail: Detail, isOffending: boolean): void {
+    const { id, process, f, key, type, invokedAt, completedAt } = operation;
+    const item: DiagramItem = {
+      detail,
+      sentences: findSentences(this.#trace, ({ operations }) => operations.includes(id)),
+      color: isOffending ? 'bad' : type === 'fail' ? 't-fail' : functionClass(f),
+    };
+    const lane = this.#laneOf(clientOf(operation));
+    const on = key === null ? '' : ` on key ${formatKey(key)}`;
+    const call = `${formatOperation({ ...operation, type: 'info', output: null }, 240)}${on}`;
+    const label =
+      f === 'txn' ? `txn #${id}` : `${key === null ? '' : `${formatKey(key, 10)}: `}${formatOperation(operation, 16)}`;
+    const start = this.#add({
+      ...item,
+      kind: 'invoke',
+      at: invokedAt,
+      lane,
+      label,
+      text: `Process ${process} invokes ${call}`,
+    });
+    const outcome = {
+      ok: isOffending || f === 'txn' ? `Process ${process} completes ${formatOperation(operation, 240)}${on}` : '',
+      fail: `Process ${process}'s ${call} fails`,
+      info: `Process ${process}'s ${call} is indeterminate`,
+    }[type];
+    const end = this.#add(
+      isOffending
+        ? { ...item, kind: 'failure', at: completedAt, lane, label, text: `${outcome} (offending operation)` }
+        : { ...item, kind: 'return', at: completedAt, lane, label: '', text: outcome },
+    );
+    this.periods.push({
+      ...item,
+      kind: type === 'info' ? 'indeterminate' : 'operation',
+      lanes: [lane],
+      start,
+      end,
+      label,
+    });
+  }
+
+  addFault(fault: FaultReport): void {
+    const { id, kind, begunAt, endedAt } = fault;
+    if (!this.#overlaps(begunAt, endedAt ?? Infinity)) return;
+    const sentences = findSentences(this.#trace, ({ faults }) => faults.includes(id));
+    const item: DiagramItem = { detail: details.story, sentences, color: faultClass(kind) };
+    const label = plain(faultName(fault));
+    const event = (type: 'fault' | 'heal', at: number, text: string): number | null => {
+      const own = sentences.filter((index) => this.#describes(index, at));
+      return this.#add({ ...item, sentences: own, kind: type, at, lane: null, label: '', text });
+    };
+    const start = event('fault', begunAt, label);
+    const end =
+      endedAt === null ? null : event('heal', endedAt, `${label} ends after ${formatDuration(endedAt - begunAt)}`);
+    this.periods.push({ ...item, kind: 'fault', lanes: affectedNodes(fault).map(this.#laneOf), start, end, label });
+  }
+
+  /** Adds the role changes of one node, which must be sorted by time. */
+  addRoles(changes: readonly RoleChange[]): void {
+    const held = changes.filter(({ at }, index) => this.#overlaps(at, changes[index + 1]?.at ?? Infinity));
+    const starts = held.map((change) => {
+      const label = formatRole(change);
+      const text = `${plain(change.node)} is ${label}`;
+      return this.#addAt(change.node, { kind: 'role', at: change.at, label, text, color: change.leads ? 'leads' : '' });
+    });
+    for (const [index, change] of held.entries()) {
+      this.periods.push({
+        kind: change.role === '' ? 'down' : change.leads ? 'leads' : 'role',
+        lanes: [this.#laneOf(change.node)],
+        start: starts[index] ?? null,
+        end: starts[index + 1] ?? null,
+        label: formatRole(change),
+        detail: details.story,
+        sentences: [],
+        color: '',
+      });
+    }
+  }
+
+  addLogLine({ at, node, text }: LogLine, detail: Detail): void {
+    const line = `${plain(node)}: ${plain(text)}`;
+    this.#add({ kind: 'log', at, lane: this.#laneOf(node), label: '', text: line, detail, sentences: [], color: '' });
+  }
+
+  /** Marks a failure that is not an operation: crashes, the final values of diverged replicas, or a stall. */
+  addFailure({ evidence, nodes, window }: Incident, findings: readonly FindingReport[]): void {
+    const failure = { kind: 'failure', color: 'bad' } as const;
+    if (evidence.kind === 'crash') {
+      const found = findings.filter(({ node }) => nodes.includes(node));
+      const crashes = found.length > 0 ? found : nodes.map((node) => ({ node, at: window.to, text: evidence.text }));
+      for (const { node, at, text } of crashes) {
+        this.#addAt(node, {
+          ...failure,
+          at,
+          label: 'crashed',
+          text: `${plain(node)}: ${plain(text.split('\n')[0] ?? '')}`,
+        });
+      }
+    } else if (evidence.kind === 'replicas') {
+      for (const { node, value, at } of evidence.held) {
+        const text = `${plain(node)} holds ${formatValue(value)} for key ${formatKey(evidence.key)} at the end`;
+        const look = nodes.includes(node) ? failure : ({ kind: 'role', color: '' } as const);
+        this.#addAt(node, { ...look, at, label: `holds ${formatValue(value, 16)}`, text }, true);
+      }
+    } else if (evidence.kind === 'progress') {
+      this.#addAt(null, { ...failure, at: window.to, label: 'stalled', text: plain(evidence.text) }, true);
+    }
+  }
+
+  #overlaps(from: number, to: number): boolean {
+    return from <= this.#trace.window.to && to > this.#trace.window.from;
+  }
+
+  #describes(sentence: number, at: number): boolean {
+    const during = this.#trace.story[sentence]?.during;
+    return during !== undefined && during.from <= at && at <= during.to;
+  }
+
+  /** Adds an event that every level of detail shows, and links it to the sentences about its node at that time. */
+  #addAt(
+    node: string | null,
+    event: Omit<DiagramEvent, 'lane' | 'detail' | 'sentences'>,
+    isForced = false,
+  ): number | null {
+    const about = findSentences(this.#trace, ({ actors }) => node === null || actors.includes(node));
+    const sentences = about.filter((index) => this.#describes(index, event.at));
+    const whole = { ...event, lane: node === null ? null : this.#laneOf(node), detail: details.story, sentences };
+    return isForced ? this.events.push(whole) - 1 : this.#add(whole);
+  }
+
+  /** Adds an event and returns its index, or null if the event is outside the trace. */
+  #add(event: DiagramEvent): number | null {
+    const { from, to } = this.#trace.window;
+    return event.at < from || event.at > to ? null : this.events.push(event) - 1;
+  }
+}

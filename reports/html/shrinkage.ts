@@ -1,0 +1,41 @@
+/** States what a shrunk run was reduced from, and which disturbances its failure depends on. */
+import { formatCount } from '../../src/core/format.ts';
+import type { RunReport } from '../../src/report/run-report.ts';
+import type { Disturbance } from '../../src/report/shrinkage.ts';
+import { formatSizes } from '../shrinkage.ts';
+import { formatDuration, formatExactTime } from '../wording.ts';
+import { type Content, html } from './markup.ts';
+import { isInFolder } from './paths.ts';
+
+const maxDisturbances = 6;
+
+export function shrinkageNote({ name, shrunk }: RunReport): Content {
+  if (shrunk === undefined) return null;
+  const { from, isComplete, neededDisturbances } = shrunk;
+  const [before, after] = formatSizes(shrunk);
+  const original =
+    from !== null && isInFolder(from)
+      ? html`<a href="${'../'.repeat(name.split('/').length)}${from}/index.html">the original run</a>`
+      : 'the original run';
+  const needed = neededDisturbances.slice(0, maxDisturbances).map(describeDisturbance);
+  const left = neededDisturbances.length - needed.length;
+  return html`<div class="shrinkage" data-shrinkage>
+    <p>
+      Shrunk to <b>${after}</b> from ${original} (${before}).
+      ${!isComplete && 'Shrinking stopped early, so a smaller run may exist.'}
+    </p>
+    ${needed.length > 0 && html`<p>The failure depends on: ${needed.join('; ')}${left > 0 && `; and ${formatCount(left)} more`}.</p>`}
+  </div>`;
+}
+
+function describeDisturbance(disturbance: Disturbance): string {
+  if (disturbance.kind === 'clock-offset') {
+    const { node, by } = disturbance;
+    return `${node}'s clock is ${formatDuration(Math.abs(by))} ${by < 0 ? 'behind' : 'ahead'}`;
+  }
+  const { type, from, to, at } = disturbance;
+  const message = `the ${type} from ${from} to ${to} at ${formatExactTime(at)}`;
+  if (disturbance.kind === 'lost') return `${message} is lost`;
+  const delay = formatDuration(disturbance.delay);
+  return disturbance.kind === 'delayed' ? `${message} takes ${delay}` : `${message} arrives again after ${delay}`;
+}

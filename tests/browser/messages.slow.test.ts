@@ -1,0 +1,111 @@
+import type { Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { traced } from '../../reports/testing/traced-run.ts';
+import { executable } from './chromium.ts';
+import { Pages } from './pages.ts';
+
+let pages: Pages;
+
+const content = (page: Page): Promise<string> => page.locator('#messages [data-content]').innerText();
+const height = async (page: Page): Promise<number> =>
+  Number(await page.locator('[data-canvas] svg').getAttribute('height'));
+
+/** Whether an element is entirely within the scrolled view of the diagram. */
+const isInView = (page: Page, selector: string): Promise<boolean> =>
+  page.evaluate<boolean>(`(() => {
+    const [heads, view, box] = ['[data-heads]', '[data-viewport]', '[data-canvas] ${selector}']
+      .map((one) => document.querySelector(one)?.getBoundingClientRect());
+    return box !== undefined && box.top >= heads.bottom && box.bottom <= view.bottom;
+  })()`);
+
+describe.skipIf(executable === null)('the message diagram', () => {
+  beforeAll(async () => {
+    pages = await Pages.open({ traced, busy: () => traced(0.5) });
+  });
+  afterAll(async () => {
+    await pages?.[Symbol.asyncDispose]();
+  });
+
+  test('opens at the failure, and filters by level of detail and by type', async () => {
+    const { page, errors } = await pages.visit('traced');
+    const arrows = page.locator('[data-canvas] .message');
+    expect(await page.locator('.lane-name').allTextContents()).toEqual(['c0', 'c1', 'n1', 'n2', 'n3']);
+    expect(await isInView(page, '.tag.is-failure')).toBe(true);
+    await page.locator('#messages [data-detail="2"]').click();
+    await page.locator('#messages [data-scale="f"]').click();
+    expect(await arrows.count()).toBe(70);
+    for (const fate of ['late', 'duplicate', 'lost'])
+      expect(await page.locator(`[data-canvas] .fate-${fate}`).count()).toBe(1);
+    await page.locator('[data-show-types]').click();
+    await page.locator('#messages').getByRole('button', { name: 'append 44' }).click();
+    expect(await arrows.count()).toBe(26);
+    expect(errors).toEqual([]);
+    await page.close();
+  });
+
+  test('links the story and the diagram both ways, and shows content on hover and with the keyboard', async () => {
+    const { page } = await pages.visit('traced');
+    await page.locator('[data-sentence="0"]').click();
+    expect(await page.locator('.message.chosen').count()).toBe(5);
+    expect(await isInView(page, '.period.chosen')).toBe(true);
+    const row = page.locator('.entry', { hasText: 'n2→n1(cut),n3 vote' });
+    await page.locator('[data-sentence="2"]').click();
+    await row.hover({ position: { x: 700, y: 5 } });
+    expect(await content(page)).toBe(
+      'vote from n2 at 0.7000 s · to n1: cut by a partition · to n3: delivered after 1.00 ms\n{"type":"vote","term":2}',
+    );
+    await page.locator('[data-sentence="2"]').click();
+    expect(await page.locator('.chosen').count()).toBe(0);
+    await row.click({ position: { x: 700, y: 5 } });
+    expect(await page.locator('.story [aria-pressed="true"]').innerText()).toContain('n2 is elected');
+    await page.keyboard.press('ArrowDown');
+    expect(await content(page)).toBe('0.7010 s\nn3 is follower, term 2');
+    await page.close();
+  });
+
+  test('draws only the visible part of thousands of messages, and zooms with keys and the wheel', async () => {
+    const { page } = await pages.visit('busy');
+    await page.locator('#messages [data-detail="2"]').click();
+    expect(await page.locator('[data-canvas] .message').count()).toBeLessThan(400);
+    const viewport = page.locator('[data-viewport]');
+    await viewport.press('Home');
+    await expect.poll(() => isInView(page, '[data-row="0"]')).toBe(true);
+    const before = await height(page);
+    await viewport.press('+');
+    expect((await height(page)) / before).toBeCloseTo(1.5);
+    await viewport.hover();
+    await page.keyboard.down('Control');
+    await page.mouse.wheel(0, 400);
+    await expect.poll(() => height(page)).toBeLessThan(before);
+    await page.keyboard.up('Control');
+    await viewport.press('0');
+    expect((await height(page)) / before).toBeCloseTo(1);
+    await page.close();
+  });
+
+  test('on a phone, the story is below the diagram, a tap shows content, and two fingers zoom', async () => {
+    const { page } = await pages.visit('traced');
+    await page.setViewportSize({ width: 390, height: 800 });
+    await expect.poll(() => page.locator('#messages .caption').count()).toBe(0);
+    await page.locator('[data-sentence="4"]').click();
+    const [view, story] = [
+      await page.locator('[data-viewport]').boundingBox(),
+      await page.locator('.story').boundingBox(),
+    ];
+    expect(story!.y).toBeGreaterThan(view!.y + view!.height);
+    const session = await page.context().newCDPSession(page);
+    const touch = (type: 'touchStart' | 'touchMove' | 'touchEnd', ...ys: readonly number[]): Promise<unknown> =>
+      session.send('Input.dispatchTouchEvent', { type, touchPoints: ys.map((y, id) => ({ x: 350, y, id })) });
+    const failure = await page.locator('.entry.is-failure').boundingBox();
+    await touch('touchStart', failure!.y + 5);
+    await touch('touchEnd');
+    await expect.poll(() => content(page)).toContain('offending operation');
+    const before = await height(page);
+    const middle = view!.y + view!.height / 2;
+    await touch('touchStart', middle - 30, middle + 30);
+    for (const spread of [45, 60, 75, 90]) await touch('touchMove', middle - spread, middle + spread);
+    await touch('touchEnd');
+    await expect.poll(() => height(page)).toBeGreaterThan(2.5 * before);
+    await page.close();
+  });
+});
