@@ -9,9 +9,19 @@ export const jsonReport: Reporter = {
   name: 'json',
   summary: 'results.json: the verdicts and their evidence, for other programs',
   async write(run, _history, files) {
-    await files.write('results.json', resultsText(run));
+    await files.write('results.json', resultsText(withStoryMessages(run)));
   },
 };
+
+/** Keeps only the messages to which the story refers. The run's folder has all of them in messages.json. */
+function withStoryMessages(run: RunReport): RunReport {
+  const { messageTrace: trace } = run;
+  if (trace === undefined) return run;
+  const ids = new Set(trace.story.flatMap((sentence) => sentence.messages));
+  const messages = trace.messages.filter(({ id }) => ids.has(id));
+  const leftOut = trace.leftOut + trace.messages.length - messages.length;
+  return { ...run, messageTrace: { ...trace, messages, leftOut } };
+}
 
 /** Serializes a report. `schema` is the first field, so readers can check it before parsing the rest. */
 export const resultsText = (run: RunReport): string =>

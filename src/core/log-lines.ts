@@ -81,6 +81,14 @@ export function formatRecovery(survived: number, cut: number, written: number | 
   return `${records}${pluralize(written ?? survived, 'record')} survived${torn}`;
 }
 
+/** The last message in the log of a simulated node that was still running when the run ended. */
+export const teardownText = 'was killed with its cluster';
+
+/** Whether the line only reports a role, or that a simulated node started, stopped or paused without losing data. */
+export const isLifecycleLine = (text: string): boolean =>
+  roleLine.test(text) ||
+  /^(?:incarnation \d+ of .*|[\d,]+ records? survived|ready|was (?:killed|paused|resumed))$/.test(text);
+
 /**
  * Returns a parser that must be called with each line of a node's log, in order. `startedAt` is the start of the run in
  * milliseconds since the Unix epoch; timestamps of external programs are converted relative to it.

@@ -55,8 +55,20 @@ export interface Deployment {
   readonly quickChecks?: boolean;
   /** Overrides the default network conditions between nodes. Simulation only. */
   readonly networkProfile?: Partial<NetworkProfile>;
+  /** Called once for each copy of each message, when its fate is known. Simulation only. */
+  readonly onMessage?: (message: ObservedMessage) => void;
   /** Records or overrides the random choices of the run. Simulation only. */
   readonly choices?: Choices | undefined;
+}
+
+/** One copy of a frame between nodes or clients. `TracedMessage` in src/report explains the fields. */
+export interface ObservedMessage {
+  readonly from: string;
+  readonly to: string;
+  readonly frame: string;
+  readonly sentAt: number;
+  readonly receivedAt: number | null;
+  readonly fate: 'delivered' | 'late' | 'duplicate' | 'cut' | 'lost' | 'down' | 'pending';
 }
 
 /**

@@ -23,6 +23,14 @@ import { type RunFolder, createRunFolder, formatFolderTime, renameRun } from './
 import { type RunLog, fileLog, silentLog } from './results/run-log.ts';
 import { formatSchedule } from './results/schedule-file.ts';
 import { formatStoredPlan } from './results/stored-plan.ts';
+import { captureMessages } from './trace/capture.ts';
+import {
+  type MessageSource,
+  buildMessageTrace,
+  formatMessages,
+  messagesFile,
+  readMessages,
+} from './trace/message-trace.ts';
 
 export interface RunSettings {
   readonly test: Test;
@@ -94,7 +102,12 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
       events,
       torn: false,
     };
-    const finished = await finish(recording, settings.limits, saveError === null ? folder : null);
+    const finished = await finish(
+      recording,
+      settings.limits,
+      saveError === null ? folder : null,
+      repeating(settings, events),
+    );
     log.write(finished.report.outcome.headline);
     return {
       ...finished,
@@ -108,11 +121,25 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
   }
 }
 
-/** Analyzes a recording and writes the files that are derived from the history. */
+/** Returns a source that gets the messages of a run by repeating it. */
+function repeating(settings: RunSettings, events: readonly HistoryEvent[]): MessageSource {
+  const { test, version, program, limits } = settings;
+  const repeat = async (environment: Environment, signal: AbortSignal): Promise<readonly HistoryEvent[]> => {
+    const unsaved = { test, environment, resultsFolder: null, version, program, limits, signal };
+    return (await record(unsaved, null, silentLog, () => {})).events;
+  };
+  return (focus, roles) => captureMessages({ ...settings, events, repeat }, focus, roles);
+}
+
+/**
+ * Analyzes a recording and writes the files that are derived from the history. By default, the messages of a failed
+ * simulation are read from its folder.
+ */
 export async function finish(
   recording: Recording,
   limits: CheckLimits,
   folder: RunFolder | null,
+  messages: MessageSource = async () => folder && readMessages(folder.path),
 ): Promise<FinishedRun> {
   const { events } = recording;
   collectGarbage(events.length);
@@ -134,10 +161,18 @@ export async function finish(
   save('schedule.json', () => formatSchedule(marksOf(events)));
   const { nodes } = recording.test.plan;
   const logs = createLogReader(folder?.path ?? null, nodes, recording.startedAt, (text) => warnings.push(text));
-  const report = await analyze(recording, limits, logs);
+  const analyzed = await analyze(recording, limits, logs);
+  const messageTrace = folder && (await buildMessageTrace(analyzed, events, logs, messages));
+  if (messageTrace !== null) save(messagesFile, () => formatMessages(messageTrace));
+  const traceFiles =
+    messageTrace === null ? [] : [{ path: messagesFile, summary: 'the messages that led to the failure' }];
+  const report = messageTrace === null ? analyzed : { ...analyzed, messageTrace };
   const saved = saveError === null ? folder : null;
   return {
-    report: { ...report, files: saved === null ? [] : [...runFiles, ...listLogFiles(saved.path, nodes)] },
+    report: {
+      ...report,
+      files: saved === null ? [] : [...runFiles, ...traceFiles, ...listLogFiles(saved.path, nodes)],
+    },
     history: events,
     folder: saved,
     saveError,

@@ -33,8 +33,8 @@ export interface Incident {
   /** The faults that were active in the window or had just ended. The ids refer to `RunReport.faults`. */
   readonly faults: readonly { readonly id: number; readonly state: 'active' | 'ended' }[];
   /**
-   * The last 200 node log lines in the window, sorted by time. For this purpose the window is extended to at least 100
-   * ms.
+   * Up to 200 node log lines in the window, sorted by time. Lines about the incident's keys and rare lines are preferred.
+   * For this purpose the window is extended to at least 100 ms, and in a shrunk run to the start.
    */
   readonly log: readonly LogLine[];
   readonly logLeftOut: number;

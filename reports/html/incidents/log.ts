@@ -40,7 +40,7 @@ export function nodeLog(incident: Incident, run: RunReport, maxLines: number): C
           ${
             logLeftOut > 0 &&
             html`<tr class="left-out">
-              <td colspan="3">${pluralize(logLeftOut, 'earlier line')} in the log files</td>
+              <td colspan="3">${pluralize(logLeftOut, 'more line')} in the log files</td>
             </tr>`
           }
           ${rows.map(({ markup }) => markup)}

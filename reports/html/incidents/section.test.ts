@@ -91,7 +91,7 @@ describe('the log', () => {
   });
 
   test('counts the omitted lines', () => {
-    expect(texts(section(stuck()), 'tr')[1]).toMatchInlineSnapshot(`"1,204 earlier lines in the log files"`);
+    expect(texts(section(stuck()), 'tr')[1]).toMatchInlineSnapshot(`"1,204 more lines in the log files"`);
   });
 });
 

@@ -7,7 +7,6 @@ import { asProtocol } from '../../protocol/system.ts';
 import { decodeFrame, messageType } from '../../protocol/wire.ts';
 import { crashDetails } from '../../runtimes/crash-format.ts';
 import { SimulatedClients } from '../../runtimes/simulated/clients.ts';
-import type { MessageObserver } from '../../runtimes/simulated/message-observer.ts';
 import { type TransportHooks, defaultProfile, SimulatedNetwork } from '../../runtimes/simulated/network.ts';
 import { SimulatedNode } from '../../runtimes/simulated/node.ts';
 import { type StepObserver, Timeline } from '../../runtimes/simulated/timeline.ts';
@@ -18,6 +17,7 @@ import { Echoes, ScriptedEchoes } from './echoes.ts';
 import { SimulatedFaults } from './faults.ts';
 import { InputCount } from './input-count.ts';
 import { InputWaiter } from './input-waiter.ts';
+import { MessageLog } from './message-log.ts';
 import { NodeLogs } from './node-logs.ts';
 import { type StepWatcher, withWatchers } from './node-step.ts';
 import { StormDetector } from './storm.ts';
@@ -27,7 +27,6 @@ export interface LoopOptions {
   readonly yieldEvery: number;
   readonly stormLimit: number;
   readonly observe?: StepObserver | undefined;
-  readonly messages?: MessageObserver | undefined;
 }
 
 export class SimulatedCluster implements Cluster {
@@ -43,22 +42,24 @@ export class SimulatedCluster implements Cluster {
   readonly #nodes: ReadonlyMap<NodeId, SimulatedNode>;
   /** Null if the deployment has no directory. */
   readonly #logs: NodeLogs | null;
+  readonly #messages: MessageLog | undefined;
 
-  constructor(deployment: Deployment, { yieldEvery, stormLimit, observe, messages }: LoopOptions) {
+  constructor(deployment: Deployment, { yieldEvery, stormLimit, observe }: LoopOptions) {
     this.#yieldEvery = yieldEvery;
     this.#storm = new StormDetector(stormLimit);
     this.#timeline = new Timeline(observe);
     const random = seeded(deployment.seed);
     const timeline = this.#timeline;
     this.sequencer = timeline;
-    const { directory, choices } = deployment;
+    const { directory, choices, onMessage } = deployment;
     choices?.useClock(() => timeline.now());
     const logs = directory === null ? null : new NodeLogs(directory, () => timeline.now());
     this.#logs = logs;
     this.nodes = deployment.nodes;
     const find = (id: NodeId): SimulatedNode | undefined => this.#nodes.get(id);
     const profile = resolveProfile(deployment);
-    const hooks = { choices, messages };
+    this.#messages = onMessage && new MessageLog(() => timeline.now(), onMessage);
+    const hooks = { choices, messages: this.#messages };
     const { network, echoWatchers } = createNetwork({ timeline, random, profile, hooks, find });
     const [inputWaiter, triggers] = [new InputWaiter(), new TriggerDetector(random.fork('cues'))];
     const watchers = [this.#inputs, inputWaiter, triggers, ...echoWatchers];
@@ -150,6 +151,7 @@ export class SimulatedCluster implements Cluster {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    this.#messages?.close();
     for (const node of this.#nodes.values()) node.close();
     this.#logs?.flush();
   }

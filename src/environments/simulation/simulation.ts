@@ -1,7 +1,6 @@
 /**
  * The simulated environment, which runs a whole cluster in memory on virtual time. The same seed produces the same run.
  */
-import type { MessageObserver } from '../../runtimes/simulated/message-observer.ts';
 import type { StepObserver } from '../../runtimes/simulated/timeline.ts';
 import { type Capabilities, supported } from '../capabilities.ts';
 import type { Environment } from '../environment.ts';
@@ -19,19 +18,17 @@ export interface SimulationOptions {
   readonly stormLimit?: number;
   /** Called before every step of every node, with the data that goes into the trace hash. */
   readonly observe?: StepObserver;
-  readonly messages?: MessageObserver;
 }
 
 export const simulation = ({
   yieldEvery = defaultYieldEvery,
   stormLimit = defaultStormLimit,
   observe,
-  messages,
 }: SimulationOptions = {}): Environment => ({
   name: 'sim',
   faults: simulatedFaultKinds,
   limitations: new Map([['packets:rate', 'The simulation cannot limit bandwidth. Use --env docker for packets:rate.']]),
-  deploy: async (deployment) => new SimulatedCluster(deployment, { yieldEvery, stormLimit, observe, messages }),
+  deploy: async (deployment) => new SimulatedCluster(deployment, { yieldEvery, stormLimit, observe }),
 });
 
 /** Returns the capabilities of the simulation, which are the same on every machine. */

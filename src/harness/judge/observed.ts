@@ -48,6 +48,12 @@ export function seenBy({ f, type, key, output }: Operation): readonly KeyedValue
   return [...registers, ...elements];
 }
 
+/** Returns the keys of an operation. Only transactions have more than one. */
+export const operationKeys = (operation: Operation): readonly Value[] =>
+  operation.f === 'txn'
+    ? [...new Set([...writtenBy(operation), ...seenBy(operation)].map(({ key }) => key))]
+    : [operation.key];
+
 const successFields: ReadonlyMap<string, string> = new Map([
   ['cas', 'swapped'],
   ['insert', 'inserted'],

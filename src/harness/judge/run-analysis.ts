@@ -98,6 +98,7 @@ export async function analyze(
   );
   const unclaimed = unclaimedFunctions(test);
   const found = { models, findings, faults, operations, marks, nodes: plan.nodes, peeks: replicas?.divergent ?? [] };
+  const isShrunk = plan.shrunk !== undefined;
   const likelyCause = (violation: Violation) => test.system.likelyCause?.(violation, systemOptionsOf(plan));
   return {
     schema: 1,
@@ -107,7 +108,7 @@ export async function analyze(
     plan: summarizePlan(plan, bugDefaults(test)),
     command: repeatCommand(test, recording.program, recording.customResultsFolder),
     outcome: judge({ ...describeSubject(test), models, findings, coverage, notes, decidable, unclaimed }),
-    ...(await findIncidents({ ...found, readLogs, likelyCause, dataType: keyType(test.workload) })),
+    ...(await findIncidents({ ...found, readLogs, likelyCause, isShrunk, dataType: keyType(test.workload) })),
     ...(plan.shrunk === undefined ? {} : { shrunk: plan.shrunk }),
     models: models.map((model) => ({ ...model, counterexamples: model.counterexamples.slice(0, maxCounterexamples) })),
     ...(limits.onlyClaims === true ? {} : measureConsistency(recording, models, operations, limits)),

@@ -6,7 +6,7 @@ import { type Choices, chosenStream } from '../../core/choices.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import type { Json } from '../../core/json.ts';
-import { downRoleText, formatStart, formatRecovery } from '../../core/log-lines.ts';
+import { downRoleText, formatStart, formatRecovery, teardownText } from '../../core/log-lines.ts';
 import type { Random } from '../../core/random.ts';
 import type { Duration } from '../../core/time.ts';
 import { instant, milliseconds } from '../../core/time.ts';
@@ -115,7 +115,7 @@ export class SimulatedNode {
 
   /** Kills the node because the cluster is shutting down. */
   close(): void {
-    this.#end('was killed with its cluster', false);
+    this.#end(teardownText, false);
   }
 
   pause(): void {

@@ -18,12 +18,12 @@ import type { ReadLogs } from '../../results/node-logs.ts';
 import type { LoggedFault } from '../fault-log.ts';
 import { withActiveFaults, isActiveIn, affectsAny, findSuspects, findDeposed, hasTakeover } from './causes.ts';
 import { withCircumstances } from './circumstances.ts';
+import { lineClassifier } from './line-topics.ts';
 import { leadersFromHistory, readExcerpts, readRoles } from './run-logs.ts';
 import {
   cycleSymptom,
   findingSymptoms,
   keySymptoms,
-  unrelatedLineFilter,
   isDivergence,
   replicaSymptom,
   type Symptom,
@@ -42,6 +42,8 @@ export interface Failures {
   /** The final value on each node for the key on which the replicas diverge. */
   readonly peeks: readonly Peek[];
   readonly readLogs: ReadLogs;
+  /** Every step of a shrunk run matters, so its excerpts cover all keys from the start of the run. */
+  readonly isShrunk?: boolean;
   /** The data type used to check individual keys, or undefined if the run was not checked key by key. */
   readonly dataType: DataTypeName | undefined;
   /** The system's hook that suggests a likely cause for a violation. */
@@ -64,10 +66,12 @@ export async function findIncidents(
   const episodes = buildEpisodes(collectGroups(failures, operationsOn), context, limits.incidents);
   if (episodes.length === 0) return { incidents: [], roles };
   const incidents = episodes.map((one) => buildIncident(one, context));
-  const isUnrelated = unrelatedLineFilter(operations);
+  const classifierFor = lineClassifier(operations);
+  const { isShrunk = false } = failures;
   const requests = incidents.map(({ window }, index) => ({
-    window: withLeadTime(window),
-    isUnrelated: isUnrelated(episodes[index]?.group.flatMap(({ keys }) => keys) ?? []),
+    window: isShrunk ? { from: 0, to: window.to } : withLeadTime(window),
+    keepsUnrelated: isShrunk,
+    classify: classifierFor(episodes[index]?.group.flatMap(({ keys }) => keys) ?? []),
   }));
   const excerpts = await readExcerpts(readLogs, requests);
   return {

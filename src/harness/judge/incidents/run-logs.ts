@@ -1,10 +1,12 @@
 /** Reads role changes, and an excerpt for each incident, from the node logs. */
+import { teardownText } from '../../../core/log-lines.ts';
 import type { LogLine, RoleChange, Interval } from '../../../report/incident.ts';
 import type { MarkEvent } from '../../results/marks.ts';
 import type { ReadLogs } from '../../results/node-logs.ts';
+import { type Classify, type Topic, templateOf } from './line-topics.ts';
 
 /** The maximum number of log lines per incident. */
-const maxLines = 200;
+const defaultMaxLines = 200;
 
 /**
  * Stack frames are dropped. The crash report already names the relevant frame, and the rest would bury the node's
@@ -19,8 +21,9 @@ export interface Excerpt {
 
 export interface ExcerptRequest {
   readonly window: Interval;
-  /** Whether a line is unrelated to the incident, for example because it concerns another key. */
-  readonly isUnrelated: (text: string) => boolean;
+  readonly classify: Classify;
+  /** Whether to keep lines that concern only other keys, if there is room for them. */
+  readonly keepsUnrelated: boolean;
 }
 
 /** Returns the role changes of all nodes, sorted by time. */
@@ -34,35 +37,64 @@ export async function readRoles(read: ReadLogs): Promise<readonly RoleChange[]> 
   return byTime(roles);
 }
 
-/** Reads the excerpts for all incidents in a single pass over the logs. */
-export async function readExcerpts(read: ReadLogs, requests: readonly ExcerptRequest[]): Promise<readonly Excerpt[]> {
+/** Reads the excerpts for all incidents in a single pass over the logs. The harness's teardown is left out. */
+export async function readExcerpts(
+  read: ReadLogs,
+  requests: readonly ExcerptRequest[],
+  maxLines: number = defaultMaxLines,
+): Promise<readonly Excerpt[]> {
   const excerpts = requests.map((): Tail => new Tail());
+  const stopped = new Set<string>();
   await read(({ at, node, text }) => {
-    if (stackFrame.test(text)) return;
-    for (const [index, { window, isUnrelated }] of requests.entries()) {
-      if (at >= window.from && at <= window.to && !isUnrelated(text)) excerpts[index]?.add({ at, node, text });
+    if (text === teardownText) stopped.add(node);
+    if (stopped.has(node) || stackFrame.test(text)) return;
+    for (const [index, { window, classify, keepsUnrelated }] of requests.entries()) {
+      if (at < window.from || at > window.to) continue;
+      const topic = classify(text);
+      if (topic !== 'unrelated' || keepsUnrelated) excerpts[index]?.add({ at, node, text, topic });
     }
   });
-  return excerpts.map((tail) => tail.excerpt());
+  return excerpts.map((tail) => tail.excerpt(maxLines));
 }
+
+interface ClassifiedLine extends LogLine {
+  readonly topic: Topic;
+}
+
+/** The number of lines per node from which an excerpt is chosen. */
+const minTailLength = 2_000;
+
+/** The relative cost of repeating a kind of line: an excerpt has four related lines for each general one. */
+const repetitionCost: { readonly [topic in Topic]: number } = { related: 1, general: 4, unrelated: 16 };
 
 /**
  * Keeps the last lines of each node. The buffers are per node because the logs are read one after another, not in time
  * order.
  */
 class Tail {
-  readonly #nodes = new Map<string, LogLine[]>();
+  readonly #nodes = new Map<string, ClassifiedLine[]>();
   #count = 0;
 
-  add(line: LogLine): void {
+  add(line: ClassifiedLine): void {
     this.#count++;
     const lines = this.#nodes.get(line.node);
     if (lines === undefined) this.#nodes.set(line.node, [line]);
-    else if (lines.push(line) > 2 * maxLines) lines.splice(0, maxLines);
+    else if (lines.push(line) > 2 * minTailLength) lines.splice(0, minTailLength);
   }
 
-  excerpt(): Excerpt {
-    const lines = byTime([...this.#nodes.values()].flat()).slice(-maxLines);
+  /** Returns the latest lines of each kind, so that frequent kinds do not displace rare ones. */
+  excerpt(maxLines: number): Excerpt {
+    const all = byTime([...this.#nodes.values()].flat());
+    const later = new Map<string, number>();
+    const costs = all.toReversed().map((line) => {
+      const kind = `${line.topic} ${templateOf(line.text)}`;
+      const count = (later.get(kind) ?? 0) + 1;
+      later.set(kind, count);
+      return { line, cost: count * repetitionCost[line.topic] };
+    });
+    const cheapest = costs.toSorted((one, other) => one.cost - other.cost).slice(0, maxLines);
+    const kept = new Set(cheapest.map(({ line }) => line));
+    const lines = all.filter((line) => kept.has(line)).map(({ at, node, text }) => ({ at, node, text }));
     return { lines, leftOut: this.#count - lines.length };
   }
 }

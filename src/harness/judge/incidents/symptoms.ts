@@ -6,7 +6,7 @@ import type { Operation, Counterexample, Value, Peek } from 'knossos-ts';
 import { type Incident, keyEvidence } from '../../../report/incident.ts';
 import type { ModelReport, Refutation, FindingReport } from '../../../report/run-report.ts';
 import type { MarkEvent } from '../../results/marks.ts';
-import { seenBy, writtenBy } from '../observed.ts';
+import { operationKeys, seenBy, writtenBy } from '../observed.ts';
 import { explainCycle } from './cycle-reasons.ts';
 
 export interface Symptom extends Pick<
@@ -255,31 +255,6 @@ const findSourceLocation = (text: string): string | null => /[\w./-]+\.[cm]?[jt]
 const phaseStartBefore = (marks: readonly MarkEvent[], time: number): number =>
   marks.findLast(({ at, mark }) => mark.mark === 'phase' && at < time)?.at ?? 0;
 
-/** Returns the keys of an operation. Only transactions have more than one. */
-const operationKeys = (operation: Operation): readonly Value[] =>
-  operation.f === 'txn'
-    ? [...new Map([...writtenBy(operation), ...seenBy(operation)].map(({ key }) => [valueId(key), key])).values()]
-    : [operation.key];
-
 /** Returns a string that is equal for equal values, for use as a map key. */
 export const valueId = (value: Value): string =>
   JSON.stringify(value, (_, part: unknown) => (typeof part === 'bigint' ? `${part}n` : part));
-
-/**
- * Builds a filter that detects log lines which mention only keys outside an incident. Such lines would bury the
- * relevant ones.
- */
-export function unrelatedLineFilter(
-  operations: readonly Operation[],
-): (keys: readonly Value[]) => (text: string) => boolean {
-  const all = new Set<string>();
-  for (const { key } of operations) if (typeof key === 'string') all.add(key);
-  return (keys) => {
-    const own = new Set(keys.map(String));
-    if (own.size === 0) return () => false;
-    return (text) => {
-      const named = text.split(/[^\w-]+/).filter((word) => all.has(word));
-      return named.length > 0 && !named.some((word) => own.has(word));
-    };
-  };
-}

@@ -1,0 +1,68 @@
+/** Reports each copy of a message once, as soon as its fate is known. */
+import type { MessageObserver, Transit } from '../../runtimes/simulated/message-observer.ts';
+import { decodeFrame } from '../../protocol/wire.ts';
+import type { ObservedMessage } from '../environment.ts';
+
+type Envelope = Pick<ObservedMessage, 'from' | 'to' | 'frame' | 'sentAt'>;
+
+/** The send times of at least this many frames are remembered, so that a replayed frame can be traced back. */
+const minRemembered = 100_000;
+
+export class MessageLog implements MessageObserver {
+  readonly #now: () => number;
+  readonly #report: (message: ObservedMessage) => void;
+  /** The messages of which no copy has been handled or dropped yet. */
+  readonly #pending = new Set<Envelope>();
+  /** When each handled frame was sent, in two generations. The older one is discarded when the newer one is full. */
+  #sentAt = { newer: new Map<string, number>(), older: new Map<string, number>() };
+
+  constructor(now: () => number, report: (message: ObservedMessage) => void) {
+    this.#now = now;
+    this.#report = report;
+  }
+
+  sent(from: string, to: string, frame: string): Transit {
+    const envelope = { from, to, frame, sentAt: this.#now() };
+    this.#pending.add(envelope);
+    return this.#follow(envelope);
+  }
+
+  replayed(to: string, frame: string): Transit {
+    const { newer, older } = this.#sentAt;
+    const sentAt = newer.get(frame) ?? older.get(frame) ?? this.#now();
+    return this.#follow({ from: decodeFrame(frame).src, to, frame, sentAt });
+  }
+
+  /** Reports the messages that are still in flight. */
+  close(): void {
+    for (const envelope of this.#pending) this.#report({ ...envelope, receivedAt: null, fate: 'pending' });
+    this.#pending.clear();
+  }
+
+  #follow(envelope: Envelope): Transit {
+    let isLate = false;
+    return {
+      delayed: () => {
+        isLate = true;
+      },
+      dropped: (fate) => {
+        this.#pending.delete(envelope);
+        this.#report({ ...envelope, receivedAt: null, fate });
+      },
+      handled: () => {
+        const isFirst = this.#pending.delete(envelope);
+        if (isFirst) this.#remember(envelope);
+        this.#report({
+          ...envelope,
+          receivedAt: this.#now(),
+          fate: !isFirst ? 'duplicate' : isLate ? 'late' : 'delivered',
+        });
+      },
+    };
+  }
+
+  #remember({ frame, sentAt }: Envelope): void {
+    const { newer } = this.#sentAt;
+    if (newer.set(frame, sentAt).size >= minRemembered) this.#sentAt = { newer: new Map(), older: newer };
+  }
+}

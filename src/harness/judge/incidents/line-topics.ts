@@ -1,0 +1,49 @@
+/** Determines which log lines concern the keys of an incident, without knowing the system that wrote them. */
+import type { Operation, Value } from 'knossos-ts';
+import { operationKeys } from '../observed.ts';
+
+/** `related` lines name a key of the incident, `unrelated` lines name only other keys, and `general` lines name none. */
+export type Topic = 'related' | 'general' | 'unrelated';
+
+export type Classify = (text: string) => Topic;
+
+/** An identifier that a node generated, such as the transaction id `n1.1.3`. */
+const identifier = /\b[a-z]+\d+(?:\.\d+)+\b/gi;
+
+/** The number of identifiers that a classifier remembers. */
+const maxIdentifiers = 100_000;
+
+export const wordsOf = (text: string): readonly string[] => text.split(/[^\w-]+/);
+
+/** Returns the text without its numbers and values, so that lines about the same kind of event are equal. */
+export const templateOf = (text: string): string =>
+  text
+    .replaceAll(/\([^)]*\)|\[[^\]]*[,\d]\]/g, '')
+    .replaceAll(/[\w.-]*\d[\w.-]*/g, '#')
+    .replaceAll(/#(?: #)+/g, '#');
+
+/**
+ * Returns a function that creates a classifier for the given keys. A line without a key inherits the topic of an
+ * identifier that an earlier line named together with a key, so the lines of each node must be classified in order.
+ */
+export function lineClassifier(operations: readonly Operation[]): (keys: readonly Value[]) => Classify {
+  const all = new Set<string>();
+  for (const operation of operations)
+    for (const key of operationKeys(operation)) if (typeof key === 'string') all.add(key);
+  return (keys) => {
+    const own = new Set(keys.map(String));
+    if (own.size === 0) return () => 'general';
+    const known = new Map<string, Topic>();
+    return (text) => {
+      const named = wordsOf(text).filter((word) => all.has(word));
+      const ids = text.match(identifier) ?? [];
+      if (named.length === 0) {
+        const topics = ids.map((id) => known.get(id));
+        return topics.includes('related') ? 'related' : topics.includes('unrelated') ? 'unrelated' : 'general';
+      }
+      const topic = named.some((word) => own.has(word)) ? 'related' : 'unrelated';
+      for (const id of ids) if (known.get(id) !== 'related' && known.size < maxIdentifiers) known.set(id, topic);
+      return topic;
+    };
+  };
+}

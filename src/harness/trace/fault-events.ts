@@ -1,0 +1,153 @@
+/** Describes the faults and clock offsets of a failure as story events. */
+import {
+  type ClockSkew,
+  type DiskProblem,
+  type Fault,
+  type PacketInterference,
+  formatElapsed,
+} from '../../environments/faults.ts';
+import type { LoggedFault } from '../judge/fault-log.ts';
+import { joinNames } from '../judge/incidents/circumstances.ts';
+import type { Focus } from './focus.ts';
+import { type StoryEvent, scores } from './story-event.ts';
+
+interface Wording {
+  readonly subject: string;
+  readonly start: string;
+  /** Null if healing the fault changes nothing. */
+  readonly end: string | null;
+  /** A shorter form of `end`, for the sentence that contains `start`. */
+  readonly shortEnd?: string;
+}
+
+/** Each further fault scores this much less, so that many faults do not crowd out their effects. */
+const decay = 6;
+
+export function faultEvents({ faults, disturbances, window, isShrunk }: Focus): readonly StoryEvent[] {
+  const offsets = disturbances
+    .filter((one) => one.kind === 'clock-offset')
+    .map(({ node, by }) => ({
+      at: 0,
+      score: scores.disturbance,
+      subject: `The clock of ${node}`,
+      action: `is ${formatElapsed(Math.abs(by))} ${by < 0 ? 'behind' : 'ahead'}`,
+      actors: [node],
+    }));
+  const score = (index: number): number =>
+    (isShrunk ? scores.neededFault : scores.fault) - decay * Math.max(0, faults.length - index - 4);
+  return [...offsets, ...faults.flatMap((fault, index) => startAndEnd(fault, score(index), window.to))];
+}
+
+function startAndEnd(
+  { begin, begunAt, active, proof }: LoggedFault,
+  score: number,
+  until: number,
+): readonly StoryEvent[] {
+  const { subject, start, end, shortEnd = end } = describe(begin.fault, begin.nodes, proof.held);
+  const isPlural = (begin.fault.kind === 'kill' || begin.fault.kind === 'pause') && begin.nodes.length > 1;
+  const common = { subject, isPlural, actors: begin.nodes, faults: [begin.id] };
+  const started = { ...common, at: begunAt, score, action: start };
+  if (end === null || active.to > until) return [started];
+  const sequel = `${shortEnd} ${formatElapsed(active.to - begunAt)} later`;
+  const endScore = begin.fault.kind === 'kill' ? score - 1 : Math.min(score - 1, scores.healing);
+  return [started, { ...common, at: active.to, score: endScore, action: end, sequel }];
+}
+
+function describe(fault: Fault, nodes: readonly string[], isConfirmed: boolean): Wording {
+  const names = joinNames(nodes);
+  const [is, s] = nodes.length === 1 ? ['is', 's'] : ['are', ''];
+  switch (fault.kind) {
+    case 'kill':
+      return { subject: names, start: fault.power === true ? `lose${s} power` : `${is} killed`, end: `restart${s}` };
+    case 'pause':
+      return { subject: names, start: `${is} paused`, end: `resume${s}` };
+    case 'partition': {
+      const links = describeLinks(fault.cut);
+      return { subject: 'The network', start: `cuts ${links}`, end: `restores ${links}`, shortEnd: 'heals' };
+    }
+    case 'packets': {
+      const [links, verb] = [describeLinks(fault.links), describeInterference(fault.weather)];
+      const end = `stops disturbing ${links}`;
+      return { subject: 'The network', start: `${verb} on ${links}`, end, shortEnd: 'stops' };
+    }
+    case 'clock':
+      return {
+        subject: `${s === '' ? 'Each' : 'The'} clock of ${names}`,
+        start: describeSkew(fault.skew),
+        end: 'is corrected',
+      };
+    case 'disk':
+      return {
+        subject: `${s === '' ? 'Each' : 'The'} disk of ${names}`,
+        start: describeProblem(fault.trouble),
+        end: 'works again',
+      };
+    case 'membership':
+      break;
+  }
+  const subject = 'An operator';
+  if (fault.leads === true) return { subject, start: `asks to make ${fault.node} the leader`, end: null };
+  if (fault.adds === true) return { subject, start: `asks to add ${fault.node}`, end: null };
+  const end = isConfirmed && fault.hasty !== true ? `asks to add ${fault.node} again` : null;
+  return { subject, start: `asks to remove ${fault.node}`, end };
+}
+
+/** Describes directed links as `the links between n1 and {n2, n3}` or `the link from n1 to n2`. */
+function describeLinks(links: readonly (readonly [string, string])[]): string {
+  const all = new Set(links.map(([from, to]) => `${from} ${to}`));
+  const isSymmetric = links.every(([from, to]) => all.has(`${to} ${from}`));
+  const targetsOf = (node: string): readonly string[] => links.flatMap(([from, to]) => (from === node ? [to] : []));
+  const sources = [...new Set(links.map(([from]) => from))].toSorted(
+    (one, other) => targetsOf(other).length - targetsOf(one).length,
+  );
+  const groups = new Map<string, string[]>();
+  const described = new Set<string>();
+  for (const source of sources) {
+    const targets = targetsOf(source).filter((to) => !isSymmetric || !described.has(to));
+    described.add(source);
+    const name = formatGroup(targets);
+    if (targets.length > 0) groups.set(name, [...(groups.get(name) ?? []), source]);
+  }
+  const parts = [...groups].map(([targets, from]) =>
+    isSymmetric ? `between ${formatGroup(from)} and ${targets}` : `from ${formatGroup(from)} to ${targets}`,
+  );
+  if (parts.length > 3) return `${isSymmetric ? all.size / 2 : all.size} links`;
+  return `the ${all.size === (isSymmetric ? 2 : 1) ? 'link' : 'links'} ${parts.join(', and ')}`;
+}
+
+const formatGroup = (nodes: readonly string[]): string =>
+  nodes.length === 1 ? nodes.join('') : `{${nodes.toSorted().join(', ')}}`;
+
+function describeInterference(interference: PacketInterference): string {
+  const messages = 'only' in interference && interference.only !== undefined ? 'some messages' : 'messages';
+  switch (interference.type) {
+    case 'delay':
+      return `delays ${messages} by about ${formatElapsed(interference.delay)}`;
+    case 'hold':
+      return `holds back ${messages}`;
+    case 'loss':
+      return `loses ${Math.round(100 * interference.share)}% of the messages`;
+    case 'duplicate':
+      return 'duplicates messages';
+    case 'reorder':
+      return 'reorders messages';
+    case 'rate':
+      break;
+  }
+  return 'limits the bandwidth';
+}
+
+function describeSkew(skew: ClockSkew): string {
+  if (skew.type === 'drift')
+    return `starts to run ${Number(Math.abs(100 * skew.rate).toPrecision(3))}% ${skew.rate < 0 ? 'slow' : 'fast'}`;
+  const by = formatElapsed(Math.abs(skew.by));
+  if (skew.type === 'bump') return `jumps ${skew.by < 0 ? 'back' : 'ahead'} by ${by}`;
+  return `starts to jump ${skew.type === 'strobe' ? 'back and forth' : 'back repeatedly'} by ${by}`;
+}
+
+function describeProblem(problem: DiskProblem): string {
+  if (problem.type === 'slow') return `starts to take ${formatElapsed(problem.sync)} per sync`;
+  return { torn: 'is set to tear the next write', 'sync-error': 'is set to fail the next write', full: 'is full' }[
+    problem.type
+  ];
+}

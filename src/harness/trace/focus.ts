@@ -1,0 +1,87 @@
+/** Determines which period, keys, operations and faults of a failed run its message trace is about. */
+import type { Operation, Value } from 'knossos-ts';
+import type { Incident, Interval } from '../../report/incident.ts';
+import type { RunReport } from '../../report/run-report.ts';
+import type { Disturbance } from '../../report/shrinkage.ts';
+import type { LoggedFault } from '../judge/fault-log.ts';
+import { operationKeys, seenBy, writtenBy } from '../judge/observed.ts';
+
+export interface Focus {
+  readonly incident: Incident;
+  readonly isShrunk: boolean;
+  readonly window: Interval;
+  readonly keys: readonly string[];
+  /** The operations that prove the failure, sorted by invocation. */
+  readonly evidence: readonly Operation[];
+  /** The faults that the shrunk run needs, or else those of the incident. */
+  readonly faults: readonly LoggedFault[];
+  readonly disturbances: readonly Disturbance[];
+}
+
+/** How long before the first relevant event the window starts, in nanoseconds. */
+const leadTime = 2e8;
+
+/** The number of writes that serve as evidence of diverged replicas. */
+const maxDivergedWrites = 4;
+
+export function findFocus(
+  incident: Incident,
+  { shrunk }: Pick<RunReport, 'shrunk'>,
+  operations: readonly Operation[],
+  allFaults: readonly LoggedFault[],
+): Focus {
+  const { to } = incident.window;
+  const ids = new Set([...incident.faults.map(({ id }) => id), ...(shrunk?.neededFaults ?? [])]);
+  const faults = allFaults.filter(({ begin, begunAt }) => ids.has(begin.id) && begunAt <= to);
+  const evidence = findEvidence(incident, operations).filter(({ invokedAt }) => invokedAt <= to);
+  const start = [...evidence.map(({ invokedAt }) => invokedAt), ...faults.map(({ begunAt }) => begunAt)].reduce(
+    (earliest, at) => Math.min(earliest, at),
+    incident.window.from,
+  );
+  return {
+    incident,
+    isShrunk: shrunk !== undefined,
+    window: { from: shrunk === undefined ? Math.max(0, start - leadTime) : 0, to },
+    keys: findKeys(incident).filter((key) => typeof key === 'string'),
+    evidence,
+    faults,
+    disturbances: shrunk?.neededDisturbances ?? [],
+  };
+}
+
+/** Returns the key of the counterexample, or the keys that the operations of a cycle share. */
+function findKeys({ evidence, keys }: Incident): readonly Value[] {
+  if (evidence.kind !== 'cycle') return keys.slice(0, 1);
+  const all = evidence.operations.flatMap(operationKeys);
+  const shared = new Set(all.filter((key, index) => all.indexOf(key) < index));
+  return shared.size > 0 ? [...shared] : keys;
+}
+
+/**
+ * Returns the operations of the counterexample, together with any failed write whose value they observed. For diverged
+ * replicas, returns the last writes of the values that the replicas hold, and the last write of the key.
+ */
+function findEvidence({ evidence }: Incident, operations: readonly Operation[]): readonly Operation[] {
+  if (evidence.kind === 'replicas') {
+    const writes = operations.filter((one) => writtenBy(one).some(({ key }) => key === evidence.key));
+    const sources = evidence.held.map(({ value }) =>
+      writes.findLast((one) => writtenBy(one).some((written) => written.value === value)),
+    );
+    const chosen = new Set([...sources, writes.findLast(({ type }) => type === 'ok')]);
+    return writes.filter((one) => chosen.has(one)).slice(-maxDivergedWrites);
+  }
+  if (!('operations' in evidence)) return [];
+  const seen = evidence.operations.filter(({ id }) => id === evidence.impossible).flatMap(seenBy);
+  const writesSeenValue = (one: Operation): boolean =>
+    writtenBy(one).some((written) => seen.some(({ key, value }) => key === written.key && value === written.value));
+  const source = evidence.operations.some(writesSeenValue)
+    ? undefined
+    : operations.findLast((one) => one.type === 'fail' && writesSeenValue(one));
+  return [...evidence.operations, ...(source === undefined ? [] : [source])].toSorted(
+    (one, other) => one.id - other.id,
+  );
+}
+
+/** Returns the first key of the focus that occurs in a message body as a JSON string. */
+export const findKeyIn = (body: string, { keys }: Pick<Focus, 'keys'>): string | undefined =>
+  keys.find((key) => body.includes(JSON.stringify(key)));

@@ -1,0 +1,109 @@
+/** Describes the operations of a failure as story events. */
+import type { Operation, Value } from 'knossos-ts';
+import { groupBy } from '../../core/group-by.ts';
+import { formatElapsed } from '../../environments/faults.ts';
+import { clientId } from '../../protocol/wire.ts';
+import type { TracedMessage } from '../../report/message-trace.ts';
+import { valueId } from '../judge/incidents/symptoms.ts';
+import { isRefused, seenBy, writtenBy } from '../judge/observed.ts';
+import type { Focus } from './focus.ts';
+import { errorText } from './message-events.ts';
+import { type StoryEvent, scores, shorten } from './story-event.ts';
+
+/** The number of operations in the evidence that outrank every other event. */
+const maxEvidence = 5;
+
+/** The duration of an operation is stated if it exceeds this many nanoseconds. */
+const slow = 5e7;
+
+/** Returns events for the evidence and, in a shrunk run, for the other operations. */
+export function operationEvents(
+  { evidence, incident, isShrunk, window }: Focus,
+  operations: readonly Operation[],
+  messages: readonly TracedMessage[],
+): readonly StoryEvent[] {
+  // The sentence of a key's counterexample already describes the offending operation.
+  const described = incident.evidence.kind === 'key' ? incident.evidence.impossible : null;
+  const ids = new Set(evidence.map(({ id }) => id));
+  const others = isShrunk ? operations.filter(({ id, invokedAt }) => !ids.has(id) && invokedAt <= window.to) : [];
+  const score = (index: number): number =>
+    index >= evidence.length - maxEvidence ? scores.evidence : scores.furtherEvidence;
+  return [
+    ...evidence.flatMap((one, index) => (one.id === described ? [] : toEvent(one, score(index), window.to, messages))),
+    ...others.slice(0, 30).map((one, index) => toEvent(one, scores.operation - index, window.to, messages)),
+  ];
+}
+
+/** Returns the requests and responses of an operation. */
+export function messagesOf(operation: Operation, messages: readonly TracedMessage[]): readonly TracedMessage[] {
+  const client = clientId(operation.process);
+  return messages.filter(
+    ({ from, to, sentAt }) =>
+      (from === client || to === client) && sentAt >= operation.invokedAt && sentAt < operation.completedAt,
+  );
+}
+
+function toEvent(operation: Operation, score: number, until: number, all: readonly TracedMessage[]): StoryEvent {
+  const { id, process, type, node, invokedAt, completedAt } = operation;
+  const messages = messagesOf(operation, all);
+  const isKnown = type !== 'info' && completedAt <= until;
+  const where = node === undefined ? '' : ` at ${node}`;
+  const took = completedAt - invokedAt > slow ? ` after ${formatElapsed(completedAt - invokedAt)}` : '';
+  const error = errorText(messages.findLast((one) => one.to === clientId(process)));
+  const reason = error === null ? '' : `: “${error}”`;
+  const call = describeCall(operation);
+  let action = `starts a ${call}${type === 'info' ? ', whose outcome stays unknown' : ''}`;
+  if (isKnown && type === 'fail') action = `is told${took} that its ${call} failed${reason}`;
+  else if (isKnown) action = `${describeResult(operation)}${where}${took}`;
+  return {
+    at: isKnown ? completedAt : invokedAt,
+    from: invokedAt,
+    score,
+    subject: `Process ${process}`,
+    action,
+    actors: [clientId(process), ...(node === undefined ? [] : [node])],
+    messages: messages.map((one) => one.id),
+    operations: [id],
+  };
+}
+
+const show = (value: Value, limit = 40): string => shorten(valueId(value), limit);
+
+const showKey = (key: Value): string => (typeof key === 'string' ? shorten(key, 40) : show(key));
+
+/** Returns a noun phrase such as `write of k3 = 7`. */
+function describeCall(operation: Operation): string {
+  const { f, key, input } = operation;
+  if (f === 'txn') return `transaction (${describeParts(operation)})`;
+  if (f === 'cas' && Array.isArray(input))
+    return `cas of ${showKey(key)} from ${input.map((one: Value) => show(one)).join(' to ')}`;
+  if (f === 'write' || f === 'read') return `${f} of ${showKey(key)}${f === 'write' ? ` = ${show(input)}` : ''}`;
+  return `call ${f}(${[...(key === null ? [] : [showKey(key)]), ...(input === null ? [] : [show(input)])].join(', ')})`;
+}
+
+/** Returns a verb phrase for a successful operation, such as `reads k3 = 7`. */
+function describeResult(operation: Operation): string {
+  const { f, key, output } = operation;
+  if (f === 'read') return `reads ${key === null ? '' : `${showKey(key)} = `}${show(output, 80)}`;
+  const call = describeCall(operation);
+  if (isRefused(operation)) return `has its ${call} refused with ${show(output, 80)}`;
+  const hasResult = f !== 'txn' && writtenBy(operation).length === 0 && output !== null;
+  return `completes a ${call}${hasResult ? ` with ${show(output, 80)}` : ''}`;
+}
+
+/** Lists what a transaction read and wrote, or else its input. */
+function describeParts(operation: Operation): string {
+  const list = (verb: string, parts: ReturnType<typeof seenBy>): readonly string[] => {
+    const values = groupBy(parts, ({ key }) => showKey(key));
+    const texts = [...values].map(
+      ([key, own]) =>
+        `${key}: ${own
+          .slice(-4)
+          .map(({ value }) => show(value))
+          .join(' ')}`,
+    );
+    return texts.length === 0 ? [] : [`${verb} ${texts.join(', ')}`];
+  };
+  const parts = [...list('sees', seenBy(operation)), ...list('writes', writtenBy(operation))];
+  return shorten(parts.length === 0 ? valueId(operation.input) : parts.join('; '), 140);
+}

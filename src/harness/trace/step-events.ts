@@ -1,0 +1,248 @@
+/**
+ * Describes the steps of nodes as story events. A step consists of the lines that a node logged at one instant, the
+ * message that it was handling, and any change of its role. The lines are quoted and never interpreted, so the story
+ * works for any protocol.
+ */
+import { groupBy } from '../../core/group-by.ts';
+import { formatElapsed } from '../../environments/faults.ts';
+import { isLifecycleLine } from '../../core/log-lines.ts';
+import { clientId } from '../../protocol/wire.ts';
+import type { LogLine, RoleChange } from '../../report/incident.ts';
+import type { TracedMessage } from '../../report/message-trace.ts';
+import { joinNames } from '../judge/incidents/circumstances.ts';
+import { type Classify, templateOf, wordsOf } from '../judge/incidents/line-topics.ts';
+import { valueId } from '../judge/incidents/symptoms.ts';
+import { seenBy, writtenBy } from '../judge/observed.ts';
+import type { Focus } from './focus.ts';
+import { describeMessage } from './message-events.ts';
+import { isDisturbed } from './message-sample.ts';
+import { type StoryEvent, lineScores, scores, shorten } from './story-event.ts';
+
+interface Step {
+  readonly node: string;
+  at: number;
+  readonly lines: string[];
+  message?: TracedMessage;
+  /** Set if the node became a leader in this step, or ceased to be one. */
+  role?: RoleChange;
+  isRestart: boolean;
+}
+
+interface ScoredLine {
+  readonly step: Step;
+  readonly text: string;
+  score: number;
+}
+
+const maxQuotes = 2;
+const maxQuoteLength = 160;
+
+/** A line is not quoted if another line of the same step scores this much higher. */
+const maxScoreGap = 22;
+
+/** Nodes that log the same lines within this many nanoseconds share an event. */
+const mergeWindow = 5e7;
+
+/** Logs have a resolution of one microsecond. */
+const stepId = (node: string, at: number): string => `${node} ${(at / 1e9).toFixed(6)}`;
+
+export interface StepSources {
+  readonly focus: Focus;
+  readonly messages: readonly TracedMessage[];
+  /** The log lines in the window, sorted by time. */
+  readonly log: readonly LogLine[];
+  readonly classify: Classify;
+  readonly roles: readonly RoleChange[];
+}
+
+export function stepEvents({ focus, messages, log, classify, roles }: StepSources): readonly StoryEvent[] {
+  const steps = collectSteps(focus, log, roles, messages);
+  const lines = groupBy(scoreLines(focus, steps, messages, classify), ({ step }) => step);
+  const events = steps.flatMap((step) => toEvent(step, lines.get(step) ?? [], focus) ?? []);
+  return [...initialLeaders(roles, focus), ...mergeAcrossNodes(events)];
+}
+
+function collectSteps(
+  focus: Focus,
+  log: readonly LogLine[],
+  roles: readonly RoleChange[],
+  messages: readonly TracedMessage[],
+): readonly Step[] {
+  const steps = new Map<string, Step>();
+  const getStep = (node: string, at: number): Step => {
+    const step = steps.get(stepId(node, at)) ?? { node, at, lines: [], isRestart: false };
+    steps.set(stepId(node, at), step);
+    return step;
+  };
+  for (const { node, at, text } of log) {
+    if (!isLifecycleLine(text)) getStep(node, at).lines.push(text);
+    else if (text === 'ready' && at > 0) getStep(node, at).isRestart = true;
+  }
+  const latest = new Map<string, RoleChange>();
+  for (const change of roles) {
+    const { node, at, role, leads } = change;
+    const isInWindow = at >= focus.window.from && at <= focus.window.to;
+    if (isInWindow && role !== '' && leads !== (latest.get(node)?.leads ?? false)) getStep(node, at).role = change;
+    latest.set(node, change);
+  }
+  // A resumed node handles many messages at one instant, so its lines cannot be attributed to one of them.
+  const arrivals = groupBy(messages, ({ to, receivedAt }) => (receivedAt === null ? '' : stepId(to, receivedAt)));
+  for (const [id, arrived] of arrivals) {
+    const message = arrived.length === 1 ? arrived[0] : arrived.find((one) => isNeeded(one, focus));
+    if (message === undefined || message.receivedAt === null || !(steps.has(id) || isNeeded(message, focus))) continue;
+    Object.assign(getStep(message.to, message.receivedAt), { message, at: message.receivedAt });
+  }
+  // Use the exact time of a restart, so that the lines follow it.
+  const restarts = new Map(
+    focus.faults.flatMap(({ begin, active }) => begin.nodes.map((node) => [stepId(node, active.to), active.to])),
+  );
+  for (const [id, step] of steps) step.at = restarts.get(id) ?? step.at;
+  return [...steps.values()]
+    .filter(({ node, at, isRestart }) => !isRestart || isUnderFault(node, at, focus))
+    .toSorted((one, other) => one.at - other.at);
+}
+
+/** Whether a fault of the story explains a restart. Other restarts are left out, like the faults behind them. */
+const isUnderFault = (node: string, at: number, { faults }: Focus): boolean =>
+  faults.some(
+    ({ begin, begunAt, endedAt }) => begin.nodes.includes(node) && at >= begunAt && at <= (endedAt ?? Infinity) + 1e3,
+  );
+
+const isNeeded = (message: TracedMessage, { disturbances }: Focus): boolean =>
+  disturbances.some((one) => isDisturbed(message, one));
+
+const isIrregular = (message: TracedMessage | undefined): message is TracedMessage =>
+  message?.fate === 'late' || message?.fate === 'duplicate';
+
+function scoreLines(
+  focus: Focus,
+  steps: readonly Step[],
+  messages: readonly TracedMessage[],
+  classify: Classify,
+): readonly ScoredLine[] {
+  const { incident, evidence, keys } = focus;
+  const values = new Set(
+    evidence.flatMap((one) => [...writtenBy(one), ...seenBy(one).slice(-1)]).map(({ value }) => valueId(value)),
+  );
+  const deciding = findDecidingSteps(focus, steps, messages);
+  const lines = steps.flatMap((step) =>
+    step.lines.map((text): ScoredLine => {
+      const isRelated = classify(text) === 'related';
+      const score =
+        lineScores.base +
+        (isRelated ? lineScores.key : 0) +
+        (isRelated && namesValue(text, keys, values) ? lineScores.value : 0) +
+        (incident.nodes.includes(step.node) ? lineScores.node : 0) +
+        (step.isRestart ? lineScores.restart : 0) +
+        (deciding.has(step) ? lineScores.response : 0) +
+        (isIrregular(step.message) ? lineScores.irregular : 0);
+      return { step, text, score };
+    }),
+  );
+  // A stall is explained by its first lines, and other failures by their last.
+  const ordered = incident.evidence.kind === 'progress' ? lines : lines.toReversed();
+  for (const similar of groupBy(ordered, ({ text }) => templateOf(text)).values()) {
+    const distinct = [...new Set(similar.toSorted((one, other) => other.score - one.score).map(({ text }) => text))];
+    const ranks = new Map(distinct.map((text, rank) => [text, rank]));
+    const rarity = lineScores.rare / Math.max(1, distinct.length / 3);
+    for (const line of similar) line.score += rarity - lineScores.repetition * (ranks.get(line.text) ?? 0);
+  }
+  return lines;
+}
+
+/** Whether one of the values is at most four words away from one of the keys. */
+function namesValue(text: string, keys: readonly string[], values: ReadonlySet<string>): boolean {
+  const words = wordsOf(text);
+  return words.some(
+    (word, index) =>
+      keys.includes(word) && words.slice(Math.max(0, index - 2), index + 2).some((near) => values.has(near)),
+  );
+}
+
+/** Returns, for each response to an operation in the evidence, the sender's last logged step during the operation. */
+function findDecidingSteps(
+  { evidence }: Focus,
+  steps: readonly Step[],
+  messages: readonly TracedMessage[],
+): ReadonlySet<Step> {
+  const found = evidence
+    .slice(-10)
+    .flatMap(({ process, invokedAt, completedAt }) =>
+      messages
+        .filter(
+          ({ to, type, sentAt }) =>
+            to === clientId(process) && type !== 'error' && sentAt >= invokedAt && sentAt < completedAt,
+        )
+        .flatMap(
+          ({ from, sentAt }) =>
+            steps.findLast(({ node, at }) => node === from && at >= invokedAt && at <= sentAt + 1e3) ?? [],
+        ),
+    );
+  return new Set(found);
+}
+
+function toEvent(step: Step, lines: readonly ScoredLine[], focus: Focus): StoryEvent | null {
+  const { node, at, message, role } = step;
+  const best = lines.toSorted((one, other) => other.score - one.score).slice(0, maxQuotes);
+  const top = best[0]?.score ?? 0;
+  const quoted = lines.filter((line) => best.includes(line) && line.score >= top - maxScoreGap);
+  const needed = message !== undefined && isNeeded(message, focus);
+  const actions = [
+    ...(message !== undefined && (needed || isIrregular(message)) ? [describeArrival(message)] : []),
+    ...(role === undefined ? [] : [describeRole(role, 'becomes')]),
+  ];
+  if (actions.length + quoted.length === 0) return null;
+  const roleScore = role === undefined ? 0 : role.leads ? scores.leader : scores.formerLeader;
+  return {
+    at,
+    ...(message === undefined ? {} : { from: message.sentAt, messages: [message.id] }),
+    score: Math.max(top, roleScore, needed ? scores.disturbance : 0),
+    subject: node,
+    ...(actions.length === 0 ? {} : { action: actions.join(', ') }),
+    quotes: quoted.map(({ text }) => shorten(text, maxQuoteLength)),
+    actors: [node],
+  };
+}
+
+function describeArrival(message: TracedMessage): string {
+  const age = formatElapsed((message.receivedAt ?? message.sentAt) - message.sentAt);
+  return `receives ${message.fate === 'duplicate' ? 'another copy of ' : ''}${describeMessage(message)} ${age} after it was sent`;
+}
+
+const describeRole = ({ role, term }: RoleChange, verb: string): string =>
+  `${verb} ${role}${term === null ? '' : ` in term ${term}`}`;
+
+/** Describes the nodes that consider themselves leader when the window starts. */
+function initialLeaders(roles: readonly RoleChange[], { window }: Focus): readonly StoryEvent[] {
+  const latest = new Map(roles.filter(({ at }) => at < window.from).map((change) => [change.node, change]));
+  return [...latest.values()]
+    .filter(({ leads }) => leads)
+    .map((change) => ({
+      at: window.from,
+      score: scores.leader,
+      subject: change.node,
+      action: describeRole(change, 'is'),
+      actors: [change.node],
+    }));
+}
+
+/** Merges the events of nodes that log the same lines at about the same time. */
+function mergeAcrossNodes(events: readonly StoryEvent[]): readonly StoryEvent[] {
+  const merged: StoryEvent[] = [];
+  const latest = new Map<string, number>();
+  for (const event of events) {
+    const text = event.action === undefined ? JSON.stringify(event.quotes) : null;
+    const index = (text === null ? undefined : latest.get(text)) ?? merged.length;
+    const first = merged[index];
+    if (first === undefined || event.at - first.at > mergeWindow || first.actors?.includes(event.subject) === true) {
+      if (text !== null) latest.set(text, merged.length);
+      merged.push(event);
+      continue;
+    }
+    const actors = [...(first.actors ?? []), event.subject].toSorted();
+    const messages = [...(first.messages ?? []), ...(event.messages ?? [])];
+    const score = Math.max(first.score, event.score);
+    merged[index] = { ...first, subject: joinNames(actors), isPlural: true, actors, messages, score };
+  }
+  return merged;
+}

@@ -1,0 +1,59 @@
+/** The events from which the sentences of a story are chosen. */
+import type { StorySentence } from '../../report/message-trace.ts';
+
+/** An event reads as `subject action and logs quotes`. It has an action, quotes, or both. */
+export interface StoryEvent extends Partial<Omit<StorySentence, 'text' | 'during'>> {
+  /** The time by which events are ordered, in nanoseconds. */
+  readonly at: number;
+  /** When the event started, if that was before `at`. */
+  readonly from?: number;
+  /** Events with a higher score are chosen first. */
+  readonly score: number;
+  readonly subject: string;
+  readonly action?: string;
+  /** Replaces `action` if the sentence has just described the start of the same fault. */
+  readonly sequel?: string;
+  /** Lines that the subject logged. */
+  readonly quotes?: readonly string[];
+  /** Whether the subject is several nodes. */
+  readonly isPlural?: boolean;
+}
+
+/** The scores of events, in one place so that they can be compared. A log line's score is a sum; see `lineScores`. */
+export const scores = {
+  evidence: 95,
+  disturbance: 92,
+  neededFault: 90,
+  fault: 72,
+  leader: 66,
+  repeatedError: 80,
+  healing: 58,
+  droppedWithKey: 56,
+  ongoingTraffic: 55,
+  formerLeader: 45,
+  furtherEvidence: 45,
+  operation: 40,
+  sentWithKey: 15,
+} as const;
+
+export const lineScores = {
+  base: 20,
+  /** The line names a key of the failure, or a transaction on such a key. */
+  key: 18,
+  /** The line names a key together with a value that the evidence wrote or read. */
+  value: 17,
+  /** The run has few lines like it. */
+  rare: 18,
+  /** The node that logged it returned the wrong result, diverged, crashed or stalled. */
+  node: 9,
+  restart: 22,
+  /** The line led to the response of an operation in the evidence. */
+  response: 16,
+  /** The node was handling a late or duplicated message. */
+  irregular: 20,
+  /** Subtracted for each similar line with a higher score. */
+  repetition: 8,
+} as const;
+
+export const shorten = (text: string, limit: number): string =>
+  text.length <= limit ? text : `${text.slice(0, limit - 1).replace(/[\ud800-\udbff]$/, '')}…`;
