@@ -27,7 +27,7 @@ export function facts(run: RunReport): Markup {
       plan.bugDefaults !== undefined &&
       html`<div class="wide">
         <dt>Defaults changed by the bug ${plan.bug}</dt>
-        <dd><code>${plan.bugDefaults.join(' ')}</code></dd>
+        <dd>${plan.bugDefaults.map((flag) => html`<code>${flag}</code> `)}</dd>
       </div>`
     }
   </dl>`;

@@ -40,8 +40,11 @@ export function faultsSection({ faults: all, plan }: RunReport, history: readonl
         </p>
       </div>
     </div>
-    ${fold(foldOn(all.length), summarize(all), html`<div class="card">${all.length === 0 ? html`<p class="empty">${emptyText}</p>` : table}</div>`)}
-    ${all.length > rows.length && html`<p class="sub">${pluralize(all.length - rows.length, 'more fault')} in results.json.</p>`}
+    ${fold(foldOn(all.length), summarize(all), [
+      html`<div class="card">${all.length === 0 ? html`<p class="empty">${emptyText}</p>` : table}</div>`,
+      all.length > rows.length &&
+        html`<p class="sub">${pluralize(all.length - rows.length, 'more fault')} in results.json.</p>`,
+    ])}
   </section>`;
 }
 

@@ -21,7 +21,7 @@ export function modelsSection(run: RunReport): Content {
     </div>
     ${fold(
       'narrow',
-      'Verdict of each model',
+      'Verdicts and measurements',
       html`<ul class="card list">
         ${shown.map((model) => entry(model, run))}
         ${rest !== '' && html`<li>${mark('note')}<span class="why">${rest}</span></li>`}

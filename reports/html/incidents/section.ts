@@ -38,7 +38,7 @@ export function incidentsSection(run: RunReport, history: readonly HistoryEvent[
     </article>
     ${fold(
       others.length > 1 ? 'narrow' : 'none',
-      pluralize(others.length, 'more incident'),
+      pluralize(others.length, 'other incident'),
       others.map(
         (incident) =>
           html`<details class="card other" data-incident>

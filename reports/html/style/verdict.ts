@@ -100,6 +100,10 @@ export const verdictStyle: string = css`
   .facts .wide {
     grid-column: 1 / -1;
   }
+  .facts code {
+    display: inline-block;
+    margin-right: 0.5ch;
+  }
   .facts dt {
     font-size: 12px;
     color: var(--ink-3);
