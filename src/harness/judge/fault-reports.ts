@@ -75,10 +75,11 @@ function normalLatencies(faults: readonly LoggedFault[], operations: readonly Op
     if (operation.type === 'ok' && !overlapsFault(operation))
       all[kindOf(operation)].push(operation.completedAt - operation.invokedAt);
   }
-  const limit = (latencies: readonly number[]): number =>
-    3 * (Float64Array.from(latencies).toSorted()[latencies.length >> 1] ?? 0);
-  return { reads: limit(all.reads), writes: limit(all.writes) };
+  return { reads: 3 * median(all.reads), writes: 3 * median(all.writes) };
 }
+
+/** Returns 0 if there are no values. */
+const median = (values: readonly number[]): number => Float64Array.from(values).toSorted()[values.length >> 1] ?? 0;
 
 /**
  * Counts the operations that were in progress at any point during a fault, and sums the time that clients waited. `to`

@@ -119,16 +119,18 @@ export async function analyze(
     coverage,
     faults: faultReports(faults, operations, plan.nodes),
     findings,
-    durations: {
-      setup: recording.setup,
-      run: inSeconds(nanoseconds((events.at(-1)?.time ?? 0) - (events[0]?.time ?? 0))),
-      check: (performance.now() - checkStart) / 1000,
-    },
+    durations: measureDurations(recording, checkStart),
     leaderChanges: countLeaderChanges(marks),
     trace: end?.trace ?? null,
     files: [],
   };
 }
+
+const measureDurations = ({ setup, events }: Recording, checkStart: number): RunReport['durations'] => ({
+  setup,
+  run: inSeconds(nanoseconds((events.at(-1)?.time ?? 0) - (events[0]?.time ?? 0))),
+  check: (performance.now() - checkStart) / 1000,
+});
 
 /** Checks convergence from the final reads, for workloads that do not read the nodes' values directly. */
 function checkSettlement(
