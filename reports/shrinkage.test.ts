@@ -23,6 +23,6 @@ test('counts disturbances if there were any, and says if shrinking is incomplete
   expect(shrinkageLines({ ...shrinkage, before, isComplete: false })).toEqual([
     'from 70 faults, 31 network or clock events, 2,700 operations, 10 clients, 5 nodes, 20.0 s',
     'to   1 fault, 0 network or clock events, 8 operations, 2 clients, 3 nodes, 432 ms',
-    'shrinking stopped early, so a smaller run may exist',
+    'shrinking is incomplete, so a smaller run may exist',
   ]);
 });

@@ -24,6 +24,6 @@ export function shrinkageLines(shrinkage: Shrinkage): readonly string[] {
   return [
     `from ${before}`,
     `to   ${after}`,
-    ...(shrinkage.isComplete ? [] : ['shrinking stopped early, so a smaller run may exist']),
+    ...(shrinkage.isComplete ? [] : ['shrinking is incomplete, so a smaller run may exist']),
   ];
 }

@@ -22,7 +22,7 @@ export function shrinkageNote({ name, shrunk }: RunReport): Content {
   return html`<div class="shrinkage" data-shrinkage>
     <p>
       Shrunk to <b>${after}</b> from ${original} (${before}).
-      ${!isComplete && 'Shrinking stopped early, so a smaller run may exist.'}
+      ${!isComplete && 'Shrinking is incomplete, so a smaller run may exist.'}
     </p>
     ${needed.length > 0 && html`<p>The failure depends on: ${needed.join('; ')}${left > 0 && `; and ${formatCount(left)} more`}.</p>`}
   </div>`;

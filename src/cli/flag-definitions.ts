@@ -166,6 +166,9 @@ export const testFlags = ({ systems, stores, workloads, nemeses }: Choices): Fla
     ),
     ...faultTiming,
     schedule,
+    'match-roles': toggle(
+      'with --schedule: if another node leads, swap the nodes so that each fault hits the same roles',
+    ),
   }),
   ...load,
   ...environment,

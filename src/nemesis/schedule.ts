@@ -48,6 +48,8 @@ export interface SchedulePlan {
    * Returns the exact faults to inject, given the start time of the schedule. If set, the selected nemeses are ignored.
    */
   readonly script?: ((start: Instant) => readonly ScriptedFault[]) | undefined;
+  /** Whether the faults of `script` hit the nodes with the recorded roles instead of the named nodes (default: false). */
+  readonly matchesRoles?: boolean | undefined;
 }
 
 export interface ShortFaultOptions {
@@ -132,8 +134,8 @@ export class Schedule {
 
   /** The first periodic fault starts a third of an interval into the run, so that short runs have faults too. */
   #createSchedulers(now: Instant): readonly FaultScheduler[] {
-    const { selections, interval, random, shortFaults, script } = this.#plan;
-    if (script !== undefined) return [new ScriptedScheduler(script(now), this.#context)];
+    const { selections, interval, random, shortFaults, script, matchesRoles } = this.#plan;
+    if (script !== undefined) return [new ScriptedScheduler(script(now), this.#context, matchesRoles)];
     const withShortFaults =
       shortFaults === undefined ? [] : selections.filter(({ nemesis }) => nemesis.strike !== undefined);
     const periodic = selections.filter(

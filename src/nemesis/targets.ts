@@ -38,7 +38,7 @@ export function choose(name: TargetName, view: NemesisView, available: readonly 
 }
 
 /** Returns the self-declared leader with the highest term, or null if there is none. */
-export function primary(view: NemesisView): NodeId | null {
+export function primary(view: Pick<NemesisView, 'nodes' | 'inspections'>): NodeId | null {
   let highest: NodeId | null = null;
   let term = -Infinity;
   for (const node of view.nodes) {

@@ -25,8 +25,7 @@ import { type TestCommand, bugRemarks, runTest, showRun, planTest } from '../exe
 export async function testCommand(given: FlagValues, terminal: Terminal): Promise<number> {
   const { catalogue, reports, flags, source } = await configure(given, own);
   checkDefaults(source?.defaults ?? []);
-  const file = readString(flags, 'schedule');
-  const schedule = file === undefined ? undefined : readSchedule(file, flags['liveness'] === true);
+  const schedule = readScheduleFlags(flags);
   const requested = { ...readRequest(flags, Object.keys(catalogue.systems)), schedule, source };
   const count = readCount(flags, 'seeds', 1);
   const pull = resolvePullPolicy(readString(flags, 'pull'));
@@ -66,6 +65,19 @@ export async function testCommand(given: FlagValues, terminal: Terminal): Promis
     const test = planTest(command, request.seed);
     return count === 1 ? runSingle(command, test, signal) : batchCommand(command, count, signal);
   });
+}
+
+function readScheduleFlags(flags: FlagValues): PlanRequest['schedule'] {
+  const file = readString(flags, 'schedule');
+  const matchesRoles = flags['match-roles'] === true;
+  if (file === undefined && matchesRoles)
+    throw new UsageError('--match-roles applies only to a schedule. Add --schedule FILE, or remove --match-roles.');
+  if (file === undefined) return undefined;
+  const schedule = readSchedule(file, flags['liveness'] === true);
+  // The liveness phase draws its faults from the nemeses, which would otherwise be taken from the schedule.
+  if (schedule.faults.length === 0 && flags['nemesis'] === undefined)
+    throw new UsageError(`${file} contains only faults of a liveness phase. Remove --liveness to inject them.`);
+  return matchesRoles ? { ...schedule, matchesRoles } : schedule;
 }
 
 /** Extends the default time limit, whether built in or configured, to cover the schedule. */

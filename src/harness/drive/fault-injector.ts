@@ -154,6 +154,7 @@ export const createSchedule = (test: Test, nodes: readonly NodeId[]): Schedule =
     awaitsLeader: primaryTargets(test),
     shortFaults: shortFaultOptions(test),
     script: test.plan.schedule && ((start) => injectedFaults(test.plan, start)),
+    matchesRoles: test.plan.schedule?.matchesRoles,
   });
 
 /**

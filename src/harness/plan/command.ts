@@ -34,6 +34,7 @@ export function repeatCommand(test: Test, program: string, resultsFolder?: strin
   if (plan.strikes !== undefined) args.push('--fault-bursts', String(inSeconds(plan.strikes)));
   if (plan.shifts !== undefined) args.push('--quorum-churn', String(plan.shifts));
   if (plan.schedule !== undefined) args.push('--schedule', quote(plan.schedule.file));
+  if (plan.schedule?.matchesRoles === true) args.push('--match-roles');
   addIfChanged('--attempt-timeout', String(inSeconds(plan.attemptTimeout)), String(defaults.attemptTimeout));
   addIfChanged('--operation-timeout', String(inSeconds(plan.operationTimeout)), String(defaults.operationTimeout));
   addIfChanged('--network', formatNetwork(plan.weather), '');

@@ -224,7 +224,9 @@ export function resolve(plan: RunPlan, catalogue: Catalogue): Test {
 export function resolveToRun(plan: RunPlan, environment: EnvironmentChoice, catalogue: Catalogue): Test {
   const test = resolve(plan, catalogue);
   const subject = { system: test.system, nodeCount: plan.nodes.length, claims: claimsOf(test) };
-  return { ...test, selections: select(plan.nemeses.join(','), subject, environment, catalogue) };
+  const selected = { ...test, selections: select(plan.nemeses.join(','), subject, environment, catalogue) };
+  validateSchedule(selected);
+  return selected;
 }
 
 function findBug(system: System, name: string): Bug {

@@ -82,6 +82,8 @@ export interface PlannedSchedule {
   readonly file: string;
   /** The origin of the fault times. Defaults to the start of the run, before setup. */
   readonly timesFrom?: 'main-phase' | undefined;
+  /** `--match-roles`: whether faults hit the nodes with the recorded roles instead of the named nodes. */
+  readonly matchesRoles?: boolean | undefined;
   readonly faults: readonly ScriptedFault[];
 }
 

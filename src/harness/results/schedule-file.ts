@@ -22,12 +22,14 @@ const timesFrom = v.optional(v.literal('main-phase', 'expected "main-phase"'));
 export const plannedSchedule: v.GenericSchema<unknown, PlannedSchedule> = v.object({
   file: v.string(),
   timesFrom,
+  matchesRoles: v.optional(v.boolean()),
   faults: v.array(
     v.object({
       nemesis: v.string(),
       variant: v.string(),
       targets: v.string(),
       nodes: v.array(node),
+      primary: v.optional(node),
       fault,
       at: instant,
       until: instant,
@@ -37,20 +39,18 @@ export const plannedSchedule: v.GenericSchema<unknown, PlannedSchedule> = v.obje
 
 const schema = v.object({
   timesFrom,
-  faults: v.pipe(
-    v.array(
-      v.object({
-        fault,
-        nemesis: v.optional(v.string()),
-        variant: v.optional(v.string(), 'scheduled'),
-        targets: v.optional(v.string()),
-        nodes: v.optional(v.array(node)),
-        begunAt: instant,
-        /** Null if the fault lasts until the end of the run. */
-        endAt: v.nullish(instant),
-      }),
-    ),
-    v.minLength(1, 'expected at least one fault'),
+  faults: v.array(
+    v.object({
+      fault,
+      nemesis: v.optional(v.string()),
+      variant: v.optional(v.string(), 'scheduled'),
+      targets: v.optional(v.string()),
+      nodes: v.optional(v.array(node)),
+      primary: v.optional(node),
+      begunAt: instant,
+      /** Null if the fault lasts until the end of the run. */
+      endAt: v.nullish(instant),
+    }),
   ),
 });
 
@@ -58,26 +58,47 @@ const example =
   '{"timesFrom": "main-phase", "faults": [{"fault": {"kind": "kill", "nodes": ["n1"]}, "begunAt": 2000000000, "endAt": 3000000000}]}';
 
 /**
- * Formats the faults of a run, sorted by start time. Times are nanoseconds since the start of the main phase. `endAt`
- * is when healing was requested.
+ * Formats the faults of a run, sorted by start time. Times are nanoseconds since the start of the main phase. `begunAt`
+ * and `endAt` are when injection and healing were requested. `primary` is the last known leader at `begunAt`.
  */
 export function formatSchedule(marks: readonly MarkEvent[]): string {
   const origin = mainPhaseStart(marks) ?? 0;
   const sinceMain = (time: number | null): number | null => (time === null || time === Infinity ? null : time - origin);
-  const faults = faultLog(marks).map(({ begin, begunAt, active, endedAt, proof, healed }) => {
+  const leaders = marks.flatMap(({ index, mark }) => (mark.mark === 'leader' ? [{ index, node: mark.node }] : []));
+  const faults = faultLog(marks).map(({ begin, requested, begunAt, active, endedAt, proof, healed }) => {
     const { mark: _mark, ...planned } = begin;
     const times = { begunAt: begunAt - origin, endAt: sinceMain(active.to), endedAt: sinceMain(endedAt) };
-    return { ...planned, ...times, proof, healed };
+    const primary = findMarkedPrimary(begin.targets) ?? leaders.findLast(({ index }) => index < requested)?.node;
+    return { ...planned, primary, ...times, proof, healed };
   });
   return `${JSON.stringify({ schema: 1, timesFrom: 'main-phase', faults }, null, 2)}\n`;
 }
 
+/** Returns the node that the description of a fault marks as the primary. */
+const findMarkedPrimary = (targets: string): NodeId | undefined =>
+  /(\S+) \(primary\)/.exec(targets)?.[1] as NodeId | undefined;
+
 /**
- * Reads a schedule file. If the run has a liveness phase (`hasLiveness`), the liveness faults in the file are skipped,
- * because that phase injects its own. Otherwise they become ordinary faults.
+ * Reads the file of `--schedule`. If the run has a liveness phase (`hasLiveness`), the liveness faults in the file are
+ * skipped, because that phase injects its own. Otherwise they become ordinary faults.
  * @throws UsageError with the file and the problem.
  */
 export function readSchedule(file: string, hasLiveness: boolean): PlannedSchedule {
+  const content = parseFile(file);
+  if (content.faults.length === 0) throw notSchedule(file, 'faults', 'expected at least one fault');
+  const schedule = toSchedule(file, content, hasLiveness);
+  const problem = findProblem(schedule.faults);
+  if (problem !== null) throw new UsageError(`${file} ${problem}`);
+  return schedule;
+}
+
+/** Like `readSchedule`, for the file that a run has saved. That file may have no faults. */
+export const readSavedSchedule = (file: string, hasLiveness: boolean): PlannedSchedule =>
+  toSchedule(file, parseFile(file), hasLiveness);
+
+type ScheduleFile = v.InferOutput<typeof schema>;
+
+function parseFile(file: string): ScheduleFile {
   let content: unknown;
   try {
     content = JSON.parse(decode(readFileSync(file)));
@@ -85,22 +106,34 @@ export function readSchedule(file: string, hasLiveness: boolean): PlannedSchedul
     throw new UsageError(`Cannot read the schedule ${file}: ${messageOf(error)}. Example: ${example}`);
   }
   const parsed = v.safeParse(schema, content);
-  if (!parsed.success) {
-    const [issue] = parsed.issues;
-    const location = v.getDotPath(issue) ?? 'top level';
-    throw new UsageError(`${file} is not a schedule: ${location}: ${issue.message}. Example: ${example}`);
-  }
-  const faults = parsed.output.faults
+  if (parsed.success) return parsed.output;
+  const [issue] = parsed.issues;
+  throw notSchedule(file, v.getDotPath(issue) ?? 'top level', issue.message);
+}
+
+const notSchedule = (file: string, location: string, problem: string): UsageError =>
+  new UsageError(`${file} is not a schedule: ${location}: ${problem}. Example: ${example}`);
+
+function toSchedule(file: string, content: ScheduleFile, hasLiveness: boolean): PlannedSchedule {
+  const faults = content.faults
     .filter(({ nemesis }) => !hasLiveness || nemesis !== 'liveness')
     .map((one): ScriptedFault => {
       const nodes = one.nodes ?? nodesIn(one.fault);
       const nemesis = one.nemesis === undefined || one.nemesis === 'liveness' ? one.fault.kind : one.nemesis;
-      const { variant, targets = nodes.join(' ') } = one;
-      return { nemesis, variant, targets, nodes, fault: one.fault, at: one.begunAt, until: one.endAt ?? openEnd };
+      // Older files name the leader only in `targets`.
+      const { variant, targets = nodes.join(' '), primary = findMarkedPrimary(targets) } = one;
+      const times = { at: one.begunAt, until: one.endAt ?? openEnd };
+      return {
+        nemesis,
+        variant,
+        targets,
+        nodes,
+        ...(primary === undefined ? {} : { primary }),
+        fault: one.fault,
+        ...times,
+      };
     });
-  const problem = findProblem(faults);
-  if (problem !== null) throw new UsageError(`${file} ${problem}`);
-  return { file, ...(parsed.output.timesFrom === undefined ? {} : { timesFrom: parsed.output.timesFrom }), faults };
+  return { file, ...(content.timesFrom === undefined ? {} : { timesFrom: content.timesFrom }), faults };
 }
 
 /** Decodes UTF-8, or UTF-16 with a byte order mark as written by PowerShell. The decoder strips the mark. */
@@ -109,11 +142,10 @@ const decode = (bytes: Uint8Array): string =>
 
 /** Detects mistakes that would leave the faults without effect. The returned message follows the file name. */
 function findProblem(faults: readonly ScriptedFault[]): string | null {
-  if (faults.length === 0) return 'contains only faults of a liveness phase. Remove --liveness to inject them.';
   const reversed = faults.find(({ at, until }) => until < at);
   if (reversed !== undefined)
     return `has a ${reversed.fault.kind} that ends before it starts. endAt is a time like begunAt, not a duration.`;
-  if (faults.every(({ until }) => until < milliseconds(1)))
+  if (faults.length > 0 && faults.every(({ until }) => until < milliseconds(1)))
     return `ends within the first millisecond. Give times in nanoseconds. Example: ${example}`;
   return null;
 }

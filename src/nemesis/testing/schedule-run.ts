@@ -24,7 +24,8 @@ export interface Environment {
   readonly result?: Result<string>;
 }
 
-interface Run extends Environment, Pick<SchedulePlan, 'shortFaults' | 'script' | 'assumes' | 'stopsRemoved'> {
+interface Run
+  extends Environment, Pick<SchedulePlan, 'shortFaults' | 'script' | 'matchesRoles' | 'assumes' | 'stopsRemoved'> {
   readonly nemeses: readonly Nemesis[];
   readonly seed?: number;
   readonly stopAt: Duration;

@@ -1,0 +1,127 @@
+/** Runs the trials of `harness shrink` on real nodes within a time limit, in a temporary folder. */
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { formatDuration } from '../../../reports/index.ts';
+import { messageOf } from '../../core/errors.ts';
+import { pluralize } from '../../core/format.ts';
+import { MachineError } from '../../core/machine-error.ts';
+import { inSeconds } from '../../core/time.ts';
+import type { FinishedRun } from '../../harness/run.ts';
+import type { RunReport } from '../../report/run-report.ts';
+import { type FaultSchedule, withSchedule } from '../../shrink/fault-schedule.ts';
+import { judgeTrial } from '../../shrink/real-trial.ts';
+import type { Purpose, Trial } from '../../shrink/schedule-search.ts';
+import type { ChosenEnvironment } from '../execution/environments.ts';
+import { rerun, scheduleFile } from './real-runs.ts';
+import type { FailedRun } from './saved-run.ts';
+
+export interface TrialSettings {
+  readonly original: FailedRun;
+  readonly chosen: ChosenEnvironment;
+  /** In seconds. */
+  readonly timeLimit: number;
+  readonly note: (text: string) => void;
+  readonly signal: AbortSignal;
+}
+
+export class Trials implements Disposable {
+  readonly #settings: TrialSettings;
+  /** Inside the results folder, so that nodes write to the same disk as usual, and a run can be moved there. */
+  readonly #folder: string;
+  readonly #deadline: number;
+  /** Aborted by an interruption or at the deadline. */
+  readonly #signal: AbortSignal;
+  /** The seconds that the last run took in addition to its main phase. */
+  #overhead: number;
+  /** The folder of the smallest failing run so far. */
+  #kept: string | null = null;
+  #hasFailed = false;
+  #count = 0;
+
+  constructor(settings: TrialSettings) {
+    const { original, timeLimit, signal } = settings;
+    this.#settings = settings;
+    this.#folder = join(original.store, `.shrink-${process.pid}`);
+    this.#deadline = performance.now() + timeLimit * 1000;
+    this.#signal = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(timeLimit * 1000))]);
+    this.#overhead = estimateOverhead(original.report);
+    // A second Ctrl-C exits without unwinding the stack.
+    process.once('exit', this.#removeAll);
+  }
+
+  /** The number of runs that were completed. */
+  get count(): number {
+    return this.#count;
+  }
+
+  /** The folder of a run is kept only until a smaller run fails. */
+  async run(schedule: FaultSchedule, purpose: Purpose): Promise<Trial<FinishedRun>> {
+    const { original, note } = this.#settings;
+    const [start, mainPhase] = [performance.now(), inSeconds(schedule.timeLimit)];
+    const isTooLong = start + (mainPhase + this.#overhead) * 1000 > this.#deadline;
+    const finished = isTooLong || this.#hasFailed || this.#signal.aborted ? null : await this.#execute(schedule);
+    if (finished === null || this.#signal.aborted) return { kind: 'skipped' };
+    this.#count++;
+    this.#overhead = Math.max(0, (performance.now() - start) / 1000 - mainPhase);
+    const trial = judgeTrial(finished, original.failure);
+    const left = formatDuration(Math.max(0, Math.round(this.#deadline - performance.now())) * 1e6);
+    note(`Run ${this.#count}, ${describePurpose(schedule, purpose)}: ${describeTrial(trial, finished)} (${left} left)`);
+    const path = finished.folder?.path ?? null;
+    const isSmallest = trial.kind === 'recurred' && purpose.kind !== 'repeat';
+    remove(isSmallest ? this.#kept : path);
+    if (isSmallest) this.#kept = path;
+    return trial;
+  }
+
+  [Symbol.dispose](): void {
+    process.off('exit', this.#removeAll);
+    this.#removeAll();
+  }
+
+  readonly #removeAll = (): void => remove(this.#folder);
+
+  /** Returns null if the run was aborted, or if it could not be completed but there is a result to save. */
+  async #execute(schedule: FaultSchedule): Promise<FinishedRun | null> {
+    const { original: saved, chosen, note } = this.#settings;
+    // Without --stop-early, every trial injects all of its faults.
+    const plan = { ...withSchedule(saved.plan, schedule, scheduleFile(saved)), stopsEarly: undefined };
+    try {
+      const finished = await rerun({ saved, chosen, plan, resultsFolder: this.#folder }, this.#signal);
+      if (finished.saveError !== null) throw new MachineError(finished.saveError);
+      for (const warning of finished.warnings) note(`Warning: ${warning}`);
+      return finished;
+    } catch (error) {
+      if (this.#signal.aborted) return null;
+      if (this.#kept === null) throw error;
+      note(`Shrinking stops, because a run could not be completed: ${messageOf(error)}`);
+      this.#hasFailed = true;
+      return null;
+    }
+  }
+}
+
+/** Returns the seconds that a run took in addition to its time limit: setup, recovery, final reads and checking. */
+export const estimateOverhead = ({ durations, plan }: RunReport): number =>
+  durations.setup + Math.max(0, durations.run - plan.timeLimit) + durations.check;
+
+function remove(path: string | null): void {
+  try {
+    if (path !== null) rmSync(path, { recursive: true, force: true });
+  } catch {
+    // A leftover folder must not cost the result.
+  }
+}
+
+function describePurpose({ faults, timeLimit }: FaultSchedule, purpose: Purpose): string {
+  const size = `${pluralize(faults.length, 'fault')} in ${formatDuration(timeLimit)}`;
+  if (purpose.kind !== 'remove') return purpose.kind === 'repeat' ? `${size} again` : size;
+  const [only, ...others] = purpose.faults;
+  const isSingle = only !== undefined && others.length === 0;
+  return `without ${isSingle ? `${only.nemesis} ${only.targets}` : pluralize(purpose.faults.length, 'fault')}`;
+}
+
+function describeTrial({ kind }: Trial<FinishedRun>, { report: { outcome } }: FinishedRun): string {
+  if (kind === 'recurred') return 'the failure recurred';
+  if (kind === 'passed') return 'no failure';
+  return `not counted. ${outcome.exitCode === 1 ? outcome.headline : (outcome.reasons[0] ?? outcome.headline)}`;
+}
