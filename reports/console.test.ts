@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { consoleReport, summaryText } from './console.ts';
 import { getIncidents } from './incidents.ts';
 import { fixtures } from './testing/fixtures.ts';
-import { diverged } from './testing/incident-runs.ts';
+import { diverged, shrunkViolation, withIncident } from './testing/incident-runs.ts';
 import { hostile } from './testing/hostile.ts';
 import {
   faultFree,
@@ -42,8 +42,30 @@ test('prints a violation, from the verdict to the repeat command', () => {
   `);
 });
 
+test('only a shrunk run has a cause, and its needed faults are not listed as "during"', () => {
+  const [found, shrunk] = [violated(), shrunkViolation()].map(({ run }) =>
+    summaryText(run, plain)
+      .split('\n')
+      .filter((line) => /^ +(at|cause) /.test(line))
+      .map((line) => line.trim()),
+  );
+  expect(found).toEqual(['at 18.94 s on n1, during partition n1 (primary) n2 | n3 n4 n5']);
+  expect(shrunk).toEqual([
+    'at 18.94 s on n1',
+    'cause       The failure needs a partition that cuts n1 and n2 off from n3, n4 and n5.',
+  ]);
+});
+
+test('diverged replicas are shown even if another incident comes first', () => {
+  const { run } = withIncident(diverged(), { sentence: 'Replicas diverged on key k5.' });
+  const incidents = [...violated().run.incidents!, ...run.incidents!];
+  expect(summaryText({ ...run, incidents }, plain)).toContain(
+    '\n  replicas    the nodes agree on 9 of 10 keys\n              Replicas diverged on key k5.\n',
+  );
+});
+
 test('lost writes are counted', () => {
-  expect(summaryText(diverged().run, plain)).toContain('\n  replicas    1 acknowledged write lost\n');
+  expect(summaryText(diverged().run, plain)).toContain(' at least 1 acknowledged write lost\n');
   expect(summaryText(violated().run, plain)).not.toContain('replicas');
 });
 

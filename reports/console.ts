@@ -9,7 +9,7 @@ import type { ReportFiles, Reporter } from '../src/report/reporter.ts';
 import type { Incident } from '../src/report/incident.ts';
 import { coverageLabel, modelNoun } from '../src/report/labels.ts';
 import type { ModelReport, RunReport } from '../src/report/run-report.ts';
-import { getIncidentFaults, getIncidents } from './incidents.ts';
+import { endedBefore, findDivergence, getIncidentFaults, getIncidents, incidentTime, isNeeded } from './incidents.ts';
 import { notableModels } from './notable-models.ts';
 import { shrinkageLines } from './shrinkage.ts';
 import { type Verdict, getReasons, getVerdict } from './verdict.ts';
@@ -54,6 +54,8 @@ export function summaryText(run: RunReport, { folder, colour }: Pick<ReportFiles
     ['faults', faultLines(run, paint)],
     ['coverage', coverageLines(run, paint)],
     [run.outcome.exitCode === 1 ? 'incident' : 'example', incidentLines(run)],
+    ['cause', optionalLine(getIncidents(run)[0]?.cause)],
+    ['hint', hintLines(run)],
     ['report', folder === null ? [] : [`${sanitize(folder)}/index.html`]],
     ['repeat', [paint('strong', printable(run.command))]],
   ];
@@ -149,10 +151,18 @@ function stalenessLines({ staleness }: RunReport): readonly string[] {
   ];
 }
 
-/** Returns no lines unless some writes were lost. */
-function replicaLines({ convergence }: RunReport): readonly string[] {
-  if (convergence === undefined || convergence.lost === 0) return [];
-  return [`${pluralize(convergence.lost, 'acknowledged write')} lost`];
+const optionalLine = (text: string | undefined): readonly string[] => (text === undefined ? [] : [sanitize(text, 600)]);
+
+/** Returns no lines unless the replicas ended with wrong values or some writes were lost. */
+function replicaLines(run: RunReport): readonly string[] {
+  const { convergence } = run;
+  if (convergence === undefined) return [];
+  const { valid, agreed, keys, lost } = convergence;
+  return [
+    ...(valid === false ? [`the nodes agree on ${formatCount(agreed)} of ${pluralize(keys, 'key')}`] : []),
+    ...optionalLine(findDivergence(run, getIncidents(run)[0])?.sentence),
+    ...(lost === 0 ? [] : [`at least ${pluralize(lost, 'acknowledged write')} lost`]),
+  ];
 }
 
 function operationLines({ plan, counts, functions, durations, leaderChanges }: RunReport): readonly string[] {
@@ -218,28 +228,42 @@ function coverageLines(run: RunReport, paint: Paint): readonly string[] {
 function incidentLines(run: RunReport): readonly string[] {
   const [first, ...others] = getIncidents(run);
   if (first === undefined) return [];
-  const { sentence, keyCount, models, likelyCause } = first;
+  const { sentence, keyCount, models, count } = first;
   const weakest = run.models.find(({ model, valid }) => model === models[0] && valid === false)?.impliedBy;
   return [
     sanitize(sentence),
     locateIncident(first, run),
-    ...(likelyCause === undefined ? [] : [`likely cause: ${sanitize(likelyCause)}`]),
+    ...(count === undefined ? [] : [`the same error occurred ${pluralize(count, 'time')}`]),
     ...(weakest === undefined ? [] : [`this also violates a weaker model: ${sanitize(modelNoun(weakest))}`]),
     ...(keyCount > 1 ? [`also affects ${pluralize(keyCount - 1, 'other key')}`] : []),
     ...(others.length > 0 ? [`and ${pluralize(others.length, 'more incident')}, see index.html`] : []),
   ];
 }
 
-/** Returns a line such as `at 18.94 s on n1, during partition n1 | n2 n3, 494 ms after kill n2`. */
+function hintLines(run: RunReport): readonly string[] {
+  const hint = getIncidents(run)[0]?.likelyCause;
+  return hint === undefined ? [] : [sanitize(hint), "(from the store's definition; this run did not verify it)"];
+}
+
+/**
+ * Returns a line such as `at 18.94 s on n1, during partition n1 | n2 n3; kill n2 ended 494 ms earlier`. Needed faults
+ * are left to the line that states the cause.
+ */
 function locateIncident(incident: Incident, run: RunReport): string {
   const { nodes, window } = incident;
+  const at = incidentTime(incident);
+  const when = at < window.to ? `stalled since ${formatTime(at)}` : `at ${formatTime(at)}`;
   const where = nodes.length === 0 ? '' : ` on ${nodes.slice(0, 9).join(' ')}`;
-  const when = getIncidentFaults(incident, run).map((fault) => {
-    const { endedAt } = fault;
-    const since = endedAt === null || endedAt > window.to ? 'during' : `${formatDuration(window.to - endedAt)} after`;
-    return `${since} ${faultName(fault)}`;
-  });
+  const faults = getIncidentFaults(incident, run)
+    .filter((fault) => !isNeeded(incident, fault))
+    .map((fault) => {
+      const gap = endedBefore(incident, fault);
+      return gap === null
+        ? `, during ${faultName(fault)}`
+        : `; ${faultName(fault)} ended ${formatDuration(gap)} earlier`;
+    });
   // Overlapping faults may have the same name.
-  const distinct = [...new Set(when)].slice(0, 2);
-  return sanitize([`at ${formatTime(window.to)}${where}`, ...distinct].join(', '));
+  const distinct = [...new Set(faults)].slice(0, 2);
+  const isEnded = (text: string): number => Number(text.startsWith(';'));
+  return sanitize([when, where, ...distinct.toSorted((one, other) => isEnded(one) - isEnded(other))].join(''));
 }

@@ -8,9 +8,27 @@ import type { FaultReport, FindingReport, ModelReport, RunReport } from '../src/
 
 export const getIncidents = (run: RunReport): readonly Incident[] => run.incidents ?? deriveIncidents(run);
 
-/** Returns the faults of an incident, most likely cause first. */
+/** Returns the faults of an incident, starting with the faults that it needs. */
 export const getIncidentFaults = ({ faults }: Incident, run: Pick<RunReport, 'faults'>): readonly FaultReport[] =>
   faults.flatMap(({ id }) => run.faults.find((fault) => fault.id === id) ?? []);
+
+/** Whether shrinking showed that the failure needs this fault. No other fault may be called a cause. */
+export const isNeeded = ({ faults }: Incident, { id }: FaultReport): boolean =>
+  faults.some((fault) => fault.id === id && fault.needed === true);
+
+/** Returns the time of an incident. For a stall this is its start, not the deadline at which it was detected. */
+export const incidentTime = ({ evidence, onset, window }: Incident): number =>
+  evidence.kind === 'progress' ? (onset ?? window.to) : window.to;
+
+/** Returns how many nanoseconds before the onset of an incident a fault ended, or null if it was still active. */
+export function endedBefore({ onset, window }: Incident, { endedAt }: FaultReport): number | null {
+  const at = onset ?? window.to;
+  return endedAt === null || endedAt >= at ? null : at - endedAt;
+}
+
+/** Returns the incident of replicas that ended with wrong values, unless it is the `shown` incident. */
+export const findDivergence = (run: RunReport, shown: Incident | undefined): Incident | undefined =>
+  run.incidents?.find((incident) => incident.evidence.kind === 'replicas' && incident !== shown);
 
 function deriveIncidents({ models, findings, faults, durations }: RunReport): readonly Incident[] {
   const ofModels = models.flatMap((model) => deriveFromModel(model, faults, durations.run * 1e9));

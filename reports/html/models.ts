@@ -108,10 +108,11 @@ function numbers({ staleness, convergence }: RunReport): readonly Numbers[] {
   }
   if (convergence !== undefined) {
     const { agreed, keys, nodes, after, lost } = convergence;
-    const when = after === null ? '' : ` Replicas converged within ${formatDuration(after)} of healing.`;
+    const losses = lost === 0 ? '' : `At least ${pluralize(lost, 'acknowledged write')} lost. `;
+    const when = after === null ? '' : `Replicas converged within ${formatDuration(after)} of healing.`;
     all.push([
       `Convergence: ${formatCount(agreed)} of ${pluralize(keys, 'key')} identical on all ${pluralize(nodes, 'node')}`,
-      `${pluralize(lost, 'acknowledged write')} lost.${when}`,
+      `${losses}${when}`.trim(),
     ]);
   }
   return all;

@@ -1,6 +1,7 @@
 /** The top of the page: the verdict, the claimed models, and the command that reproduces the run. */
+import type { Incident } from '../../src/report/incident.ts';
 import type { ModelReport, RunReport } from '../../src/report/run-report.ts';
-import { getIncidents } from '../incidents.ts';
+import { findDivergence, getIncidents } from '../incidents.ts';
 import { type Judged, type Verdict, getReasons, getVerdict } from '../verdict.ts';
 import { modelTitle, claimStatus } from '../wording.ts';
 import { runContext, incidentContext } from './incidents/context.ts';
@@ -38,13 +39,22 @@ export function verdictSection(run: RunReport): Markup {
     <span class="pill ${verdictTone(run)}">${mark(verdictTone(run))}${verdictLabel(run)}</span>
     <h1 id="headline">${run.outcome.headline}</h1>
     <p class="lede">${incident?.sentence ?? sentences(reasons)}</p>
-    ${incident === undefined ? runContext(run) : incidentContext(incident, run)}
+    ${incident?.cause !== undefined && html`<p class="lede needs" data-cause>${incident.cause}</p>`}
+    ${divergenceNote(run, incident)} ${incident === undefined ? runContext(run) : incidentContext(incident, run)}
     <div class="command card" role="group" aria-label="Command to reproduce this run">
       <span>Reproduce this run</span><code>${wrapFlags(run.command)}</code
       ><button class="button noprint" type="button" data-copy>Copy</button>
     </div>
     ${claimList(run)} ${incident !== undefined && html`<p class="sub">${sentences(reasons)}</p>`}
   </section>`;
+}
+
+/** Reports replicas that ended with wrong values, even if no claim forbids that. */
+function divergenceNote(run: RunReport, shown: Incident | undefined): Content {
+  const divergence = findDivergence(run, shown);
+  if (divergence === undefined) return null;
+  const status = divergence.promised ? '' : ' No enforced claim requires the replicas to agree.';
+  return html`<p class="lede" data-divergence>${divergence.sentence}${status}</p>`;
 }
 
 /** Wraps each flag in a span, because browsers would otherwise break the line after its dashes. */

@@ -21,20 +21,21 @@ export const formatHeading = ({ title, brief }: Pick<Named, 'title' | 'brief'>):
   `${firstLine(title, 120)}: ${firstLine(brief, 120)}`;
 
 /**
- * Returns the row's sentence with a note such as `(first of 13 failures; 7 of 20 seeds run)`, or an empty string if it
- * has none.
+ * Returns the row's sentence with a note such as `(first of 13 failures; 7 of 20 seeds run)`, followed by the cause if it
+ * is known. Returns an empty string if the row has no sentence.
  */
 export function formatSentence({
   sentence,
+  cause,
   failures,
   seeds,
-}: Pick<RunSummary, 'sentence' | 'failures' | 'seeds'>): string {
+}: Pick<RunSummary, 'sentence' | 'cause' | 'failures' | 'seeds'>): string {
   if (sentence === null) return '';
   const noun = seeds.failed > 1 ? 'failed seeds' : 'failures';
   const notes = [...(failures > 1 ? [`first of ${formatCount(failures)} ${noun}`] : []), ...seedsRun(seeds)];
   // A plan that could not run has no report, so show the whole error. The advice is usually at its end.
   const text = seeds.count === 0 ? firstLine(joinLines(sentence), 4_000) : firstLine(sentence);
-  return `${text}${notes.length === 0 ? '' : ` (${notes.join('; ')})`}`;
+  return `${text}${notes.length === 0 ? '' : ` (${notes.join('; ')})`}${cause === undefined ? '' : ` ${firstLine(cause, 600)}`}`;
 }
 
 const joinLines = (text: string): string =>

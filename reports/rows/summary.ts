@@ -4,7 +4,7 @@ import type { Evidence, Incident, RoleChange } from '../../src/report/incident.t
 import { modelNoun } from '../../src/report/labels.ts';
 import type { RunOutcome, RunPlanSummary, RunReport } from '../../src/report/run-report.ts';
 import type { RunSummary } from '../../src/report/run-summary.ts';
-import { getIncidents, getIncidentFaults } from '../incidents.ts';
+import { endedBefore, getIncidents, getIncidentFaults, incidentTime, isNeeded } from '../incidents.ts';
 import { getReasons, getVerdict } from '../verdict.ts';
 import { formatDuration, faultName, formatTime } from '../wording.ts';
 
@@ -33,6 +33,7 @@ export function summarizeRun(run: RunReport, folder: string | null = run.name): 
     exitCode: rowExitCode(outcome, plan.bug),
     brief: first === undefined ? labelOutcome(run) : labelIncident(first),
     sentence: first?.sentence ?? describeOutcome(run),
+    ...(first?.cause === undefined ? {} : { cause: first.cause }),
     failures: first === undefined ? 0 : incidents.reduce((sum, { keyCount }) => sum + Math.max(1, keyCount), 0),
     during: first === undefined ? null : describeCircumstances(first, run),
     folder,
@@ -117,18 +118,17 @@ function labelOutcome(run: RunReport): string {
 
 /**
  * Describes the faults and leaders at the time of an incident, such as `partition n3 | n1 n2; n1 is the leader (since
- * 6.50 s), n3 still acts as leader`. Returns null if there were none.
+ * 6.50 s), n3 still acts as leader`. Returns null if there were none. Needed faults are left to `cause`.
  */
 function describeCircumstances(incident: Incident, run: Pick<RunReport, 'faults' | 'roles'>): string | null {
-  const { to } = incident.window;
   const faults = getIncidentFaults(incident, run)
+    .filter((fault) => !isNeeded(incident, fault))
     .slice(0, 2)
     .map((fault) => {
-      const { endedAt } = fault;
-      const isActive = endedAt === null || endedAt > to;
-      return isActive ? faultName(fault) : `${faultName(fault)}, ended ${formatDuration(to - endedAt)} earlier`;
+      const gap = endedBefore(incident, fault);
+      return gap === null ? faultName(fault) : `${faultName(fault)}, ended ${formatDuration(gap)} earlier`;
     });
-  const leaders = describeLeaders(to, run.roles ?? []);
+  const leaders = describeLeaders(incidentTime(incident), run.roles ?? []);
   const parts = [...faults, ...(leaders === '' ? [] : [leaders])];
   return parts.length === 0 ? null : parts.join('; ');
 }

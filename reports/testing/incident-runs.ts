@@ -6,7 +6,7 @@ import type { Incident } from '../../src/report/incident.ts';
 import type { RunOutcome, RunReport } from '../../src/report/run-report.ts';
 import { kill, partition } from './faults.ts';
 import { logLines, roleChanges } from './incidents.ts';
-import { type Fixture, valid } from './runs.ts';
+import { type Fixture, valid, violated } from './runs.ts';
 import { type WrittenHistory, writtenHistory } from './written-history.ts';
 
 type Overrides = Partial<Omit<RunReport, 'plan' | 'outcome'>> & {
@@ -220,7 +220,7 @@ export function crashed(): Fixture {
   return failedRun(
     {
       system: 'raft',
-      outcome: { kind: 'finding', headline: 'Raft failed with 1 finding (crash).' },
+      outcome: { kind: 'finding', headline: 'Raft crashed.' },
       incidents: [incident],
       findings: [{ kind: 'crash', node: 'n5', at: 38.502e9, text }],
       roles: roleChanges(
@@ -281,7 +281,7 @@ export function stuck(): Fixture {
   return failedRun(
     {
       system: 'craq',
-      outcome: { kind: 'finding', headline: 'Craq failed with 1 finding (liveness).' },
+      outcome: { kind: 'finding', headline: 'Craq stalled.' },
       incidents: [incident],
       findings: [{ kind: 'liveness', node: '', at: 69.5e9, text }],
       roles: roleChanges(
@@ -299,4 +299,19 @@ export function stuck(): Fixture {
     },
     writtenHistory(calls),
   );
+}
+
+/** Returns the fixture with only its first incident, changed as given. */
+export function withIncident({ run, history }: Fixture, change: Partial<Incident>): Fixture {
+  const incidents = (run.incidents ?? []).slice(0, 1).map((incident) => ({ ...incident, ...change }));
+  return { run: { ...run, incidents }, history };
+}
+
+/** Returns the `violated` run as if shrinking had shown that it needs its partition. */
+export function shrunkViolation(): Fixture {
+  const fixture = violated();
+  return withIncident(fixture, {
+    cause: 'The failure needs a partition that cuts n1 and n2 off from n3, n4 and n5.',
+    faults: (fixture.run.incidents?.[0]?.faults ?? []).map((fault) => ({ ...fault, needed: true })),
+  });
 }

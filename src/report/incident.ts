@@ -7,6 +7,18 @@ import type { Counterexample, Operation, Value } from 'knossos-ts';
 export interface Incident {
   /** One sentence that states which process saw what, on which node, and during which faults. */
   readonly sentence: string;
+  /**
+   * The usual name of the failure, such as `stale read`, `write skew (G2-item)`, `crash` or `stalled`. Missing if the
+   * evidence proves no specific anomaly, and in older reports.
+   */
+  readonly anomaly?: string;
+  /**
+   * States which faults and disturbances the failure needs: `The failure needs a kill of n2.` Set only for the first
+   * incident of a shrunk run.
+   */
+  readonly cause?: string;
+  /** How often the same crash occurred. The other fields describe the first occurrence. Missing if it occurred once. */
+  readonly count?: number;
   /** A known property of the system that would explain the failure. This is only a hint; the run does not prove it. */
   readonly likelyCause?: string;
   /** The violated consistency models, claimed models first. Empty for crashes and lack of progress. */
@@ -18,6 +30,11 @@ export interface Incident {
    * during which it was replaced.
    */
   readonly window: Interval;
+  /**
+   * The earliest time at which the state may have been wrong, in nanoseconds: the invocation of the offending
+   * operation, the start of a stall, the last write to a diverged key, or the time of a crash. Missing in older reports.
+   */
+  readonly onset?: number;
   /** The idle intervals of the window, which drawings skip. */
   readonly quiet: readonly Interval[];
   /** Up to 20 affected keys, starting with the first key that failed. */
@@ -30,15 +47,25 @@ export interface Incident {
    * node.
    */
   readonly deposed?: Deposed;
-  /** The faults that were active in the window or had just ended. The ids refer to `RunReport.faults`. */
-  readonly faults: readonly { readonly id: number; readonly state: 'active' | 'ended' }[];
+  /**
+   * The faults that the failure needs, followed by the faults that started before the `onset` and were active in the
+   * window or had just ended. Only a `needed` fault may be called a cause. The ids refer to `RunReport.faults`.
+   */
+  readonly faults: readonly { readonly id: number; readonly state: 'active' | 'ended'; readonly needed?: true }[];
   /**
    * Up to 200 node log lines in the window, sorted by time. Lines about the incident's keys and rare lines are preferred.
    * For this purpose the window is extended to at least 100 ms, and in a shrunk run to the start.
    */
   readonly log: readonly LogLine[];
   readonly logLeftOut: number;
+  /** The log excerpts for the other keys that have a stored counterexample. Missing if there are none. */
+  readonly keyLogs?: readonly KeyLog[];
   readonly evidence: Evidence;
+}
+
+/** The node log lines that lead up to the violation on one key. */
+export interface KeyLog extends Pick<Incident, 'window' | 'log' | 'logLeftOut'> {
+  readonly key: Value;
 }
 
 export interface Deposed {

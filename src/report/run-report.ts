@@ -2,7 +2,7 @@
  * The data contract between a run and its reporters, and the content of results.json. Reporters receive only this and
  * the history. `schema` is incremented when the meaning of a field changes.
  */
-import type { Counterexample, Edge, Operation, TransactionEdge } from 'knossos-ts';
+import type { Anomaly, Counterexample, Edge, Operation, TransactionEdge } from 'knossos-ts';
 import type { Incident, RoleChange } from './incident.ts';
 import type { MessageTrace } from './message-trace.ts';
 import type { Shrinkage } from './shrinkage.ts';
@@ -119,6 +119,8 @@ export interface ModelReport {
 /** Operations that contradict the model. */
 export interface Refutation {
   readonly sentence: string;
+  /** The checker's name for a transaction anomaly. Missing for other models, and in older reports. */
+  readonly anomaly?: Anomaly;
   /** Sorted by invocation. */
   readonly operations: readonly Operation[];
   /** The edges of the cycle, in order. Empty if the violation is not explained by a cycle. */
@@ -179,7 +181,10 @@ export interface ConvergenceReport {
    * converged.
    */
   readonly after: number | null;
-  /** The number of acknowledged writes that disappeared without being overwritten. */
+  /**
+   * The number of acknowledged writes that are missing from the final values although nothing overwrote them. This is a
+   * lower bound: a write that was lost before its key was written again is not counted.
+   */
   readonly lost: number;
 }
 

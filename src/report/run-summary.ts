@@ -42,6 +42,8 @@ export interface RunSummary {
    * The sentence of the first incident, or else the first reason for the outcome. Null if there is nothing to report.
    */
   readonly sentence: string | null;
+  /** The faults and disturbances that the failure needs, as a sentence. Set only for a shrunk run. */
+  readonly cause?: string | undefined;
   /** The number of failures. `sentence` describes the first. */
   readonly failures: number;
   /**

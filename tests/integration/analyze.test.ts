@@ -32,7 +32,7 @@ describe('analyze', () => {
     expect(good.out).toContain('✓ Raft passed: the history is linearizable.');
     expect(good.code).toBe(0);
     const bad = await project.inProcess('analyze', 'bad/latest');
-    expect(bad.out).toContain('✗ Raft with the bug stale-read violated linearizability.');
+    expect(bad.out).toContain('✗ Raft with the bug stale-read violated linearizability: stale read.');
     expect(bad.code).toBe(1);
   });
 

@@ -18,8 +18,8 @@ it('prints the verdict once, then the cause and a replay command that reproduces
   expect(mask(out)).toMatchInlineSnapshot(`
     "Exploring raft in simulation: 60 seeds, starting at 1.
 
-    ✗ Seed N: Raft with the bug stale-read violated linearizability.
-      cause       CAUSE
+    ✗ Seed N: Raft with the bug stale-read violated linearizability: stale read.
+      incident    CAUSE
       replay      harness replay store/raft-register-partition/TIME
       report      store/raft-register-partition/TIME/index.html
 

@@ -38,7 +38,7 @@ it('finds stale local reads, even if the client throws outside of a call and lea
     'client: ({ url }) => (setInterval(() => {}, 1000), setTimeout(() => { throw new Error("stray"); }, 500), {',
   ]);
   const { code, out } = await project.harness(...run);
-  expect([code, out]).toEqual([1, expect.stringContaining('✗ Mystore violated linearizability.')]);
+  expect([code, out]).toEqual([1, expect.stringContaining('✗ Mystore violated linearizability')]);
 });
 
 it('a matrix reports the same command as harness test, without default options', async () => {

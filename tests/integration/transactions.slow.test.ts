@@ -33,7 +33,7 @@ it('a partially applied transaction is found, and analyze reports the same incid
   const again = await project.inProcess('analyze', '--store', 'bad');
   const parseIncident = (out: string): string => /^ +incident +(.*)/mu.exec(out)?.[1] ?? 'nothing';
 
-  expect(run.out).toContain('✗ Two-phase-commit with the bug vote-not-logged violated strict serializability.');
+  expect(run.out).toContain('✗ Two-phase-commit with the bug vote-not-logged violated strict serializability: ');
   expect(parseIncident(run.out)).toContain('transaction #');
   expect(parseIncident(again.out)).toBe(parseIncident(run.out));
   expect([run.code, again.code]).toEqual([1, 1]);

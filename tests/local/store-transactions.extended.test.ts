@@ -80,7 +80,7 @@ test('a store that supports only transactions is tested with them, and passes', 
 
 test('a store that claims serializability but provides snapshot isolation fails', async () => {
   const { code, out } = await run('--set', 'isolation=snapshot');
-  expect(out).toContain('✗ Lists violated serializability.');
+  expect(out).toContain('✗ Lists violated serializability: ');
   expect(out).toMatch(/serializable +violated \(claimed\): G2-item anomaly in \d+ operations/);
   expect(code).toBe(1);
 });

@@ -14,7 +14,10 @@ export class IncidentView {
       view: new CaseView(page, element, tooltip),
     }));
     const select = root.querySelector('[data-choose]');
-    select?.addEventListener('change', () => this.#show(select.value));
+    select?.addEventListener('change', () => {
+      this.#show(select.value);
+      this.#scrollToFailure();
+    });
     // A browser that restores the selection of an earlier visit fires no change event.
     if (select !== null) this.#show(select.value);
     root.addEventListener('toggle', () => this.draw());
@@ -24,7 +27,11 @@ export class IncidentView {
   draw(): void {
     if (this.#root.open === false) return;
     for (const { view } of this.#cases) view.draw();
-    const log = this.#root.querySelector('.scroll');
+    this.#scrollToFailure();
+  }
+
+  #scrollToFailure(): void {
+    const log = this.#root.querySelector('[data-case]:not([hidden]) .scroll');
     const failure = log?.querySelector('[data-failure]');
     if (log === null || failure === null || failure === undefined) return;
     const below = failure.getBoundingClientRect().bottom - log.getBoundingClientRect().bottom;

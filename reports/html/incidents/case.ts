@@ -1,16 +1,17 @@
 /**
- * Renders one case of an incident: the drawing, the ordering constraints, and the counterexample. An incident has one
- * case per key.
+ * Renders one case of an incident: the drawing, the ordering constraints, the counterexample and the node logs. An
+ * incident has one case per key.
  */
 import type { HistoryEvent } from 'knossos-ts';
 import { formatCount } from '../../../src/core/format.ts';
-import type { Evidence, Incident, OperationEvidence } from '../../../src/report/incident.ts';
+import type { Evidence, Incident, OperationEvidence, Reason } from '../../../src/report/incident.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
 import { formatOperation, formatExactTime } from '../../wording.ts';
 import { functionClass } from '../marks.ts';
 import { type Content, type Markup, dataElement, html } from '../markup.ts';
 import { orderCards, counterexampleDetails } from './counterexample.ts';
-import { drawnOperations, operationLabeler, numberReasons } from './operation-lanes.ts';
+import { nodeLog } from './log.ts';
+import { drawnOperations, operationLabeler, nameDependency, numberReasons } from './operation-lanes.ts';
 import { buildScene } from './build-scene.ts';
 
 const maxReasons = 24;
@@ -20,6 +21,7 @@ export function renderCase(
   run: RunReport,
   history: readonly HistoryEvent[],
   hidden: boolean,
+  maxLogLines: number,
 ): Markup {
   const { evidence } = incident;
   const { scene, notes } = buildScene(incident, run, history);
@@ -31,7 +33,7 @@ export function renderCase(
       ${notes.length > 0 && html`<figcaption>${notes.map((note) => html`<span>${note} </span>`)}</figcaption>`}
     </figure>
     ${explanation(evidence)} ${evidence.kind === 'key' && counterexampleDetails(evidence.counterexample, cards)}
-    ${dataElement('data-scene', { scene, steps })}
+    ${nodeLog(incident, run, maxLogLines)} ${dataElement('data-scene', { scene, steps })}
   </div>`;
 }
 
@@ -68,19 +70,34 @@ function reasons(evidence: OperationEvidence & { readonly kind: 'key' | 'cycle' 
   const names = new Map(evidence.operations.map((operation) => [operation.id, label(operation)]));
   const labelById = (id: number | 'initial'): string =>
     (id === 'initial' ? undefined : names.get(id)) ?? 'the initial value';
+  const heading = (reason: Reason): Markup =>
+    html`<span class="dependency">${nameDependency(reason, evidence.reasons)}</span>
+      <b>${labelById(reason.before)}, then ${labelById(reason.after)}:</b> `;
   return html`<ol class="reasons">
-    ${all.slice(0, maxReasons).map(
-      ({ before, after, why }) =>
-        html`<li tabindex="0" data-before="${before}" data-after="${after}">
-          <span
-            >${evidence.kind === 'cycle' && html`<b>${labelById(before)}, then ${labelById(after)}:</b> `}<span
-              >${why}</span
-            ></span
-          >
-        </li>`,
-    )}
-    ${all.length > maxReasons && html`<li>and ${formatCount(all.length - maxReasons)} more</li>`}
-  </ol>`;
+      ${all.slice(0, maxReasons).map(
+        (reason) =>
+          html`<li tabindex="0" data-before="${reason.before}" data-after="${reason.after}">
+            <span>${evidence.kind === 'cycle' && heading(reason)}<span>${reason.why}</span></span>
+          </li>`,
+      )}
+      ${all.length > maxReasons && html`<li>and ${formatCount(all.length - maxReasons)} more</li>`}
+    </ol>
+    ${evidence.kind === 'cycle' && dependencyLegend(evidence.reasons)}`;
+}
+
+const meanings: ReadonlyMap<string, string> = new Map([
+  ['ww', 'the second overwrote what the first wrote'],
+  ['wr', 'the second read what the first wrote'],
+  ['rw', 'the second overwrote what the first read'],
+  ['real time', 'the first returned before the second was invoked'],
+  ['process', 'one process ran both in this order'],
+]);
+
+/** Explains the kinds of edges that occur in a cycle. */
+function dependencyLegend(edges: readonly Reason[]): Markup {
+  const used = new Set(edges.map((edge) => nameDependency(edge, [edge])));
+  const entries = [...meanings].filter(([name]) => used.has(name));
+  return html`<p class="dependencies">${entries.map(([name, meaning]) => html`<b>${name}</b>: ${meaning}. `)}</p>`;
 }
 
 /** Lists the contents of the transactions in a cycle, which are too long for the drawing. */

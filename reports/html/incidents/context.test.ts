@@ -3,7 +3,7 @@ import type { Incident } from '../../../src/report/incident.ts';
 import { reportsLostRecords, describeLastChange } from './context.ts';
 
 const incident = (log: Incident['log']): Incident =>
-  ({ window: { from: 0, to: 9e9 }, nodes: ['n3'], log }) as unknown as Incident;
+  ({ window: { from: 0, to: 9e9 }, nodes: ['n3'], log, evidence: { kind: 'key' } }) as unknown as Incident;
 
 it('prefers records lost by the offending node to role changes', () => {
   const log = [

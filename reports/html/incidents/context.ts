@@ -1,9 +1,9 @@
-/** Summarizes the context of an incident: the nodes involved, the faults at the time, and the likely cause. */
+/** Summarizes the context of an incident: the nodes involved, the faults at the time, and the store's hint. */
 import { printable } from 'knossos-ts';
 import { pluralize } from '../../../src/core/format.ts';
-import type { Incident, LogLine, RoleChange } from '../../../src/report/incident.ts';
+import type { Evidence, Incident, LogLine, RoleChange } from '../../../src/report/incident.ts';
 import type { FaultReport, RunReport } from '../../../src/report/run-report.ts';
-import { getIncidentFaults } from '../../incidents.ts';
+import { endedBefore, getIncidentFaults, incidentTime, isNeeded } from '../../incidents.ts';
 import { formatOperation, clip, formatDuration, formatTime, tally, faultName } from '../../wording.ts';
 import { faultClass } from '../marks.ts';
 import { type Content, type Markup, html } from '../markup.ts';
@@ -11,27 +11,52 @@ import { type Content, type Markup, html } from '../markup.ts';
 const limits = { faults: 3, nodes: 9 } as const;
 
 export function incidentContext(incident: Incident, run: RunReport): Markup {
-  const { window, nodes } = incident;
+  const { nodes } = incident;
   const change = describeLastChange(incident, run.roles ?? []);
   const other = describePrevious(incident);
   const faults = getIncidentFaults(incident, run);
   const others = faults.length - limits.faults;
   return contextList(
     html`<dt>${nodesTitle(incident)}</dt>
-      <dd>
-        ${formatNodes(nodes.length > 0 ? nodes : run.plan.nodes)}<small
-          >${incident.deposed === undefined ? 'at' : 'detected at'} ${formatTime(window.to)}</small
-        >
-      </dd>
+      <dd>${formatNodes(nodes.length > 0 ? nodes : run.plan.nodes)}<small>${formatIncidentTime(incident)}</small></dd>
       ${other !== null && html`<dd class="more"><small>${other}</small></dd>`}
       ${change !== null && html`<dd class="more" data-context="change"><small>${change}</small></dd>`}`,
-    html`<dt>${faults.length > 1 ? 'Faults' : 'Fault'}</dt>
-      ${faults.length === 0 && html`<dd>none<small>No fault was active or recently healed.</small></dd>`}
-      ${faults.slice(0, limits.faults).map((fault) => html`<dd>${faultLabel(fault)}<small>${formatFaultTime(fault, window.to)}</small></dd>`)}
+    html`<dt>${faultsTitle(incident, faults)}</dt>
+      ${faults.length === 0 && html`<dd>none<small>${describeNoFaults(incident, run)}</small></dd>`}
+      ${faults.slice(0, limits.faults).map((fault) => html`<dd>${faultLabel(fault)}<small>${formatFaultTime(fault, incident)}</small></dd>`)}
       ${others > 0 && html`<dd class="more"><small>and ${pluralize(others, 'more fault')}</small></dd>`}`,
     incident.likelyCause,
   );
 }
+
+function formatIncidentTime(incident: Incident): string {
+  const { window, deposed, count } = incident;
+  const [at, end] = [incidentTime(incident), formatTime(window.to)];
+  if (at < window.to) return `stalled since ${formatTime(at)}, detected at ${end}`;
+  if (count !== undefined) return `${pluralize(count, 'time')}, first at ${end}`;
+  return `${deposed === undefined ? 'at' : 'detected at'} ${end}`;
+}
+
+/** Returns the heading for the faults. Unless the failure needs them, it states only when they happened. */
+function faultsTitle(incident: Incident, faults: readonly FaultReport[]): string {
+  const noun = faults.length === 1 ? 'fault' : 'faults';
+  if (faults.length === 0) return 'Faults';
+  if (faults.every((fault) => isNeeded(incident, fault))) return `Needed ${noun}`;
+  return faults.some((fault) => endedBefore(incident, fault) === null) ? 'During' : `Earlier ${noun}`;
+}
+
+function describeNoFaults({ evidence }: Incident, { faults }: RunReport): string {
+  if (faults.length === 0) return 'No fault was injected.';
+  return `No fault was active or recently healed when ${onsets[evidence.kind]}.`;
+}
+
+const onsets: { readonly [kind in Evidence['kind']]: string } = {
+  key: 'the operation was invoked',
+  cycle: 'the operation was invoked',
+  replicas: 'the key was last written',
+  crash: 'the failure occurred',
+  progress: 'the stall started',
+};
 
 /** Returns the heading for the nodes. The node that returned an impossible result did not necessarily cause it. */
 function nodesTitle({ nodes, evidence, deposed }: Incident): string {
@@ -72,15 +97,15 @@ export function runContext({ plan, faults }: RunReport): Markup {
   );
 }
 
-const contextList = (nodes: Markup, fault: Markup, cause?: string): Markup =>
+const contextList = (nodes: Markup, fault: Markup, hint?: string): Markup =>
   html`<dl class="context">
     <div data-context="nodes">${nodes}</div>
     <div data-context="fault">${fault}</div>
     ${
-      cause !== undefined &&
-      html`<div class="cause" data-context="cause">
-        <dt>Likely cause, based on the known behavior of this store</dt>
-        <dd>${clip(printable(cause), 600)}</dd>
+      hint !== undefined &&
+      html`<div class="hint" data-context="hint">
+        <dt>Hint from the store's definition, not verified by this run</dt>
+        <dd>${clip(printable(hint), 600)}</dd>
       </div>`
     }
   </dl>`;
@@ -94,21 +119,23 @@ function formatNodes(nodes: readonly string[]): Content {
 const faultLabel = (fault: FaultReport): Markup =>
   html`<span class="swatch ${faultClass(fault.kind)}" aria-hidden="true"></span> ${clip(faultName(fault), 180)}`;
 
-function formatFaultTime({ begunAt, endedAt }: FaultReport, at: number): string {
-  if (endedAt === null) return `since ${formatTime(begunAt)}, not healed`;
-  const from = `${formatTime(begunAt)} to ${formatTime(endedAt)}`;
-  return endedAt <= at
-    ? `${from}, ended ${formatDuration(at - endedAt)} earlier`
-    : `${from}, started ${formatDuration(at - begunAt)} earlier`;
+function formatFaultTime(fault: FaultReport, incident: Incident): string {
+  const { begunAt, endedAt } = fault;
+  const period =
+    endedAt === null ? `since ${formatTime(begunAt)}, not healed` : `${formatTime(begunAt)} to ${formatTime(endedAt)}`;
+  if (isNeeded(incident, fault)) return incident.faults.every(({ needed }) => needed) ? period : `${period}, needed`;
+  const gap = endedBefore(incident, fault);
+  return gap === null ? period : `${period}, ended ${formatDuration(gap)} earlier`;
 }
 
 /**
- * Describes the last change in the cluster before the end of an incident, which is often its cause: lost records, a new
- * leader, or a restarted node. If nothing changed and no cause is known, it falls back to the last log line of an
+ * Describes the last change in the cluster before an incident: lost records, a new leader, or a restarted node. If
+ * nothing changed and the store has no hint, it falls back to the last log line of an
  * offending node.
  */
 export function describeLastChange(incident: Incident, roles: readonly RoleChange[]): string | null {
-  const { window, nodes, log, deposed, likelyCause } = incident;
+  const { window, nodes, log, deposed, likelyCause, onset = window.to } = incident;
+  const time = incidentTime(incident);
   if (deposed !== undefined) {
     const [node, successor] = [deposed.node, deposed.successor].map((name) => clip(printable(name), 40));
     return `${node} still served as leader after ${successor} had taken over at ${formatTime(deposed.since)}`;
@@ -119,13 +146,16 @@ export function describeLastChange(incident: Incident, roles: readonly RoleChang
   // was down before.
   const isChange = ({ node, role }: RoleChange, index: number): boolean =>
     role !== 'up' || roles.slice(0, index).findLast((change) => change.node === node)?.role === '';
-  const inWindow = roles.filter((one, index) => one.at >= window.from && one.at < window.to && isChange(one, index));
+  // After the onset, only a new leader counts. Other changes may stem from later faults.
+  const isInTime = ({ at, leads }: RoleChange): boolean => at >= window.from && at < time && (leads || at <= onset);
+  const inWindow = roles.filter((one, index) => isInTime(one) && isChange(one, index));
   const change =
     inWindow.findLast(({ leads }) => leads) ?? inWindow.findLast(({ node }) => nodes.includes(node)) ?? inWindow.at(-1);
   if (change !== undefined)
     return `${clip(printable(change.node), 40)}: ${formatRole(change)}, since ${formatTime(change.at)}`;
   if (likelyCause !== undefined) return null;
-  const line = log.findLast(({ node, at }) => at <= window.to && nodes.includes(node)) ?? log.at(-1);
+  const earlier = log.filter(({ at }) => at <= onset);
+  const line = earlier.findLast(({ node }) => nodes.includes(node)) ?? earlier.at(-1);
   return line === undefined ? null : formatLogLine(line);
 }
 

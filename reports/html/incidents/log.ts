@@ -89,8 +89,8 @@ const failureRow = (incident: Incident): Row => ({
   </tr>`,
 });
 
-function describeFailure({ evidence, nodes }: Incident): string {
-  if (evidence.kind === 'crash') return `${nodes.join(', ')} crashed`;
+function describeFailure({ evidence, nodes, anomaly }: Incident): string {
+  if (evidence.kind === 'crash') return nodes[0] === undefined ? (anomaly ?? 'crash') : `${nodes[0]} crashed`;
   if (evidence.kind === 'progress') return 'still no progress';
   if (evidence.kind === 'replicas') return `${nodes.join(', ')} diverged from the other replicas`;
   const operation = evidence.operations.find(({ id }) => id === evidence.impossible);

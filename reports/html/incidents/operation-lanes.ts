@@ -14,7 +14,9 @@ const maxWithOtherKeys = 8;
 const maxFollowers = 4;
 const followerFraction = 0.5;
 
-export type DrawnEvidence = Pick<OperationEvidence, 'operations' | 'impossible' | 'alsoImpossible' | 'reasons'>;
+export type DrawnEvidence = Pick<OperationEvidence, 'operations' | 'impossible' | 'alsoImpossible' | 'reasons'> & {
+  readonly kind?: 'key' | 'cycle';
+};
 
 /**
  * Returns the operations to draw, in invocation order. Impossible operations that follow soon afterwards are included
@@ -127,8 +129,26 @@ export function buildArrows(evidence: DrawnEvidence): readonly Arrow[] {
   return numberReasons(evidence.reasons).flatMap((reason): readonly Arrow[] => {
     const { number, before, after, rule, why } = reason;
     if (typeof before !== 'number' || typeof after !== 'number' || !byId.has(before) || !byId.has(after)) return [];
-    return [{ number, before, after, rule, gap: formatGap(reason, byId), why }];
+    const dependency = evidence.kind === 'cycle' ? nameDependency(reason, evidence.reasons) : '';
+    return [{ number, before, after, rule, dependency, gap: formatGap(reason, byId), why }];
   });
+}
+
+/** The usual names of the edges in a dependency graph (Adya 1999), by the rules of all checkers. */
+const dependencies: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    ww: ['ww', 'initial', 'seen-before-source', 'list-order'],
+    wr: ['wr', 'reads-from', 'in-list'],
+    rw: ['rw', 'read-before-overwrite', 'not-in-list'],
+    'real time': ['realtime', 'real-time'],
+    process: ['process', 'session'],
+  }).flatMap(([name, rules]) => rules.map((rule) => [rule, name] as const)),
+);
+
+/** Names the edges among `reasons` that connect the same two operations as `edge`: `rw`, or `wr, process`. */
+export function nameDependency(edge: Reason, reasons: readonly Reason[]): string {
+  const parallel = reasons.filter(({ before, after }) => before === edge.before && after === edge.after);
+  return [...new Set(parallel.flatMap(({ rule }) => dependencies.get(rule) ?? []))].join(', ');
 }
 
 function formatGap({ before, after, rule }: Reason, byId: ReadonlyMap<number | 'initial', Operation>): string {

@@ -62,6 +62,8 @@ export interface Arrow {
   readonly before: number;
   readonly after: number;
   readonly rule: string;
+  /** The kind of a cycle's edge, such as `rw` or `real time`. Empty if the constraints do not form a cycle. */
+  readonly dependency: string;
   /** The time between the two operations for a real-time constraint; otherwise empty. */
   readonly gap: string;
   readonly why: string;

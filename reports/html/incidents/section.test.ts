@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { crashed, diverged, stuck, transactions } from '../../testing/incident-runs.ts';
+import type { Incident } from '../../../src/report/incident.ts';
+import { crashed, diverged, shrunkViolation, stuck, transactions, withIncident } from '../../testing/incident-runs.ts';
 import { type Fixture, older, weakerClaim, violated } from '../../testing/runs.ts';
 import { type StrictElement, byClass, elements, parseStrictly, textOf } from '../../testing/strict-html.ts';
 import { page } from '../page.ts';
@@ -19,7 +20,7 @@ describe('an incident', () => {
         "Strict serializability violation on n2 at 38.50 s (3 keys)",
         "Eventual consistency violation on n1, n2 at 61.20 s (key k5)",
         "Crash on n5 at 38.50 s",
-        "No progress on 5 nodes at 69.50 s",
+        "Stalled on 5 nodes at 69.50 s",
       ]
     `);
   });
@@ -45,7 +46,7 @@ describe('an incident', () => {
   test('spells out the transactions of a cycle', () => {
     expect(texts(section(transactions()), 'li').slice(2, 5)).toMatchInlineSnapshot(`
       [
-        "txn #2, then txn #0: #2 read the bob that #0 replaced",
+        "rw txn #2, then txn #0: #2 read the bob that #0 replaced",
         "txn #0 if alice is 12, alice := 70, bob := 130 process 3 at n1, 33.0904 s",
         "txn #2 if carol is 9, carol := 60, read bob = 100 process 6 at n2, 38.4523 s",
       ]
@@ -114,9 +115,51 @@ test('anomalies that the claim allows are not called violations, and an older re
   expect(textOf(section(violated()))).not.toContain('harness analyze');
 });
 
-test('the summary shows the likely cause as escaped text', () => {
+test("the summary labels the store's likely cause as a hint, and escapes it", () => {
   const { run, history } = violated();
   const incidents = run.incidents!.map((incident) => ({ ...incident, likelyCause: 'A <b>lease</b> ran out.' }));
-  const [cause] = byClass(parseStrictly(page({ ...run, incidents }, history)), 'div', 'cause');
-  expect(texts(cause!, 'dd')).toEqual(['A <b>lease</b> ran out.']);
+  const [hint] = byClass(parseStrictly(page({ ...run, incidents }, history)), 'div', 'hint');
+  expect([...texts(hint!, 'dt'), ...texts(hint!, 'dd')]).toEqual([
+    "Hint from the store's definition, not verified by this run",
+    'A <b>lease</b> ran out.',
+  ]);
+});
+
+test('the title names the anomaly, the start of a stall and the repeats of a crash', () => {
+  const title = (fixture: Fixture, change: Partial<Incident>) => texts(section(withIncident(fixture, change)), 'h3')[0];
+  expect([
+    title(violated(), { anomaly: 'stale read' }),
+    title(stuck(), { anomaly: 'stalled', onset: 33e9 }),
+    title(crashed(), { anomaly: 'crash', count: 12 }),
+  ]).toEqual([
+    'Stale read on n1 at 18.94 s (20 keys)',
+    'Stalled on 5 nodes since 33.00 s',
+    'Crash on n5 at 38.50 s (12 times)',
+  ]);
+});
+
+test('the first screen calls a fault needed only if shrinking showed that', () => {
+  const firstScreen = ({ run, history }: Fixture) => {
+    const [verdict] = byClass(parseStrictly(page(run, history)), 'section', 'verdict');
+    return [...byClass(verdict!, 'p', 'needs').map(textOf), texts(verdict!, 'dt')[1]];
+  };
+  expect(firstScreen(violated())).toEqual(['During']);
+  expect(firstScreen(shrunkViolation())).toEqual([shrunkViolation().run.incidents![0]!.cause, 'Needed fault']);
+});
+
+test('the first screen shows diverged replicas that no claim forbids', () => {
+  const { run, history } = withIncident(diverged(), { promised: false, sentence: 'Replicas diverged on key k5.' });
+  expect(byClass(parseStrictly(page(run, history)), 'p', 'lede').map(textOf)).toContain(
+    'Replicas diverged on key k5. No enforced claim requires the replicas to agree.',
+  );
+});
+
+test('each key of an incident has its own log', () => {
+  const { run } = violated();
+  const [first, other] = run.models.flatMap(({ counterexamples }) => counterexamples.map(({ key }) => key));
+  const log = [{ at: 38e9, node: 'n4', text: 'about the other key' }];
+  const keyLogs = [{ key: other!, window: { from: 37e9, to: 39e9 }, log, logLeftOut: 0 }];
+  const root = section(withIncident(violated(), { keys: [first!, other!], keyLogs }));
+  const cases = elements(root).filter(({ attributes }) => attributes.has('data-case'));
+  expect(cases.map((one) => texts(one, 'td').includes('about the other key'))).toEqual([false, true]);
 });

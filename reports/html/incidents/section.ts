@@ -6,13 +6,12 @@ import { capitalize, pluralize } from '../../../src/core/format.ts';
 import { type Incident, keyEvidence } from '../../../src/report/incident.ts';
 import { modelNoun } from '../../../src/report/labels.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
-import { getIncidents } from '../../incidents.ts';
+import { getIncidents, incidentTime } from '../../incidents.ts';
 import { clip, formatTime, formatValue, formatKey } from '../../wording.ts';
 import { fold } from '../fold.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 import { renderCase } from './case.ts';
 import { incidentContext } from './context.ts';
-import { nodeLog } from './log.ts';
 
 const sectionLimits = { incidents: 12, cases: 10, log: 200, logOfOthers: 40 } as const;
 
@@ -53,14 +52,24 @@ export function incidentsSection(run: RunReport, history: readonly HistoryEvent[
   </section>`;
 }
 
-/** Formats a title such as `Linearizability violation on n1 at 18.94 s (5 keys)`. */
-function formatTitle({ window, nodes, keys, keyCount, models, evidence }: Incident): string {
+/** Formats a title such as `Stale read on n1 at 18.94 s (5 keys)`. */
+function formatTitle(incident: Incident): string {
+  const { window, nodes, keys, keyCount, models, evidence, anomaly, count } = incident;
   const [key] = keys;
   const where = nodes.length > 3 ? `${nodes.length} nodes` : nodes.map((node) => clip(node, 40)).join(', ');
   const what = keyCount > 1 ? pluralize(keyCount, 'key') : key === undefined ? '' : `key ${formatKey(key, 40)}`;
-  const kinds = { crash: 'Crash', progress: 'No progress', replicas: 'Divergence', key: 'Violation', cycle: 'Cycle' };
+  const kinds = {
+    crash: 'Crash',
+    progress: 'Stalled',
+    replicas: 'Diverged replicas',
+    key: 'Violation',
+    cycle: 'Cycle',
+  };
   const kind = models[0] === undefined ? kinds[evidence.kind] : `${capitalize(modelNoun(models[0]))} violation`;
-  return `${kind}${where && ` on ${where}`} at ${formatTime(window.to)}${what && ` (${what})`}`;
+  const at = incidentTime(incident);
+  const when = `${at < window.to ? 'since' : 'at'} ${formatTime(at)}`;
+  const extent = count === undefined ? what : pluralize(count, 'time');
+  return `${anomaly === undefined ? kind : capitalize(anomaly)}${where && ` on ${where}`} ${when}${extent && ` (${extent})`}`;
 }
 
 function body(incident: Incident, run: RunReport, history: readonly HistoryEvent[], lines: number): Markup {
@@ -69,12 +78,12 @@ function body(incident: Incident, run: RunReport, history: readonly HistoryEvent
       <h3>${formatTitle(incident)}</h3>
       ${cases.length > 1 && keySelector(cases, incident.keyCount)}
     </div>
-    ${cases.map((one, index) => renderCase(one, run, history, index > 0))} ${nodeLog(incident, run, lines)}`;
+    ${cases.map((one, index) => renderCase(one, run, history, index > 0, lines))}`;
 }
 
 const valueId = (value: Value): string => formatValue(value, 10_000);
 
-/** Returns a copy of the incident for each other key that has a counterexample. */
+/** Returns a copy of the incident for each other key that has a counterexample, with the log of that key. */
 function otherKeys(incident: Incident, { models }: RunReport): readonly Incident[] {
   const { evidence, keys } = incident;
   if (evidence.kind !== 'key') return [];
@@ -85,7 +94,14 @@ function otherKeys(incident: Incident, { models }: RunReport): readonly Incident
     .flatMap(({ counterexamples }) => counterexamples)
     .filter(({ key }) => own.has(valueId(key)))
     .slice(0, sectionLimits.cases - 1)
-    .map((counterexample) => ({ ...incident, evidence: keyEvidence(counterexample) }));
+    .map((counterexample) => {
+      const {
+        window = incident.window,
+        log = [],
+        logLeftOut = 0,
+      } = incident.keyLogs?.find(({ key }) => valueId(key) === valueId(counterexample.key)) ?? {};
+      return { ...incident, window, log, logLeftOut, evidence: keyEvidence(counterexample) };
+    });
 }
 
 function keySelector(cases: readonly Incident[], keyCount: number): Markup {

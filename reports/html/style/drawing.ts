@@ -169,11 +169,11 @@ export const drawingStyle: string = css`
   .drawing .arrow .tip {
     fill: var(--ink);
   }
-  .drawing .arrow circle {
+  .drawing .arrow rect {
     fill: var(--card);
     stroke: var(--ink);
   }
-  .drawing .arrow:is(:hover, :focus, .highlighted) :is(.line, circle) {
+  .drawing .arrow:is(:hover, :focus, .highlighted) :is(.line, rect) {
     stroke: var(--focus);
     stroke-width: 2.25;
   }

@@ -74,6 +74,18 @@ export const incidentsStyle: string = css`
     line-height: 15px;
     text-align: center;
   }
+  .dependency {
+    padding: 1px 5px;
+    border-radius: 4px;
+    background: var(--sunk);
+    font: 600 12px var(--mono);
+    white-space: nowrap;
+  }
+  .dependencies {
+    padding: 0 28px 16px;
+    font-size: 12.5px;
+    color: var(--ink-2);
+  }
   .reasons li.highlighted,
   .transactions li.highlighted {
     background: var(--sunk);
@@ -253,6 +265,7 @@ export const incidentsStyle: string = css`
     .incident-head,
     details.other > summary,
     .reasons,
+    .dependencies,
     .transactions,
     .failure,
     figcaption,

@@ -30,6 +30,10 @@ export const verdictStyle: string = css`
     max-width: 76ch;
     text-wrap: pretty;
   }
+  .lede.needs {
+    font-weight: 600;
+    color: var(--ink);
+  }
 
   .context {
     margin-top: 20px;
@@ -41,7 +45,7 @@ export const verdictStyle: string = css`
     min-width: 0;
     max-width: 76ch;
   }
-  .context > .cause {
+  .context > .hint {
     flex-basis: 100%;
   }
   .verdict > .sub {

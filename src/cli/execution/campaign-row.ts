@@ -50,7 +50,14 @@ export function campaignRow({
   // After a failure, the remaining seeds cannot change the verdict.
   const rest = exitCode === 1 ? null : left;
   const unrun = left === null ? {} : rest === null ? { wanted: totals.count + left.count } : { left: left.count };
-  const { brief, sentence, failures, during } = describeVerdict({ identity, report, kept, exitCode, rest, totals });
+  const { brief, sentence, cause, failures, during } = describeVerdict({
+    identity,
+    report,
+    kept,
+    exitCode,
+    rest,
+    totals,
+  });
   return {
     ...identity,
     ...(kept?.version === undefined ? {} : { version: kept.version }),
@@ -61,6 +68,7 @@ export function campaignRow({
     exitCode,
     brief,
     sentence,
+    ...(cause === undefined ? {} : { cause }),
     failures: failed > 1 ? failed : (failures ?? failed),
     during,
     repeat: rest?.repeat ?? identity.repeat,
@@ -78,7 +86,7 @@ type VerdictInput = Pick<CampaignRowInput, 'identity' | 'report' | 'kept' | 'tot
 
 function describeVerdict({ identity: { bug }, report: { outcome }, kept, exitCode, rest, totals }: VerdictInput) {
   const brief = outcomeLabels[outcome.kind];
-  const none = { failures: undefined, during: null };
+  const none = { cause: undefined, failures: undefined, during: null };
   if (rest !== null) {
     const wanted = totals.count + rest.count;
     const sentence = `Only ${formatCount(totals.count)} of ${pluralize(wanted, 'seed')} were run.${rest.why === '' ? '' : ` ${rest.why}`}`;

@@ -56,7 +56,7 @@ describe('the output of explore', () => {
     expect(output([passed, violated], { requested: 1000 })).toMatchInlineSnapshot(`
       "
       ✗ Seed 2: Raft violated linearizability.
-        cause       Process 0 read a stale value from n1.
+        incident    Process 0 read a stale value from n1.
         replay      harness replay store/raft/run
         report      store/raft/run/index.html
 
@@ -68,12 +68,12 @@ describe('the output of explore', () => {
     expect(output([passed, violated, crashed])).toMatchInlineSnapshot(`
       "
       ✗ Seed 2: Raft violated linearizability.
-        cause       Process 0 read a stale value from n1.
+        incident    Process 0 read a stale value from n1.
         replay      harness replay store/raft/run
         report      store/raft/run/index.html
 
       ✗ Seed 3: Raft crashed.
-        cause       n2 crashed:
+        incident    n2 crashed:
                       log gap
         repeat      harness explore --system raft --seed 3 --seeds 1
 
@@ -101,13 +101,13 @@ describe('the output of explore', () => {
       .toMatchInlineSnapshot(`
       "
       ✗ Seed 2: Raft violated linearizability.
-        cause       Process 0 read a stale value from n1.
+        incident    Process 0 read a stale value from n1.
         replay      harness replay store/raft/run
         report      store/raft/run/index.html
         repeat      harness test --system raft --rate 180 --env sim --seed 2
 
       ✗ Seed 3: Raft crashed.
-        cause       n2 crashed:
+        incident    n2 crashed:
                       log gap
         repeat      harness test --system raft --rate 180 --env sim --seed 3
 

@@ -102,7 +102,7 @@ function formatFailure(
   const violation = kind === 'violated' && saved?.cause != null ? [printable(saved.cause)] : [];
   const causes = [...new Set([...violation, ...reasons])].slice(0, verbose ? maxReasons : 2);
   return [
-    ...(causes.length === 0 ? [] : [field('cause', causes.join('\n'))]),
+    ...(causes.length === 0 ? [] : [field('incident', causes.join('\n'))]),
     ...(saved === undefined
       ? []
       : [field('replay', `${program} replay ${quote(saved.path)}`), field('report', `${saved.path}/index.html`)]),

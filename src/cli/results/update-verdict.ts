@@ -37,7 +37,7 @@ export function applyVerdict(row: RunSummary, rechecked: RunSummary): RunSummary
   if (failedBefore + failsNow === 0 && rechecked.exitCode <= row.exitCode) return row;
   const failing = failed - failedBefore + failsNow;
   const seeds = { ...row.seeds, failed: failing };
-  const { kind, exitCode, brief, sentence, during, holds } = rechecked;
+  const { kind, exitCode, brief, sentence, cause, during, holds } = rechecked;
   if (failsNow === 1 || failing === 0)
     return {
       ...row,
@@ -46,11 +46,20 @@ export function applyVerdict(row: RunSummary, rechecked: RunSummary): RunSummary
       exitCode,
       brief,
       sentence,
+      cause,
       during,
       holds,
       failures: Math.max(failing, rechecked.failures),
     };
   // Other seeds failed, but only their number is known.
   const rest = `${failing} of ${count} seeds failed. The saved run did not fail when it was rechecked.`;
-  return { ...row, seeds, brief: outcomeLabels[row.kind], sentence: rest, during: null, failures: failing };
+  return {
+    ...row,
+    seeds,
+    brief: outcomeLabels[row.kind],
+    sentence: rest,
+    cause: undefined,
+    during: null,
+    failures: failing,
+  };
 }

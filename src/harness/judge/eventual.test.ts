@@ -57,7 +57,7 @@ test('is violated if one node has a different value, and the message names that 
   const { outcome, models } = await reportOf({
     peek: (node) => ({ ok: true, value: node === 'n3' ? 1 : 2 }),
   });
-  expect(outcome).toMatchObject({ exitCode: 1, headline: 'Ledger violated eventual consistency.' });
+  expect(outcome).toMatchObject({ exitCode: 1, headline: 'Ledger violated eventual consistency: diverged replicas.' });
   expect(models.find(({ model }) => model === 'eventual')?.refutation?.sentence).toBe(
     'Replicas diverged on key k: n1 ended with 2 and n3 with 1.',
   );

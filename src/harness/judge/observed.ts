@@ -15,7 +15,8 @@ export const writtenBy = (operation: OperationData): readonly KeyedValue[] =>
 /** Whether the operation attempts to write. */
 export const isWrite = (operation: Operation): boolean => attemptedWrites(operation).length > 0;
 
-function attemptedWrites({ f, key, input }: OperationData): readonly KeyedValue[] {
+/** Returns the values that the operation tries to write, whatever its outcome. */
+export function attemptedWrites({ f, key, input }: OperationData): readonly KeyedValue[] {
   switch (f) {
     case 'write':
     case 'insert':
@@ -53,6 +54,10 @@ export const operationKeys = (operation: Operation): readonly Value[] =>
   operation.f === 'txn'
     ? [...new Set([...writtenBy(operation), ...seenBy(operation)].map(({ key }) => key))]
     : [operation.key];
+
+/** Returns a string that is equal for equal values, for use as a map key. */
+export const valueId = (value: Value): string =>
+  JSON.stringify(value, (_, part: unknown) => (typeof part === 'bigint' ? `${part}n` : part));
 
 const successFields: ReadonlyMap<string, string> = new Map([
   ['cas', 'swapped'],

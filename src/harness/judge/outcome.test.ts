@@ -68,9 +68,26 @@ describe('the outcome', () => {
     expect(judge(evidence({ findings: [finding] }))).toEqual({
       kind: 'finding',
       exitCode: 1,
-      headline: 'Raft failed with 1 finding (crash).',
+      headline: 'Raft crashed.',
       reasons: ['crash on n1: boom'],
     });
+  });
+
+  it('counts the repeats of a crash instead of listing them', () => {
+    const crash = (node: string, text: string) => ({ ...finding, node, text });
+    const repeats = [
+      crash('n1', 'entry 4 is missing'),
+      crash('n2', 'entry 9 is missing'),
+      crash('n1', 'entry 7 is missing'),
+    ];
+    expect(judge(evidence({ findings: repeats }))).toMatchObject({
+      headline: 'Raft crashed 3 times with the same error.',
+      reasons: ['crash on n1, n2 (3 times): entry 4 is missing'],
+    });
+    const stall = { ...finding, kind: 'liveness', node: '' };
+    expect(judge(evidence({ findings: [...repeats, finding, stall, stall] })).headline).toBe(
+      'Raft crashed 4 times with 2 different errors and stalled.',
+    );
   });
 
   it('is unknown when a checker could not finish', () => {

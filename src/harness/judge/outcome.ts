@@ -2,9 +2,10 @@
  * Combines all results of a run into its outcome. The order of precedence is: violated, finding, unknown, inconclusive,
  * valid.
  */
-import { pluralize } from '../../core/format.ts';
+import { formatCount, pluralize } from '../../core/format.ts';
 import { modelNoun } from '../../report/labels.ts';
 import type { CoverageItem, FindingReport, ModelReport, RunOutcome } from '../../report/run-report.ts';
+import { type Repeats, failedNodes, firstLine, groupFindings } from './findings.ts';
 
 export interface OutcomeInput {
   /** The system's name, including any planted bug: `Raft with the bug stale-read`. */
@@ -12,6 +13,8 @@ export interface OutcomeInput {
   /** The planted bug that the run is expected to find. */
   readonly bug?: string | null;
   readonly models: readonly ModelReport[];
+  /** The name of the anomaly that violates the claims, such as `stale read`. */
+  readonly anomaly?: string | undefined;
   readonly findings: readonly FindingReport[];
   readonly coverage: readonly CoverageItem[];
   readonly notes: readonly string[];
@@ -25,6 +28,7 @@ export function judge({
   subject,
   bug = null,
   models,
+  anomaly,
   findings,
   coverage,
   notes,
@@ -35,16 +39,14 @@ export function judge({
   const violated = judged.filter(({ valid }) => valid === false);
   const undecided = judged.filter(({ valid }) => valid === 'unknown');
   const unmet = coverage.filter(({ met }) => !met).map(({ text }) => text);
-  const findingTexts = findings.map(
-    ({ kind, node, text }) => `${kind}${node === '' ? '' : ` on ${node}`}: ${text.split('\n', 1)[0]}`,
-  );
+  const groups = groupFindings(findings);
+  const findingTexts = groups.map(describeRepeats);
   if (violated.length > 0) {
-    const headline = `${subject} violated ${listModels(violated)}.`;
+    const headline = `${subject} violated ${listModels(violated)}${anomaly === undefined ? '' : `: ${anomaly}`}.`;
     return { kind: 'violated', exitCode: 1, headline, reasons: [...findingTexts, ...unmet, ...notes] };
   }
   if (findings.length > 0) {
-    const kinds = [...new Set(findings.map(({ kind }) => kind))].join(', ');
-    const headline = `${subject} failed with ${pluralize(findings.length, 'finding')} (${kinds}).`;
+    const headline = `${subject} ${summarizeFindings(groups)}.`;
     return { kind: 'finding', exitCode: 1, headline, reasons: [...findingTexts, ...unmet, ...notes] };
   }
   if (undecided.some(({ model }) => decidable.includes(model))) {
@@ -66,6 +68,37 @@ export function judge({
   const passed = `${subject} passed: the history ${describePass(judged)}.`;
   if (bug === null) return { kind: 'valid', exitCode: 0, headline: passed, reasons: notes };
   return { kind: 'valid', exitCode: 0, headline: `The planted bug ${bug} was not found.`, reasons: [passed, ...notes] };
+}
+
+/** Returns a reason such as `crash on n1, n2 (12 times): an entry is missing`. */
+function describeRepeats(repeats: Repeats): string {
+  const [{ kind, text }] = repeats;
+  const nodes = failedNodes(repeats).join(', ');
+  const times = repeats.length === 1 ? '' : ` (${pluralize(repeats.length, 'time')})`;
+  return `${kind}${nodes === '' ? '' : ` on ${nodes}`}${times}: ${firstLine(text)}`;
+}
+
+const findingVerbs: ReadonlyMap<string, string> = new Map([
+  ['crash', 'crashed'],
+  ['exit', 'exited unexpectedly'],
+  ['storm', 'caused a message storm'],
+  ['client', 'had a client failure'],
+  ['liveness', 'stalled'],
+  ['divergence', 'ended with diverged replicas'],
+]);
+
+/** Returns a predicate such as `crashed 12 times with the same error and stalled`. */
+function summarizeFindings(groups: readonly Repeats[]): string {
+  const kinds = new Set(groups.map(([{ kind }]) => kind));
+  return Array.from(kinds, (kind) => {
+    const verb = findingVerbs.get(kind) ?? `failed (${kind})`;
+    const own = groups.filter(([first]) => first.kind === kind);
+    const times = own.flat().length;
+    // One stall may miss several deadlines.
+    if (times === 1 || kind === 'liveness') return verb;
+    const errors = own.length === 1 ? 'the same error' : `${formatCount(own.length)} different errors`;
+    return `${verb} ${pluralize(times, 'time')} with ${errors}`;
+  }).join(' and ');
 }
 
 const listModels = (models: readonly ModelReport[]): string =>

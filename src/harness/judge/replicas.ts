@@ -96,7 +96,8 @@ const excuseDivergence = (verdict: ConvergenceVerdict): ConvergenceVerdict =>
 
 function describeConvergence({ keys, nodes, after, lost }: ConvergenceReport): string {
   const time = `${formatCount(Math.ceil(inMilliseconds(nanoseconds(after ?? 0))))} ms`;
-  return `${pluralize(nodes, 'node')} converged on ${pluralize(keys, 'key')} within ${time} of healing; ${pluralize(lost, 'acknowledged write')} lost`;
+  const losses = lost === 0 ? '' : `; at least ${pluralize(lost, 'acknowledged write')} lost`;
+  return `${pluralize(nodes, 'node')} converged on ${pluralize(keys, 'key')} within ${time} of healing${losses}`;
 }
 
 /** The budget for computing Delta-atomicity, which runs many linearizability checks. */

@@ -2,7 +2,7 @@
 import { type HistoryEvent, type Operation, operationsIn } from 'knossos-ts';
 import { capitalize } from '../../core/format.ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
-import { anyConsistencyModels, type Violation } from '../../protocol/system.ts';
+import { anyConsistencyModels } from '../../protocol/system.ts';
 import type { Counts, FindingReport, FunctionReport, RunPlanSummary, RunReport } from '../../report/run-report.ts';
 import { storedOptions } from '../../core/aliases.ts';
 import { bugDefaults, repeatCommand } from '../plan/command.ts';
@@ -98,8 +98,15 @@ export async function analyze(
   );
   const unclaimed = unclaimedFunctions(test);
   const found = { models, findings, faults, operations, marks, nodes: plan.nodes, peeks: replicas?.divergent ?? [] };
-  const isShrunk = plan.shrunk !== undefined;
-  const likelyCause = (violation: Violation) => test.system.likelyCause?.(violation, systemOptionsOf(plan));
+  const { incidents, roles } = await findIncidents({
+    ...found,
+    divergence: replicas?.found.refutation?.sentence,
+    shrunk: plan.shrunk,
+    readLogs,
+    likelyCause: (violation) => test.system.likelyCause?.(violation, systemOptionsOf(plan)),
+    dataType: keyType(test.workload),
+  });
+  const { anomaly } = incidents.find((one) => one.promised && one.models.length > 0) ?? {};
   return {
     schema: 1,
     name: recording.name,
@@ -107,8 +114,9 @@ export async function analyze(
     versions: recording.versions,
     plan: summarizePlan(plan, bugDefaults(test)),
     command: repeatCommand(test, recording.program, recording.customResultsFolder),
-    outcome: judge({ ...describeSubject(test), models, findings, coverage, notes, decidable, unclaimed }),
-    ...(await findIncidents({ ...found, readLogs, likelyCause, isShrunk, dataType: keyType(test.workload) })),
+    outcome: judge({ ...describeSubject(test), models, anomaly, findings, coverage, notes, decidable, unclaimed }),
+    incidents,
+    roles,
     ...(plan.shrunk === undefined ? {} : { shrunk: plan.shrunk }),
     models: models.map((model) => ({ ...model, counterexamples: model.counterexamples.slice(0, maxCounterexamples) })),
     ...(limits.onlyClaims === true ? {} : measureConsistency(recording, models, operations, limits)),

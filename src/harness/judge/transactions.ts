@@ -77,7 +77,7 @@ function toTransactionResult(
   if (verdict.valid === 'unknown') return undecided(verdict.detail);
   if (verdict.valid) return { valid: true, summary: held, keys: noKeys, counterexamples: [] };
   const { anomaly, sentence, operations, cycle, verified } = verdict.counterexample;
-  const refutation = { sentence, operations, cycle, verified };
+  const refutation = { sentence, anomaly, operations, cycle, verified };
   return {
     valid: false,
     summary: `${describeAnomaly(operations.length, anomaly)}${rest}`,
@@ -143,7 +143,7 @@ function toLevelResult(
   return {
     valid: false,
     summary: `${describeAnomaly(operations.length, anomaly)}; ${describeHeldLevels(holds)}`,
-    refutation: { sentence, operations, cycle, verified },
+    refutation: { sentence, anomaly, operations, cycle, verified },
     ...none,
   };
 }

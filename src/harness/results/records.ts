@@ -114,6 +114,7 @@ const row = v.object({
   exitCode,
   brief: v.string(),
   sentence: orNull,
+  cause: v.optional(v.string()),
   failures: number,
   during: orNull,
   repeat: v.string(),

@@ -126,7 +126,7 @@ export class Drawing {
   }
 
   #arrow({ arrow, path, tip, badge }: PlacedArrow): PageElement {
-    const { number, before, after, rule, why } = arrow;
+    const { before, after, rule, why } = arrow;
     const group = this.#element(
       'g',
       { class: `arrow ${rule === 'reads-from' ? 'from' : ''}`, tabindex: 0, role: 'img', 'aria-label': why },
@@ -135,10 +135,13 @@ export class Drawing {
       this.#element('path', { class: 'tip', d: tip }),
     );
     if (badge !== null) {
-      const [x, y] = badge;
+      const { text, x, y, width } = badge;
       const label = this.#element('text', { class: 'badge', x, y: y + 3.5, 'text-anchor': 'middle' });
-      label.textContent = String(number);
-      group.append(this.#element('circle', { cx: x, cy: y, r: 7.5 }), label);
+      label.textContent = text;
+      group.append(
+        this.#element('rect', { x: x - width / 2 + 0.5, y: y - 7.5, width: width - 1, height: 15, rx: 7.5 }),
+        label,
+      );
     }
     group.setAttribute('data-before', String(before));
     group.setAttribute('data-after', String(after));

@@ -47,8 +47,8 @@ export interface PlacedArrow {
   readonly arrow: Arrow;
   readonly path: string;
   readonly tip: string;
-  /** The center of the arrow's number, or null if the number does not fit. */
-  readonly badge: readonly [x: number, y: number] | null;
+  /** The arrow's number and dependency, centered at `x` and `y`. Null if they do not fit. */
+  readonly badge: { readonly text: string; readonly x: number; readonly y: number; readonly width: number } | null;
 }
 
 const narrowBelow = 620;
@@ -102,7 +102,7 @@ export function layOut(scene: Scene, width: number, measure: Measure): Picture {
   }
   const last = lanes.at(-1);
   const bottom = last === undefined ? 20 : last.top + last.height + 2;
-  const arrows = routeArrows(scene.arrows, bars, lanes, occupied, labels);
+  const arrows = routeArrows(scene.arrows, bars, lanes, occupied, labels, width);
   const ticks = placeTicks(scene, items, axis, labels, bottom, width);
   return {
     width,
@@ -255,6 +255,7 @@ function routeArrows(
   lanes: readonly PlacedLane[],
   occupied: Occupied,
   labels: Labels,
+  maxX: number,
 ): readonly PlacedArrow[] {
   const ends = new Map<number, number>();
   return arrows.flatMap((arrow) => {
@@ -266,11 +267,13 @@ function routeArrows(
     const startX = Math.max(from.left + 3, from.right - 5);
     const endX = Math.min(to.right - 3, to.left + 5 + 7 * incoming);
     const [low, high] = startX < endX ? [startX, endX] : [endX, startX];
-    const { y, badge } = findTrack(low, high, lane.top, occupied);
+    const text = `${arrow.number} ${arrow.dependency}`.trim();
+    const width = arrow.dependency === '' ? 2 * radius : labels.width(text, 'badge') + radius + 2;
+    const { y, badge } = findTrack({ low, high, top: lane.top }, { width, maxX }, occupied);
     occupied.take({ left: low, right: high, top: y - 1, bottom: y + 1 });
     if (badge !== null) {
-      occupied.take(badgeBox(badge, y));
-      const left = badge + radius + 4;
+      occupied.take(badgeBox(badge, y, width));
+      const left = badge + width / 2 + 4;
       labels.placeWhole(arrow.gap, 'more', '', [{ x: left, y: y - 5.5, maxWidth: high - left - 2 }]);
     }
     const startY = from.top >= to.top ? from.top : from.top + from.height;
@@ -279,32 +282,33 @@ function routeArrows(
         arrow,
         path: roundedPath(startX, startY, y, endX, to.top - 6),
         tip: `M${endX} ${to.top - 1}l-4-7h8z`,
-        badge: badge === null ? null : ([badge, y] as const),
+        badge: badge === null ? null : { text, x: badge, y, width },
       },
     ];
   });
 }
 
-const badgeBox = (x: number, y: number): Box => ({
-  left: x - radius,
-  right: x + radius,
+const badgeBox = (x: number, y: number, width: number): Box => ({
+  left: x - width / 2,
+  right: x + width / 2,
   top: y - radius,
   bottom: y + radius,
 });
 
-/** Finds a free y for an arrow and a free x for its number. `badge` is null if the number fits nowhere. */
+/** Finds a free y for an arrow and a free x for its badge. `badge` is null if it fits nowhere. */
 function findTrack(
-  low: number,
-  high: number,
-  top: number,
+  { low, high, top }: { readonly low: number; readonly high: number; readonly top: number },
+  { width, maxX }: { readonly width: number; readonly maxX: number },
   occupied: Occupied,
 ): { readonly y: number; readonly badge: number | null } {
   const free = tracks
     .map((track) => top + track)
     .filter((y) => occupied.isFree({ left: low, right: high, top: y - 1, bottom: y + 1 }));
-  const candidates = [0.5, 0.3, 0.7, 0.15, 0.85, 0, 1].map((fraction) => low + (high - low) * fraction);
+  const candidates = [0.5, 0.3, 0.7, 0.15, 0.85, 0, 1].map((fraction) =>
+    Math.min(low + (high - low) * fraction, maxX - width / 2),
+  );
   for (const y of free) {
-    const badge = candidates.find((x) => occupied.isFree(badgeBox(x, y)));
+    const badge = candidates.find((x) => occupied.isFree(badgeBox(x, y, width)));
     if (badge !== undefined) return { y, badge };
   }
   return { y: free[0] ?? top + tracks[0], badge: null };

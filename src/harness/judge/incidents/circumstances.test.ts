@@ -22,44 +22,21 @@ describe('the circumstances of a failure', () => {
       { kind: 'partition', cut: [] },
       'n1 (primary) n2 | n3 n4 n5',
       'while n1 (primary) and n2 were cut off from n3, n4 and n5',
-      'after n1 (primary) and n2 had been cut off from n3, n4 and n5',
     ],
-    [
-      { kind: 'partition', cut: [] },
-      'n1 -/-> n2',
-      'while n1 could not reach n2',
-      'after n1 had been unable to reach n2',
-    ],
-    [
-      { kind: 'partition', cut: [] },
-      'ring n2 n1 n3',
-      'during the partition ring n2 n1 n3',
-      'after the partition ring n2 n1 n3',
-    ],
-    [{ kind: 'kill' }, 'n2', 'while n2 was down after a kill', 'after n2 had been killed and restarted'],
-    [{ kind: 'pause' }, 'n1 n2', 'while n1 and n2 were paused', 'after n1 and n2 had been paused'],
-    [{ kind: 'clock' }, 'n2: 1 s back', 'while the clock of n2 was wrong', 'after the clock of n2 had been wrong'],
-    [
-      { kind: 'packets', weather: { type: 'hold' } },
-      'x',
-      'while packets were held back',
-      'after packets had been held back',
-    ],
-    [{ kind: 'disk' }, 'n2', 'while the disk of n2 was failing', 'after the disk of n2 had failed'],
-    [
-      { kind: 'membership' },
-      'n2',
-      'while n2 was removed from the cluster',
-      'after n2 had been removed and added again',
-    ],
-  ])('%j of %s', (fault, targets, meanwhile, afterwards) => {
+    [{ kind: 'partition', cut: [] }, 'n1 -/-> n2', 'while n1 could not reach n2'],
+    [{ kind: 'partition', cut: [] }, 'ring n2 n1 n3', 'during the partition ring n2 n1 n3'],
+    [{ kind: 'kill' }, 'n2', 'while n2 was down after a kill'],
+    [{ kind: 'pause' }, 'n1 n2', 'while n1 and n2 were paused'],
+    [{ kind: 'clock' }, 'n2: 1 s back', 'while the clock of n2 was wrong'],
+    [{ kind: 'packets', weather: { type: 'hold' } }, 'x', 'while packets were held back'],
+    [{ kind: 'disk' }, 'n2', 'while the disk of n2 was failing'],
+    [{ kind: 'membership' }, 'n2', 'while n2 was removed from the cluster'],
+  ])('%j of %s', (fault, targets, clause) => {
     const nodes = fault.kind === 'pause' ? ['n1', 'n2'] : ['n2'];
-    expect(describeFault(logged(fault, targets, nodes, 20), 15)).toBe(meanwhile);
-    expect(describeFault(logged(fault, targets, nodes, 20), 25)).toBe(afterwards);
-    expect(describeFault(logged(fault, targets, nodes, null), 25)).toBe(meanwhile);
+    expect(describeFault(logged(fault, targets, nodes, 20), 15)).toBe(clause);
   });
 
-  it('name up to two active faults, or else the most likely fault that has ended', () => {
+  it('name up to two active faults, and no fault that has ended', () => {
     const kill = logged({ kind: 'kill' }, 'n2', ['n2'], null);
     const pause = logged({ kind: 'pause' }, 'n1', ['n1'], 20);
     const disk = logged({ kind: 'disk' }, 'n1', ['n1'], 20);
@@ -72,8 +49,10 @@ describe('the circumstances of a failure', () => {
     expect(describeAt([kill, pause], 15)).toMatchInlineSnapshot(
       `"While n2 was down after a kill and while n1 was paused, process 1 read 2."`,
     );
-    expect(describeAt([pause, kill, disk], 25)).toMatchInlineSnapshot(`"After n1 had been paused, process 1 read 2."`);
-    expect(describeAt([packets, pause], 25)).toMatchInlineSnapshot(`"After n1 had been paused, process 1 read 2."`);
+    expect(describeAt([pause, kill, disk], 25)).toMatchInlineSnapshot(
+      `"While n2 was down after a kill, process 1 read 2."`,
+    );
+    expect(describeAt([pause], 25)).toBe('Process 1 read 2.');
     expect(describeAt([packets], 25)).toMatchInlineSnapshot(`"Process 1 read 2, while packets were held back."`);
     expect(describeAt([], 25)).toBe('Process 1 read 2.');
   });

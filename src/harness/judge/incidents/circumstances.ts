@@ -1,84 +1,98 @@
-/** Describes the faults around an event as a clause, such as `while n1 was cut off from n2 and n3`. */
+/**
+ * Adds the circumstances of a failure to its sentence, such as `while n1 was cut off from n2 and n3`. The wording states
+ * only what happened at the same time, never a cause.
+ */
+import type { Operation } from 'knossos-ts';
 import { capitalize } from '../../../core/format.ts';
+import { formatElapsed } from '../../../environments/faults.ts';
 import type { LoggedFault } from '../fault-log.ts';
 
 /** The maximum number of faults in one clause. A longer clause would bury the main sentence. */
 const maxFaults = 2;
 
 /**
- * Adds a clause about the faults at time `at` to the sentence. `faults` lists the suspects, most likely first. If the
- * first suspect has ended, it is the only fault named. Packet faults are rarely the cause, so they are named only if
- * there is no other suspect, and at the end of the sentence.
+ * Adds a clause about the first of `faults` that are still active at time `at`. Packet faults are often active for most
+ * of a run, so they are named only if there is no other fault, and at the end of the sentence.
  */
 export function withCircumstances(sentence: string, faults: readonly LoggedFault[], at: number): string {
-  const [first, ...others] = faults.filter(({ begin }) => begin.fault.kind !== 'packets');
-  if (first === undefined) {
-    const [packets] = faults;
-    return packets === undefined ? sentence : `${sentence.replace(/\.$/, '')}, ${describeFault(packets, at)}.`;
-  }
-  const active = [first, ...others].filter((fault) => !hasEnded(fault, at));
-  const named = active.includes(first) ? active.slice(0, maxFaults) : [first];
-  const clause = [...new Set(named.map((fault) => describeFault(fault, at)))].join(' and ');
-  return `${capitalize(clause)}, ${decapitalize(sentence)}`;
+  const active = faults.filter(({ endedAt }) => endedAt === null || endedAt > at);
+  const describe = (some: readonly LoggedFault[]): readonly string[] =>
+    some.flatMap((fault) => describeFault(fault, at) ?? []);
+  const clauses = describe(active.filter(({ begin }) => begin.fault.kind !== 'packets')).slice(0, maxFaults);
+  if (clauses.length > 0) return `${capitalize([...new Set(clauses)].join(' and '))}, ${decapitalize(sentence)}`;
+  const [packets] = describe(active);
+  return packets === undefined ? sentence : `${sentence.replace(/\.$/, '')}, ${packets}.`;
 }
 
-const hasEnded = ({ endedAt }: LoggedFault, at: number): boolean => endedAt !== null && endedAt <= at;
+/** An operation that takes at least this many nanoseconds is slow enough to mention. */
+const minSlowLatency = 1e8;
 
-/** Describes one fault as seen at time `at`, in nanoseconds since the start of the run. */
-export function describeFault(fault: LoggedFault, at: number): string {
+/**
+ * Adds when a slow operation returned, and whether one of `faults` ended while it was pending. The checker's sentence
+ * measures only up to the invocation.
+ */
+export function withLateReturn(sentence: string, offending: Operation, faults: readonly LoggedFault[]): string {
+  const { f, invokedAt, completedAt } = offending;
+  if (completedAt - invokedAt < minSlowLatency) return sentence;
+  const ended = faults.find(({ endedAt }) => endedAt !== null && endedAt > invokedAt && endedAt <= completedAt);
+  const noun =
+    f === 'txn'
+      ? `transaction of process ${offending.process}`
+      : ['read', 'write', 'cas'].includes(f)
+        ? f
+        : `call to ${f}`;
+  const latency = formatElapsed(completedAt - invokedAt);
+  if (ended === undefined) return `${sentence} The ${noun} returned ${latency} after it was invoked.`;
+  const { kind } = ended.begin.fault;
+  const fault = kind === 'kill' ? 'outage' : kind === 'partition' || kind === 'pause' ? kind : 'fault';
+  return `${sentence} The ${noun} returned ${latency} after it was invoked, once the ${fault} had ended.`;
+}
+
+/**
+ * Describes a fault that is active at time `at`, in nanoseconds since the start of the run. Returns null for a request
+ * to the system that has no lasting effect to describe.
+ */
+export function describeFault(fault: LoggedFault, at: number): string | null {
   const { begin } = fault;
-  const ended = hasEnded(fault, at);
   const nodes = joinNames(annotatedNodes(begin));
-  const [was, had] = begin.nodes.length === 1 ? ['was', 'had'] : ['were', 'had'];
+  const isOne = begin.nodes.length === 1;
+  const was = isOne ? 'was' : 'were';
   switch (begin.fault.kind) {
     case 'partition':
-      return describePartition(begin.targets, ended, at < fault.active.from && fault.proof.held);
+      return describePartition(begin.targets, at < fault.active.from && fault.proof.held);
     case 'kill':
-      if (begin.fault.power === true)
-        return ended ? `after ${nodes} ${had} lost power` : `while ${nodes} ${was} without power`;
-      return ended ? `after ${nodes} ${had} been killed and restarted` : `while ${nodes} ${was} down after a kill`;
+      return `while ${nodes} ${was} ${begin.fault.power === true ? 'without power' : 'down after a kill'}`;
     case 'pause':
-      return ended ? `after ${nodes} ${had} been paused` : `while ${nodes} ${was} paused`;
-    case 'clock': {
-      const clocks = begin.nodes.length === 1 ? `the clock of ${nodes}` : `the clocks of ${nodes}`;
-      return ended ? `after ${clocks} ${had} been wrong` : `while ${clocks} ${was} wrong`;
-    }
+      return `while ${nodes} ${was} paused`;
+    case 'clock':
+      return `while the ${isOne ? 'clock' : 'clocks'} of ${nodes} ${was} wrong`;
     case 'packets': {
       const interference = { delay: 'delayed', loss: 'lost', duplicate: 'duplicated', reorder: 'reordered' } as const;
       const { type } = begin.fault.weather;
-      const how = type === 'hold' ? 'held back' : type === 'rate' ? 'slowed down' : interference[type];
-      return ended ? `after packets had been ${how}` : `while packets were ${how}`;
+      return `while packets were ${type === 'hold' ? 'held back' : type === 'rate' ? 'slowed down' : interference[type]}`;
     }
-    case 'disk': {
-      const disks = begin.nodes.length === 1 ? `the disk of ${nodes}` : `the disks of ${nodes}`;
-      return ended ? `after ${disks} had failed` : `while ${disks} ${was} failing`;
-    }
+    case 'disk':
+      return `while the ${isOne ? 'disk' : 'disks'} of ${nodes} ${was} failing`;
     case 'membership':
       break;
   }
-  if (begin.fault.hasty === true && begin.fault.leads !== true)
-    return `after a request to ${begin.fault.adds === true ? 'add' : 'remove'} ${nodes}`;
-  return begin.fault.leads === true ? `after ${nodes} had been made leader` : describeRemoval(nodes, ended);
+  return begin.fault.hasty === true || begin.fault.leads === true
+    ? null
+    : `while ${nodes} was removed from the cluster`;
 }
-
-const describeRemoval = (nodes: string, ended: boolean): string =>
-  ended ? `after ${nodes} had been removed and added again` : `while ${nodes} was removed from the cluster`;
 
 /**
  * Describes a partition. `targets` is `n1 (primary) n2 | n3 n4 n5` for a symmetric partition, `n1 -/-> n2` for a
  * one-way partition, and `n3 for good` in the liveness phase. `isStarting` means that the partition was requested but
  * not yet confirmed.
  */
-function describePartition(targets: string, ended: boolean, isStarting: boolean): string {
+function describePartition(targets: string, isStarting: boolean): string {
   const [, from = '', how, to = ''] = /^(.*?)(?: (\||-\/->) (.*)| for good)$/.exec(targets) ?? [];
   const [one, other] = [parseNodeList(from), how === undefined ? ['the others'] : parseNodeList(to)];
-  if (one === null || other === null)
-    return ended ? `after the partition ${targets}` : `during the partition ${targets}`;
+  if (one === null || other === null) return `during the partition ${targets}`;
   const [left, right] = [joinNames(one), joinNames(other)];
-  if (how === '-/->')
-    return ended ? `after ${left} had been unable to reach ${right}` : `while ${left} could not reach ${right}`;
-  const verb = `${one.length === 1 ? 'was' : 'were'}${isStarting ? ' being' : ''}`;
-  return ended ? `after ${left} had been cut off from ${right}` : `while ${left} ${verb} cut off from ${right}`;
+  if (how === '-/->') return `while ${left} could not reach ${right}`;
+  return `while ${left} ${one.length === 1 ? 'was' : 'were'}${isStarting ? ' being' : ''} cut off from ${right}`;
 }
 
 /**

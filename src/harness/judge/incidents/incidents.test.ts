@@ -108,7 +108,8 @@ it('reports stale reads of several keys on one node as a single incident', async
   const { incidents } = await findIncidents(failures([one, other], faultMarks(1, cut, 'n1 | n2', 2, 9), { others }));
   expect(incidents).toMatchObject([
     {
-      sentence: 'While n1 was cut off from n2, process 1 read a stale value.',
+      sentence:
+        'While n1 was cut off from n2, process 1 read a stale value. The read returned 100 ms after it was invoked.',
       promised: true,
       window: { from: 1.15 * second, to: 6.1 * second },
       keys: ['a', 'b'],
@@ -119,7 +120,7 @@ it('reports stale reads of several keys on one node as a single incident', async
   ]);
 });
 
-it('blames the kill that lost a write, not a later kill that preceded the read', async () => {
+it('lists the kill before the first wrong read, not a later kill that preceded another read', async () => {
   const lost = (key: string, seenAt: number, wrongAt: number): Counterexample =>
     stale(
       operation(key, 'write', 2, seenAt, seenAt + 0.1, 'n1'),
@@ -167,7 +168,7 @@ it('reports an exited node once, with its last error', async () => {
   expect(incidents).toMatchObject([{ sentence: 'n1 exited with code 1: Error: boom at commit', nodes: ['n1'] }]);
 });
 
-it('merges simultaneous crashes, and includes the source location and the log', async () => {
+it('merges repeats of a crash, and includes the source location and the log', async () => {
   const text = 'an entry is missing (systems/raft/log.ts:40:7)';
   const crash = (node: string, at: number): FindingReport => ({ kind: 'crash', node, at: at * second, text });
   const readLogs: ReadLogs = async (take) => {
@@ -192,6 +193,8 @@ it('merges simultaneous crashes, and includes the source location and the log', 
   expect(incidents).toMatchObject([
     {
       sentence: `While n1 was down after a kill, n1 crashed: ${text}`,
+      anomaly: 'crash',
+      count: 3,
       nodes: ['n1', 'n2'],
       window: { from: 4 * second, to: 5 * second },
       log: [
@@ -200,7 +203,6 @@ it('merges simultaneous crashes, and includes the source location and the log', 
       ],
       evidence: { kind: 'crash', line: 'systems/raft/log.ts:40:7' },
     },
-    { nodes: ['n1'], window: { to: 7 * second } },
   ]);
   expect(roles).toEqual([{ at: 4.5 * second, node: 'n2', role: 'leader', term: 2, leads: true }]);
 });
@@ -226,7 +228,7 @@ it("passes the model, functions and faults to the system's likelyCause hook", as
   ]);
 });
 
-it('blames a deposed leader and the fault that deposed it, even if the violation shows much later', async () => {
+it('names a deposed leader and the fault that deposed it, even if the violation shows much later', async () => {
   const lost = stale(operation('a', 'write', 2, 30, 30.1, 'n1'), operation('a', 'read', 1, 31, 31.1, 'n2'));
   const again = stale(operation('b', 'write', 2, 35, 35.1, 'n1'), operation('b', 'read', 1, 36, 36.1, 'n2'));
   const faults = [...faultMarks(1, cut, 'n1 | n2', 4, 10), ...faultMarks(2, kill, 'n1', 20, 24)];
@@ -240,7 +242,7 @@ it('blames a deposed leader and the fault that deposed it, even if the violation
   const { incidents } = await findIncidents(failures([lost, again], faults, { readLogs }));
   expect(incidents).toMatchObject([
     {
-      sentence: 'After n1 had been cut off from n2, process 1 read a stale value.',
+      sentence: 'Process 1 read a stale value. The read returned 100 ms after it was invoked.',
       nodes: ['n1'],
       keys: ['a', 'b'],
       deposed: { node: 'n1', successor: 'n2', since: 6 * second },
@@ -250,8 +252,133 @@ it('blames a deposed leader and the fault that deposed it, even if the violation
   ]);
 });
 
+const oldRead = (from: number, to: number): Counterexample =>
+  stale(
+    operation('a', 'write', 1, 0.5, 0.6, 'n1'),
+    operation('a', 'write', 2, 1, 1.1, 'n1'),
+    operation('a', 'read', 1, from, to, 'n1'),
+  );
+
+it('does not list a fault that started after the offending operation was invoked', async () => {
+  const { incidents } = await findIncidents(failures([oldRead(2, 2.01)], faultMarks(1, kill, 'n1', 2.005, 3)));
+  expect(incidents).toMatchObject([
+    { sentence: 'Process 1 read a stale value.', anomaly: 'stale read', onset: 2 * second, faults: [] },
+  ]);
+  expect(incidents[0]).not.toHaveProperty('cause');
+});
+
+it('says that a read returned only after an outage', async () => {
+  const { incidents } = await findIncidents(failures([oldRead(2, 5.4)], faultMarks(1, kill, 'n1', 1.5, 5)));
+  expect(incidents.map(({ sentence }) => sentence)).toEqual([
+    'Process 1 read a stale value. The read returned 3.4 s after it was invoked, once the outage had ended.',
+  ]);
+});
+
+it('names a lost write if the replicas ended with the old value', async () => {
+  const peek: Mark = { mark: 'peek', round: 1, node: 'n1', values: { a: 1 } };
+  const { incidents } = await findIncidents(failures([oldRead(2, 2.01)], [[9, peek]]));
+  expect(incidents).toMatchObject([{ anomaly: 'lost write' }]);
+});
+
+it('lists the needed faults of a shrunk run first, whenever they started, and only in its first incident', async () => {
+  const size = { faults: 2, disturbances: 0, operations: 3, clients: 1, nodes: 3, seconds: 9 };
+  const shrunk = {
+    from: null,
+    before: size,
+    after: size,
+    isComplete: false,
+    neededFaults: [2],
+    neededDisturbances: [],
+  };
+  const faults = [...faultMarks(1, cut, 'n1 | n2', 1.5, 9), ...faultMarks(2, kill, 'n1', 2.001, 2.005)];
+  const findings = [{ kind: 'crash', node: 'n1', at: 8 * second, text: 'boom' }];
+  const { incidents } = await findIncidents({ ...failures([oldRead(2, 2.01)], faults, { findings }), shrunk });
+  expect(incidents.map(({ cause, faults: listed }) => ({ cause, listed }))).toEqual([
+    {
+      cause: 'The failure needs a kill of n1. Shrinking did not test 1 other fault.',
+      listed: [
+        { id: 2, state: 'active', needed: true },
+        { id: 1, state: 'active' },
+      ],
+    },
+    { cause: undefined, listed: [2, 1].map((id) => ({ id, state: 'active' })) },
+  ]);
+});
+
+it('dates a stall from the first operation that did not succeed, and lists no later fault', async () => {
+  const phase = (at: number, name: 'quiesce' | 'final'): [number, Mark] => [at, { mark: 'phase', phase: name }];
+  const marks = [
+    ...faultMarks(1, cut, 'n1 | n2', 3, 4),
+    ...faultMarks(2, kill, 'n1', 8, 9),
+    phase(10, 'quiesce'),
+    phase(20, 'final'),
+  ];
+  const others: Operation[] = [
+    operation('a', 'write', 1, 2, 2.5, 'n1'),
+    { ...operation('a', 'write', 2, 3, 5, 'n1'), type: 'info' },
+    operation('a', 'read', 1, 8.5, 9, 'n1'),
+    { ...operation('a', 'read', 1, 20, 22, 'n1'), type: 'fail' },
+  ];
+  const findings = [
+    { kind: 'liveness', node: '', at: 20 * second, text: 'No leader.' },
+    { kind: 'liveness', node: '', at: 50 * second, text: 'No read succeeded.' },
+  ];
+  const { incidents } = await findIncidents(failures([], marks, { findings, others }));
+  expect(incidents).toMatchObject([
+    {
+      sentence: 'No leader. No read succeeded.',
+      anomaly: 'stalled',
+      onset: 3.5 * second,
+      window: { from: 2.5 * second, to: 20 * second },
+      faults: [{ id: 1 }],
+    },
+  ]);
+});
+
+it('reports diverged replicas that no claim forbids, after the violated claims', async () => {
+  const peeks = [1, 2].map((value) => ({ replica: `n${value}`, key: 'a', value, time: 19 * second }));
+  const { incidents } = await findIncidents({
+    ...failures([oldRead(2, 2.01)], [], { peeks }),
+    divergence: 'They differ.',
+  });
+  expect(incidents).toMatchObject([
+    { promised: true },
+    { sentence: 'They differ.', anomaly: 'diverged replicas', promised: false },
+  ]);
+});
+
+it('quotes neither logs nor roles from the teardown', async () => {
+  const readLogs: ReadLogs = async (take) => {
+    const role = { role: 'down', leads: false };
+    take({ at: instant(4.5 * second), node: n1, text: '[down]', role });
+    take({ at: instant(5 * second), node: nodeId('n2'), text: '[down]', role });
+    take({ at: instant(5.1 * second), node: nodeId('n3'), text: '[up]', role: { role: 'up', leads: false } });
+  };
+  const findings = [{ kind: 'liveness', node: '', at: 5 * second, text: 'No leader.' }];
+  const { incidents, roles } = await findIncidents(
+    failures([], [[5, { mark: 'phase', phase: 'end' }]], { findings, readLogs }),
+  );
+  expect([incidents[0]?.log, roles].map((all) => all?.map(({ node }) => node))).toEqual([['n1'], ['n1']]);
+});
+
+it('keeps a log for each key of an incident', async () => {
+  const other = stale(operation('b', 'write', 2, 1.2, 1.3, 'n1'), operation('b', 'read', 1, 3, 3.01, 'n1'));
+  const readLogs: ReadLogs = async (take) => {
+    for (const text of ['stores a', 'stores b']) take({ at: instant(1.95 * second), node: n1, text });
+  };
+  const { incidents } = await findIncidents(failures([oldRead(2, 2.01), other], [], { readLogs }));
+  expect(incidents).toMatchObject([
+    {
+      log: [{ text: 'stores a' }],
+      keyLogs: [{ key: 'b', window: { to: 3.01 * second }, log: [{ text: 'stores b' }] }],
+    },
+  ]);
+});
+
 const symptom = (key: string, from: number, to: number): Symptom => ({
   sentence: key,
+  anomaly: undefined,
+  onset: to,
   models: ['linearizable'],
   promised: true,
   window: { from, to },

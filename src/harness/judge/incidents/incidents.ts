@@ -11,25 +11,30 @@ import {
   keyedOperations,
 } from 'knossos-ts';
 import type { Violation } from '../../../protocol/system.ts';
-import type { Incident, RoleChange, Interval, Deposed } from '../../../report/incident.ts';
+import type { Incident, KeyLog, RoleChange, Interval, Deposed } from '../../../report/incident.ts';
 import type { FindingReport, ModelReport } from '../../../report/run-report.ts';
+import type { Shrinkage } from '../../../report/shrinkage.ts';
 import type { MarkEvent } from '../../results/marks.ts';
 import type { ReadLogs } from '../../results/node-logs.ts';
 import type { LoggedFault } from '../fault-log.ts';
-import { withActiveFaults, isActiveIn, affectsAny, findSuspects, findDeposed, hasTakeover } from './causes.ts';
-import { withCircumstances } from './circumstances.ts';
+import { valueId } from '../observed.ts';
+import { type KeyHistory, lostWrite } from './anomalies.ts';
+import { withCircumstances, withLateReturn } from './circumstances.ts';
+import { withActiveFaults, isActiveIn, affectsAny, findNearbyFaults, findDeposed, hasTakeover } from './context.ts';
 import { lineClassifier } from './line-topics.ts';
-import { leadersFromHistory, readExcerpts, readRoles } from './run-logs.ts';
+import { describeCause } from './needed-faults.ts';
+import { type ExcerptRequest, leadersFromHistory, readExcerpts, readRoles } from './run-logs.ts';
 import {
   cycleSymptom,
-  findingSymptoms,
+  crashSymptoms,
   keySymptoms,
   isDivergence,
   replicaSymptom,
+  stallSymptoms,
   type Symptom,
   symptomTime,
-  valueId,
 } from './symptoms.ts';
+import { withoutTeardown } from './teardown.ts';
 
 export interface Failures {
   /** The model reports, with the counterexamples of all violated keys. */
@@ -41,9 +46,11 @@ export interface Failures {
   readonly nodes: readonly string[];
   /** The final value on each node for the key on which the replicas diverge. */
   readonly peeks: readonly Peek[];
+  /** The sentence that describes `peeks`. */
+  readonly divergence?: string | undefined;
+  /** Set if the run is the result of shrinking. */
+  readonly shrunk?: Shrinkage | undefined;
   readonly readLogs: ReadLogs;
-  /** Every step of a shrunk run matters, so its excerpts cover all keys from the start of the run. */
-  readonly isShrunk?: boolean;
   /** The data type used to check individual keys, or undefined if the run was not checked key by key. */
   readonly dataType: DataTypeName | undefined;
   /** The system's hook that suggests a likely cause for a violation. */
@@ -52,12 +59,13 @@ export interface Failures {
   readonly searchTime?: number;
 }
 
-const limits = { incidents: 20, others: 50 } as const;
+const limits = { incidents: 20, others: 50, keyLogs: 10, keyLogLines: 40 } as const;
 
 export async function findIncidents(
   failures: Failures,
 ): Promise<{ readonly incidents: readonly Incident[]; readonly roles: readonly RoleChange[] }> {
-  const { marks, operations, readLogs, dataType, searchTime = 100 } = failures;
+  const { marks, operations, dataType, searchTime = 100 } = failures;
+  const readLogs = withoutTeardown(failures.readLogs, marks);
   const operationsOn = keyedOperations(operations);
   const logged = await readRoles(readLogs);
   const leaders = logged.some(({ leads }) => leads) ? logged : leadersFromHistory(marks);
@@ -65,24 +73,60 @@ export async function findIncidents(
   const roles = logged.length > 0 ? logged : leaders;
   const episodes = buildEpisodes(collectGroups(failures, operationsOn), context, limits.incidents);
   if (episodes.length === 0) return { incidents: [], roles };
-  const incidents = episodes.map((one) => buildIncident(one, context));
-  const classifierFor = lineClassifier(operations);
-  const { isShrunk = false } = failures;
-  const requests = incidents.map(({ window }, index) => ({
-    window: isShrunk ? { from: 0, to: window.to } : withLeadTime(window),
-    keepsUnrelated: isShrunk,
-    classify: classifierFor(episodes[index]?.group.flatMap(({ keys }) => keys) ?? []),
+  const { shrunk, models } = failures;
+  const built = episodes.map((episode, index) => ({
+    incident: buildIncident(episode, context, index === 0 && episode.group[0].promised ? shrunk : undefined),
+    keys: episode.group[0].keys,
+    others: findOtherKeys(episode, models),
   }));
-  const excerpts = await readExcerpts(readLogs, requests);
-  return {
-    incidents: incidents.map((incident, index) => ({
-      ...incident,
-      log: excerpts[index]?.lines ?? [],
-      logLeftOut: excerpts[index]?.leftOut ?? 0,
-      evidence: withLaterViolations(incident.evidence, dataType, operationsOn, searchTime),
-    })),
-    roles,
-  };
+  const classifierFor = lineClassifier(operations);
+  // Every step of a shrunk run matters, so its excerpts cover all keys from the start of the run.
+  const toRequest = (window: Interval, keys: readonly Value[]): ExcerptRequest => ({
+    window: shrunk === undefined ? withLeadTime(window) : { from: 0, to: window.to },
+    keepsUnrelated: shrunk !== undefined,
+    classify: classifierFor(keys),
+  });
+  const excerpts = await readExcerpts(
+    readLogs,
+    built.map(({ incident, keys }) => toRequest(incident.window, keys)),
+  );
+  const keyLogs = await readKeyLogs(
+    readLogs,
+    built.flatMap(({ others }) => others),
+    toRequest,
+  );
+  const incidents = built.map(({ incident, others }, index): Incident => ({
+    ...incident,
+    log: excerpts[index]?.lines ?? [],
+    logLeftOut: excerpts[index]?.leftOut ?? 0,
+    ...(others.length === 0 ? {} : { keyLogs: others.flatMap((symptom) => keyLogs.get(symptom) ?? []) }),
+    evidence: withLaterViolations(incident.evidence, dataType, operationsOn, searchTime),
+  }));
+  return { incidents, roles };
+}
+
+/** Reads a short excerpt for each symptom of a single key. */
+async function readKeyLogs(
+  readLogs: ReadLogs,
+  symptoms: readonly Symptom[],
+  toRequest: (window: Interval, keys: readonly Value[]) => ExcerptRequest,
+): Promise<ReadonlyMap<Symptom, KeyLog>> {
+  const requests = symptoms.map(({ window, keys }) => toRequest(window, keys));
+  const excerpts = requests.length === 0 ? [] : await readExcerpts(readLogs, requests, limits.keyLogLines);
+  return new Map(
+    symptoms.map((symptom, index) => {
+      const { lines = [], leftOut = 0 } = excerpts[index] ?? {};
+      return [symptom, { key: symptom.keys[0] ?? null, window: symptom.window, log: lines, logLeftOut: leftOut }];
+    }),
+  );
+}
+
+/** Returns the symptoms on the other keys of an episode. A report stores only the first counterexamples of a model. */
+function findOtherKeys({ group, later }: Episode, models: readonly ModelReport[]): readonly Symptom[] {
+  const stored = new Set(models.flatMap(({ counterexamples }) => counterexamples.slice(0, limits.keyLogs)));
+  return [...group.slice(1), ...later].filter(
+    ({ evidence }) => evidence.kind === 'key' && stored.has(evidence.counterexample),
+  );
 }
 
 /**
@@ -109,29 +153,47 @@ function withLaterViolations(
  * Returns the symptom groups in report order: violated claims, then findings, then violations of unclaimed models. Each
  * category is sorted by time.
  */
-function collectGroups(
-  { models, findings, faults, marks, nodes, operations, peeks }: Failures,
-  operationsOn: (key: Value) => readonly Operation[],
-): readonly Group[] {
+function collectGroups(failures: Failures, operationsOn: (key: Value) => readonly Operation[]): readonly Group[] {
+  const { models, findings, faults, marks, nodes, operations } = failures;
+  const historyOf = keyHistories(marks, operationsOn);
   const violatedClaims = models.filter(({ claimed, judged, valid }) => claimed && judged && valid === false);
   const violated =
     violatedClaims.length > 0
       ? violatedClaims
       : models.filter(({ valid, impliedBy }) => valid === false && impliedBy === undefined);
   const isClaimed = violatedClaims.length > 0;
-  const keyed = violated.flatMap((model) => keySymptoms(model, isClaimed, operationsOn));
-  const whole = violated.flatMap((model) => cycleSymptom(model, isClaimed, operations) ?? []);
-  const divergence = replicaSymptom(violated, isClaimed, { findings, peeks, operations });
+  const keyed = violated.flatMap((model) => keySymptoms(model, isClaimed, historyOf));
+  const whole = violated.flatMap((model) => cycleSymptom(model, isClaimed, operations, historyOf) ?? []);
+  const divergence = replicaSymptom(failures);
   // Fall back to whole-history models only if no single key shows a violation.
   const shown = (keyed.length > 0 ? keyed : whole.slice(0, isClaimed ? undefined : 1)).map(extendToFaults(faults));
-  const violations = [
-    ...groupByOverlap(shown),
-    ...(divergence === null ? [] : [[extendToFaults(faults)(divergence)] satisfies Group]),
-  ];
   const others = divergence === null ? findings : findings.filter((finding) => !isDivergence(finding));
-  const failed = findingSymptoms(others, marks, nodes).map(extendToFaults(faults));
-  const ordered = failed.toSorted((one, other) => symptomTime(one) - symptomTime(other)).map((one): Group => [one]);
-  return isClaimed ? [...violations, ...ordered] : [...ordered, ...violations];
+  const failed = [...crashSymptoms(others), ...stallSymptoms(others, marks, operations, nodes)];
+  const single = [
+    ...failed.toSorted((one, other) => symptomTime(one) - symptomTime(other)),
+    ...(divergence === null ? [] : [divergence]),
+  ].map((one): Group => [extendToFaults(faults)(one)]);
+  const rank = ([{ promised, models: own }]: Group): number => (promised ? Number(!isClaimed || own.length === 0) : 2);
+  return [...groupByOverlap(shown), ...single].toSorted((one, other) => rank(one) - rank(other));
+}
+
+/** Returns a function that looks up the operations and the final values of a key. */
+function keyHistories(
+  marks: readonly MarkEvent[],
+  operationsOn: (key: Value) => readonly Operation[],
+): (key: Value) => KeyHistory {
+  const finalFrom = marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final')?.index ?? Infinity;
+  const peeks = marks.flatMap(({ mark }) => (mark.mark === 'peek' ? [mark] : []));
+  return (key) => {
+    const operations = operationsOn(key);
+    const name = typeof key === 'string' ? key : valueId(key);
+    const held = new Map(
+      peeks.flatMap(({ node, values }) => (Object.hasOwn(values, name) ? [[node, values[name] ?? null] as const] : [])),
+    );
+    const finalReads = operations.filter(({ type, called }) => type === 'ok' && called > finalFrom);
+    const finalValues = [...held.values(), ...finalReads.map(({ output }) => output)];
+    return { operations, finalValues };
+  };
 }
 
 const extendToFaults =
@@ -195,34 +257,64 @@ function buildEpisodes(groups: readonly Group[], context: RunContext, limit: num
   return episodes;
 }
 
-function buildIncident({ group, later, deposed }: Episode, context: RunContext): Omit<Incident, 'log' | 'logLeftOut'> {
+/** Builds the incident of an episode. `shrunk` is set if shrinking established what this incident needs. */
+function buildIncident(
+  { group, later, deposed }: Episode,
+  context: RunContext,
+  shrunk: Shrinkage | undefined,
+): Omit<Incident, 'log' | 'logLeftOut'> {
   const [first] = group;
-  const common = commonWindow(group);
+  const { onset, count } = first;
   const keys = [...new Map([...group, ...later].flatMap((one) => one.keys).map((key) => [valueId(key), key])).values()];
-  const { window, suspects } = attributeToFaults(common, first.nodes, deposed, context.faults);
-  const from = Math.min(window.from, ...suspects.map(({ begunAt }) => begunAt));
+  const { window, nearby } = findFaultsBefore(onset, commonWindow(group), first.nodes, deposed, context.faults);
+  const needed = context.faults.filter(({ begin }) => shrunk?.neededFaults.includes(begin.id));
+  const faults = [...new Set([...needed, ...nearby])];
+  const from = Math.min(window.from, ...faults.map(({ begunAt }) => begunAt));
   const failover = deposed !== undefined || hasTakeover({ from, to: window.to }, context.leaders);
-  const violation = toViolation(first, suspects, failover);
+  const violation = toViolation(first, faults, failover);
   const likelyCause = violation && context.likelyCause?.(violation);
-  const named = suspects.filter((fault) => affectsAny(involvedNodes(first), fault));
+  const anomaly = nameGroup(group);
+  const cause = shrunk && describeCause(shrunk, context.faults);
   return {
-    // A liveness error already states which nodes were healthy.
-    sentence:
-      first.evidence.kind === 'progress'
-        ? first.sentence
-        : withCircumstances(first.sentence, named, symptomTime(first)),
+    sentence: describeSymptom(first, nearby),
+    ...(anomaly === undefined ? {} : { anomaly }),
+    ...(cause === undefined ? {} : { cause }),
+    ...(count === undefined ? {} : { count }),
     ...(likelyCause === undefined ? {} : { likelyCause }),
     models: [...new Set(group.flatMap(({ models }) => models))],
     promised: first.promised,
     window,
-    quiet: findIdleIntervals(window, busyIntervals(first, suspects, context.roles)),
+    onset,
+    quiet: findIdleIntervals(window, busyIntervals(first, faults, context.roles)),
     keys: keys.slice(0, maxKeys),
     keyCount: keys.length,
     nodes: deposed === undefined ? [...new Set(group.flatMap((one) => one.nodes))] : [deposed.node],
     ...(deposed === undefined ? {} : { deposed }),
-    faults: suspects.map((fault) => ({ id: fault.begin.id, state: isActiveIn(fault, window) ? 'active' : 'ended' })),
+    faults: faults.map((fault) => ({
+      id: fault.begin.id,
+      state: isActiveIn(fault, window) ? 'active' : 'ended',
+      ...(needed.includes(fault) ? { needed: true } : {}),
+    })),
     evidence: first.evidence,
   };
+}
+
+/**
+ * Returns the anomaly of the first symptom. A lost write on any other key is named too, because a write that was lost
+ * and then overwritten shows only as a stale read.
+ */
+function nameGroup([{ anomaly }, ...others]: Group): string | undefined {
+  if (anomaly === lostWrite || !others.some((other) => other.anomaly === lostWrite)) return anomaly;
+  return anomaly === undefined ? lostWrite : `${anomaly} and ${lostWrite}`;
+}
+
+function describeSymptom(symptom: Symptom, faults: readonly LoggedFault[]): string {
+  const { sentence, evidence, at } = symptom;
+  // A liveness error already states which nodes were healthy.
+  if (evidence.kind === 'progress') return sentence;
+  const own = faults.filter((fault) => affectsAny(involvedNodes(symptom), fault));
+  const placed = withCircumstances(sentence, own, symptomTime(symptom));
+  return typeof at === 'number' ? placed : withLateReturn(placed, at, own);
 }
 
 function findDeposedLeader(
@@ -241,21 +333,22 @@ function findDeposedLeader(
 }
 
 /**
- * Returns the suspected faults and the window of an incident. A deposed leader may keep serving for a long time before
- * a violation appears, so the prime suspect is the fault during which it was replaced.
+ * Returns the window of an incident and the faults that led up to its onset. A deposed leader may keep serving for a
+ * long time before a violation appears, so the window extends back to the fault during which it was replaced.
  */
-function attributeToFaults(
+function findFaultsBefore(
+  onset: number,
   window: Interval,
   nodes: readonly string[],
   deposed: Deposed | undefined,
-  faults: readonly LoggedFault[],
-): { readonly window: Interval; readonly suspects: readonly LoggedFault[] } {
-  const [cause] = deposed === undefined ? [] : findSuspects(pointInTime(deposed.since), [deposed.node], faults);
-  if (deposed === undefined || cause === undefined || !affectsAny([deposed.node], cause))
-    return { window, suspects: findSuspects(window, nodes, faults) };
-  const whole = { from: Math.min(window.from, cause.begunAt), to: window.to };
-  const others = findSuspects(whole, [deposed.node], faults).filter((fault) => fault !== cause);
-  return { window: whole, suspects: [cause, ...others] };
+  all: readonly LoggedFault[],
+): { readonly window: Interval; readonly nearby: readonly LoggedFault[] } {
+  const faults = all.filter(({ begunAt }) => begunAt <= onset);
+  const [first] = deposed === undefined ? [] : findNearbyFaults(pointInTime(deposed.since), [deposed.node], faults);
+  if (deposed === undefined || first === undefined || !affectsAny([deposed.node], first))
+    return { window, nearby: findNearbyFaults(window, nodes, faults) };
+  const whole = { from: Math.min(window.from, first.begunAt), to: window.to };
+  return { window: whole, nearby: [...new Set([first, ...findNearbyFaults(whole, [deposed.node], faults)])] };
 }
 
 /**
@@ -264,14 +357,14 @@ function attributeToFaults(
  */
 function toViolation(
   { models: [model], evidence }: Symptom,
-  suspects: readonly LoggedFault[],
+  faults: readonly LoggedFault[],
   failover: boolean,
 ): Violation | undefined {
   if (model === undefined || !('operations' in evidence)) return undefined;
   return {
     model,
     functions: [...new Set(evidence.operations.map(({ f }) => f))],
-    faults: [...new Set(suspects.map(({ begin }) => begin.nemesis))],
+    faults: [...new Set(faults.map(({ begin }) => begin.nemesis))],
     failover,
   };
 }
@@ -292,8 +385,8 @@ const involvedNodes = ({ nodes, evidence }: Symptom): readonly string[] => [
  * role changes.
  */
 function busyIntervals(
-  { evidence, at }: Symptom,
-  suspects: readonly LoggedFault[],
+  { evidence, at, onset }: Symptom,
+  faults: readonly LoggedFault[],
   roles: readonly RoleChange[],
 ): readonly Interval[] {
   const operations = 'operations' in evidence ? evidence.operations : [];
@@ -302,8 +395,9 @@ function busyIntervals(
       from: invokedAt,
       to: type === 'info' ? invokedAt : completedAt,
     })),
-    ...suspects.flatMap(({ begunAt, endedAt }) => [begunAt, ...(endedAt === null ? [] : [endedAt])].map(pointInTime)),
+    ...faults.flatMap(({ begunAt, endedAt }) => [begunAt, ...(endedAt === null ? [] : [endedAt])].map(pointInTime)),
     ...roles.map((change) => pointInTime(change.at)),
+    pointInTime(onset),
     pointInTime(typeof at === 'number' ? at : at.completedAt),
   ];
 }

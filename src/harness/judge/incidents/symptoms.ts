@@ -3,16 +3,22 @@
  * Symptoms with a common cause are later grouped into an incident.
  */
 import type { Operation, Counterexample, Value, Peek } from 'knossos-ts';
-import { type Incident, keyEvidence } from '../../../report/incident.ts';
+import { type Incident, type Interval, keyEvidence } from '../../../report/incident.ts';
 import type { ModelReport, Refutation, FindingReport } from '../../../report/run-report.ts';
 import type { MarkEvent } from '../../results/marks.ts';
-import { operationKeys, seenBy, writtenBy } from '../observed.ts';
+import { type Repeats, failedNodes, findSourceLocation, firstLine, groupFindings } from '../findings.ts';
+import { operationKeys, seenBy, valueId, writtenBy } from '../observed.ts';
+import { type KeyHistory, nameKeyAnomaly, nameTransactionAnomaly } from './anomalies.ts';
 import { explainCycle } from './cycle-reasons.ts';
+import { findStall } from './stalls.ts';
 
 export interface Symptom extends Pick<
   Incident,
-  'models' | 'promised' | 'window' | 'keys' | 'nodes' | 'evidence' | 'sentence'
+  'models' | 'promised' | 'window' | 'keys' | 'nodes' | 'evidence' | 'sentence' | 'count'
 > {
+  readonly anomaly: string | undefined;
+  /** See `Incident.onset`. */
+  readonly onset: number;
   /** The operation that revealed the failure, or the time of the failure in nanoseconds. */
   readonly at: Operation | number;
 }
@@ -21,23 +27,26 @@ export const symptomTime = ({ at }: Pick<Symptom, 'at'>): number => (typeof at =
 
 /**
  * Returns one symptom per counterexample of a model that is checked key by key. Each window starts at the last time the
- * state was known to be correct, so it contains the cause. `promised` is true if the model was claimed and enforced.
+ * state was known to be correct, so the state became wrong within it. `promised` is true if the model was claimed and enforced.
  */
 export function keySymptoms(
   { model, counterexamples }: ModelReport,
   promised: boolean,
-  operationsOn: (key: Value) => readonly Operation[],
+  historyOf: (key: Value) => KeyHistory,
 ): readonly Symptom[] {
   return counterexamples.flatMap((counterexample): Symptom[] => {
     const { key, impossible, operations, sentence } = counterexample;
     const at = operations.find(({ id }) => id === impossible);
     if (at === undefined) return [];
+    const history = historyOf(key);
     return [
       {
         sentence,
+        anomaly: nameKeyAnomaly(at, history),
+        onset: at.invokedAt,
         models: [model],
         promised,
-        window: { from: lastCorrectTime(counterexample, at, operationsOn(key)), to: at.completedAt },
+        window: { from: lastCorrectTime(counterexample, at, history.operations), to: at.completedAt },
         keys: [key],
         nodes: at.node === undefined ? [] : [at.node],
         evidence: keyEvidence(counterexample),
@@ -78,14 +87,18 @@ export function cycleSymptom(
   { model, refutation }: ModelReport,
   promised: boolean,
   all: readonly Operation[],
+  historyOf: (key: Value) => KeyHistory,
 ): Symptom | null {
   const at = refutation === undefined ? undefined : findOffendingOperation(refutation);
   if (refutation === undefined || at === undefined) return null;
-  const { operations, verified, sentence } = refutation;
+  const { operations, verified, sentence, anomaly } = refutation;
   const keys = operationKeys(at);
   const names = new Set(keys.map(valueId));
   return {
     sentence,
+    anomaly:
+      anomaly === undefined ? nameKeyAnomaly(at, historyOf(at.key)) : nameTransactionAnomaly(anomaly, refutation),
+    onset: at.invokedAt,
     models: [model],
     promised,
     window: { from: lastSuccess(at, names, all), to: at.completedAt },
@@ -126,23 +139,24 @@ function lastSuccess(offending: Operation, keys: ReadonlySet<string>, all: reado
 }
 
 interface DivergenceInput {
+  readonly models: readonly ModelReport[];
+  /** The sentence that describes the final values of the replicas, if they are wrong. */
+  readonly divergence?: string | undefined;
   readonly findings: readonly FindingReport[];
   /** The last value that each node reported for the divergent key. Empty if the replicas agree. */
   readonly peeks: readonly Peek[];
   readonly operations: readonly Operation[];
 }
 
+const divergedReplicas = 'diverged replicas';
+
 export const isDivergence = ({ kind }: FindingReport): boolean => kind === 'divergence';
 
-/** Returns the symptom of divergent replicas, or null if neither the `violated` models nor the findings report any. */
-export function replicaSymptom(
-  violated: readonly ModelReport[],
-  isClaimed: boolean,
-  { findings, peeks, operations }: DivergenceInput,
-): Symptom | null {
-  const model = violated.find((one) => one.model === 'eventual');
+/** Returns the symptom of divergent replicas, whether or not a claim forbids them. Returns null if they agree. */
+export function replicaSymptom({ models, divergence, findings, peeks, operations }: DivergenceInput): Symptom | null {
+  const model = models.find((one) => one.model === 'eventual' && one.valid === false);
   const finding = findings.find(isDivergence);
-  const sentence = finding?.text ?? model?.refutation?.sentence;
+  const sentence = finding?.text ?? divergence;
   const [first] = peeks;
   if (sentence === undefined || first === undefined) return null;
   const { key } = first;
@@ -154,8 +168,11 @@ export function replicaSymptom(
   const to = Math.max(...peeks.map(({ time }) => time));
   return {
     sentence,
+    anomaly:
+      new Set(peeks.map(({ value }) => valueId(value))).size > 1 ? divergedReplicas : 'final value never written',
+    onset: last?.completedAt ?? to,
     models: model === undefined ? [] : [model.model],
-    promised: isClaimed || finding !== undefined,
+    promised: model?.judged === true || finding !== undefined,
     window: { from: last?.completedAt ?? to, to },
     keys: [key],
     nodes: dissentingNodes(peeks),
@@ -185,44 +202,64 @@ function dissentingNodes(peeks: readonly Peek[]): readonly string[] {
 /** How long before a crash its window starts, in nanoseconds. */
 const leadTime = 1e9;
 
-/** Identical failures within this many nanoseconds count as one symptom. */
-const mergeWindow = 1e9;
+const findingNames: ReadonlyMap<string, string> = new Map([
+  ['exit', 'unexpected exit'],
+  ['storm', 'message storm'],
+  ['client', 'client failure'],
+  ['divergence', divergedReplicas],
+]);
 
-/**
- * Returns the symptoms of crashes, unexpected exits and lack of progress. Nodes that failed in the same way at about
- * the same time share one symptom.
- */
-export function findingSymptoms(
+/** Returns one symptom for all repeats of a crash or an unexpected exit. */
+export const crashSymptoms = (findings: readonly FindingReport[]): readonly Symptom[] =>
+  groupFindings(findings.filter((finding) => !isStall(finding))).map(crashSymptom);
+
+function crashSymptom(repeats: Repeats): Symptom {
+  const [first] = repeats;
+  const { kind, at, text } = first;
+  return {
+    sentence: describeFinding(first),
+    anomaly: findingNames.get(kind) ?? 'crash',
+    ...(repeats.length === 1 ? {} : { count: repeats.length }),
+    onset: at,
+    models: [],
+    promised: true,
+    window: { from: Math.max(0, at - leadTime), to: at },
+    keys: [],
+    nodes: failedNodes(repeats),
+    evidence: { kind: 'crash', text, line: findSourceLocation(text) },
+    at,
+  };
+}
+
+const isStall = ({ kind }: FindingReport): boolean => kind === 'liveness';
+
+/** Returns one symptom per stall. A stall may miss several deadlines, each of which is a finding. */
+export function stallSymptoms(
   findings: readonly FindingReport[],
   marks: readonly MarkEvent[],
-  all: readonly string[],
+  operations: readonly Operation[],
+  nodes: readonly string[],
 ): readonly Symptom[] {
-  const groups: [FindingReport, ...FindingReport[]][] = [];
-  for (const finding of findings.toSorted((one, other) => one.at - other.at)) {
-    const group = groups.find(
-      ([first]) => findingSignature(first) === findingSignature(finding) && finding.at - first.at < mergeWindow,
-    );
-    if (group === undefined) groups.push([finding]);
-    else group.push(finding);
+  const stalls = new Map<number, { readonly window: Interval; readonly texts: string[] }>();
+  for (const { at, text } of findings.filter(isStall)) {
+    const phase = { from: phaseStartBefore(marks, at), to: at };
+    const { lastSuccess, onset } = findStall(operations, phase) ?? { lastSuccess: phase.from, onset: at };
+    const known = stalls.get(onset);
+    if (known === undefined) stalls.set(onset, { window: { from: lastSuccess, to: at }, texts: [text] });
+    else known.texts.push(text);
   }
-  return groups.map((group): Symptom => {
-    const [first] = group;
-    const { kind, at, text } = first;
-    const isProgress = kind === 'liveness';
-    const failed = [...new Set(group.flatMap(({ node }) => (node === '' ? [] : [node])))];
-    const nodes = isProgress ? stalledNodes(text, all) : failed;
-    const from = isProgress ? phaseStartBefore(marks, at) : Math.max(0, at - leadTime);
-    return {
-      sentence: isProgress ? firstLine(text) : describeFinding(first),
-      models: [],
-      promised: true,
-      window: { from, to: at },
-      keys: [],
-      nodes,
-      evidence: isProgress ? { kind: 'progress', text } : { kind: 'crash', text, line: findSourceLocation(text) },
-      at,
-    };
-  });
+  return Array.from(stalls, ([onset, { window, texts }]) => ({
+    sentence: texts.map(firstLine).join(' '),
+    anomaly: 'stalled',
+    onset,
+    models: [],
+    promised: true,
+    window,
+    keys: [],
+    nodes: [...new Set(texts.flatMap((text) => stalledNodes(text, nodes)))],
+    evidence: { kind: 'progress', text: texts.join(' ') },
+    at: window.to,
+  }));
 }
 
 /** Returns the nodes that a liveness error names, except those that it only lists as healthy. */
@@ -235,9 +272,6 @@ function stalledNodes(text: string, all: readonly string[]): readonly string[] {
   return all.filter((node) => words.has(node));
 }
 
-const findingSignature = ({ kind, text }: FindingReport): string =>
-  `${kind} ${findSourceLocation(text) ?? firstLine(text)}`;
-
 const verbs: { readonly [kind: string]: string } = { crash: 'crashed', exit: 'exited', client: 'The client failed' };
 
 function describeFinding({ kind, node, text }: FindingReport): string {
@@ -246,15 +280,6 @@ function describeFinding({ kind, node, text }: FindingReport): string {
   return `${node === '' ? verb : `${node} ${verb}`}: ${firstLine(text)}`;
 }
 
-const firstLine = (text: string): string => text.split('\n', 1)[0] ?? '';
-
-/** Returns the first source location in the text, such as `systems/raft/node.ts:120:7`. */
-const findSourceLocation = (text: string): string | null => /[\w./-]+\.[cm]?[jt]s:\d+(?::\d+)?/.exec(text)?.[0] ?? null;
-
 /** Returns the start time of the last phase that started before `time`. */
 const phaseStartBefore = (marks: readonly MarkEvent[], time: number): number =>
   marks.findLast(({ at, mark }) => mark.mark === 'phase' && at < time)?.at ?? 0;
-
-/** Returns a string that is equal for equal values, for use as a map key. */
-export const valueId = (value: Value): string =>
-  JSON.stringify(value, (_, part: unknown) => (typeof part === 'bigint' ? `${part}n` : part));

@@ -1,6 +1,6 @@
 /**
- * Finds the likely causes of a failure: faults that were active or had just ended, and deposed leaders that kept
- * serving.
+ * Finds the context of a failure: faults that were active or had just ended, and deposed leaders that kept serving.
+ * None of these is known to be a cause.
  */
 import type { Operation } from 'knossos-ts';
 import { affectedNodes } from '../../../environments/faults.ts';
@@ -25,10 +25,10 @@ export function withActiveFaults(window: Interval, faults: readonly LoggedFault[
 }
 
 /**
- * Returns the faults that were active in the window or, if there are none, those that had just ended. The most likely
- * cause comes first: faults on the failed nodes before others, and later faults before earlier ones.
+ * Returns the faults that were active in the window or, if there are none, those that had just ended. Faults on the
+ * failed nodes come before others, and later faults before earlier ones.
  */
-export function findSuspects(
+export function findNearbyFaults(
   window: Interval,
   nodes: readonly string[],
   faults: readonly LoggedFault[],

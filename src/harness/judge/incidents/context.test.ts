@@ -1,7 +1,7 @@
 import type { Operation } from 'knossos-ts';
 import { expect, test } from 'vitest';
 import type { LoggedFault } from '../fault-log.ts';
-import { findSuspects, findDeposed, hasTakeover } from './causes.ts';
+import { findNearbyFaults, findDeposed, hasTakeover } from './context.ts';
 
 const second = 1e9;
 const cut = (name: string, begunAt: number, endedAt: number): LoggedFault =>
@@ -11,20 +11,20 @@ const cut = (name: string, begunAt: number, endedAt: number): LoggedFault =>
     begin: { targets: name, fault: { kind: 'kill', nodes: ['n1'] } },
   }) as unknown as LoggedFault;
 
-test('suspects the active faults, or else faults that ended up to ten seconds earlier', () => {
+test('finds the active faults, or else faults that ended up to ten seconds earlier', () => {
   const window = { from: 20 * second, to: 21 * second };
-  const suspects = (...faults: readonly LoggedFault[]) =>
-    findSuspects(window, ['n1'], faults).map(({ begin }) => begin.targets);
+  const nearby = (...faults: readonly LoggedFault[]) =>
+    findNearbyFaults(window, ['n1'], faults).map(({ begin }) => begin.targets);
   const [old, earlier, recent, active] = [
     cut('old', 1, 9),
     cut('earlier', 9, 14),
     cut('recent', 15, 19),
     cut('active', 19, 30),
   ];
-  expect(suspects(old, earlier, recent, active)).toEqual(['active']);
-  expect(suspects(old, earlier, recent)).toEqual(['recent']);
-  expect(suspects(old, earlier)).toEqual(['earlier']);
-  expect(suspects(old)).toEqual([]);
+  expect(nearby(old, earlier, recent, active)).toEqual(['active']);
+  expect(nearby(old, earlier, recent)).toEqual(['recent']);
+  expect(nearby(old, earlier)).toEqual(['earlier']);
+  expect(nearby(old)).toEqual([]);
 });
 
 /** Parses role changes. `3 n1 leader 2` means that at time 3, n1 becomes leader in term 2. */

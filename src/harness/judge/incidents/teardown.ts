@@ -1,0 +1,16 @@
+/** Hides the end of the node logs, where the harness stops the cluster. Those lines are no evidence of a failure. */
+import type { MarkEvent } from '../../results/marks.ts';
+import type { ReadLogs } from '../../results/node-logs.ts';
+
+/** Logs round their times to this many nanoseconds. */
+const logResolution = 1e3;
+
+/** Returns a reader that skips the lines after the end of the run, and the nodes that go down exactly at its end. */
+export function withoutTeardown(read: ReadLogs, marks: readonly MarkEvent[]): ReadLogs {
+  const end = marks.findLast(({ mark }) => mark.mark === 'phase' && mark.phase === 'end')?.at ?? Infinity;
+  return async (onLine) =>
+    await read((line) => {
+      const isTeardown = line.role?.role === 'down' ? line.at > end - logResolution : line.at > end;
+      if (!isTeardown) onLine(line);
+    });
+}
