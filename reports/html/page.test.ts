@@ -222,10 +222,10 @@ describe('the faults', () => {
 });
 
 describe('the page is self-contained', () => {
-  test.each(Object.entries(fixtures))('%s: it links only to itself and to files in its folder', (_, make) => {
+  test.each(Object.entries(fixtures))('%s: it links only to itself and to files in the results folder', (_, make) => {
     for (const { attributes } of elements(read(make()))) {
       for (const name of ['src', 'href', 'action', 'srcset', 'xlink:href']) {
-        expect(attributes.get(name) ?? '#').toMatch(/^(?:#[\w-]*|data:,|[\w-]+(?:[./][\w-]+)*)$/);
+        expect(attributes.get(name) ?? '#').toMatch(/^(?:#[\w-]*|data:,|(?:\.\.\/\.\.\/)?[\w-]+(?:[./][\w-]+)*)$/);
       }
       expect([...attributes.keys()].filter((name) => name.startsWith('on') || name === 'style')).toEqual([]);
     }

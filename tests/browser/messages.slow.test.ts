@@ -37,8 +37,8 @@ describe.skipIf(executable === null)('the message diagram', () => {
     for (const fate of ['late', 'duplicate', 'lost'])
       expect(await page.locator(`[data-canvas] .fate-${fate}`).count()).toBe(1);
     await page.locator('[data-show-types]').click();
-    await page.locator('#messages').getByRole('button', { name: 'append 44' }).click();
-    expect(await arrows.count()).toBe(26);
+    await page.locator('#messages').getByRole('button', { name: 'append 42' }).click();
+    expect(await arrows.count()).toBe(28);
     expect(errors).toEqual([]);
     await page.close();
   });

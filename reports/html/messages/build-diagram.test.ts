@@ -57,7 +57,23 @@ test('marks the failure of every kind of incident', () => {
       .map(({ lane, label }) => `${lanes[lane ?? -1]?.name ?? 'all'} ${label}`);
   const whole = { window: { from: 0, to: 100e9 }, messages: [], leftOut: 0, story: [] };
   const runs: readonly { run: RunReport; history: typeof history }[] = [traced(), crashed(), diverged(), stuck()];
-  expect(runs.map((one) => failures(buildDiagram(one.run, whole, one.history)))).toMatchInlineSnapshot();
+  expect(runs.map((one) => failures(buildDiagram(one.run, whole, one.history)))).toMatchInlineSnapshot(`
+    [
+      [
+        "c0 k3: read 5",
+      ],
+      [
+        "n5 crashed",
+      ],
+      [
+        "n1 holds 105",
+        "n2 holds 105",
+      ],
+      [
+        "all stalled",
+      ],
+    ]
+  `);
 });
 
 test.each([

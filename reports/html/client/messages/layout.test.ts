@@ -16,7 +16,41 @@ test('orders the rows by time, puts causes before effects, and gives a broadcast
     const sentence = rows.sentenceRows.indexOf(index);
     return `${sentence === -1 ? '' : `(${sentence + 1}) `}${caption.lead}${caption.rest}`.trim();
   });
-  expect(captions.filter((text) => text !== '')).toMatchInlineSnapshot();
+  expect(captions.filter((text) => text !== '')).toMatchInlineSnapshot(`
+    [
+      "n1 is leader, term 1",
+      "n2 is follower, term 1",
+      "n3 is follower, term 1",
+      "89.0 ms later",
+      "(1) Process 0 invokes write 5 on key k3",
+      "c0→n1 write key=k3 value=5",
+      "n1→n2,n3(late) append term=1 entries=[{key=k3 value=5}] commit=0 round=0",
+      "n2→n1 append-reply term=1 round=0 match=1",
+      "n1→c0 write_ok",
+      "347 ms later · 28 messages hidden",
+      "n3 receives the late append that n1 sent 350 ms earlier",
+      "(2) partition n1 | n2 n3",
+      "200 ms later · 8 messages hidden",
+      "(3) n2 is candidate, term 2",
+      "n2→n1(cut),n3 vote term=2",
+      "n3 is follower, term 2",
+      "n3→n2 vote-reply term=2 granted=true",
+      "n2 is leader, term 2",
+      "n2→n3(lost) append term=2 entries=[] commit=1 round=0",
+      "197 ms later · 8 messages hidden",
+      "(4) Process 1 invokes write 7 on key k3",
+      "c1→n2 write key=k3 value=7",
+      "n2→n3 append term=2 entries=[{key=k3 value=7}] commit=1 round=0",
+      "n3→n2 append-reply term=2 round=0 match=2",
+      "n2→c1 write_ok",
+      "196 ms later · 6 messages hidden",
+      "(5) Process 0 invokes read on key k3",
+      "c0→n1 read key=k3",
+      "n1: read k3 = 5 as leader in term 1",
+      "n1→c0 read_ok value=5",
+      "Process 0 completes read 5 on key k3 (offending operation)",
+    ]
+  `);
 });
 
 test('an arrow ends below its start, at the arrival of its own message', () => {

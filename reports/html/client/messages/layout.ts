@@ -122,7 +122,7 @@ export function placeRows(
     const distance = Math.min((taken[next] ?? Infinity) - one.y, one.y - (taken[next - 1] ?? -Infinity));
     if (distance < font.lineHeight) continue;
     taken.splice(next, 0, one.y);
-    one.lines = Math.max(1, Math.floor((one.bottom - one.top) / font.lineHeight));
+    one.lines = one.row.kind === 'gap' ? 1 : Math.max(1, Math.floor((one.bottom - one.top) / font.lineHeight));
   }
   return placed;
 }
