@@ -21,6 +21,8 @@ export interface InterpreterPlan {
   /** Number of threads, at least 1. */
   readonly concurrency: number;
   readonly random: Random;
+  /** The random stream from the final phase on. Defaults to `random`. */
+  readonly finalRandom?: Random;
 }
 
 export type InterpreterInput =
@@ -62,7 +64,8 @@ export const homeOf = (process: ProcessId, nodes: readonly NodeId[]): NodeId => 
 
 export class Interpreter {
   readonly #nodes: readonly NodeId[];
-  readonly #random: Random;
+  #random: Random;
+  readonly #finalRandom: Random;
   readonly #threads: Thread[];
   /** The free threads, in any order. `#freeIndex` holds each thread's index in this list, or -1 while it is busy. */
   readonly #free: Thread[];
@@ -81,6 +84,7 @@ export class Interpreter {
     invariant(nodes.length > 0 && concurrency > 0, () => `${nodes.length} nodes, concurrency ${concurrency}`);
     this.#nodes = nodes;
     this.#random = random;
+    this.#finalRandom = plan.finalRandom ?? random;
     this.#generator = main;
     this.#final = final;
     this.#threads = Array.from({ length: concurrency }, (_, index) => this.#thread(index, index));
@@ -128,6 +132,7 @@ export class Interpreter {
         invariant(this.#phase === 'done' && this.#final !== null, () => 'received final before done, or twice');
         this.#startPhase(this.#final);
         this.#final = null;
+        this.#random = this.#finalRandom;
         break;
       case 'more':
         invariant(

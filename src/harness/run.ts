@@ -4,6 +4,7 @@
  */
 import { join } from 'node:path';
 import { type HistoryEvent, formatEdnLines } from 'knossos-ts';
+import type { Choices } from '../core/choices.ts';
 import { messageOf } from '../core/errors.ts';
 import { MachineError, inResultsFolder } from '../core/machine-error.ts';
 import type { Deployment, Environment } from '../environments/environment.ts';
@@ -15,14 +16,16 @@ import { collectGarbage, limitHeapGrowth } from './gc.ts';
 import type { CheckLimits } from './judge/model-reports.ts';
 import { type Recording, analyze } from './judge/run-analysis.ts';
 import { repeatCommand } from './plan/command.ts';
-import { type Test, hasShortFaults, runName, systemOptionsOf } from './plan/plan.ts';
+import { type Test, hasShortFaults, runName, simulationSeed, systemOptionsOf } from './plan/plan.ts';
 import { Journal, fileSink } from './results/journal.ts';
 import { marksOf } from './results/marks.ts';
 import { listLogFiles, createLogReader } from './results/node-logs.ts';
 import { type RunFolder, createRunFolder, formatFolderTime, renameRun } from './results/run-folders.ts';
 import { type RunLog, fileLog, silentLog } from './results/run-log.ts';
 import { formatSchedule } from './results/schedule-file.ts';
-import { formatStoredPlan } from './results/stored-plan.ts';
+import { formatScriptFile, formatStoredPlan, scriptFile } from './results/stored-plan.ts';
+import type { ScriptRecorder } from './script/recorder.ts';
+import { ScriptedChoices } from './script/scripted-choices.ts';
 import { captureMessages } from './trace/capture.ts';
 import {
   type MessageSource,
@@ -48,6 +51,8 @@ export interface RunSettings {
   /** The value of `--store`, if the user passed it. Used in the repeat command. */
   readonly customResultsFolder?: string | undefined;
   readonly limits: CheckLimits;
+  /** Records the run as a script. Simulation only. */
+  readonly recorder?: ScriptRecorder | undefined;
   readonly signal: AbortSignal;
   readonly onProgress?: ((progress: Progress) => void) | undefined;
 }
@@ -81,6 +86,12 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
     resultsFolder === null ? null : createRunFolder(resultsFolder, planned, started, formatPlan(settings.test));
   const log = folder === null ? silentLog : fileLog(() => folder?.path ?? '');
   try {
+    const { plan } = settings.test;
+    if (plan.script !== undefined)
+      folder?.write(
+        scriptFile,
+        formatScriptFile({ schema: 1, startedAt, versions, command, plan }, plan.script, folder.path),
+      );
     log.write(`harness ${version}, node ${process.version}: ${command}`);
     // Save the version immediately, so that it is available to the analysis even if the run is killed.
     const onVersion = (found: string | null): void => {
@@ -159,7 +170,9 @@ export async function finish(
   };
   save('history.edn', () => formatEdnLines(events));
   save('schedule.json', () => formatSchedule(marksOf(events)));
-  const { nodes } = recording.test.plan;
+  const { nodes, script } = recording.test.plan;
+  const files =
+    script === undefined ? runFiles : [{ path: scriptFile, summary: 'the script that repeats this run' }, ...runFiles];
   const logs = createLogReader(folder?.path ?? null, nodes, recording.startedAt, (text) => warnings.push(text));
   const analyzed = await analyze(recording, limits, logs);
   const messageTrace = folder && (await buildMessageTrace(analyzed, events, logs, messages));
@@ -171,7 +184,7 @@ export async function finish(
   return {
     report: {
       ...report,
-      files: saved === null ? [] : [...runFiles, ...traceFiles, ...listLogFiles(saved.path, nodes)],
+      files: saved === null ? [] : [...files, ...traceFiles, ...listLogFiles(saved.path, nodes)],
     },
     history: events,
     folder: saved,
@@ -190,14 +203,14 @@ const runFiles: RunReport['files'] = [
   { path: 'harness.log', summary: 'the log of the harness' },
 ];
 
-function toDeployment(planned: Test, folder: RunFolder | null): Deployment {
+function toDeployment(planned: Test, folder: RunFolder | null, choices: Choices | undefined): Deployment {
   const { plan, system, bug } = planned;
   return {
     system,
     options: systemOptionsOf(plan),
     bug,
     nodes: plan.nodes,
-    seed: plan.seed,
+    seed: simulationSeed(plan),
     clients: plan.concurrency,
     hasPartitions: planned.selections.some(({ nemesis }) => nemesis.needs.includes('partition')),
     hasClockFaults: planned.selections.some(({ nemesis }) => nemesis.needs.includes('clock')),
@@ -207,11 +220,12 @@ function toDeployment(planned: Test, folder: RunFolder | null): Deployment {
     directory: folder === null ? null : join(folder.path, 'nodes'),
     quickChecks: hasShortFaults(plan),
     networkProfile: plan.weather,
+    choices,
   };
 }
 
 async function record(
-  { test: planned, completed, environment, resultsFolder, signal, onProgress }: RunSettings,
+  { test: planned, completed, environment, resultsFolder, recorder, signal, onProgress }: RunSettings,
   folder: RunFolder | null,
   log: RunLog,
   onVersion: (version: string | null) => void,
@@ -232,7 +246,8 @@ async function record(
       ? null
       : fileSink(join(folder.path, 'history.jsonl'), inResultsFolder(resultsFolder)),
   );
-  const cluster = await environment.deploy(toDeployment(planned, folder), signal);
+  const choices = recorder ?? (plan.script && new ScriptedChoices(plan.script, plan));
+  const cluster = await environment.deploy(toDeployment(planned, folder, choices), signal);
   try {
     const found = (await cluster.storeVersion?.(signal)) ?? null;
     if (found !== null) onVersion(found.version);
@@ -244,6 +259,8 @@ async function record(
       test,
       cluster,
       journal,
+      choices,
+      recorder,
       signal,
       onProgress: (progress) => {
         const { ok, fail, info } = progress.counts;

@@ -20,7 +20,7 @@ import { ChurnScheduler, type ChurnOptions } from './churn/scheduler.ts';
 import type { ScheduleEffects } from './fault-record.ts';
 import type { Assumptions } from './nemesis.ts';
 import { PeriodicScheduler } from './periodic-scheduler.ts';
-import { type FaultScheduler, type CompletedOperation, earlier } from './scheduler.ts';
+import { type FaultOrder, type FaultScheduler, type CompletedOperation, earlier } from './scheduler.ts';
 import type { SchedulerContext } from './scheduler-context.ts';
 import { type ScriptedFault, ScriptedScheduler } from './scripted-scheduler.ts';
 import type { NemesisSelection } from './selection.ts';
@@ -70,6 +70,7 @@ export type ScheduleInput =
   | { readonly kind: 'started'; readonly id: FaultId; readonly result: Result<string> }
   | { readonly kind: 'ended'; readonly id: FaultId; readonly result: Result<string> }
   | ({ readonly kind: 'completed' } & CompletedOperation)
+  | ({ readonly kind: 'order' } & FaultOrder)
   /** Ends every active fault and injects no more. */
   | { readonly kind: 'stop' };
 
@@ -196,6 +197,8 @@ function dispatch(scheduler: FaultScheduler, now: Instant, input: ScheduleInput,
       return scheduler.onTrigger?.(now, input.trigger, effects);
     case 'completed':
       return scheduler.onOperation?.(now, input, effects);
+    case 'order':
+      return scheduler.onOrder?.(now, input, effects);
     case 'started':
       return scheduler.tracker.onStarted(now, input.id, input.result, effects);
     case 'ended':

@@ -8,6 +8,7 @@ import type { Instant } from '../core/time.ts';
 import type { Result, Trigger } from '../environments/faults.ts';
 import type { ScheduleEffects } from './fault-record.ts';
 import type { FaultTracker } from './fault-tracker.ts';
+import type { PlannedFault } from './nemesis.ts';
 
 export interface FaultScheduler {
   /** Tracks this scheduler's faults. The schedule forwards the environment's results to it. */
@@ -29,6 +30,14 @@ export interface FaultScheduler {
   onTrigger?(now: Instant, trigger: Trigger, effects: ScheduleEffects): void;
   /** Called when a client operation completes. */
   onOperation?(now: Instant, operation: CompletedOperation, effects: ScheduleEffects): void;
+  /** Receives the orders of a script. */
+  onOrder?(now: Instant, order: FaultOrder, effects: ScheduleEffects): void;
+}
+
+/** An order to inject a fault now, or to heal it if `inject` is null. `id` is the script's own name for the fault. */
+export interface FaultOrder {
+  readonly id: number;
+  readonly inject: (PlannedFault & { readonly nemesis: string; readonly variant: string }) | null;
 }
 
 /** A completed client operation. */

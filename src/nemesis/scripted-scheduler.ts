@@ -1,12 +1,12 @@
-/** Injects exactly the faults of a script, at the scripted times. */
+/** Injects exactly the given faults: those of a schedule at their times, and those of a script when ordered. */
 import type { NodeId } from '../core/ids.ts';
 import type { Inspection } from '../core/inspection.ts';
-import { type Instant, plus } from '../core/time.ts';
-import type { Result } from '../environments/faults.ts';
+import { type Instant, instant, plus } from '../core/time.ts';
+import type { FaultId, Result } from '../environments/faults.ts';
 import type { ScheduleEffects } from './fault-record.ts';
 import { FaultTracker } from './fault-tracker.ts';
 import { type RecordedFault, RoleMapping } from './role-mapping.ts';
-import { type FaultScheduler, earlier } from './scheduler.ts';
+import { type FaultOrder, type FaultScheduler, earlier } from './scheduler.ts';
 import type { SchedulerContext } from './scheduler-context.ts';
 
 export interface ScriptedFault extends RecordedFault {
@@ -23,6 +23,9 @@ interface InspectionRound {
   readonly inspections: Map<NodeId, Inspection>;
 }
 
+/** The end of a fault that lasts until it is healed by an order, or until the end of the main phase. */
+export const openEnd: Instant = instant(Number.MAX_SAFE_INTEGER);
+
 export class ScriptedScheduler implements FaultScheduler {
   readonly tracker: FaultTracker;
   readonly #context: SchedulerContext;
@@ -32,6 +35,7 @@ export class ScriptedScheduler implements FaultScheduler {
   #waiting: readonly ScriptedFault[];
   /** Set while faults that are due wait for the nodes to report their roles. */
   #inspecting: InspectionRound | null = null;
+  readonly #ordered = new Map<number, FaultId>();
 
   /** With `matchesRoles`, faults hit the nodes that have the recorded roles when the fault starts. */
   constructor(faults: readonly ScriptedFault[], context: SchedulerContext, matchesRoles = false) {
@@ -43,6 +47,16 @@ export class ScriptedScheduler implements FaultScheduler {
 
   get until(): Instant | null {
     return earlier(this.tracker.until, this.#inspecting?.until ?? this.#waiting[0]?.at ?? null);
+  }
+
+  onOrder(now: Instant, { id, inject }: FaultOrder, effects: ScheduleEffects): void {
+    const started = this.#ordered.get(id);
+    if (started !== undefined) this.tracker.release(now, started, effects);
+    else if (inject !== null)
+      this.#ordered.set(
+        id,
+        this.tracker.start(now, inject, () => openEnd, effects),
+      );
   }
 
   stop(now: Instant, effects: ScheduleEffects): void {

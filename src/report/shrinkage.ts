@@ -5,6 +5,8 @@ export interface Shrinkage {
   readonly from: string | null;
   /** Set if shrinking continued from a shorter run with this seed. `plan.seed` remains the seed of the original run. */
   readonly seed?: number;
+  /** Simulation only: the hash of the shrunk run's trace. A replay that takes other steps may have other causes. */
+  readonly trace?: string;
   readonly before: RunSize;
   readonly after: RunSize;
   /** False if shrinking ran out of time, so that a smaller run may exist. */

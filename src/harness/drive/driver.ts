@@ -5,6 +5,8 @@
  * The driver uses only callbacks and the cluster's clock, so the same code drives simulations and real processes. Every
  * wait has a deadline; a missed deadline adds a note to the history.
  */
+import type { HistoryEvent } from 'knossos-ts';
+import type { Choices } from '../../core/choices.ts';
 import { Interruption } from '../../core/errors.ts';
 import { type Cancel, type Duration, type Instant, inSeconds, plus, seconds, since } from '../../core/time.ts';
 import type { Cluster, World } from '../../environments/environment.ts';
@@ -12,8 +14,9 @@ import type { Faults, Done } from '../../environments/faults.ts';
 import { ViolationWatch } from '../judge/violation-watch.ts';
 import { type Test, canPeek } from '../plan/plan.ts';
 import { mainPhaseLength } from '../plan/scheduled-faults.ts';
-import type { Journal } from '../results/journal.ts';
+import type { Journal, JournalEntry } from '../results/journal.ts';
 import { type Mark, markEvent } from '../results/marks.ts';
+import type { ScriptRecorder } from '../script/recorder.ts';
 import { ConvergenceCheck } from './convergence.ts';
 import { FaultInjector, createSchedule } from './fault-injector.ts';
 import { FinalPhase } from './final-phase.ts';
@@ -34,11 +37,15 @@ import {
   StallDetector,
 } from './phases.ts';
 import { agreementLimit, serviceRequirement, recoversWithin } from './recovery.ts';
+import { ScriptPlayer } from './script-player.ts';
 
 export interface DriveOptions {
   readonly test: Test;
   readonly cluster: Cluster;
   readonly journal: Journal;
+  /** The same object as in the cluster's deployment. */
+  readonly choices?: Choices | undefined;
+  readonly recorder?: ScriptRecorder | undefined;
   /** Aborting heals the faults and ends the run early. */
   readonly signal: AbortSignal;
   /** Called about every 100 ms of cluster time. */
@@ -80,6 +87,9 @@ class Driver {
   readonly #operations: Operations;
   readonly #injector: FaultInjector;
   readonly #faults: Faults;
+  readonly #recorder: ScriptRecorder | undefined;
+  /** Null unless the run follows a script. */
+  readonly #player: ScriptPlayer | null;
   #liveness: Liveness | null = null;
   readonly #finish: () => void;
   #phase: Phase = 'setup';
@@ -100,13 +110,15 @@ class Driver {
    */
   #pending = 0;
 
-  constructor({ test, cluster, journal, signal, onProgress }: DriveOptions, safe: Guard, finish: () => void) {
+  constructor(options: DriveOptions, safe: Guard, finish: () => void) {
+    const { test, cluster, journal, choices, recorder, signal, onProgress } = options;
     const [faults, world] = [guardedFaults(cluster, safe), guardedWorld(cluster, safe)];
     this.#faults = faults;
     this.#test = test;
     this.#cluster = cluster;
     this.#world = world;
     this.#journal = journal;
+    this.#recorder = recorder;
     this.#signal = signal;
     this.#onProgress = onProgress ?? (() => {});
     this.#finish = finish;
@@ -115,7 +127,8 @@ class Driver {
     this.#deadline = plus(world.now(), setupLimit);
     this.#events = new EventRecorder(cluster, (mark) => this.#mark(mark));
     this.#watch = this.#makeWatch();
-    this.#operations = this.#makeOperations();
+    this.#player = this.#makePlayer(safe);
+    this.#operations = this.#makeOperations(choices);
     const [schedule, clients] = [createSchedule(test, cluster.nodes), this.#operations];
     const finished = (): void => this.#endMainAfter(seconds(0));
     this.#injector = new FaultInjector({
@@ -129,6 +142,7 @@ class Driver {
   }
 
   start(): void {
+    this.#player?.start();
     this.#tick();
   }
 
@@ -161,22 +175,40 @@ class Driver {
     );
   }
 
-  #makeOperations(): Operations {
-    return createOperations(this.#test, this.#cluster.nodes, {
+  #makePlayer(safe: Guard): ScriptPlayer | null {
+    const { script } = this.#test.plan;
+    if (script === undefined) return null;
+    return new ScriptPlayer(script, this.#cluster.sequencer, {
+      poll: safe(() => this.#operations.poll()),
+      order: safe((order) => this.#injector.order(order)),
+      startMain: safe(() => void (this.#phase === 'setup' && this.#main())),
+      endMain: safe(() => this.#startLiveness()),
+    });
+  }
+
+  #makeOperations(choices: Choices | undefined): Operations {
+    const hooks: Parameters<typeof createOperations>[2] = {
       world: this.#world,
-      append: (entry) => this.#violations.note(this.#journal.append(entry), this.#world.now()),
+      choices,
+      append: (entry) => this.#violations.note(this.#append(entry), this.#world.now()),
       finding: (text) => this.#addFinding('client', '', this.#world.now(), text),
       ended: (operation) => {
         this.#injector.ended(operation);
         this.#liveness?.ended(operation);
         this.#final?.ended(operation);
       },
-    });
+    };
+    return createOperations(this.#test, this.#cluster.nodes, hooks, this.#player ?? undefined);
+  }
+
+  #append(entry: JournalEntry): HistoryEvent {
+    this.#recorder?.event(entry, this.#cluster.sequencer?.order ?? 0);
+    return this.#journal.append(entry);
   }
 
   #mark(mark: Mark): Instant {
     const now = this.#world.now();
-    this.#journal.append(markEvent(now, mark));
+    this.#append(markEvent(now, mark));
     return now;
   }
 
@@ -233,7 +265,7 @@ class Driver {
       case 'main':
         if (this.#interrupted) return this.#heal();
         if (this.#violations.isViolated(this.#world.now())) return this.#heal(true);
-        if (late) this.#startLiveness();
+        if (late && this.#player === null) this.#startLiveness();
         return;
       case 'liveness':
         return this.#checkLiveness();
@@ -270,7 +302,7 @@ class Driver {
     this.#pending = 2;
     this.#operations.start(() => this.#settled());
     this.#injector.start();
-    this.#endMainAfter(length);
+    if (this.#player === null) this.#endMainAfter(length);
   }
 
   #endMainAfter(time: Duration): void {
@@ -288,6 +320,7 @@ class Driver {
     const { nodes } = this.#cluster;
     this.#liveness = Liveness.create({ test, nodes, faults, injector, world, mark: (mark) => this.#mark(mark) });
     if (this.#liveness === null) return this.#heal();
+    this.#recorder?.liveness(this.#liveness.plan);
     this.#enter('liveness', seconds(0));
     this.#liveness.start();
   }
@@ -301,7 +334,7 @@ class Driver {
   /** Enters the heal phase. `violated` is set if a violation ended the main phase early. */
   #heal(violated?: true): void {
     this.#enter('heal', healLimit, violated === undefined ? {} : { violated });
-    const stop = (): void => this.#operations.stop();
+    const stop = (): void => (this.#player ?? this.#operations).stop();
     if (this.#liveness !== null) return this.#liveness.heal(() => (stop(), this.#settled()));
     stop();
     this.#injector.stop(() => this.#settled());
@@ -309,7 +342,9 @@ class Driver {
 
   /** Called twice: when the operations of the main phase have completed, and when its faults have ended. */
   #settled(): void {
-    if (--this.#pending === 0 && this.#phase === 'heal') this.#quiesce();
+    if (--this.#pending > 0 || this.#phase !== 'heal') return;
+    if (this.#test.plan.script?.ending.kind === 'stop') this.#end();
+    else this.#quiesce();
   }
 
   #quiesce(): void {

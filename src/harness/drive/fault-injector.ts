@@ -10,7 +10,7 @@ import type { Result, FaultKind, Faults } from '../../environments/faults.ts';
 import type { ChurnOptions } from '../../nemesis/churn/scheduler.ts';
 import type { FaultChange, FaultRecord, ScheduleEffects } from '../../nemesis/fault-record.ts';
 import { Schedule, type ScheduleInput, type ShortFaultOptions } from '../../nemesis/schedule.ts';
-import type { CompletedOperation } from '../../nemesis/scheduler.ts';
+import type { CompletedOperation, FaultOrder } from '../../nemesis/scheduler.ts';
 import { isReadOnly } from '../../protocol/key-value.ts';
 import { strictestAssumptions } from '../judge/assumptions.ts';
 import { isRefused } from '../judge/observed.ts';
@@ -91,6 +91,11 @@ export class FaultInjector {
       this.#step({ kind: 'completed', ...toCompletedOperation(operation) });
   }
 
+  /** Injects or heals a fault of a script. */
+  order(order: FaultOrder): void {
+    this.#step({ kind: 'order', ...order });
+  }
+
   /** Heals all faults. Calls `done` once every heal has been confirmed or has timed out. */
   stop(done: () => void): void {
     this.#done = done;
@@ -153,7 +158,7 @@ export const createSchedule = (test: Test, nodes: readonly NodeId[]): Schedule =
     stopsRemoved: test.system.kind === 'service',
     awaitsLeader: primaryTargets(test),
     shortFaults: shortFaultOptions(test),
-    script: test.plan.schedule && ((start) => injectedFaults(test.plan, start)),
+    script: (test.plan.schedule ?? test.plan.script) && ((start) => injectedFaults(test.plan, start)),
     matchesRoles: test.plan.schedule?.matchesRoles,
   });
 

@@ -21,6 +21,7 @@ import type { Claim } from '../../protocol/system.ts';
 import { writtenBy } from '../judge/observed.ts';
 import { type RunPlan, type Test, claimsOf } from '../plan/plan.ts';
 import type { Mark } from '../results/marks.ts';
+import type { LivenessPlan } from '../script/script.ts';
 import type { FaultInjector } from './fault-injector.ts';
 import type { EndedOperation } from './operations.ts';
 import { type Recovery, recoveryGuarantee } from './recovery.ts';
@@ -57,11 +58,15 @@ const defaultRecovery = seconds(30);
 /** The number of operations that may time out at a client before one succeeds. */
 const maxTimeouts = 12;
 
+const recoveryTime = (recovery: Recovery): Duration =>
+  recovery.kind === 'guaranteed' ? recovery.within : defaultRecovery;
+
 const livenessLimit = (recovery: Recovery, operationTimeout: Duration): Duration =>
-  nanoseconds((recovery.kind === 'guaranteed' ? recovery.within : defaultRecovery) + maxTimeouts * operationTimeout);
+  nanoseconds(recoveryTime(recovery) + maxTimeouts * operationTimeout);
 
 export class Liveness {
   readonly #options: LivenessOptions;
+  readonly plan: LivenessPlan;
   readonly #healthy: readonly NodeId[];
   readonly #requirements: readonly Requirement[];
   readonly #faults: readonly (LivenessFault & { readonly id: number })[];
@@ -73,32 +78,35 @@ export class Liveness {
 
   /** Returns null if the plan has no liveness phase, or if no claim guarantees progress. */
   static create(options: LivenessOptions): Liveness | null {
-    if (!options.test.plan.liveness) return null;
+    const { script, liveness, concurrency } = options.test.plan;
+    if (script !== undefined) return script.ending.kind === 'liveness' ? new Liveness(options, script.ending) : null;
+    if (!liveness) return null;
     const random = seeded(options.test.plan.seed).fork('liveness');
     const candidates = findCandidates(options);
     const healthy = pickHealthySet(candidates, random);
-    if (healthy !== null) return new Liveness(options, healthy, pickFaults(candidates, healthy.nodes, random));
-    options.mark({ mark: 'note', text: 'The liveness phase was skipped because no claim guarantees progress.' });
-    return null;
+    if (healthy === null) {
+      options.mark({ mark: 'note', text: 'The liveness phase was skipped because no claim guarantees progress.' });
+      return null;
+    }
+    // Clients stay with one node only if they divide evenly among the nodes. Otherwise any healthy node may serve.
+    const servers = concurrency % options.nodes.length === 0 ? healthy.nodes : [null];
+    return new Liveness(options, {
+      healthy: healthy.nodes,
+      required: servers.flatMap((node) => healthy.required.map((f) => ({ node, f }))),
+      faults: pickFaults(candidates, healthy.nodes, random),
+    });
   }
 
-  private constructor(
-    options: LivenessOptions,
-    { nodes, required }: HealthySet,
-    livenessFaults: readonly LivenessFault[],
-  ) {
-    const { concurrency, operationTimeout } = options.test.plan;
+  private constructor(options: LivenessOptions, { healthy, required, faults }: LivenessPlan) {
+    const { operationTimeout } = options.test.plan;
     this.#options = options;
-    this.#healthy = nodes;
+    this.plan = { healthy, required, faults };
+    this.#healthy = healthy;
     this.#recovery = recoveryGuarantee(options.test);
     this.#limit = livenessLimit(this.#recovery, operationTimeout);
     this.#deadline = plus(options.world.now(), prepareLimit);
-    // Clients stay with one node only if they divide evenly among the nodes. Otherwise any healthy node may serve.
-    const servers = concurrency % options.nodes.length === 0 ? nodes : [null];
-    this.#requirements = servers.flatMap((node) =>
-      required.map((f): Requirement => ({ node, f, met: false, tried: 0, lastError: '' })),
-    );
-    this.#faults = livenessFaults.map((one, index) => ({ ...one, id: firstFaultId + index }));
+    this.#requirements = required.map(({ node, f }) => ({ node, f, met: false, tried: 0, lastError: '' }));
+    this.#faults = faults.map((one, index) => ({ ...one, id: firstFaultId + index }));
   }
 
   /**
@@ -123,10 +131,13 @@ export class Liveness {
   ended({ home, call, invokedAt, outcome }: EndedOperation): void {
     if (this.#settledAt === null || invokedAt < this.#settledAt || !this.#healthy.includes(home)) return;
     if (call.f === 'txn' && !committedWrite(call, outcome)) return;
+    // A script makes only a few calls, so those that fail within the recovery time must not count.
+    const isTooEarly =
+      this.#options.test.plan.script !== undefined && invokedAt < this.#settledAt + recoveryTime(this.#recovery);
     for (const requirement of this.#requirements) {
       if (requirement.f !== call.f || (requirement.node !== null && requirement.node !== home)) continue;
       if (outcome.type === 'ok') requirement.met = true;
-      else {
+      else if (!isTooEarly) {
         requirement.tried++;
         requirement.lastError = outcome.error.text;
       }

@@ -3,6 +3,7 @@
  * journal before the generator sees it. A client that hangs must not hang the run, so an operation that outlasts its
  * timeout is completed here as `info`, with a finding.
  */
+import { type Choices, chosenStream } from '../../core/choices.ts';
 import { messageOf } from '../../core/errors.ts';
 import { type NodeId, type ProcessId, noKey } from '../../core/ids.ts';
 import { seeded } from '../../core/random.ts';
@@ -16,12 +17,13 @@ import type { Call, ClientContext, ClientMachine, ClientEffects, ClientInput } f
 import { isReadOnly } from '../../protocol/key-value.ts';
 import type { Outcome } from '../../protocol/outcomes.ts';
 import { clientId } from '../../protocol/wire.ts';
-import { type Test, systemOptionsOf, workloadPlanOf } from '../plan/plan.ts';
+import { type Test, simulationSeed, systemOptionsOf, workloadPlanOf } from '../plan/plan.ts';
 import type { JournalEntry } from '../results/journal.ts';
 
 export interface OperationsOptions {
   readonly interpreter: Interpreter;
   readonly world: World;
+  readonly choices?: Choices | undefined;
   readonly client: (context: ClientContext) => ClientMachine;
   /** The part of the context that all clients share. */
   readonly shared: Omit<ClientContext, 'process' | 'home'>;
@@ -55,20 +57,23 @@ interface OpenOperation {
  */
 const maxLateSweeps = 10;
 
-/** Creates the clients and the generator of a test, for a cluster with these nodes. */
+/** Creates the clients and the generator of a test, for a cluster with these nodes. `main` replaces the workload's main generator. */
 export function createOperations(
   { plan, system, workload }: Test,
   nodes: readonly NodeId[],
-  hooks: Pick<OperationsOptions, 'world' | 'append' | 'finding' | 'ended'>,
+  hooks: Pick<OperationsOptions, 'world' | 'choices' | 'append' | 'finding' | 'ended'>,
+  main?: Generator,
 ): Operations {
-  const random = seeded(plan.seed);
+  const random = seeded(simulationSeed(plan));
   const workloadPlan = workloadPlanOf(plan);
+  const workloadRandom = random.fork('workload');
   const interpreter = new Interpreter({
-    main: rate(plan.rate, workload.generator(workloadPlan)),
+    main: main ?? rate(plan.rate, workload.generator(workloadPlan)),
     final: workload.final(workloadPlan),
     nodes,
     concurrency: plan.concurrency,
-    random: random.fork('workload'),
+    random: workloadRandom,
+    finalRandom: chosenStream(hooks.choices, 'final reads', workloadRandom),
   });
   return new Operations({
     ...hooks,
@@ -117,6 +122,11 @@ export class Operations {
   /** Starts the main phase. Calls `done` after `stop`, once no operation is in flight. */
   start(done: () => void): void {
     this.#done = done;
+    this.poll();
+  }
+
+  /** Asks the generator for calls. */
+  poll(): void {
     this.#step('tick');
   }
 
@@ -189,8 +199,8 @@ export class Operations {
   }
 
   #connect(process: ProcessId): ClientProcess {
-    const { shared, client, world, finding } = this.#options;
-    const random = shared.random.fork(String(process));
+    const { shared, client, world, choices, finding } = this.#options;
+    const random = chosenStream(choices, clientId(process), shared.random.fork(String(process)));
     const machine = client({ ...shared, process, home: homeOf(process, shared.nodes), random });
     return new ClientProcess(process, machine, world, {
       completed: (outcome, node) => this.#complete(process, outcome, node),

@@ -27,6 +27,7 @@ import { type ModelResult, noKeys, undecided } from './model-result.ts';
 import { operationErrors } from './operation-errors.ts';
 import { type OutcomeInput, judge } from './outcome.ts';
 import { checkConvergence, stalenessReport } from './replicas.ts';
+import { checkScriptCoverage } from './script-coverage.ts';
 import { findDecider } from './transactions.ts';
 
 export interface Recording {
@@ -78,20 +79,27 @@ export async function analyze(
     replicas === null
       ? checkSettlement(test.workload, operations, isComplete, finalFrom)
       : { eventual: replicas.found };
-  const models = await modelReports({ test, events, faults, limits, ...eventual });
+  // A script that stops after its last call gives the replicas no time to converge.
+  const models = (await modelReports({ test, events, faults, limits, ...eventual })).filter(
+    ({ model }) => model !== 'eventual' || plan.script?.ending.kind !== 'stop',
+  );
   const findings = extractFindings(marks);
   const injected = { nemeses: faultNemesisNames(test), operations, faults, marks, schedule: plan.schedule };
-  const coverage = checkCoverage({
-    ...injected,
-    primaryTargets: test.system.kind === 'service' && test.system.leadership === undefined ? primaryTargets(test) : [],
-    clients: plan,
-    functions: test.workload.functions(plan.workloadOptions),
-    ended: end !== undefined,
-    interrupted: end?.interrupted === true,
-    missedDeadlines: marks.flatMap(({ mark }) => (mark.mark === 'note' ? [mark.text] : [])),
-    finalFrom,
-    churnEnd: plan.shifts === undefined ? undefined : (mainPhase(marks)?.to ?? Infinity),
-  });
+  const coverage =
+    plan.script !== undefined
+      ? checkScriptCoverage(plan.script, operations, faults, isComplete)
+      : checkCoverage({
+          ...injected,
+          primaryTargets:
+            test.system.kind === 'service' && test.system.leadership === undefined ? primaryTargets(test) : [],
+          clients: plan,
+          functions: test.workload.functions(plan.workloadOptions),
+          ended: end !== undefined,
+          interrupted: end?.interrupted === true,
+          missedDeadlines: marks.flatMap(({ mark }) => (mark.mark === 'note' ? [mark.text] : [])),
+          finalFrom,
+          churnEnd: plan.shifts === undefined ? undefined : (mainPhase(marks)?.to ?? Infinity),
+        });
   const notes = collectNotes(recording, injected, finalFrom);
   const decidable = anyConsistencyModels.filter(
     (model) => findDecider(test.workload, model) !== undefined || (model === 'eventual' && replicas !== null),

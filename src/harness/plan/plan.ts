@@ -11,6 +11,7 @@ import type { NemesisSelection } from '../../nemesis/selection.ts';
 import type { SystemOptions } from '../../protocol/protocol.ts';
 import { plainClaim, type AnyConsistencyModel, type Bug, type Claim, type System } from '../../protocol/system.ts';
 import type { Shrinkage } from '../../report/shrinkage.ts';
+import type { Script } from '../script/script.ts';
 import { type PlannedNetwork, maxRoundTrip } from './network.ts';
 
 /** A user's file that defines parts of the run. */
@@ -60,6 +61,8 @@ export interface RunPlan {
   readonly shifts?: number | undefined;
   /** If set, exactly these faults are injected. */
   readonly schedule?: PlannedSchedule | undefined;
+  /** If set, the run follows this script instead of the nemeses and the workload's generator. Simulation only. */
+  readonly script?: Script | undefined;
   readonly seed: number;
   readonly attemptTimeout: Duration;
   readonly operationTimeout: Duration;
@@ -134,6 +137,9 @@ export const defaultsOf = (environment: EnvironmentName): Defaults => ({
   operationTimeout: 5,
 });
 
+/** The seed of the run's random streams. A script may come from another seed than the run that it was shrunk from. */
+export const simulationSeed = ({ script, seed }: RunPlan): number => script?.seed ?? seed;
+
 export const systemOptionsOf = (plan: RunPlan): SystemOptions => ({ bug: plan.bug, values: plan.systemOptions });
 
 /**
@@ -172,9 +178,10 @@ export const isFaulty = (test: Test): boolean => test.selections.some(({ variant
 const short = milliseconds(1000);
 
 /** Whether some faults are so short that the environment must confirm them quickly. */
-export const hasShortFaults = ({ environment, strikes, schedule }: RunPlan): boolean =>
-  strikes !== undefined ||
-  (environment === 'sim' && schedule?.faults.some(({ at, until }) => until - at < short) === true);
+export const hasShortFaults = ({ environment, strikes, schedule, script }: RunPlan): boolean =>
+  script?.quickChecks ??
+  (strikes !== undefined ||
+    (environment === 'sim' && schedule?.faults.some(({ at, until }) => until - at < short) === true));
 
 /** The names of the nemeses that inject faults: all but `none`. */
 export const faultNemesisNames = ({ selections }: Pick<Test, 'selections'>): readonly string[] =>

@@ -1,10 +1,7 @@
 /** The timing of `--schedule`: which faults fit into a run, and how long its main phase must last for them. */
 import { type Duration, type Instant, inSeconds, instant, nanoseconds } from '../../core/time.ts';
-import type { ScriptedFault } from '../../nemesis/scripted-scheduler.ts';
+import { type ScriptedFault, openEnd } from '../../nemesis/scripted-scheduler.ts';
 import type { PlannedSchedule, RunPlan } from './plan.ts';
-
-/** The `until` of a fault that lasts until the end of the main phase. */
-export const openEnd: Instant = instant(Number.MAX_SAFE_INTEGER);
 
 type Timed = Pick<RunPlan, 'schedule' | 'timeLimit'>;
 

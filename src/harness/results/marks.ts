@@ -75,7 +75,7 @@ const number = v.pipe(v.number(), v.finite());
 const probability = v.pipe(v.number(), v.minValue(0), v.maxValue(1));
 const nodeNames = v.array(text);
 const links = v.array(v.strictTuple([text, text]));
-const json: v.GenericSchema<unknown, Json> = v.lazy(() =>
+export const json: v.GenericSchema<unknown, Json> = v.lazy(() =>
   v.union([text, number, v.boolean(), v.null(), v.array(json), v.record(text, json)]),
 );
 const skew = v.variant('type', [

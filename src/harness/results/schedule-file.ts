@@ -7,10 +7,9 @@ import { UsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Instant, milliseconds } from '../../core/time.ts';
 import { affectedNodes } from '../../environments/faults.ts';
-import type { ScriptedFault } from '../../nemesis/scripted-scheduler.ts';
+import { type ScriptedFault, openEnd } from '../../nemesis/scripted-scheduler.ts';
 import { faultLog } from '../judge/fault-log.ts';
 import type { PlannedSchedule } from '../plan/plan.ts';
-import { openEnd } from '../plan/scheduled-faults.ts';
 import { type MarkEvent, fault, mainPhaseStart } from './marks.ts';
 
 const instant = v.custom<Instant>((value) => Number.isFinite(value) && Number(value) >= 0, 'expected nanoseconds');
@@ -137,7 +136,7 @@ function toSchedule(file: string, content: ScheduleFile, hasLiveness: boolean): 
 }
 
 /** Decodes UTF-8, or UTF-16 with a byte order mark as written by PowerShell. The decoder strips the mark. */
-const decode = (bytes: Uint8Array): string =>
+export const decode = (bytes: Uint8Array): string =>
   new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8').decode(bytes);
 
 /** Detects mistakes that would leave the faults without effect. The returned message follows the file name. */

@@ -1,5 +1,8 @@
-/** Reads and writes test.json, which holds the complete plan of a run so that it can be analyzed or repeated later. */
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
+/**
+ * Reads and writes test.json, which holds the complete plan of a run so that it can be analyzed or repeated later. A
+ * script file has the same fields and also the script, so that it can be replayed on its own.
+ */
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import * as v from 'valibot';
 import { UsageError, messageOf } from '../../core/errors.ts';
@@ -11,7 +14,9 @@ import type { Shrinkage } from '../../report/shrinkage.ts';
 import { storedOptions } from '../../core/aliases.ts';
 import type { PlannedNetwork } from '../plan/network.ts';
 import type { RunPlan, Source } from '../plan/plan.ts';
-import { plannedSchedule } from './schedule-file.ts';
+import type { Script } from '../script/script.ts';
+import { disturbanceSchema, findScriptProblem, formatScript, scriptSchema } from '../script/script-format.ts';
+import { decode, plannedSchedule } from './schedule-file.ts';
 
 export interface StoredPlan {
   readonly schema: 1;
@@ -22,8 +27,18 @@ export interface StoredPlan {
   readonly plan: RunPlan;
 }
 
+/** The script of a run that follows one, in the run's folder. */
+export const scriptFile = 'script.json';
+
 type PlanFile = Omit<StoredPlan, 'plan'> & {
-  readonly plan: Omit<RunPlan, 'source'> & { readonly source: StoredSource | null };
+  readonly plan: Omit<RunPlan, 'source' | 'script'> & {
+    readonly source: StoredSource | null;
+    /** Set in test.json if the run follows a script. */
+    readonly script?: typeof scriptFile | undefined;
+  };
+  /** Set in a script file. */
+  readonly script?: Script | undefined;
+};
 };
 
 const number = v.pipe(v.number(), v.finite());
@@ -74,25 +89,19 @@ const runSize = v.object({
   nodes: count(1),
   seconds: number,
 });
-const message = { from: v.string(), to: v.string(), type: v.string(), at: number };
 const shrinkage: v.GenericSchema<unknown, Shrinkage> = v.object({
   from: v.nullable(v.string()),
   seed: v.exactOptional(count(0)),
+  trace: v.exactOptional(v.string()),
   before: runSize,
   after: runSize,
   isComplete: v.boolean(),
   neededFaults: v.array(count(1)),
-  neededDisturbances: v.array(
-    v.variant('kind', [
-      v.object({ kind: v.literal('clock-offset'), node: v.string(), by: number }),
-      v.object({ kind: v.literal('lost'), ...message }),
-      v.object({ kind: v.picklist(['delayed', 'duplicated', 'replayed']), delay: number, ...message }),
-    ]),
-  ),
+  neededDisturbances: v.array(disturbanceSchema),
 });
 
 const schema: v.GenericSchema<unknown, PlanFile> = v.object({
-  schema: v.literal(1),
+  schema: v.literal(1, 'expected 1; a newer version of harness may have written this file'),
   startedAt: v.string(),
   versions: v.object({ harness: v.string(), node: v.string(), store: v.exactOptional(v.nullable(v.string())) }),
   command: v.string(),
@@ -124,17 +133,25 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
     stopsEarly: v.optional(v.boolean()),
     promise: v.optional(v.picklist(anyConsistencyModels)),
     shrunk: v.optional(shrinkage),
+    script: v.optional(v.literal(scriptFile)),
   }),
+  script: v.optional(scriptSchema),
 });
 
 /** `folder` is the run's folder, or any other path at the same depth in the results folder. */
-export function formatStoredPlan({ plan, ...rest }: StoredPlan, folder: string): string {
-  const file: PlanFile = {
-    ...rest,
-    plan: { ...plan, ...storedOptions(plan), source: plan.source && toStoredSource(plan.source, folder) },
-  };
-  return `${JSON.stringify(file, null, 2)}\n`;
+export const formatStoredPlan = (stored: StoredPlan, folder: string): string =>
+  `${JSON.stringify(toPlanFile(stored, folder, stored.plan.script && scriptFile), null, 2)}\n`;
+
+/** Formats a script file that will be saved in `folder`. */
+export function formatScriptFile(stored: StoredPlan, script: Script, folder: string): string {
+  const fields = JSON.stringify(toPlanFile(stored, folder, undefined), null, 2);
+  return `${fields.slice(0, fields.lastIndexOf('\n'))},\n  "script": ${formatScript(script)}\n}\n`;
 }
+
+const toPlanFile = ({ plan, ...rest }: StoredPlan, folder: string, script: PlanFile['plan']['script']): PlanFile => ({
+  ...rest,
+  plan: { ...plan, ...storedOptions(plan), source: plan.source && toStoredSource(plan.source, folder), script },
+});
 
 /** Returns advice for a run folder in which a file is missing or damaged. */
 export function repairAdvice(folder: string): string {
@@ -156,12 +173,43 @@ export function readStoredPlan(folder: string): StoredPlan {
   }
   const parsed = v.safeParse(schema, content);
   if (parsed.success) {
-    const { plan } = parsed.output;
-    return { ...parsed.output, plan: { ...plan, source: plan.source && locateSource(plan.source, folder) } };
+    if (parsed.output.plan.script !== undefined) return readScriptFile(join(folder, scriptFile));
+    return fromPlanFile(parsed.output, folder);
   }
   const [issue] = parsed.issues;
   throw new UsageError(`${path} is not a valid test plan: ${v.getDotPath(issue) ?? 'top level'}: ${issue.message}.`);
 }
+
+/** A recording of the longest run that `explore` draws takes a few megabytes. */
+const maxScriptBytes = 2 ** 27;
+
+/** Reads a script file. Throws a UsageError that names the file and the problem. */
+export function readScriptFile(path: string): StoredPlan {
+  const damaged = (problem: string): UsageError =>
+    new UsageError(`${path} is not a valid script: ${problem}. Restore the file, or shrink the original run again.`);
+  let content: unknown;
+  try {
+    if (statSync(path).size > maxScriptBytes) throw new Error(`it is larger than ${maxScriptBytes / 2 ** 20} MB`);
+    content = JSON.parse(decode(readFileSync(path)));
+  } catch (error) {
+    if (error instanceof SyntaxError) throw damaged(`it is not complete JSON (${error.message})`);
+    throw new UsageError(`Cannot read the script ${path}: ${messageOf(error)}.`);
+  }
+  if (typeof content !== 'object' || content === null || !('script' in content))
+    throw new UsageError(`${path} contains no script. Pass a run folder, or the ${scriptFile} of a shrunk run.`);
+  const parsed = v.safeParse(schema, content, { abortEarly: true });
+  if (!parsed.success) throw damaged(`${v.getDotPath(parsed.issues[0]) ?? 'top level'}: ${parsed.issues[0].message}`);
+  const { script, plan } = parsed.output;
+  const problem = plan.environment === 'sim' ? script && findScriptProblem(script, plan) : 'plan.environment is not sim';
+  if (typeof problem === 'string') throw damaged(problem);
+  return fromPlanFile(parsed.output, dirname(path));
+}
+
+const fromPlanFile = ({ plan, script, ...rest }: PlanFile, folder: string): StoredPlan => {
+  const { script: _file, ...fields } = plan;
+  const source = plan.source && locateSource(plan.source, folder);
+  return { ...rest, plan: { ...fields, source, ...(script === undefined ? {} : { script }) } };
+};
 
 /** Returns the user's file that the run depended on. Null if there was none, or if the plan cannot be read. */
 export function readRunSource(folder: string): Source | null {

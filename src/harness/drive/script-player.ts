@@ -1,0 +1,87 @@
+/** Performs the actions of a script, in place of the nemesis and the generator. */
+import { invariant } from '../../core/errors.ts';
+import type { Cancel } from '../../core/time.ts';
+import type { Sequencer } from '../../environments/environment.ts';
+import type { Generator, GeneratorContext, GeneratorStep } from '../../generators/generator.ts';
+import type { FaultOrder } from '../../nemesis/scheduler.ts';
+import { openEnd } from '../../nemesis/scripted-scheduler.ts';
+import type { Action, CallAction, Position, Script } from '../script/script.ts';
+
+export interface PlayerTargets {
+  /** Asks the generator for calls. */
+  readonly poll: () => void;
+  readonly order: (order: FaultOrder) => void;
+  /** Called before every action. The first one starts the main phase, even if the cluster is not ready. */
+  readonly startMain: () => void;
+  readonly endMain: () => void;
+}
+
+type Entry = Action | (Position & { readonly type: 'end' });
+
+/** The player is also the generator of the main phase: it hands out the calls that are due. */
+export class ScriptPlayer implements Generator {
+  readonly #entries: readonly Entry[];
+  readonly #sequencer: Sequencer;
+  readonly #targets: PlayerTargets;
+  /** The calls that are due and have not been invoked. */
+  readonly #due: CallAction[] = [];
+  #stopped = false;
+  #cancel: Cancel = () => {};
+
+  constructor({ actions, end }: Script, sequencer: Sequencer | undefined, targets: PlayerTargets) {
+    invariant(sequencer !== undefined, () => 'scripts run only in simulation');
+    const later = actions.findIndex(({ at }) => at > end.at);
+    const entries: readonly Entry[] = actions;
+    this.#entries = entries.toSpliced(later === -1 ? actions.length : later, 0, { ...end, type: 'end' });
+    this.#sequencer = sequencer;
+    this.#targets = targets;
+  }
+
+  start(): void {
+    this.#schedule(0);
+  }
+
+  /** Skips the remaining actions. The generator is done once the calls that are already due have been invoked. */
+  stop(): void {
+    this.#stopped = true;
+    this.#cancel();
+    this.#targets.poll();
+  }
+
+  next({ free }: GeneratorContext): GeneratorStep {
+    for (const [index, { client, f, key, value }] of this.#due.entries()) {
+      const thread = free.find((one) => one.index === client);
+      if (thread === undefined) continue;
+      this.#due.splice(index, 1);
+      return { kind: 'call', process: thread.process, call: { f, key, value }, rest: this };
+    }
+    return this.#stopped && this.#due.length === 0 ? { kind: 'done' } : { kind: 'wait', until: openEnd, rest: this };
+  }
+
+  #schedule(index: number): void {
+    const entry = this.#entries[index];
+    if (entry === undefined || this.#stopped) return;
+    this.#cancel = this.#sequencer.place(entry.at, entry.order ?? 0, () => {
+      this.#perform(entry);
+      this.#schedule(index + 1);
+    });
+  }
+
+  #perform(entry: Entry): void {
+    const { poll, order, startMain, endMain } = this.#targets;
+    startMain();
+    switch (entry.type) {
+      case 'call':
+        this.#due.push(entry);
+        return poll();
+      case 'inject': {
+        const { id, nemesis, variant, targets, nodes, fault } = entry;
+        return order({ id, inject: { nemesis, variant, targets, nodes, fault } });
+      }
+      case 'heal':
+        return order({ id: entry.id, inject: null });
+      case 'end':
+        return endMain();
+    }
+  }
+}

@@ -1,0 +1,31 @@
+/**
+ * The coverage check of a script. A script is small on purpose, so the usual requirements do not apply. It only has to
+ * be performed.
+ */
+import type { Operation } from 'knossos-ts';
+import { pluralize } from '../../core/format.ts';
+import type { CoverageItem } from '../../report/run-report.ts';
+import { type Script, callsIn, faultsIn } from '../script/script.ts';
+import type { LoggedFault } from './fault-log.ts';
+
+export function checkScriptCoverage(
+  script: Script,
+  operations: readonly Operation[],
+  faults: readonly LoggedFault[],
+  isComplete: boolean,
+): readonly CoverageItem[] {
+  const name = 'script performed';
+  const unmet = (text: string): readonly CoverageItem[] => [{ name, met: false, text }];
+  if (!isComplete) return unmet('The run ended before the script did. Run it again.');
+  // A liveness phase ends at the first success, so its later calls are optional.
+  const calls = callsIn(script).filter(({ at }) => at <= script.end.at).length;
+  if (operations.length < calls)
+    return unmet(`Only ${operations.length} of the script's ${pluralize(calls, 'call')} could be made.`);
+  const failed = faults.find(({ proof }) => !proof.held);
+  if (failed !== undefined) {
+    const { fault, targets } = failed.begin;
+    return unmet(`The script's ${fault.kind} fault (${targets}) did not take effect: ${failed.proof.text}`);
+  }
+  const performed = `${pluralize(faultsIn(script).length, 'fault')} and ${pluralize(calls, 'call')}`;
+  return [{ name, met: true, text: `The script was performed: ${performed}.` }];
+}

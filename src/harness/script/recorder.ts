@@ -1,0 +1,176 @@
+/** Records a simulated run as a script. Recording does not affect the run. */
+import type { Choices, Replay, Route, Transmission } from '../../core/choices.ts';
+import { type NodeId, noKey } from '../../core/ids.ts';
+import type { Json } from '../../core/json.ts';
+import { type Instant, instant } from '../../core/time.ts';
+import type { Phase } from '../drive/phases.ts';
+import { type RunPlan, hasShortFaults, simulationSeed } from '../plan/plan.ts';
+import type { JournalEntry } from '../results/journal.ts';
+import type { Mark, MarkOf } from '../results/marks.ts';
+import {
+  type Action,
+  type Ending,
+  type InjectAction,
+  type LivenessPlan,
+  type Position,
+  type Script,
+  type ScriptedDisturbance,
+  byThread,
+  routeName,
+} from './script.ts';
+import { ScriptedChoices } from './scripted-choices.ts';
+
+interface RecordedStream {
+  readonly entries: number[];
+  /** The instant of the last message, and the number of messages sent at it. */
+  sentAt: number;
+  sent: number;
+}
+
+export class ScriptRecorder implements Choices {
+  readonly #plan: RunPlan;
+  /** Null unless the run itself follows a script. */
+  readonly #scripted: ScriptedChoices | null;
+  readonly #actions: { readonly action: Action; readonly phase: Phase }[] = [];
+  readonly #disturbances: ScriptedDisturbance[] = [];
+  /** The streams by their stored names, and by the names under which they are requested. */
+  readonly #streams = new Map<string, RecordedStream>();
+  readonly #aliases = new Map<string, RecordedStream>();
+  #phase: Phase = 'setup';
+  #mainEnd: Position | null = null;
+  #liveness: LivenessPlan | null = null;
+  #now = (): Instant => instant(0);
+
+  constructor(plan: RunPlan) {
+    this.#plan = plan;
+    this.#scripted = plan.script === undefined ? null : new ScriptedChoices(plan.script, plan);
+  }
+
+  /** Returns the script that repeats the run with all its phases. */
+  script(): Script {
+    const end = this.#mainEnd ?? { at: this.#now() };
+    const actions = this.#actions.flatMap(({ action, phase }): readonly Action[] => {
+      if (phase === 'main') return [action];
+      if (action.type !== 'call' || (phase !== 'liveness' && phase !== 'heal')) return [];
+      // Without a liveness phase, this is a scripted call that was still waiting for its client at the end.
+      return [this.#liveness === null ? { ...action, order: undefined, ...end } : action];
+    });
+    const ending: Ending =
+      this.#liveness === null
+        ? (this.#plan.script?.ending ?? { kind: 'recover' })
+        : { kind: 'liveness', ...this.#liveness };
+    return this.#build(actions, end, ending);
+  }
+
+  /**
+   * Returns a script in which the faults and calls of later phases are ordinary actions of the main phase. With `stop`,
+   * that includes the final reads.
+   */
+  flatScript(kind: 'stop' | 'recover'): Script {
+    const recorded = this.#actions.filter(({ phase }) => kind === 'stop' || phase !== 'final');
+    const actions = recorded.map(({ action }) => action);
+    const last = kind === 'stop' ? this.#now() : (actions.at(-1)?.at ?? 0);
+    return this.#build(actions, { at: instant(last + 1) }, { kind });
+  }
+
+  /** Must be called for every event of the history. `order` is the event's position within its instant. */
+  event({ time, process, type, f, key, value }: JournalEntry, order: number): void {
+    const position = { at: instant(time), ...(order === 0 ? {} : { order }) };
+    if (typeof process === 'number') {
+      if (type !== 'invoke') return;
+      const call = { f, key: (key ?? noKey) as string, value: value as Json };
+      return this.#add({ ...position, type: 'call', client: process % this.#plan.concurrency, ...call });
+    }
+    const mark = value as unknown as Mark;
+    if (mark.mark === 'begin') this.#add({ ...position, ...toInjection(mark, this.#plan.nodes) });
+    if (mark.mark === 'end') this.#add({ ...position, type: 'heal', id: mark.id });
+    if (mark.mark !== 'phase') return;
+    if (this.#phase === 'main') this.#mainEnd = position;
+    this.#phase = mark.phase;
+  }
+
+  /** Must be called when a liveness phase starts. */
+  liveness(plan: LivenessPlan): void {
+    this.#liveness = plan;
+  }
+
+  get replays(): readonly Replay[] | null {
+    return this.#scripted?.replays ?? null;
+  }
+
+  useClock(now: () => Instant): void {
+    this.#now = now;
+    this.#scripted?.useClock(now);
+  }
+
+  number(name: string, draw: () => number): number {
+    const value = this.#scripted?.number(name, draw) ?? draw();
+    this.#stream(name).entries.push(this.#now(), value);
+    return value;
+  }
+
+  clockOffset(node: string, drawn: number): number {
+    const by = this.#scripted?.clockOffset(node) ?? drawn;
+    if (by !== 0) this.#disturbances.push({ kind: 'clock-offset', node, by });
+    return by;
+  }
+
+  transmission(route: Route, normal: readonly [number, number], draw: () => Transmission): Transmission {
+    const chosen = this.#scripted?.transmission(route, normal) ?? draw();
+    const { delay, duplicates } = chosen;
+    const stream = this.#stream(routeName(route));
+    const at = this.#now();
+    if (stream.sentAt !== at) [stream.sentAt, stream.sent] = [at, 0];
+    const index = stream.sent++;
+    const isNormal = delay !== null && delay <= normal[1];
+    if (isNormal) stream.entries.push(at, delay);
+    if (isNormal && duplicates.length === 0) return chosen;
+    const message = { ...route, at, ...(index === 0 ? {} : { index }) };
+    if (delay === null) this.#disturbances.push({ kind: 'lost', ...message });
+    else if (!isNormal) this.#disturbances.push({ kind: 'delayed', ...message, delay });
+    for (const later of duplicates) this.#disturbances.push({ kind: 'duplicated', ...message, delay: later });
+    return chosen;
+  }
+
+  replayed(replay: Replay): void {
+    this.#disturbances.push({ kind: 'replayed', ...replay });
+  }
+
+  #add(action: Action): void {
+    this.#actions.push({ action, phase: this.#phase });
+  }
+
+  #stream(name: string): RecordedStream {
+    let stream = this.#aliases.get(name);
+    if (stream !== undefined) return stream;
+    const stored = byThread(name, this.#plan.concurrency);
+    stream = this.#streams.get(stored) ?? { entries: [], sentAt: -1, sent: 0 };
+    this.#streams.set(stored, stream);
+    this.#aliases.set(name, stream);
+    return stream;
+  }
+
+  #build(actions: readonly Action[], end: Position, ending: Ending): Script {
+    const streams = [...this.#streams].filter(([, { entries }]) => entries.length > 0);
+    return {
+      seed: simulationSeed(this.#plan),
+      quickChecks: hasShortFaults(this.#plan),
+      actions,
+      end,
+      ending,
+      disturbances: this.#disturbances,
+      draws: Object.fromEntries(streams.map(([name, { entries }]) => [name, entries])),
+    };
+  }
+}
+
+function toInjection(mark: MarkOf<'begin'>, all: readonly NodeId[]): Omit<InjectAction, 'at'> {
+  const { id, nemesis, variant, fault } = mark;
+  const nodes = mark.nodes as readonly NodeId[];
+  // Drop notes such as `(primary)`, because the roles may be different once the script is edited.
+  const targets = mark.targets.replaceAll(/ \([\w -]+\)/g, '');
+  if (nemesis !== 'liveness') return { type: 'inject', id, nemesis, variant, targets, nodes, fault };
+  const rest = fault.kind === 'partition' ? ['|', ...all.filter((node) => !nodes.includes(node))] : [];
+  const named = { nemesis: fault.kind, variant: 'scripted', targets: [...nodes, ...rest].join(' ') };
+  return { type: 'inject', id, ...named, nodes, fault };
+}

@@ -1,0 +1,94 @@
+/**
+ * A script is a simulated run as data: the clients' calls, the faults, and the random choices of the simulation. It
+ * repeats the run step for step without the nemesis and the generator. Choices are looked up by time, so a script from
+ * which something was removed stays close to the original run. Times are nanoseconds since the start of the cluster.
+ */
+import type { Route } from '../../core/choices.ts';
+import type { NodeId } from '../../core/ids.ts';
+import type { Instant } from '../../core/time.ts';
+import type { Fault } from '../../environments/faults.ts';
+import type { PlannedFault } from '../../nemesis/nemesis.ts';
+import type { Call } from '../../protocol/client.ts';
+import type { Disturbance } from '../../report/shrinkage.ts';
+
+export interface Script {
+  /** The seed of any choice that the script does not contain. */
+  readonly seed: number;
+  /** Whether faults are confirmed with brief checks. It affects when they end. See `Deployment.quickChecks`. */
+  readonly quickChecks: boolean;
+  /** Sorted by time. Only calls may come after `end`, and only in a liveness phase. */
+  readonly actions: readonly Action[];
+  /** The end of the main phase. Faults that are still active are then healed. */
+  readonly end: Position;
+  readonly ending: Ending;
+  readonly disturbances: readonly ScriptedDisturbance[];
+  /**
+   * The remaining choices, such as normal latencies, election timeouts and sync times. Each stream is a list of times
+   * and values in alternation, sorted by time.
+   */
+  readonly draws: { readonly [stream: string]: readonly number[] };
+}
+
+export interface Position {
+  readonly at: Instant;
+  /** The number of the cluster's events that come first at the same instant. Defaults to 0. */
+  readonly order?: number | undefined;
+}
+
+export type Action = CallAction | InjectAction | HealAction;
+
+/** If the client is busy, the call waits for its operation to complete. */
+export interface CallAction extends Position, Call {
+  readonly type: 'call';
+  /** The index of the client's thread. */
+  readonly client: number;
+}
+
+export interface InjectAction extends Position, PlannedFault {
+  readonly type: 'inject';
+  /** Unique within the script. */
+  readonly id: number;
+  readonly nemesis: string;
+  readonly variant: string;
+}
+
+export interface HealAction extends Position {
+  readonly type: 'heal';
+  readonly id: number;
+}
+
+/** What follows the main phase. */
+export type Ending =
+  /** The run ends once the faults are healed and the calls have completed. */
+  | { readonly kind: 'stop' }
+  /** The cluster gets its full recovery time. Final reads and the comparison of replicas follow, as in any run. */
+  | { readonly kind: 'recover' }
+  /** A liveness phase, followed by `recover`. */
+  | ({ readonly kind: 'liveness' } & LivenessPlan);
+
+export interface LivenessPlan {
+  readonly healthy: readonly NodeId[];
+  /** The functions that must succeed, each for the clients of one node, or of any healthy node if `node` is null. */
+  readonly required: readonly { readonly node: NodeId | null; readonly f: string }[];
+  /** The faults that disable the other nodes. */
+  readonly faults: readonly { readonly fault: Fault; readonly nodes: readonly NodeId[] }[];
+}
+
+/** `index` tells apart messages of one type that are sent on one link at the same instant. It defaults to 0. */
+export type ScriptedDisturbance = Disturbance & { readonly index?: number | undefined };
+
+export const callsIn = ({ actions }: Script): readonly CallAction[] =>
+  actions.filter((action) => action.type === 'call');
+
+export const faultsIn = ({ actions }: Script): readonly InjectAction[] =>
+  actions.filter((action) => action.type === 'inject');
+
+/**
+ * Returns the name under which a script stores the choices of a client. A client keeps its thread when its process
+ * number changes, so `c12 latency` becomes `c2 latency` with ten threads. Other names are returned unchanged.
+ */
+export const byThread = (name: string, concurrency: number): string =>
+  name.startsWith('c') ? name.replace(/^c(\d+)/, (_, process: string) => `c${Number(process) % concurrency}`) : name;
+
+/** The name of the stream that holds the normal latencies of a route. */
+export const routeName = ({ from, to, type }: Route): string => `${from}>${to} ${type}`;

@@ -1,0 +1,155 @@
+/**
+ * Makes the choices of a simulated run from a script. A run that takes the recorded steps finds each choice at exactly
+ * its time. A run that has drifted gets the choice that is nearest in time, which lets it fall back into step. A stream
+ * that is read in sequence could not: one more message would shift all later numbers.
+ */
+import type { Choices, Replay, Route, Transmission } from '../../core/choices.ts';
+import { type Instant, instant, seconds } from '../../core/time.ts';
+import type { RunPlan } from '../plan/plan.ts';
+import { type Script, type ScriptedDisturbance, byThread, routeName } from './script.ts';
+
+type MessageDisturbance = Extract<ScriptedDisturbance, { kind: 'lost' | 'delayed' | 'duplicated' }>;
+
+/** A disturbance may apply to a message that is sent this many normal latencies too early. */
+const maxEarlyLatencies = 4;
+
+export class ScriptedChoices implements Choices {
+  readonly replays: readonly Replay[];
+  readonly #script: Script;
+  readonly #concurrency: number;
+  /** The greatest distance in time at which a choice is still used. */
+  readonly #reach: number;
+  readonly #streams = new Map<string, Stream>();
+  /** The disturbances of each route that have not been applied yet. */
+  readonly #waiting = new Map<string, MessageDisturbance[]>();
+  #now = (): Instant => instant(0);
+
+  constructor(script: Script, { concurrency, strikes }: Pick<RunPlan, 'concurrency' | 'strikes'>) {
+    this.#script = script;
+    this.#concurrency = concurrency;
+    this.#reach = strikes ?? seconds(1);
+    this.replays = script.disturbances.filter((one) => one.kind === 'replayed');
+    for (const one of script.disturbances) {
+      if (one.kind === 'clock-offset' || one.kind === 'replayed') continue;
+      const name = byThread(routeName(one), concurrency);
+      const waiting = this.#waiting.get(name) ?? [];
+      this.#waiting.set(name, waiting);
+      waiting.push(one);
+    }
+  }
+
+  useClock(now: () => Instant): void {
+    this.#now = now;
+  }
+
+  number(name: string, draw: () => number): number {
+    return this.#stream(name).take(this.#now(), this.#reach) ?? draw();
+  }
+
+  clockOffset(node: string): number {
+    for (const one of this.#script.disturbances) if (one.kind === 'clock-offset' && one.node === node) return one.by;
+    return 0;
+  }
+
+  /** A message that the script knows nothing about takes the mean latency. */
+  transmission(route: Route, [min, max]: readonly [number, number]): Transmission {
+    const stream = this.#stream(routeName(route));
+    const now = this.#now();
+    const duplicates: number[] = [];
+    let delay: number | null | undefined;
+    for (const one of this.#takeDisturbances(stream, now, maxEarlyLatencies * max)) {
+      if (one.kind === 'duplicated') duplicates.push(one.delay);
+      else delay = one.kind === 'lost' ? null : one.delay;
+    }
+    if (delay === undefined) delay = stream.take(now, this.#reach) ?? Math.floor((min + max) / 2);
+    return { delay, duplicates };
+  }
+
+  replayed(): void {}
+
+  #stream(name: string): Stream {
+    let stream = this.#streams.get(name);
+    if (stream !== undefined) return stream;
+    const stored = byThread(name, this.#concurrency);
+    const { draws } = this.#script;
+    stream = this.#streams.get(stored) ?? new Stream(stored, Object.hasOwn(draws, stored) ? (draws[stored] ?? []) : []);
+    this.#streams.set(name, stream).set(stored, stream);
+    return stream;
+  }
+
+  /** Returns the disturbances of the recorded message that is nearest in time to this one. Each applies only once. */
+  #takeDisturbances(stream: Stream, now: number, maxEarly: number): readonly MessageDisturbance[] {
+    const waiting = this.#waiting.get(stream.name);
+    if (waiting === undefined) return [];
+    const index = stream.countMessage(now);
+    let [best, distance]: [MessageDisturbance | null, number] = [null, Math.min(this.#reach, stream.distance(now))];
+    for (const one of waiting) {
+      if (one.at > now + maxEarly) break;
+      if (one.at === now ? (one.index ?? 0) === index : Math.abs(one.at - now) < distance)
+        [best, distance] = [one, Math.abs(one.at - now)];
+    }
+    if (best === null) return [];
+    const { at, index: bestIndex } = best;
+    const taken = waiting.filter((one) => one.at === at && one.index === bestIndex);
+    const rest = waiting.filter((one) => !taken.includes(one) && one.at > now - this.#reach);
+    this.#waiting.set(stream.name, rest);
+    return taken;
+  }
+}
+
+/** Looks up the numbers of one stream by time. Times must not decrease from one call to the next. */
+class Stream {
+  readonly name: string;
+  /** Times and values in alternation. */
+  readonly #entries: readonly number[];
+  /** The index of the first entry whose time is not in the past. */
+  #ahead = 0;
+  /** The instant of the last `take`, and the entries that remain for it. */
+  #takenAt = -1;
+  #next = 0;
+  #nextTime = -1;
+  #countedAt = -1;
+  #count = 0;
+
+  constructor(name: string, entries: readonly number[]) {
+    this.name = name;
+    this.#entries = entries;
+  }
+
+  /** Returns the next of the numbers that were drawn at the nearest instant, or undefined if there is none in reach. */
+  take(now: number, reach: number): number | undefined {
+    const entries = this.#entries;
+    if (now !== this.#takenAt) {
+      this.#takenAt = now;
+      this.#next = this.#nearest(now);
+      const time = entries[this.#next] ?? Infinity;
+      this.#nextTime = Math.abs(time - now) <= reach ? time : -1;
+    }
+    if (entries[this.#next] !== this.#nextTime) return undefined;
+    this.#next += 2;
+    return entries[this.#next - 1];
+  }
+
+  /** The distance in time to the nearest entry. */
+  distance(now: number): number {
+    return Math.abs((this.#entries[this.#nearest(now)] ?? Infinity) - now);
+  }
+
+  /** Counts a message, and returns the number of earlier ones at this instant. */
+  countMessage(now: number): number {
+    if (now !== this.#countedAt) this.#count = 0;
+    this.#countedAt = now;
+    return this.#count++;
+  }
+
+  /** Returns the index of the first entry of the nearest instant. */
+  #nearest(now: number): number {
+    const entries = this.#entries;
+    while ((entries[this.#ahead] ?? Infinity) < now) this.#ahead += 2;
+    const earlier = entries[this.#ahead - 2];
+    if (earlier === undefined || (entries[this.#ahead] ?? Infinity) - now <= now - earlier) return this.#ahead;
+    let index = this.#ahead - 2;
+    while (entries[index - 2] === earlier) index -= 2;
+    return index;
+  }
+}
