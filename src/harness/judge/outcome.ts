@@ -22,6 +22,8 @@ export interface OutcomeInput {
   readonly decidable: readonly string[];
   /** The workload's functions that no claim covers. */
   readonly unclaimed?: readonly string[];
+  /** Whether the run followed a script. A script may test only that nothing crashes, without a successful operation. */
+  readonly isScript?: boolean;
 }
 
 export function judge({
@@ -34,6 +36,7 @@ export function judge({
   notes,
   decidable,
   unclaimed = [],
+  isScript = false,
 }: OutcomeInput): RunOutcome {
   const judged = models.filter((model) => model.judged);
   const violated = judged.filter(({ valid }) => valid === false);
@@ -55,7 +58,7 @@ export function judge({
     return { kind: 'unknown', exitCode: 2, headline, reasons };
   }
   const gaps = [...undecided.map(({ model, summary }) => `Could not check ${modelNoun(model)}: ${summary}.`), ...unmet];
-  if (judged.length === 0)
+  if (judged.length === 0 && !isScript)
     gaps.unshift(
       unclaimed.length === 0
         ? `No claim of ${subject} applies to this run. Use --claim MODEL to enforce a model regardless of its assumptions.`
@@ -65,7 +68,10 @@ export function judge({
     const headline = `Inconclusive: this run did not test ${subject} thoroughly enough.`;
     return { kind: 'inconclusive', exitCode: 2, headline, reasons: [...gaps, ...notes] };
   }
-  const passed = `${subject} passed: the history ${describePass(judged)}.`;
+  const passed =
+    judged.length === 0
+      ? `${subject} passed the script without a crash or a stall. Consistency was not checked.`
+      : `${subject} passed${isScript ? ' the script' : ''}: the history ${describePass(judged)}.`;
   if (bug === null) return { kind: 'valid', exitCode: 0, headline: passed, reasons: notes };
   return { kind: 'valid', exitCode: 0, headline: `The planted bug ${bug} was not found.`, reasons: [passed, ...notes] };
 }

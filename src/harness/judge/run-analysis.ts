@@ -5,7 +5,7 @@ import { inSeconds, nanoseconds } from '../../core/time.ts';
 import { anyConsistencyModels } from '../../protocol/system.ts';
 import type { Counts, FindingReport, FunctionReport, RunPlanSummary, RunReport } from '../../report/run-report.ts';
 import { storedOptions } from '../../core/aliases.ts';
-import { bugDefaults, repeatCommand } from '../plan/command.ts';
+import { bugDefaults, repeatCommand, replayCommand } from '../plan/command.ts';
 import {
   type RunPlan,
   type Test,
@@ -121,8 +121,18 @@ export async function analyze(
     startedAt: recording.startedAt,
     versions: recording.versions,
     plan: summarizePlan(plan, bugDefaults(test)),
-    command: repeatCommand(test, recording.program, recording.customResultsFolder),
-    outcome: judge({ ...describeSubject(test), models, anomaly, findings, coverage, notes, decidable, unclaimed }),
+    command: describeRepeat(recording),
+    outcome: judge({
+      ...describeSubject(test),
+      models,
+      anomaly,
+      findings,
+      coverage,
+      notes,
+      decidable,
+      unclaimed,
+      isScript: plan.script !== undefined,
+    }),
     incidents,
     roles,
     ...(plan.shrunk === undefined ? {} : { shrunk: plan.shrunk }),
@@ -147,6 +157,12 @@ const measureDurations = ({ setup, events }: Recording, checkStart: number): Run
   run: inSeconds(nanoseconds((events.at(-1)?.time ?? 0) - (events[0]?.time ?? 0))),
   check: (performance.now() - checkStart) / 1000,
 });
+
+/** Returns the command that repeats the run. */
+function describeRepeat({ test, name, program, customResultsFolder }: Recording): string {
+  if (test.plan.script === undefined) return repeatCommand(test, program, customResultsFolder);
+  return replayCommand(name, program, customResultsFolder);
+}
 
 /** Checks convergence from the final reads, for workloads that do not read the nodes' values directly. */
 function checkSettlement(
@@ -211,7 +227,8 @@ function collectNotes({ test, torn }: Recording, injected: FaultCoverageInput, f
       ? []
       : [`Checked against --claim ${plan.promise} instead of the claims of ${systemTitle(system)}.`]),
     ...(system.remarks?.(systemOptionsOf(plan), plan.nodes) ?? []),
-    ...(workload.remarks?.(operations, plan.workloadOptions, finalFrom) ?? []),
+    // A workload's remarks assume that its own generator made the calls.
+    ...(plan.script === undefined ? (workload.remarks?.(operations, plan.workloadOptions, finalFrom) ?? []) : []),
   ];
 }
 

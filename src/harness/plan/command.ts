@@ -2,7 +2,7 @@
  * Builds the command that repeats a run: its seed, its environment, and every option that differs from the defaults.
  * It spells out the defaults that a planted bug changes, so that the command without `--bug` is the control run.
  */
-import { relative } from 'node:path';
+import { join, relative } from 'node:path';
 import { inSeconds } from '../../core/time.ts';
 import type { OptionValues } from '../../generators/workload.ts';
 import { currentFlagName } from '../../core/aliases.ts';
@@ -56,6 +56,12 @@ export function repeatCommand(test: Test, program: string, resultsFolder?: strin
   args.push('--seed', String(plan.seed));
   if (resultsFolder !== undefined) args.push('--store', quote(resultsFolder));
   return args.join(' ');
+}
+
+/** Returns the command that replays the run with this name. */
+export function replayCommand(name: string, program: string, resultsFolder?: string): string {
+  const path = quote(join(resultsFolder ?? 'store', name));
+  return `${program} replay ${path}${resultsFolder === undefined ? '' : ` --store ${quote(resultsFolder)}`}`;
 }
 
 /** Returns a `--set` flag for each value that differs from any of `defaults`. */

@@ -39,7 +39,6 @@ type PlanFile = Omit<StoredPlan, 'plan'> & {
   /** Set in a script file. */
   readonly script?: Script | undefined;
 };
-};
 
 const number = v.pipe(v.number(), v.finite());
 const count = (min: number) => v.pipe(v.number(), v.safeInteger(), v.minValue(min));
@@ -200,7 +199,8 @@ export function readScriptFile(path: string): StoredPlan {
   const parsed = v.safeParse(schema, content, { abortEarly: true });
   if (!parsed.success) throw damaged(`${v.getDotPath(parsed.issues[0]) ?? 'top level'}: ${parsed.issues[0].message}`);
   const { script, plan } = parsed.output;
-  const problem = plan.environment === 'sim' ? script && findScriptProblem(script, plan) : 'plan.environment is not sim';
+  const problem =
+    plan.environment === 'sim' ? script && findScriptProblem(script, plan) : 'plan.environment is not sim';
   if (typeof problem === 'string') throw damaged(problem);
   return fromPlanFile(parsed.output, dirname(path));
 }

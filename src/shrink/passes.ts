@@ -1,0 +1,365 @@
+/**
+ * The passes of the shrinker. Most are delta debugging (Zeller and Hildebrandt, "Simplifying and Isolating
+ * Failure-Inducing Input", TSE 2002): remove ever smaller chunks of a list, and keep each removal that still fails.
+ */
+import { noKey } from '../core/ids.ts';
+import type { Json } from '../core/json.ts';
+import { instant, milliseconds, seconds } from '../core/time.ts';
+import { type Action, type CallAction, type InjectAction, callsIn, faultsIn } from '../harness/script/script.ts';
+import {
+  type Candidate,
+  compactClients,
+  cutEnd,
+  cutTime,
+  healingTimes,
+  removeCalls,
+  removeDisturbances,
+  removeFaults,
+  removeNode,
+  renameInjection,
+  replaceActions,
+  rotateNodes,
+  withScript,
+} from './edits.ts';
+import type { Search } from './search.ts';
+
+export type Pass = (search: Search) => Promise<void>;
+
+/** A list of parts that can be removed from a candidate. */
+interface Parts<Part> {
+  readonly list: (candidate: Candidate) => readonly Part[];
+  readonly remove: (candidate: Candidate, parts: readonly Part[]) => Candidate;
+}
+
+const faults: Parts<InjectAction> = { list: ({ script }) => faultsIn(script), remove: removeFaults };
+
+/** The calls of a liveness phase are not removed one by one, since a few failed calls prove no stall. */
+const calls: Parts<CallAction> = {
+  list: ({ script }) => callsIn(script).filter(({ at }) => at <= script.end.at),
+  remove: removeCalls,
+};
+
+const disturbances: Parts<Candidate['script']['disturbances'][number]> = {
+  list: ({ script }) => script.disturbances,
+  remove: removeDisturbances,
+};
+
+/** Removes ever smaller chunks, from the whole list down to chunks of which the list has `maxChunks`. */
+async function removeChunks<Part>(search: Search, parts: Parts<Part>, maxChunks = Infinity): Promise<void> {
+  const count = (): number => parts.list(search.best).length;
+  for (let size = count(); size > 0 && count() / size <= maxChunks && !search.problem.trials.isOver;) {
+    await removeEach(search, parts, size);
+    size = size === 1 ? 0 : Math.ceil(Math.min(size, count()) / 2);
+  }
+}
+
+/** Tries to remove each chunk of this size, from the last to the first. */
+async function removeEach<Part>(search: Search, { list, remove }: Parts<Part>, size: number): Promise<void> {
+  for (let end = list(search.best).length; end > 0;) {
+    const { best } = search;
+    const all = list(best);
+    const ends = Array.from({ length: Math.ceil(end / size) }, (_, index) => end - index * size);
+    const index = await search.tryInOrder(lazily(ends, (to) => remove(best, all.slice(Math.max(0, to - size), to))));
+    end = index < 0 ? 0 : Math.min(end - (index + 1) * size, list(search.best).length);
+  }
+}
+
+/** Builds each candidate only when it is tried. */
+function* lazily<Item>(items: Iterable<Item>, edit: (item: Item) => Candidate | null): Iterable<Candidate | null> {
+  for (const item of items) yield edit(item);
+}
+
+/** Tries the edits of a list in order. After a success, it lists them again and continues at the same index. */
+async function tryEach(search: Search, list: (best: Candidate) => readonly (() => Candidate | null)[]): Promise<void> {
+  for (let [start, left] = [0, list(search.best).length]; left > 0; left--) {
+    const index = await search.tryInOrder(lazily(list(search.best).slice(start), (edit) => edit()));
+    if (index < 0) return;
+    start += index;
+  }
+}
+
+/** The system's longest timeout, or a guess. */
+const paceOf = (search: Search): number => search.problem.plan.strikes ?? seconds(1);
+
+/** Removes what comes after the failure. If that time is unknown, removes ever smaller parts of the end. */
+async function trimEnd(search: Search): Promise<void> {
+  const { best, result } = search;
+  if (result.visibleAt !== null) {
+    if (result.visibleAt + 1 < best.script.end.at) await search.attempt(cutEnd(best, result.visibleAt));
+    return;
+  }
+  const start = best.script.actions[0]?.at ?? 0;
+  for (let length = (best.script.end.at - start) / 2; length > paceOf(search); length /= 2)
+    await search.attempt(cutEnd(search.best, Math.round(search.best.script.end.at - length)));
+}
+
+/**
+ * Removes everything before the last few faults. The nodes then start from other roles, so each rotation of the nodes
+ * is tried. These candidates are short, and so they are cheap.
+ */
+async function trimStart(search: Search): Promise<void> {
+  const { best } = search;
+  const all = faultsIn(best.script);
+  const start = best.script.actions[0]?.at ?? 0;
+  const counts = [1, 2, 3, 4, 6, 8, 12, 16, 24].filter((count) => count <= all.length / 2);
+  const pace = paceOf(search);
+  const cuts = counts.flatMap((count) => best.nodes.map((_, by) => ({ at: (all.at(-count)?.at ?? 0) - pace / 2, by })));
+  await search.tryInOrder(
+    lazily(cuts, ({ at, by }) => {
+      if (at <= start) return null;
+      const rest = cutTime(keepState(search, start, at), start, Math.round(at));
+      return by === 0 ? rest : rotateNodes(rest, by);
+    }),
+  );
+}
+
+/** Moves the last write of each key before `to` to `from`, where it survives a cut. */
+function keepState(search: Search, from: number, to: number): Candidate {
+  const { best, result } = search;
+  const all = callsIn(best.script);
+  const later = new Set(all.filter(({ at }) => at >= to).map(({ key }) => key));
+  const last = new Map<string, Action>();
+  for (const [index, call] of all.entries())
+    if (call.at < to && result.calls[index] !== 'inert' && later.has(call.key)) last.set(call.key, call);
+  const kept = new Set(last.values());
+  return replaceActions(best, (one) => [
+    one.type === 'call' && kept.has(one) ? { ...asWrite(one), at: instant(from) } : one,
+  ]);
+}
+
+/** A write has the effect of a successful cas, and does not depend on earlier calls. */
+const asWrite = (call: CallAction): CallAction =>
+  call.f === 'cas' ? { ...call, f: 'write', value: (call.value as readonly Json[])[1] ?? null } : call;
+
+const keysOf = ({ key, value }: CallAction): readonly Json[] =>
+  key === noKey && Array.isArray(value)
+    ? value.map((part: Json) => (Array.isArray(part) ? (part[1] as Json) : null))
+    : [key];
+
+/** Removes whole classes of calls that are unlikely to matter: those on other keys, and those without an effect. */
+async function removeUnrelatedCalls(search: Search): Promise<void> {
+  const select = (isRemoved: (call: CallAction, role: string | undefined) => boolean): Candidate | null => {
+    const { best, result } = search;
+    const removed = calls.list(best).filter((call, index) => isRemoved(call, result.calls[index]));
+    return removed.length === 0 ? null : removeCalls(best, removed);
+  };
+  const evidence = calls.list(search.best).filter((_, index) => search.result.calls[index] === 'evidence');
+  const keys = new Set(evidence.flatMap(keysOf));
+  if (keys.size > 0) {
+    if (await search.attempt(select((_, role) => role !== 'evidence'))) return;
+    await search.attempt(select((call) => !keysOf(call).some((key) => keys.has(key))));
+  } else await removeChunks(search, callsByKey, 8);
+  await search.attempt(select((_, role) => role === 'inert'));
+}
+
+const callsByKey: Parts<string> = {
+  list: (candidate) => [...new Set(calls.list(candidate).map(({ key }) => key))],
+  remove: (candidate, keys) =>
+    removeCalls(
+      candidate,
+      calls.list(candidate).filter(({ key }) => keys.includes(key)),
+    ),
+};
+
+const maxSimplifiedCalls = 25;
+
+/** Turns each cas into a write, and removes the parts of transactions. */
+async function simplifyCalls(search: Search): Promise<void> {
+  if (calls.list(search.best).length > maxSimplifiedCalls) return;
+  await tryEach(search, (best) =>
+    calls.list(best).flatMap((call) => {
+      const parts = call.f === 'txn' && Array.isArray(call.value) ? (call.value as readonly Json[]) : [];
+      const shorter = parts.length < 2 ? [] : parts.map((_, index) => ({ ...call, value: parts.toSpliced(index, 1) }));
+      const simpler = call.f === 'cas' ? [asWrite(call)] : shorter;
+      return simpler.map((other) => () => replaceActions(best, (one) => [one === call ? other : one]));
+    }),
+  );
+}
+
+/** Replaces two faults on the same nodes with one of them that lasts as long as both. */
+async function mergeFaults(search: Search): Promise<void> {
+  await tryEach(search, (best) => {
+    const all = faultsIn(best.script);
+    return all.flatMap((first, index) => {
+      const second = all.slice(index + 1).find(({ nodes }) => nodes.some((node) => first.nodes.includes(node)));
+      return second === undefined ? [] : [first, second].map((kept) => () => mergePair(best, first, second, kept));
+    });
+  });
+}
+
+function mergePair(best: Candidate, first: InjectAction, second: InjectAction, kept: InjectAction): Candidate {
+  const healedAt = healingTimes(best.script);
+  const [one = Infinity, other = Infinity] = [healedAt.get(first.id), healedAt.get(second.id)];
+  const lastId = one > other ? first.id : second.id;
+  return replaceActions(best, (action) => {
+    if (action.type === 'call' || (action.id !== first.id && action.id !== second.id)) return [action];
+    if (action.type === 'heal') return action.id === lastId ? [{ ...action, id: first.id }] : [];
+    return action === first ? [{ ...kept, id: first.id, at: first.at, order: first.order }] : [];
+  });
+}
+
+/** Removes single nodes from the faults that affect several. */
+async function narrowFaults(search: Search): Promise<void> {
+  await tryEach(search, (best) =>
+    faultsIn(best.script).flatMap((action) =>
+      ('nodes' in action.fault && action.nodes.length > 1 ? action.nodes : []).map((node) => () => {
+        const narrower = renameInjection(action, (name) => (name === node ? null : name)) ?? action;
+        return replaceActions(best, (one) => [one === action ? narrower : one]);
+      }),
+    ),
+  );
+}
+
+async function removeNodes(search: Search): Promise<void> {
+  for (let left = search.best.nodes.length; left > 1; left--) {
+    const { best } = search;
+    const indexes = best.nodes.map((_, index) => index).toReversed();
+    if ((await search.tryInOrder(lazily(indexes, (index) => removeNode(best, index)))) < 0) return;
+  }
+}
+
+/** Gives the calls of a client to an earlier client of the same node, and then renumbers the clients. */
+async function mergeClients(search: Search): Promise<void> {
+  await tryEach(search, (best) => {
+    const clients = [...new Set(callsIn(best.script).map(({ client }) => client))];
+    return clients.flatMap((client, index) => {
+      const other = clients.slice(0, index).find((one) => (one - client) % best.nodes.length === 0);
+      if (other === undefined) return [];
+      const move = (one: Action): Action =>
+        one.type === 'call' && one.client === client ? { ...one, client: other } : one;
+      return [() => replaceActions(best, (one) => [move(one)])];
+    });
+  });
+  const compact = compactClients(search.best);
+  if (compact.concurrency < search.best.concurrency) await search.attempt(compact);
+}
+
+/** Renames the keys to `k1`, `k2` and so on. The final reads cover all keys up to the highest one. */
+async function compactKeys(search: Search): Promise<void> {
+  const { best } = search;
+  const keys = [...new Set(callsIn(best.script).flatMap(keysOf))];
+  if (!keys.every((key) => typeof key === 'string' && /^k\d+$/.test(key))) return;
+  if (keys.every((key) => Number((key as string).slice(1)) <= keys.length)) return;
+  const rename = (key: Json): string => `k${keys.indexOf(key) + 1}`;
+  await search.attempt(
+    replaceActions(best, (one) => {
+      if (one.type !== 'call') return [one];
+      if (one.key !== noKey) return [{ ...one, key: rename(one.key) }];
+      return [{ ...one, value: (one.value as readonly Json[][]).map((part) => part.with(1, rename(part[1] ?? null))) }];
+    }),
+  );
+}
+
+/** Periods without an action are shortened only if they are longer than this. */
+const minGap = milliseconds(20);
+
+/** Shortens the longest periods in which the script does nothing. */
+async function shortenGaps(search: Search, maxGaps: number): Promise<void> {
+  const gaps = ({ script }: Candidate): readonly { readonly from: number; readonly length: number }[] =>
+    [...script.actions.filter(({ at }) => at <= script.end.at), script.end].map(({ at }, index, all) => {
+      const from = all[index - 1]?.at ?? 0;
+      return { from, length: at - from };
+    });
+  const shortest = Math.max(minGap, paceOf(search) / 4);
+  const longest = gaps(search.best)
+    .map(({ length }, index) => ({ length, index }))
+    .filter(({ length }) => length > shortest)
+    .toSorted((one, other) => other.length - one.length);
+  for (const { index } of longest.slice(0, maxGaps)) {
+    const { best } = search;
+    const { from = 0, length = 0 } = gaps(best)[index] ?? {};
+    const kept = [shortest / 4, 3 * paceOf(search), length / 2].filter((one) => one < 0.6 * length);
+    const cut = (one: number): Candidate =>
+      cutTime(best, Math.round(from + one / 2), Math.round(from + length - one / 2));
+    await search.tryInOrder(
+      lazily(
+        kept.toSorted((one, other) => one - other),
+        cut,
+      ),
+    );
+  }
+}
+
+/** The number of calls that remain in a liveness phase. */
+const livenessCalls = 4;
+/** The liveness phase allows this many timeouts after the recovery time. */
+const livenessTimeouts = 10;
+
+/**
+ * Removes the liveness phase, or reduces it to one requirement that a single client tries a few times after the
+ * recovery time. No other client and no disturbance is left that could make those calls fail.
+ */
+async function reduceLiveness(search: Search): Promise<void> {
+  const { best } = search;
+  const { ending, end } = best.script;
+  if (ending.kind !== 'liveness') return;
+  const late = callsIn(best.script).filter(({ at }) => at > end.at);
+  const main = withScript(best, {
+    actions: best.script.actions.filter(({ at }) => at <= end.at),
+    disturbances: best.script.disturbances.filter((one) => one.kind === 'clock-offset' || one.at <= end.at),
+  });
+  const from = (late.at(-1)?.at ?? 0) - livenessTimeouts * search.problem.plan.operationTimeout;
+  const single = (late.length > livenessCalls ? ending.required : []).map((required) => {
+    const isHome = ({ client }: CallAction): boolean => {
+      const home = best.nodes[client % best.nodes.length];
+      return required.node === null ? ending.healthy.some((node) => node === home) : home === required.node;
+    };
+    const tries = late.filter((call) => call.at >= from && call.f === required.f && isHome(call));
+    const [first] = tries;
+    if (first === undefined || tries.length < livenessCalls) return null;
+    const picked = Array.from({ length: livenessCalls }, (_, index) => ({
+      ...(tries[Math.floor((index * tries.length) / livenessCalls)] ?? first),
+      client: first.client,
+    }));
+    return withScript(main, {
+      actions: [...main.script.actions, ...picked],
+      ending: { ...ending, required: [required] },
+    });
+  });
+  await search.attempt(withScript(main, { ending: { kind: 'recover' } }), ...single);
+}
+
+/** Large cuts, which pay off even while each trial is long. */
+export const coarsePasses: readonly Pass[] = [
+  reduceLiveness,
+  trimEnd,
+  (search) => removeChunks(search, faults, 1),
+  trimStart,
+  removeUnrelatedCalls,
+  compactKeys,
+  (search) => removeChunks(search, disturbances, 1),
+  (search) => removeChunks(search, faults, 4),
+  (search) => shortenGaps(search, 2),
+  trimEnd,
+];
+
+export const finePasses: readonly Pass[] = [
+  (search) => removeChunks(search, faults),
+  trimEnd,
+  removeUnrelatedCalls,
+  (search) => shortenGaps(search, 2),
+  (search) => removeChunks(search, calls, 32),
+  (search) => removeChunks(search, disturbances, 16),
+  mergeFaults,
+  removeNodes,
+  simplifyCalls,
+];
+
+/** Edits that only make the result easier to read. */
+export const finalPasses: readonly Pass[] = [
+  narrowFaults,
+  (search) => shortenGaps(search, 8),
+  mergeClients,
+  compactKeys,
+  trimEnd,
+];
+
+/** Removes single faults and disturbances. Returns true if each remaining one has been shown to be needed. */
+export async function removeSingleCauses(search: Search): Promise<boolean> {
+  for (let version = -1; version !== search.version;) {
+    version = search.version;
+    await removeEach(search, faults, 1);
+    await removeEach(search, disturbances, 1);
+  }
+  return !search.problem.trials.isOver;
+}

@@ -1,0 +1,203 @@
+/**
+ * Shrinks a simulated failure. The run is recorded as a script, which the passes then reduce. Removing one fault from
+ * a long run usually changes all later roles, so a long run may not shrink far. In that case, the search looks for the
+ * same failure in short runs with the same options, and shrinks those too.
+ */
+import { UsageError } from '../core/errors.ts';
+import { inSeconds, nanoseconds } from '../core/time.ts';
+import { type RunPlan, type Test, claimsOf } from '../harness/plan/plan.ts';
+import { callsIn, faultsIn } from '../harness/script/script.ts';
+import type { RunSize, Shrinkage } from '../report/shrinkage.ts';
+import { type Candidate, filterDraws } from './edits.ts';
+import type { Failure } from './failure.ts';
+import { coarsePasses, finePasses, finalPasses, type Pass, removeSingleCauses } from './passes.ts';
+import { type Problem, Search, Trials, scriptedPlan } from './search.ts';
+import type { FailedTrial, RunTrial, TrialRequest } from './trial.ts';
+
+export interface ShrinkOptions {
+  readonly test: Test;
+  readonly failure: Failure;
+  /** The name of the run in the results folder. */
+  readonly from: string | null;
+  /** One runner for each trial that may run at the same time. */
+  readonly runners: readonly RunTrial[];
+  /** Returns the fraction of the time limit that has been used. At 1, the smallest run so far is the result. */
+  readonly timeUsed: () => number;
+  /** Called with the size of each run that is the smallest so far. */
+  readonly onProgress?: ((size: RunSize) => void) | undefined;
+}
+
+/** A result of this size is small enough to stop looking for other runs. */
+const goal = { faults: 3, operations: 10 };
+/** A run with more faults is reduced finely only if no shorter run is found. */
+const maxFineFaults = 8;
+/** The search for shorter runs ends after this many simulated steps in total, or at this fraction of the time limit. */
+const searchLimits = { steps: 600_000, time: 0.55 };
+/** The rest of the time limit is reserved for testing which faults are needed. */
+const reduceTime = 0.85;
+
+/** Returns the plan of the shrunk run, or null if the run does not have the failure when it is repeated. */
+export async function shrinkSimulation(options: ShrinkOptions): Promise<RunPlan | null> {
+  const { test, failure, runners, timeUsed, onProgress } = options;
+  const { plan } = test;
+  let smallest = Infinity;
+  const onChange = ({ best }: Search): void => {
+    if (cost(best) > smallest) return;
+    smallest = cost(best);
+    onProgress?.(measure(best));
+  };
+  const trials = new Trials(runners, timeUsed);
+  const problem: Problem = { plan, failure, allows: claimsChecker(test), trials, onChange };
+  // The first recording is not subject to the time limit, so that there is always a result.
+  const original = await trials.findFirst([{ plan, failure }]);
+  const first = original && (await startSearch(problem, original.failed));
+  if (original === null || first === null) return null;
+  const best = await findSmallest(first);
+  trials.timeLimit = reduceTime;
+  await reduceFinely(best);
+  await runPasses(best, finalPasses);
+  const isComplete = !trials.isOver;
+  trials.timeLimit = 1;
+  const areNeeded = await removeSingleCauses(best);
+  trials.timeLimit = Infinity;
+  const before = plan.shrunk?.before ?? measure({ ...plan, script: original.failed.script });
+  return await toPlan(best, { from: options.from, before, isComplete: isComplete && areNeeded }, areNeeded);
+}
+
+/** Replays a recording. Prefers the flat script, because all its calls and faults can be removed. */
+async function startSearch(problem: Problem, { script, flatScript }: FailedTrial): Promise<Search | null> {
+  const { plan, failure, trials } = problem;
+  const candidates = [...(flatScript === null ? [] : [flatScript]), script].map((one): Candidate => ({
+    nodes: plan.nodes,
+    concurrency: plan.concurrency,
+    script: one,
+  }));
+  const found = await trials.findFirst(
+    candidates.map((candidate) => ({ plan: scriptedPlan(plan, candidate), failure, candidate })),
+  );
+  return found && new Search(problem, found.request.candidate, found);
+}
+
+/** Reduces the original run and, while the result is large, other runs with the same failure. */
+async function findSmallest(first: Search): Promise<Search> {
+  const { problem } = first;
+  const { trials } = problem;
+  const requests = shortRuns(problem);
+  let best = first;
+  trials.timeLimit = searchLimits.time;
+  for (let next: Search | null = first; ;) {
+    if (next !== null) {
+      await runPasses(next, coarsePasses);
+      if (measure(next.best).faults <= maxFineFaults) await reduceFinely(next);
+      if (cost(next.best) < cost(best.best)) best = next;
+    }
+    const { faults, operations } = measure(best.best);
+    if (faults <= goal.faults && operations <= goal.operations) return best;
+    const found = await trials.findFirst(requests.untried());
+    if (found === null) return best;
+    requests.next = found.request.plan.seed + 1;
+    next = await startSearch(problem, found.failed);
+  }
+}
+
+/** The most seeds to try. The limit on steps usually applies first. */
+const maxSeeds = 1000;
+
+/** Lists plans that are like the original one but short. `next` is the seed of the next one. */
+function shortRuns({ plan, failure, trials }: Problem): { next: number; untried(): Iterable<TrialRequest> } {
+  const pace = plan.strikes ?? plan.nemesisInterval;
+  const shorter =
+    plan.shifts === undefined
+      ? { timeLimit: nanoseconds(Math.min(plan.timeLimit, 5 * pace)) }
+      : { shifts: Math.min(plan.shifts, 6) };
+  const liveness = plan.liveness && failure.kind === 'stall';
+  return {
+    next: plan.script === undefined && plan.schedule === undefined ? 1 : Infinity,
+    *untried() {
+      for (let seed = this.next; seed <= maxSeeds && trials.steps < searchLimits.steps; seed++)
+        yield { plan: { ...plan, ...shorter, seed, liveness }, failure };
+    },
+  };
+}
+
+async function runPasses(search: Search, passes: readonly Pass[]): Promise<void> {
+  for (const pass of passes) await search.apply(pass);
+}
+
+/** Repeats the fine passes while they make the run smaller. */
+async function reduceFinely(search: Search): Promise<void> {
+  for (let before = Infinity; cost(search.best) < before;) {
+    before = cost(search.best);
+    await runPasses(search, finePasses);
+  }
+}
+
+/** Returns a predicate that tests whether the system makes the same claims with a candidate's nodes. */
+function claimsChecker(test: Test): Problem['allows'] {
+  const claimsWith = (nodes: Candidate['nodes']): ReturnType<typeof claimsOf> =>
+    claimsOf({ ...test, plan: { ...test.plan, nodes } });
+  const original = claimsWith(test.plan.nodes).map(({ model }) => model);
+  return ({ nodes, script: { ending } }) => {
+    if (nodes.length === test.plan.nodes.length) return true;
+    try {
+      const claims = claimsWith(nodes);
+      const isLive =
+        ending.kind !== 'liveness' ||
+        ending.required.every(({ f }) => claims.some((claim) => claim.live(ending.healthy, nodes).includes(f)));
+      return isLive && claims.map(({ model }) => model).join() === original.join();
+    } catch (error) {
+      // The system rejects its options with this many nodes, for example a quorum size.
+      if (error instanceof UsageError) return false;
+      throw error;
+    }
+  };
+}
+
+/** Drops the draws that the failure does not need, and returns the final plan. */
+async function toPlan(
+  { problem: { plan, failure, trials }, best, verified, result }: Search,
+  known: Pick<Shrinkage, 'from' | 'before' | 'isComplete'>,
+  areNeeded: boolean,
+): Promise<RunPlan> {
+  const end = result.visibleAt ?? best.script.end.at;
+  const lean = [
+    filterDraws(best, () => false),
+    filterDraws(best, (name, at) => at <= end && !name.includes(' ')),
+    filterDraws(best, (_, at) => at <= end),
+    best,
+  ];
+  const found = await trials.findFirst(
+    lean.map((candidate) => ({ plan: scriptedPlan(plan, candidate), failure, candidate })),
+    ({ unconfirmed }) => unconfirmed.length <= result.unconfirmed.length,
+  );
+  const candidate = found?.request.candidate ?? verified;
+  const { script } = candidate;
+  const nemeses = [...new Set(faultsIn(script).map(({ nemesis }) => nemesis))];
+  const shrunk: Shrinkage = {
+    ...known,
+    ...(script.seed === plan.seed ? {} : { seed: script.seed }),
+    trace: (found?.failed ?? result).trace,
+    after: measure(candidate),
+    neededFaults: areNeeded ? faultsIn(script).map((_, index) => index + 1) : [],
+    neededDisturbances: areNeeded ? script.disturbances : [],
+  };
+  return { ...scriptedPlan(plan, candidate), nemeses: nemeses.length === 0 ? ['none'] : nemeses, shrunk };
+}
+
+function measure({ nodes, script }: Candidate): RunSize {
+  const calls = callsIn(script);
+  return {
+    faults: faultsIn(script).length + (script.ending.kind === 'liveness' ? script.ending.faults.length : 0),
+    disturbances: script.disturbances.length,
+    operations: calls.length,
+    clients: new Set(calls.map(({ client }) => client)).size,
+    nodes: nodes.length,
+    seconds: inSeconds(nanoseconds(script.end.at)),
+  };
+}
+
+/** How hard a run is to read. A fault takes more thought than an operation, and most disturbances go away easily. */
+function cost(candidate: Candidate): number {
+  const { faults, disturbances, operations, nodes } = measure(candidate);
+  return 3 * faults + 3 * Math.sqrt(disturbances) + operations + nodes;
+}

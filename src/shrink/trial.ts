@@ -1,0 +1,101 @@
+/** A trial runs one candidate in simulation, and reports whether it still has the failure. */
+import { type Operation, operationsIn } from 'knossos-ts';
+import type { Environment } from '../environments/environment.ts';
+import { defaultCheckLimits } from '../harness/judge/model-reports.ts';
+import { isRefused, isWrite } from '../harness/judge/observed.ts';
+import type { Catalogue } from '../harness/plan/catalogue.ts';
+import { resolve, resolveToRun } from '../harness/plan/expand.ts';
+import type { RunPlan } from '../harness/plan/plan.ts';
+import { run } from '../harness/run.ts';
+import { ScriptRecorder } from '../harness/script/recorder.ts';
+import type { Script } from '../harness/script/script.ts';
+import type { RunReport } from '../report/run-report.ts';
+import { type Failure, showsFailure } from './failure.ts';
+
+/** Plain data, so that it can be sent to a worker thread. */
+export interface TrialRequest {
+  /** A plan with a script, or with a seed. */
+  readonly plan: RunPlan;
+  readonly failure: Failure;
+  /** The number of steps per virtual second at which the trial is given up. */
+  readonly stormLimit?: number | undefined;
+}
+
+export interface TrialResult {
+  /** The number of simulated steps, which is a measure of cost that does not depend on the machine. */
+  readonly steps: number;
+  /** Null if the run did not have the failure. */
+  readonly failed: FailedTrial | null;
+}
+
+export interface FailedTrial {
+  /** The run as it happened. Choices that were not used are gone, and each action has its actual time. */
+  readonly script: Script;
+  /** Set for a plan with a seed: the same run with as few phases as its failure needs. */
+  readonly flatScript: Script | null;
+  /** The hash of the trace. */
+  readonly trace: string;
+  /** When the failure was first visible. Null if it can only be seen at the end of the run. */
+  readonly visibleAt: number | null;
+  /** The role of each call, in the order of the script. */
+  readonly calls: readonly CallRole[];
+  /** The indexes of the faults that did not take effect, in the order of injection. */
+  readonly unconfirmed: readonly number[];
+}
+
+/** `evidence`: part of the counterexample. `effect`: may have changed the state. `inert`: a read, or a refused write. */
+export type CallRole = 'evidence' | 'effect' | 'inert';
+
+export type RunTrial = (request: TrialRequest) => Promise<TrialResult>;
+
+/** A candidate that takes long to check is no improvement. */
+const limits = { ...defaultCheckLimits, milliseconds: 10_000, workers: 0, onlyClaims: true } as const;
+
+export async function runTrial(
+  { plan, failure }: TrialRequest,
+  environment: Environment,
+  catalogue: Catalogue,
+): Promise<TrialResult> {
+  const test =
+    plan.script === undefined
+      ? resolveToRun(plan, { ...environment, reason: '' }, catalogue)
+      : resolve({ ...plan, nemeses: ['none'] }, catalogue);
+  const recorder = new ScriptRecorder(test.plan);
+  const { signal } = new AbortController();
+  const settings = { test, environment, resultsFolder: null, version: '', program: '', limits, recorder, signal };
+  const { report, history } = await run(settings);
+  const steps = report.trace?.events ?? 0;
+  if (!showsFailure(report, failure)) return { steps, failed: null };
+  const evidence = findEvidence(report, failure);
+  const offending = new Set(evidence.operations.map(({ id }) => id));
+  const failed: FailedTrial = {
+    script: recorder.script(),
+    flatScript: plan.script === undefined ? recorder.flatScript(evidence.at === null ? 'recover' : 'stop') : null,
+    trace: report.trace?.hash ?? '',
+    visibleAt: evidence.at,
+    calls: operationsIn(history).map((operation) => (offending.has(operation.id) ? 'evidence' : roleOf(operation))),
+    unconfirmed: report.faults.flatMap(({ proof }, index) => (proof.held ? [] : [index])),
+  };
+  return { steps, failed };
+}
+
+const roleOf = (operation: Operation): CallRole =>
+  operation.type === 'fail' || isRefused(operation) || (operation.f !== 'increment' && !isWrite(operation))
+    ? 'inert'
+    : 'effect';
+
+/** Returns the earliest counterexample or crash, and the time at which it was complete. */
+function findEvidence(
+  { models, findings }: RunReport,
+  failure: Failure,
+): { readonly operations: readonly Operation[]; readonly at: number | null } {
+  if (failure.kind === 'crash') {
+    const times = findings.filter((one) => showsFailure({ models: [], findings: [one] }, failure)).map(({ at }) => at);
+    return { operations: [], at: Math.min(...times) };
+  }
+  const violated = models.find(({ model }) => failure.kind === 'violation' && model === failure.model);
+  if (violated === undefined || violated.model === 'eventual') return { operations: [], at: null };
+  const { operations = [] } = violated.counterexamples[0] ?? violated.refutation ?? {};
+  const completed = operations.filter(({ type }) => type !== 'info').map(({ completedAt }) => completedAt);
+  return { operations, at: completed.length === 0 ? Infinity : Math.max(...completed) };
+}
