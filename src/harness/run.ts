@@ -175,7 +175,12 @@ export async function finish(
     script === undefined ? runFiles : [{ path: scriptFile, summary: 'the script that repeats this run' }, ...runFiles];
   const logs = createLogReader(folder?.path ?? null, nodes, recording.startedAt, (text) => warnings.push(text));
   const analyzed = await analyze(recording, limits, logs);
-  const messageTrace = folder && (await buildMessageTrace(analyzed, events, logs, messages));
+  const messageTrace =
+    folder &&
+    (await buildMessageTrace(analyzed, events, logs, messages).catch((error: unknown) => {
+      warnings.push(`The report has no message diagram: ${messageOf(error)}`);
+      return null;
+    }));
   if (messageTrace !== null) save(messagesFile, () => formatMessages(messageTrace));
   const traceFiles =
     messageTrace === null ? [] : [{ path: messagesFile, summary: 'the messages that led to the failure' }];

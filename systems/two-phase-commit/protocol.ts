@@ -5,6 +5,7 @@
  * are in messages.ts, a node's durable state is in journal.ts, and client operations are in operations.ts.
  */
 import { pluralize } from '../../src/core/format.ts';
+import { groupBy } from '../../src/core/group-by.ts';
 import type { NodeId } from '../../src/core/ids.ts';
 import type { Inspection } from '../../src/core/inspection.ts';
 import { type Json, brief } from '../../src/core/json.ts';
@@ -570,7 +571,10 @@ const formatTransaction = ({ id, writes }: Transaction): string =>
 /** Describes which transactions hold locks on `keys`. */
 function formatLocks(journal: Journal, keys: readonly string[]): string {
   const locked = keys.filter((key) => journal.isLocked(key));
-  return locked.length === 0 ? 'nothing is locked' : locked.map((key) => formatLock(journal, key)).join(', ');
+  const locks = [...groupBy(locked, (key) => journal.lockOwner(key))].map(
+    ([owner, own]) => `${own.join(' ')} ${own.length === 1 ? 'is' : 'are'} locked by ${owner}`,
+  );
+  return locks.length === 0 ? 'nothing is locked' : locks.join(', ');
 }
 
 const formatLock = (journal: Journal, key: string): string => `${key} is locked by ${journal.lockOwner(key)}`;

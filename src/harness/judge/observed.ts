@@ -49,11 +49,15 @@ export function seenBy({ f, type, key, output }: Operation): readonly KeyedValue
   return [...registers, ...elements];
 }
 
+/** Returns the parts of a transaction as `[function, key, value]`, with the results of its reads if it has any. */
+export function transactionParts({ input, output }: Operation): readonly (readonly Value[])[] {
+  const parts = [output, fieldOf(output, 'parts'), input].find((one) => Array.isArray(one)) ?? [];
+  return (parts as readonly Value[]).filter((part) => Array.isArray(part));
+}
+
 /** Returns the keys of an operation. Only transactions have more than one. */
 export const operationKeys = (operation: Operation): readonly Value[] =>
-  operation.f === 'txn'
-    ? [...new Set([...writtenBy(operation), ...seenBy(operation)].map(({ key }) => key))]
-    : [operation.key];
+  operation.f === 'txn' ? [...new Set(transactionParts(operation).map(([, key = null]) => key))] : [operation.key];
 
 /** Returns a string that is equal for equal values, for use as a map key. */
 export const valueId = (value: Value): string =>

@@ -3,6 +3,7 @@
  * stays bounded however long the run is, and a run that passes pays nothing.
  */
 import type { HistoryEvent } from 'knossos-ts';
+import { HarnessError } from '../../core/errors.ts';
 import type { Environment } from '../../environments/environment.ts';
 import type { RoleChange } from '../../report/incident.ts';
 import type { Focus } from './focus.ts';
@@ -17,7 +18,7 @@ export interface Repeatable {
   readonly repeat: (environment: Environment, signal: AbortSignal) => Promise<readonly HistoryEvent[]>;
 }
 
-/** Returns null if the user interrupts the run, or if the system is not deterministic and the run does not repeat. */
+/** Returns null if the user interrupts the run. Throws if the run does not repeat. */
 export async function captureMessages(
   { environment, signal, events, repeat }: Repeatable,
   focus: Focus,
@@ -40,7 +41,9 @@ export async function captureMessages(
       ),
   };
   const repeated = await repeat(observed, AbortSignal.any([signal, done.signal]));
-  return isSameUntil(events, repeated, focus.window.to) ? sample.result() : null;
+  if (isSameUntil(events, repeated, focus.window.to)) return sample.result();
+  if (signal.aborted) return null;
+  throw new HarnessError('the same seed produced a different history. Run harness explore --check-determinism 10.');
 }
 
 function isSameUntil(original: readonly HistoryEvent[], repeated: readonly HistoryEvent[], until: number): boolean {

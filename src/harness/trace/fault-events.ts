@@ -8,7 +8,7 @@ import {
 } from '../../environments/faults.ts';
 import type { LoggedFault } from '../judge/fault-log.ts';
 import { joinNames } from '../judge/incidents/circumstances.ts';
-import type { Focus } from './focus.ts';
+import type { StepSources } from './step-events.ts';
 import { type StoryEvent, scores } from './story-event.ts';
 
 interface Wording {
@@ -23,7 +23,8 @@ interface Wording {
 /** Each further fault scores this much less, so that many faults do not crowd out their effects. */
 const decay = 6;
 
-export function faultEvents({ faults, disturbances, window, isShrunk }: Focus): readonly StoryEvent[] {
+export function faultEvents(sources: StepSources): readonly StoryEvent[] {
+  const { faults, disturbances, isShrunk } = sources.focus;
   const offsets = disturbances
     .filter((one) => one.kind === 'clock-offset')
     .map(({ node, by }) => ({
@@ -35,22 +36,52 @@ export function faultEvents({ faults, disturbances, window, isShrunk }: Focus): 
     }));
   const score = (index: number): number =>
     (isShrunk ? scores.neededFault : scores.fault) - decay * Math.max(0, faults.length - index - 4);
-  return [...offsets, ...faults.flatMap((fault, index) => startAndEnd(fault, score(index), window.to))];
+  return [...offsets, ...faults.flatMap((fault, index) => startAndEnd(fault, score(index), sources))];
 }
 
-function startAndEnd(
-  { begin, begunAt, active, proof }: LoggedFault,
-  score: number,
-  until: number,
-): readonly StoryEvent[] {
+function startAndEnd(fault: LoggedFault, score: number, sources: StepSources): readonly StoryEvent[] {
+  const { begin, begunAt, proof } = fault;
+  const { kind } = begin.fault;
   const { subject, start, end, shortEnd = end } = describe(begin.fault, begin.nodes, proof.held);
-  const isPlural = (begin.fault.kind === 'kill' || begin.fault.kind === 'pause') && begin.nodes.length > 1;
-  const common = { subject, isPlural, actors: begin.nodes, faults: [begin.id] };
-  const started = { ...common, at: begunAt, score, action: start };
-  if (end === null || active.to > until) return [started];
-  const sequel = `${shortEnd} ${formatElapsed(active.to - begunAt)} later`;
-  const endScore = begin.fault.kind === 'kill' ? score - 1 : Math.min(score - 1, scores.healing);
-  return [started, { ...common, at: active.to, score: endScore, action: end, sequel }];
+  const stopsNodes = kind === 'kill' || kind === 'pause';
+  const common = { subject, isPlural: stopsNodes && begin.nodes.length > 1, actors: begin.nodes, faults: [begin.id] };
+  // A fault may be triggered by a step, whose time the log rounds to microseconds. The step must come first.
+  const started = {
+    ...common,
+    at: Math.min(begunAt + 501, sources.focus.window.to),
+    from: begunAt,
+    score,
+    action: start,
+  };
+  const endedAt = findEnd(fault, sources);
+  if (end === null || endedAt > sources.focus.window.to) return [started];
+  const sequel = `${shortEnd} ${stopsNodes ? '' : 'about '}${formatElapsed(endedAt - begunAt)} later`;
+  const endScore = stopsNodes ? score - 1 : Math.min(score - 1, scores.healing);
+  return [started, { ...common, at: Math.max(endedAt, started.at), score: endScore, action: end, sequel }];
+}
+
+/**
+ * Returns when a fault ceased to have an effect, or Infinity if it never did. This is some time after the request to
+ * heal it, because the harness first checks that the fault has lasted.
+ */
+function findEnd({ begin, active, endedAt }: LoggedFault, { log, roles, messages }: StepSources): number {
+  const { fault, nodes } = begin;
+  const isWhileHealing = (at: number): boolean => at >= active.to - 1e3 && at <= (endedAt ?? Infinity) + 1e3;
+  if (fault.kind === 'kill')
+    return (
+      roles.find(({ node, at, role }) => role !== '' && nodes.includes(node) && isWhileHealing(at))?.at ?? Infinity
+    );
+  if (fault.kind === 'pause')
+    return (
+      log.find(({ node, at, text }) => text === 'was resumed' && nodes.includes(node) && isWhileHealing(at))?.at ??
+      Infinity
+    );
+  if (fault.kind !== 'partition') return active.to;
+  const lastCut = messages.findLast(
+    ({ from, to, sentAt, fate }) =>
+      fate === 'cut' && isWhileHealing(sentAt) && fault.cut.some((link) => link[0] === from && link[1] === to),
+  );
+  return Math.max(active.to, (lastCut?.sentAt ?? 0) + 1);
 }
 
 function describe(fault: Fault, nodes: readonly string[], isConfirmed: boolean): Wording {

@@ -1,10 +1,9 @@
 /** Describes the operations of a failure as story events. */
 import type { Operation, Value } from 'knossos-ts';
-import { groupBy } from '../../core/group-by.ts';
 import { formatElapsed } from '../../environments/faults.ts';
 import { clientId } from '../../protocol/wire.ts';
 import type { TracedMessage } from '../../report/message-trace.ts';
-import { isRefused, seenBy, writtenBy, valueId } from '../judge/observed.ts';
+import { isRefused, transactionParts, writtenBy, valueId } from '../judge/observed.ts';
 import type { Focus } from './focus.ts';
 import { errorText } from './message-events.ts';
 import { type StoryEvent, scores, shorten } from './story-event.ts';
@@ -52,7 +51,7 @@ function toEvent(operation: Operation, score: number, until: number, all: readon
   const reason = error === null ? '' : `: “${error}”`;
   const call = describeCall(operation);
   let action = `starts a ${call}${type === 'info' ? ', whose outcome stays unknown' : ''}`;
-  if (isKnown && type === 'fail') action = `is told${took} that its ${call} failed${reason}`;
+  if (isKnown && type === 'fail') action = `has its ${call} rejected${where}${took}${reason}`;
   else if (isKnown) action = `${describeResult(operation)}${where}${took}`;
   return {
     at: isKnown ? completedAt : invokedAt,
@@ -85,24 +84,21 @@ function describeResult(operation: Operation): string {
   const { f, key, output } = operation;
   if (f === 'read') return `reads ${key === null ? '' : `${showKey(key)} = `}${show(output, 80)}`;
   const call = describeCall(operation);
-  if (isRefused(operation)) return `has its ${call} refused with ${show(output, 80)}`;
+  if (wasRefused(operation)) return `has its ${call} refused with ${show(output, 80)}`;
   const hasResult = f !== 'txn' && writtenBy(operation).length === 0 && output !== null;
   return `completes a ${call}${hasResult ? ` with ${show(output, 80)}` : ''}`;
 }
 
-/** Lists what a transaction read and wrote, or else its input. */
+/** Lists the parts of a transaction: `read k1 = [1,2], append 3 to k2`. */
 function describeParts(operation: Operation): string {
-  const list = (verb: string, parts: ReturnType<typeof seenBy>): readonly string[] => {
-    const values = groupBy(parts, ({ key }) => showKey(key));
-    const texts = [...values].map(
-      ([key, own]) =>
-        `${key}: ${own
-          .slice(-4)
-          .map(({ value }) => show(value))
-          .join(' ')}`,
-    );
-    return texts.length === 0 ? [] : [`${verb} ${texts.join(', ')}`];
-  };
-  const parts = [...list('sees', seenBy(operation)), ...list('writes', writtenBy(operation))];
-  return shorten(parts.length === 0 ? valueId(operation.input) : parts.join('; '), 140);
+  const parts = transactionParts(operation).map(([f = null, key = null, value = null]) => {
+    if (f === 'append') return `append ${show(value)} to ${showKey(key)}`;
+    if (f === 'c') return `if ${showKey(key)} has version ${show(value)}`;
+    if (f !== 'r' && f !== 'read') return `${f === 'w' ? 'write' : showKey(f)} ${showKey(key)} = ${show(value)}`;
+    return `read ${showKey(key)}${operation.type === 'ok' && !wasRefused(operation) ? ` = ${show(value)}` : ''}`;
+  });
+  return shorten(parts.join(', '), 160);
 }
+
+/** A transaction that returns its parts as a list has committed. */
+const wasRefused = (operation: Operation): boolean => !Array.isArray(operation.output) && isRefused(operation);

@@ -19,7 +19,7 @@ import { type StoryEvent, lineScores, scores, shorten } from './story-event.ts';
 
 interface Step {
   readonly node: string;
-  at: number;
+  readonly at: number;
   readonly lines: string[];
   message?: TracedMessage;
   /** Set if the node became a leader in this step, or ceased to be one. */
@@ -41,6 +41,9 @@ const maxScoreGap = 22;
 
 /** Nodes that log the same lines within this many nanoseconds share an event. */
 const mergeWindow = 5e7;
+
+/** In nanoseconds. */
+const minNotableDelay = 1e8;
 
 /** Logs have a resolution of one microsecond. */
 const stepId = (node: string, at: number): string => `${node} ${(at / 1e9).toFixed(6)}`;
@@ -89,13 +92,8 @@ function collectSteps(
   for (const [id, arrived] of arrivals) {
     const message = arrived.length === 1 ? arrived[0] : arrived.find((one) => isNeeded(one, focus));
     if (message === undefined || message.receivedAt === null || !(steps.has(id) || isNeeded(message, focus))) continue;
-    Object.assign(getStep(message.to, message.receivedAt), { message, at: message.receivedAt });
+    getStep(message.to, message.receivedAt).message = message;
   }
-  // Use the exact time of a restart, so that the lines follow it.
-  const restarts = new Map(
-    focus.faults.flatMap(({ begin, active }) => begin.nodes.map((node) => [stepId(node, active.to), active.to])),
-  );
-  for (const [id, step] of steps) step.at = restarts.get(id) ?? step.at;
   return [...steps.values()]
     .filter(({ node, at, isRestart }) => !isRestart || isUnderFault(node, at, focus))
     .toSorted((one, other) => one.at - other.at);
@@ -110,8 +108,11 @@ const isUnderFault = (node: string, at: number, { faults }: Focus): boolean =>
 const isNeeded = (message: TracedMessage, { disturbances }: Focus): boolean =>
   disturbances.some((one) => isDisturbed(message, one));
 
-const isIrregular = (message: TracedMessage | undefined): message is TracedMessage =>
-  message?.fate === 'late' || message?.fate === 'duplicate';
+/** Whether a message is worth a mention. Before shrinking, a run is full of harmless short delays. */
+function isIrregular(message: TracedMessage | undefined, { isShrunk }: Focus): boolean {
+  if (message?.fate !== 'late' && message?.fate !== 'duplicate') return false;
+  return (message.receivedAt ?? 0) - message.sentAt > (isShrunk ? 0 : minNotableDelay);
+}
 
 function scoreLines(
   focus: Focus,
@@ -121,7 +122,9 @@ function scoreLines(
 ): readonly ScoredLine[] {
   const { incident, evidence, keys } = focus;
   const values = new Set(
-    evidence.flatMap((one) => [...writtenBy(one), ...seenBy(one).slice(-1)]).map(({ value }) => valueId(value)),
+    evidence
+      .flatMap((one) => [...writtenBy({ ...one, type: 'info' }), ...seenBy(one).slice(-1)])
+      .map(({ value }) => valueId(value)),
   );
   const deciding = findDecidingSteps(focus, steps, messages);
   const lines = steps.flatMap((step) =>
@@ -134,22 +137,34 @@ function scoreLines(
         (incident.nodes.includes(step.node) ? lineScores.node : 0) +
         (step.isRestart ? lineScores.restart : 0) +
         (deciding.has(step) ? lineScores.response : 0) +
-        (isIrregular(step.message) ? lineScores.irregular : 0);
+        (isIrregular(step.message, focus) ? lineScores.irregular : 0);
       return { step, text, score };
     }),
   );
   // A stall is explained by its first lines, and other failures by their last.
   const ordered = incident.evidence.kind === 'progress' ? lines : lines.toReversed();
-  for (const similar of groupBy(ordered, ({ text }) => templateOf(text)).values()) {
-    const distinct = [...new Set(similar.toSorted((one, other) => other.score - one.score).map(({ text }) => text))];
-    const ranks = new Map(distinct.map((text, rank) => [text, rank]));
-    const rarity = lineScores.rare / Math.max(1, distinct.length / 3);
-    for (const line of similar) line.score += rarity - lineScores.repetition * (ranks.get(line.text) ?? 0);
-  }
+  for (const similar of groupBy(ordered, ({ text }) => templateOf(text)).values()) adjustForFrequency(similar);
   return lines;
 }
 
-/** Whether one of the values is at most four words away from one of the keys. */
+/** Raises the scores of rare lines and lowers those of repetitions. `similar` are the lines of one template. */
+function adjustForFrequency(similar: readonly ScoredLine[]): void {
+  // Several nodes that log the same text at about the same time count once, because they share an event.
+  const occurrences = groupBy(
+    similar.toSorted((one, other) => other.score - one.score),
+    ({ text, step }) => `${Math.floor(step.at / mergeWindow)} ${text}`,
+  );
+  const rarity = lineScores.rare / Math.max(1, occurrences.size / 3);
+  const seen = new Set<string>();
+  for (const [rank, lines] of [...occurrences.values()].entries())
+    for (const line of lines) {
+      const own = `${line.step.node} ${line.text}`;
+      line.score += rarity - lineScores.repetition * rank - (seen.has(own) ? lineScores.duplicate : 0);
+      seen.add(own);
+    }
+}
+
+/** Whether one of the values is next to one of the keys. */
 function namesValue(text: string, keys: readonly string[], values: ReadonlySet<string>): boolean {
   const words = wordsOf(text);
   return words.some(
@@ -187,7 +202,7 @@ function toEvent(step: Step, lines: readonly ScoredLine[], focus: Focus): StoryE
   const quoted = lines.filter((line) => best.includes(line) && line.score >= top - maxScoreGap);
   const needed = message !== undefined && isNeeded(message, focus);
   const actions = [
-    ...(message !== undefined && (needed || isIrregular(message)) ? [describeArrival(message)] : []),
+    ...(message !== undefined && (needed || isIrregular(message, focus)) ? [describeArrival(message)] : []),
     ...(role === undefined ? [] : [describeRole(role, 'becomes')]),
   ];
   if (actions.length + quoted.length === 0) return null;

@@ -53,6 +53,8 @@ export const lineScores = {
   irregular: 20,
   /** Subtracted for each similar line with a higher score. */
   repetition: 8,
+  /** Subtracted if the node logged the very same line with a higher score. */
+  duplicate: 25,
 } as const;
 
 export const shorten = (text: string, limit: number): string =>

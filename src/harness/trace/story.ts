@@ -34,7 +34,7 @@ type Sentence = readonly [StoryEvent, ...StoryEvent[]];
 export function tellStory(sources: StorySources): readonly StorySentence[] {
   const { focus, nodes, operations, messages } = sources;
   const events = [
-    ...faultEvents(focus),
+    ...faultEvents(sources),
     ...stepEvents(sources),
     ...messageEvents(focus, messages, nodes),
     ...operationEvents(focus, operations, messages),

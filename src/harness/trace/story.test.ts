@@ -1,0 +1,111 @@
+import { expect, test } from 'vitest';
+import { nodeId } from '../../core/ids.ts';
+import type { Fault } from '../../environments/faults.ts';
+import type { LogLine } from '../../report/incident.ts';
+import type { StorySentence, TracedMessage } from '../../report/message-trace.ts';
+import type { LoggedFault } from '../judge/fault-log.ts';
+import { type StorySources, tellStory } from './story.ts';
+import { crashFocus } from './testing/focus.ts';
+
+const ms = 1e6;
+const [n1, n2, n3] = [nodeId('n1'), nodeId('n2'), nodeId('n3')];
+
+const tell = (more: Partial<StorySources>): readonly StorySentence[] =>
+  tellStory({
+    focus: crashFocus(),
+    nodes: [n1, n2, n3],
+    operations: [],
+    messages: [],
+    log: [],
+    roles: [],
+    classify: (text) => (text.includes('k1') ? 'related' : 'general'),
+    ...more,
+  });
+
+const line = (at: number, node: string, text: string): LogLine => ({ at: at * ms, node, text });
+
+function logged(id: number, fault: Fault, nodes: readonly string[], from: number, to: number): LoggedFault {
+  const answer = { held: true, text: '' };
+  return {
+    begin: { mark: 'begin', id, nemesis: fault.kind, variant: '', targets: '', nodes, fault },
+    requested: 0,
+    confirmed: 0,
+    healRequested: 0,
+    healConfirmed: 0,
+    begunAt: from * ms,
+    endedAt: (to + 50) * ms,
+    active: { from: from * ms, to: to * ms },
+    proof: answer,
+    healed: answer,
+  };
+}
+
+test('a story links a needed duplicate to the step that it caused, and ends with the failure', () => {
+  const body = '{"type":"vote-reply","term":1,"granted":true}';
+  const vote: TracedMessage = {
+    id: 7,
+    from: n2,
+    to: n1,
+    type: 'vote-reply',
+    body,
+    sentAt: 100 * ms,
+    receivedAt: 400 * ms,
+    fate: 'duplicate',
+  };
+  const disturbances = [
+    { kind: 'clock-offset', node: n3, by: -12 * ms },
+    { kind: 'duplicated', from: n2, to: n1, type: 'vote-reply', at: 100 * ms, delay: 300 * ms },
+  ] as const;
+  const story = tell({
+    focus: crashFocus({ disturbances }),
+    messages: [vote],
+    log: [line(400, n1, 'counted the vote of n2'), line(401, n2, 'stored k1 = 1'), line(402, n3, 'stored k1 = 1')],
+    roles: [{ at: 400 * ms, node: n1, role: 'leader', term: 2, leads: true }],
+  });
+  expect(story.map(({ text }) => text)).toMatchInlineSnapshot(`
+    [
+      "The clock of n3 is 12 ms behind.",
+      "n1 receives another copy of n2's vote-reply {term: 1, granted: true} 300 ms after it was sent, becomes leader in term 2 and logs “counted the vote of n2”.",
+      "n2 and n3 log “stored k1 = 1”.",
+      "n1 crashed: two leaders in term 2",
+    ]
+  `);
+  expect(story[1]).toMatchObject({ during: { from: 100 * ms, to: 400 * ms }, messages: [7] });
+});
+
+test('a story dates a restart by the log, and omits restarts after faults that are not its own', () => {
+  const cut = [n2, n3].flatMap((other) => [[n1, other] as const, [other, n1] as const]);
+  const faults = [
+    logged(1, { kind: 'partition', cut }, [n1], 100, 200),
+    logged(2, { kind: 'kill', nodes: [n2] }, [n2], 300, 400),
+  ];
+  const story = tell({
+    focus: crashFocus({ faults }),
+    log: [n2, n3].flatMap((node) => [line(425, node, `recovered ${node}`), line(425, node, 'ready')]),
+    roles: [{ at: 425 * ms, node: n2, role: 'follower', term: 1, leads: false }],
+  });
+  expect(story.map(({ text, faults: ids }) => `${text} ${ids.join()}`.trim())).toMatchInlineSnapshot(`
+    [
+      "The network cuts the links between n1 and {n2, n3} and heals about 100 ms later. 1",
+      "n2 is killed, restarts 125 ms later and logs “recovered n2”. 2",
+      "n1 crashed: two leaders in term 2",
+    ]
+  `);
+});
+
+test('a long story has 15 sentences in time order, and keeps an early rare line', () => {
+  const routine = Array.from({ length: 300 }, (_, index) =>
+    line(2 + index, `n${1 + (index % 3)}`, `stored k1 = ${index}`),
+  );
+  const kinds = Array.from({ length: 26 }, (_, index) => String.fromCodePoint(97 + index));
+  const others = kinds.flatMap((kind, index) =>
+    Array.from({ length: 9 }, (_, count) =>
+      line(400 + 10 * index + count, `n${2 + (index % 2)}`, `event ${kind} ${count}`),
+    ),
+  );
+  const story = tell({ log: [line(1, n1, 'compacted the log'), ...routine, ...others] });
+  const times = story.map(({ during }) => during.to);
+  expect(story).toHaveLength(15);
+  expect(times).toEqual(times.toSorted((one, other) => one - other));
+  expect(story[0]?.text).toMatch(/^n1 logs “compacted the log”/);
+});
