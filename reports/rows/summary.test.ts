@@ -1,11 +1,18 @@
 import { expect, test } from 'vitest';
 import type { RunSummary } from '../../src/report/run-summary.ts';
-import { crashed, stuck } from '../testing/incident-runs.ts';
+import { crashed, shrunkViolation, stuck } from '../testing/incident-runs.ts';
 import { inconclusive, missed, older, valid, violated } from '../testing/runs.ts';
 import { briefText, formatSentence } from './brief.ts';
 import { extractPlan, extractSettings, summarizeRun } from './summary.ts';
 
 const brief = (make: typeof valid): readonly string[] => briefText(summarizeRun(make().run), 'reports').split('\n');
+
+test('the row of a shrunk run states the cause instead of listing the needed faults', () => {
+  const row = summarizeRun(shrunkViolation().run);
+  expect(formatSentence(row)).toMatch(/\) The failure needs a partition that cuts n1 and n2 off from n3, n4 and n5\.$/);
+  expect(row.during).not.toContain('partition');
+  expect(summarizeRun(violated().run)).not.toHaveProperty('cause');
+});
 
 test('a passing run takes one line', () => {
   expect(brief(valid)).toMatchInlineSnapshot(`

@@ -81,7 +81,7 @@ export function formatRecovery(survived: number, cut: number, written: number | 
   return `${records}${pluralize(written ?? survived, 'record')} survived${torn}`;
 }
 
-/** The last message in the log of a simulated node that was still running when the run ended. */
+/** The last message in the log of a node that was still running when the run ended. */
 export const teardownText = 'was killed with its cluster';
 
 /** Whether the line only reports a role, or that a simulated node started, stopped or paused without losing data. */

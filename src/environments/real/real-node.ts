@@ -6,7 +6,7 @@
 import { HarnessError, isUsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
-import { downRoleText, formatExternalStart, formatRole, upRoleText } from '../../core/log-lines.ts';
+import { downRoleText, formatExternalStart, formatRole, teardownText, upRoleText } from '../../core/log-lines.ts';
 import type { Instant } from '../../core/time.ts';
 import { interruption, type Exit } from './exit.ts';
 import { logEvents, withLog } from './node-log.ts';
@@ -213,7 +213,7 @@ export class RealNode {
     // The exit is unexpected, because `#kill` clears the incarnation before killing it.
     this.#failed = `it ${how}`;
     const text = withLog(`${this.name} ${how}`, this.#options.folder, isExplained);
-    this.#log(this.#closed ? 'was killed with its cluster' : how, downRoleText);
+    this.#log(this.#closed ? teardownText : how, downRoleText);
     if (!this.#closed) this.#options.onExit(exit, text);
   }
 

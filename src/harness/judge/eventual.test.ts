@@ -145,3 +145,19 @@ test('is not enforced if the claim allows more time than the harness waits', asy
   const soon = await reportOf({}, true, { convergesWithin: () => seconds(4800) });
   expect(soon.outcome.exitCode).toBe(0);
 });
+
+test('diverged replicas are an incident even if no claim forbids them', async () => {
+  const { report } = await run({
+    test: fakeTest(),
+    environment: fakeEnvironment({ peek: (node) => ({ ok: true, value: node === 'n3' ? 1 : 2 }) }),
+    resultsFolder: null,
+    version: '1',
+    program: 'harness',
+    limits: { milliseconds: 10_000, bytes: 2 ** 26, workers: 0 },
+    signal: never,
+  });
+  expect([report.outcome.exitCode, report.incidents]).toMatchObject([
+    0,
+    [{ sentence: 'Replicas diverged on key k: n1 ended with 2 and n3 with 1.', promised: false }],
+  ]);
+});

@@ -9,6 +9,7 @@ import type { RunReport } from '../../report/run-report.ts';
 import { faultLog } from '../judge/fault-log.ts';
 import { lineClassifier } from '../judge/incidents/line-topics.ts';
 import { readExcerpts } from '../judge/incidents/run-logs.ts';
+import { withoutTeardown } from '../judge/incidents/teardown.ts';
 import { marksOf } from '../results/marks.ts';
 import type { ReadLogs } from '../results/node-logs.ts';
 import { type Focus, findFocus } from './focus.ts';
@@ -34,14 +35,15 @@ export async function buildMessageTrace(
   const [incident] = incidents;
   if (plan.environment !== 'sim' || outcome.exitCode !== 1 || incident === undefined) return null;
   const operations = operationsIn(events);
-  const focus = findFocus(incident, report, operations, faultLog(marksOf(events)));
+  const marks = marksOf(events);
+  const focus = findFocus(incident, report, operations, faultLog(marks));
   const captured = await source(focus, roles);
   // Stored messages are of no use if a new analysis finds a failure at another time.
   if (captured?.window.to !== focus.window.to) return null;
   const { window, isShrunk, keys } = focus;
   const classifierFor = lineClassifier(operations);
   const request = { window, classify: classifierFor(keys), keepsUnrelated: isShrunk };
-  const [excerpt] = await readExcerpts(readLogs, [request], maxLines);
+  const [excerpt] = await readExcerpts(withoutTeardown(readLogs, marks), [request], maxLines);
   const [log, classify] = [excerpt?.lines ?? [], classifierFor(keys)];
   const { messages } = captured;
   return { ...captured, story: tellStory({ focus, nodes: plan.nodes, operations, messages, log, classify, roles }) };

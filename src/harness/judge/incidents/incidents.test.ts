@@ -351,6 +351,7 @@ it('quotes neither logs nor roles from the teardown', async () => {
   const readLogs: ReadLogs = async (take) => {
     const role = { role: 'down', leads: false };
     take({ at: instant(4.5 * second), node: n1, text: '[down]', role });
+    take({ at: instant(5 * second), node: nodeId('n2'), text: 'was killed with its cluster' });
     take({ at: instant(5 * second), node: nodeId('n2'), text: '[down]', role });
     take({ at: instant(5.1 * second), node: nodeId('n3'), text: '[up]', role: { role: 'up', leads: false } });
   };

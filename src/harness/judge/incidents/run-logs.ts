@@ -1,5 +1,4 @@
 /** Reads role changes, and an excerpt for each incident, from the node logs. */
-import { teardownText } from '../../../core/log-lines.ts';
 import type { LogLine, RoleChange, Interval } from '../../../report/incident.ts';
 import type { MarkEvent } from '../../results/marks.ts';
 import type { ReadLogs } from '../../results/node-logs.ts';
@@ -37,17 +36,15 @@ export async function readRoles(read: ReadLogs): Promise<readonly RoleChange[]> 
   return byTime(roles);
 }
 
-/** Reads the excerpts for all incidents in a single pass over the logs. The harness's teardown is left out. */
+/** Reads the excerpts for all incidents in a single pass over the logs. */
 export async function readExcerpts(
   read: ReadLogs,
   requests: readonly ExcerptRequest[],
   maxLines: number = defaultMaxLines,
 ): Promise<readonly Excerpt[]> {
   const excerpts = requests.map((): Tail => new Tail());
-  const stopped = new Set<string>();
   await read(({ at, node, text }) => {
-    if (text === teardownText) stopped.add(node);
-    if (stopped.has(node) || stackFrame.test(text)) return;
+    if (stackFrame.test(text)) return;
     for (const [index, { window, classify, keepsUnrelated }] of requests.entries()) {
       if (at < window.from || at > window.to) continue;
       const topic = classify(text);

@@ -1,4 +1,5 @@
 /** Hides the end of the node logs, where the harness stops the cluster. Those lines are no evidence of a failure. */
+import { teardownText } from '../../../core/log-lines.ts';
 import type { MarkEvent } from '../../results/marks.ts';
 import type { ReadLogs } from '../../results/node-logs.ts';
 
@@ -10,7 +11,7 @@ export function withoutTeardown(read: ReadLogs, marks: readonly MarkEvent[]): Re
   const end = marks.findLast(({ mark }) => mark.mark === 'phase' && mark.phase === 'end')?.at ?? Infinity;
   return async (onLine) =>
     await read((line) => {
-      const isTeardown = line.role?.role === 'down' ? line.at > end - logResolution : line.at > end;
-      if (!isTeardown) onLine(line);
+      const isStop = line.role?.role === 'down' || line.text === teardownText;
+      if (line.at <= (isStop ? end - logResolution : end)) onLine(line);
     });
 }
