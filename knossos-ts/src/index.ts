@@ -1,6 +1,8 @@
 export { check, checkSync, type SyncModelsOptions } from './check-history.ts';
 export type { Budget, CheckOptions, SyncCheckOptions } from './check/options.ts';
 export { impossibleOperations, type ImpossibleOptions } from './check/impossible-operations.ts';
+export { linearize, type Linearization } from './check/linearize.ts';
+export type { CheckedHistory } from './file/checked-history.ts';
 export { checkCommand, type CheckContext, type CheckFlags, type CheckResult } from './cli/check-command.ts';
 export { UsageError } from './cli/usage-error.ts';
 export { checkFile } from './file/check-file.ts';

@@ -7,7 +7,7 @@ import { type StrictElement, elements, parseStrictly, textOf } from '../testing/
 import { operationsSection } from './operations.ts';
 
 const section = ({ run, history }: Fixture, budget?: Budget): StrictElement =>
-  parseStrictly(`<!doctype html>\n${operationsSection(run, runOperations(run, history), budget).toString()}`);
+  parseStrictly(`<!doctype html>\n${operationsSection(run, history, runOperations(run, history), budget).toString()}`);
 
 const having = (root: StrictElement, attribute: string): readonly StrictElement[] =>
   elements(root).filter(({ attributes }) => attributes.has(attribute));
@@ -27,7 +27,7 @@ test('the section embeds every operation and links to the history', async () => 
 test('a run without operations shows a message instead of a list', () => {
   const root = section({ run: faultFree().run, history: [] });
   expect(textOf(root)).toMatchInlineSnapshot(
-    `"Operations There is nothing to list. The clients invoked no operations."`,
+    `"History There is nothing to list. The clients invoked no operations."`,
   );
   expect(having(root, 'data-run')).toEqual([]);
 });

@@ -34,38 +34,38 @@ const claims = (root: StrictElement): readonly string[] =>
 
 describe('each outcome has its label, its tone and its non-empty sections', () => {
   test.each([
-    ['valid', valid, 'pill ok', 'Valid', ['verdict', 'plots', 'faults', 'operations', 'files']],
-    ['violated', violated, 'pill bad', 'Invalid', ['verdict', 'incidents', 'plots', 'faults', 'operations', 'files']],
+    ['valid', valid, 'pill ok', 'Valid', ['verdict', 'plots', 'operations', 'faults', 'files']],
+    ['violated', violated, 'pill bad', 'Invalid', ['verdict', 'incidents', 'plots', 'operations', 'faults', 'files']],
     [
       'planted',
       planted,
       'pill found',
       'Planted bug found',
-      ['verdict', 'incidents', 'plots', 'faults', 'operations', 'files'],
+      ['verdict', 'incidents', 'plots', 'operations', 'faults', 'files'],
     ],
-    ['missed', missed, 'pill open', 'Planted bug not found', ['verdict', 'plots', 'faults', 'operations', 'files']],
-    ['unknown', unknown, 'pill open', 'Undecided', ['verdict', 'plots', 'faults', 'operations', 'files']],
+    ['missed', missed, 'pill open', 'Planted bug not found', ['verdict', 'plots', 'operations', 'faults', 'files']],
+    ['unknown', unknown, 'pill open', 'Undecided', ['verdict', 'plots', 'operations', 'faults', 'files']],
     [
       'inconclusive',
       inconclusive,
       'pill open',
       'Inconclusive',
-      ['verdict', 'plots', 'coverage', 'errors', 'faults', 'operations', 'files'],
+      ['verdict', 'plots', 'operations', 'coverage', 'errors', 'faults', 'files'],
     ],
-    ['finding', finding, 'pill finding', 'Finding', ['verdict', 'incidents', 'plots', 'faults', 'operations', 'files']],
+    ['finding', finding, 'pill finding', 'Finding', ['verdict', 'incidents', 'plots', 'operations', 'faults', 'files']],
     [
       'weaker claim',
       weakerClaim,
       'pill ok',
       'Valid',
-      ['verdict', 'incidents', 'plots', 'models', 'faults', 'operations', 'files'],
+      ['verdict', 'incidents', 'plots', 'operations', 'models', 'faults', 'files'],
     ],
     [
       'weaker claim violated',
       weakerClaimViolated,
       'pill bad',
       'Invalid',
-      ['verdict', 'incidents', 'plots', 'models', 'faults', 'operations', 'files'],
+      ['verdict', 'incidents', 'plots', 'operations', 'models', 'faults', 'files'],
     ],
   ] as const)('%s', (_, make, tone, word, parts) => {
     const root = read(make());

@@ -37,8 +37,8 @@ export function page(run: RunReport, history: readonly HistoryEvent[]): string {
     skipLink: 'Skip to the verdict',
     breadcrumb: `${system} · ${plan.workload} · ${nemeses} · ${formatDate(run.startedAt)}`,
     main: html`${verdictSection(run)} ${shrinkageNote(run)} ${messagesSection(run, history)}
-    ${incidentsSection(run, history)} ${plotsSection(run, all)} ${facts(run)} ${modelsSection(run)}
-    ${coverageSection(run)} ${errorsSection(run)} ${faultsSection(run, history)} ${operationsSection(run, all)}
+    ${incidentsSection(run, history)} ${plotsSection(run, all)} ${operationsSection(run, history, all)} ${facts(run)}
+    ${modelsSection(run)} ${coverageSection(run)} ${errorsSection(run)} ${faultsSection(run, history)}
     ${files(run)}`,
     footer: html`This page is self-contained and works offline.
       <span

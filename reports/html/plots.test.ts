@@ -35,7 +35,7 @@ test('each plot has a title and a caption, and the menu lists every incident and
 test('the outline has the incidents, the end time and the counts of all completed operations', () => {
   const [data] = elements(section(violated())).filter(({ attributes }) => attributes.has('data-outline'));
   const outline = JSON.parse(data!.text) as Outline;
-  expect(outline).toMatchObject({ end: 53.171, claimsLinearizability: true, total: 25 });
+  expect(outline).toMatchObject({ end: 53.171, total: 25 });
   expect(outline.incidents[1]).toEqual({ from: 33.1043, to: 38.6244, name: 'key 23' });
   expect(outline.summary?.completed.flat(2).reduce((sum, count) => sum + count)).toBe(24);
 });

@@ -10,12 +10,11 @@ import { type Markup, dataElement, html } from './markup.ts';
 export function plotsSection(run: RunReport, all: RunOperations): Markup | false {
   if (all.operations.length === 0) return false;
   const plotted = plottedRun(run, all);
-  const { end, incidents, claimsLinearizability, total } = plotted;
+  const { end, incidents, total } = plotted;
   const whole: TimeSpan = { from: 0, to: end };
   const outline: Outline = {
     end,
     incidents,
-    claimsLinearizability,
     total,
     summary: { ...quantilesIn(plotted, whole), ...ratesIn(plotted, whole) },
   };

@@ -16,7 +16,7 @@ const around: Omit<RunOperations, 'operations'> = {
 const texts = ({ length, text, error }: OperationColumns): readonly string[] =>
   Array.from({ length }, (_, index) => `${text(index)}; ${error(index)}`);
 
-test('packing round-trips a run, except that times are rounded', async () => {
+test('packing round-trips a short run with exact times', async () => {
   const { operations } = writtenHistory([
     { process: 0, f: 'write', key: 'x', input: 17, from: 0.1234567, to: 0.1234592, node: 'n2' },
     { process: 1, f: 'cas', key: 'y', input: [3, 4], output: { swapped: false, current: 7 }, from: 0.2, to: 1.633333 },
@@ -39,8 +39,8 @@ test('packing round-trips a run, except that times are rounded', async () => {
   ]);
   expect({ ...read, text: columns.text, error: columns.error }).toEqual({
     ...columns,
-    invoked: Float64Array.of(0.12346, 0.2, 0.75, 2000, 2000),
-    latency: Float64Array.of(0.0000025, 1.43, 0, 10, Infinity),
+    invoked: Float64Array.of(0.1234567, 0.2, 0.75, 2000, 2000.000004),
+    latency: Float64Array.of(0.0000025, 1.433333, 0, 9.996, Infinity),
   });
 });
 
@@ -78,6 +78,17 @@ test('packing round-trips arbitrary text', async () => {
 
   expect(texts(read)).toEqual(texts(columns));
   expect([read.f, read.key]).toEqual([columns.f, columns.key]);
+});
+
+test('the times of a long run are rounded to 10 microseconds, and short latencies keep three digits', async () => {
+  const [first] = writtenHistory([{ process: 0, f: 'read', key: 'x', from: 0, to: 1 }]).operations;
+  const operations = Array.from({ length: 20_001 }, (_, id) => {
+    const invokedAt = id * 1e6 + 123_456;
+    return { ...first!, id, invokedAt, completedAt: invokedAt + (id === 0 ? 1_433_333_333 : 43_149) };
+  });
+  const columns = toColumns(operations, { impossible: none, stale: none });
+  const { invoked, latency } = (await unpack(pack({ ...around, operations: columns }))).operations;
+  expect([invoked[1], latency[0], latency[1]]).toEqual([0.00112, 1.43333, 0.0000431]);
 });
 
 test('a run without operations has empty columns', async () => {

@@ -1,21 +1,22 @@
 /**
- * Packs the operations of a run into a compact string for the page, which `unpack.ts` reads. Times are rounded to 10
- * microseconds, and latencies to the three significant digits that reports show.
+ * Packs the operations of a run into a compact string for the page, which `unpack.ts` reads. The times of a long run
+ * are rounded; see `chooseResolution`.
  */
 import { deflateSync } from 'node:zlib';
 import type { NamedColumn } from './columns.ts';
 import { IntegerWriter } from './integers.ts';
 import type { RunOperations } from './run-operations.ts';
 import { writeTexts } from './texts.ts';
-import { type PackedHeader, unitsPerSecond } from './unpack.ts';
+import type { PackedHeader } from './unpack.ts';
 
 export function pack({ operations, ...rest }: RunOperations): string {
   const { length, id, invoked, latency, process, f, key, node, type, marked, text, error } = operations;
   const integers = new IntegerWriter();
   const all = (textOf: (index: number) => string): string[] => Array.from({ length }, (_, index) => textOf(index));
+  const zeros = chooseResolution(invoked);
   integers.add(differences(id));
-  integers.add(differences(invoked.map((seconds) => Math.round(seconds * unitsPerSecond))));
-  integers.add(latency.map(encodeLatency));
+  integers.add(differences(invoked.map((seconds) => Math.round((seconds * 1e9) / 10 ** zeros))));
+  integers.add(latency.map((seconds) => encodeLatency(seconds, zeros)));
   integers.add(process);
   integers.add(f.index);
   integers.add(encodeKeys(key));
@@ -24,13 +25,29 @@ export function pack({ operations, ...rest }: RunOperations): string {
   integers.add(marked);
   const texts = writeTexts(all(text), key.index, integers);
   const errors = writeTexts(all(error), key.index, integers);
-  const { layouts, parts } = integers;
-  const head: PackedHeader = { ...rest, f: f.names, key: key.names, node: node.names, texts, errors, layouts };
-  // A zero byte ends the header, since JSON never contains one.
-  return deflateSync(Buffer.concat([Buffer.from(`${JSON.stringify(head)}\0`), ...parts])).toString('base64');
+  const head: PackedHeader = { ...rest, f: f.names, key: key.names, node: node.names, texts, errors, zeros };
+  return compress(head, integers);
 }
 
-const differences = (values: Float64Array): Float64Array =>
+/** Compresses a JSON header and columns of integers into base64, which `decompress` reads. */
+export const compress = (head: object, { layouts, parts }: IntegerWriter): string =>
+  // A zero byte ends the header, since JSON never contains one.
+  deflateSync(Buffer.concat([Buffer.from(`${JSON.stringify([head, layouts])}\0`), ...parts])).toString('base64');
+
+/** Up to this many operations keep their exact times. */
+const maxExact = 20_000;
+
+/**
+ * Returns the resolution of times as a power of ten in nanoseconds. In a long run, the resolution is at most a 50th of
+ * the mean time between two invocations, and never coarser than 10 microseconds.
+ */
+function chooseResolution(invoked: Float64Array): number {
+  if (invoked.length <= maxExact) return 0;
+  const meanGap = ((invoked.at(-1) as number) * 1e9) / invoked.length;
+  return Math.max(0, Math.min(Math.floor(Math.log10(meanGap / 50)), 4));
+}
+
+export const differences = (values: Float64Array): Float64Array =>
   values.map((value, index) => value - (index === 0 ? 0 : (values[index - 1] as number)));
 
 /**
@@ -47,12 +64,12 @@ function encodeKeys({ index }: NamedColumn): Float64Array {
 }
 
 /**
- * Encodes a latency in nanoseconds as 1024 * exponent + three significant digits, or as -1 if the operation never
- * completed.
+ * Encodes a latency in nanoseconds as 8 * digits + exponent, or as -1 if the operation never completed. It keeps the
+ * resolution of times, and at least the three significant digits that reports show.
  */
-function encodeLatency(seconds: number): number {
+function encodeLatency(seconds: number, maxZeros: number): number {
   if (seconds === Infinity) return -1;
-  const nanoseconds = Math.round(seconds * 1e9);
-  const zeros = Math.max(0, Math.floor(Math.log10(nanoseconds)) - 2);
-  return 1024 * zeros + Math.round(nanoseconds / 10 ** zeros);
+  const nanoseconds = Math.max(0, Math.round(seconds * 1e9));
+  const zeros = Math.max(0, Math.min(Math.floor(Math.log10(nanoseconds)) - 2, maxZeros));
+  return 8 * Math.round(nanoseconds / 10 ** zeros) + zeros;
 }

@@ -83,3 +83,12 @@ test('every impossible operation of an incident is marked, and every stale read'
     stale: new Set([stale.id]),
   });
 });
+
+test('a stale read is impossible if the run violated a claim of linearizability', () => {
+  const { run } = valid();
+  const impossible = (claimed: boolean): ReadonlySet<number> => {
+    const models = [{ ...run.models[0]!, model: 'linearizable', valid: false, claimed }];
+    return findMarks({ ...run, incidents: [], models }, operations).impossible;
+  };
+  expect([impossible(true), impossible(false)]).toEqual([new Set([stale.id]), new Set()]);
+});

@@ -14,6 +14,8 @@ export interface RunOperations {
   readonly faults: readonly FaultSpan[];
   /** The leaders, sorted by start time. Empty if the system reports none. */
   readonly leaders: readonly LeaderSpan[];
+  /** Set for a history without usable timestamps. Its times are then positions in the order of events, not seconds. */
+  readonly isUntimed?: true;
 }
 
 export interface WholeRun extends RunOperations {
@@ -43,14 +45,24 @@ export interface LeaderSpan extends Span {
 
 export function runOperations(run: RunReport, history: readonly HistoryEvent[]): WholeRun {
   const operations = operationsIn(history);
-  const marks = findMarks(run, operations);
+  return {
+    ...historyColumns(history, operations, findMarks(run, operations)),
+    concurrency: run.plan.concurrency,
+    faults: run.faults.map(faultSpan).toSorted((one, other) => one.from - other.from),
+    leaders: leaderSpans(run.roles ?? []),
+  };
+}
+
+/** Converts `operations`, which must be all operations of `history`, to columns. */
+export function historyColumns(
+  history: readonly HistoryEvent[],
+  operations: readonly Operation[],
+  marks: Marks,
+): Pick<WholeRun, 'operations' | 'pick'> {
   const errors = collectErrors(history);
   return {
     operations: toColumns(operations, marks, errors),
     pick: (indexes) => toColumns(chosen(operations, indexes), marks, errors),
-    concurrency: run.plan.concurrency,
-    faults: run.faults.map(faultSpan).toSorted((one, other) => one.from - other.from),
-    leaders: leaderSpans(run.roles ?? []),
   };
 }
 
@@ -96,12 +108,16 @@ function leaderSpans(roles: readonly RoleChange[]): readonly LeaderSpan[] {
   return leaders.toSorted((one, other) => one.from - other.from);
 }
 
-/** Finds the impossible and stale operations. `operations` must be all operations of the run, in invocation order. */
-export const findMarks = (run: RunReport, operations: readonly Operation[]): Marks => ({
-  impossible: new Set(
-    getIncidents(run).flatMap(({ evidence }) =>
-      'impossible' in evidence ? [evidence.impossible, ...evidence.alsoImpossible.map(({ id }) => id)] : [],
-    ),
-  ),
-  stale: new Set(staleReads(operations).map(({ operation }) => operation.id)),
-});
+/**
+ * Finds the impossible and stale operations. `operations` must be all operations of the run, in invocation order. If
+ * the run violated a claim of linearizability, every stale read is impossible too.
+ */
+export function findMarks(run: RunReport, operations: readonly Operation[]): Marks {
+  const stale = staleReads(operations).map(({ operation }) => operation.id);
+  const ofIncidents = getIncidents(run).flatMap(({ evidence }) =>
+    'impossible' in evidence ? [evidence.impossible, ...evidence.alsoImpossible.map(({ id }) => id)] : [],
+  );
+  const violated = run.models.find(({ model, claimed, valid }) => model === 'linearizable' && claimed && valid === false);
+  const ofClaim = violated === undefined ? [] : [...stale, ...violated.counterexamples.map((one) => one.impossible)];
+  return { impossible: new Set([...ofIncidents, ...ofClaim]), stale: new Set(stale) };
+}

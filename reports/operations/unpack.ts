@@ -11,20 +11,23 @@ export interface PackedHeader extends Omit<RunOperations, 'operations'> {
   readonly node: readonly string[];
   readonly texts: readonly string[];
   readonly errors: readonly string[];
-  readonly layouts: readonly Layout[];
+  /** The resolution of invocation times, as a power of ten in nanoseconds. */
+  readonly zeros: number;
 }
 
-/** The resolution of invocation times. */
-export const unitsPerSecond = 1e5;
-
-export async function unpack(text: string): Promise<RunOperations> {
+/** Reads the header and the columns that `compress` wrote. */
+export async function decompress(text: string): Promise<readonly [head: unknown, integers: IntegerReader]> {
   const bytes = await inflate(decodeBase64(text));
   const end = bytes.indexOf(0);
-  const head = JSON.parse(new TextDecoder().decode(bytes.subarray(0, end))) as PackedHeader;
-  const { f, key, node, texts, errors, layouts, ...rest } = head;
-  const integers = new IntegerReader(layouts, bytes.subarray(end + 1));
+  const [head, layouts] = JSON.parse(new TextDecoder().decode(bytes.subarray(0, end))) as [unknown, Layout[]];
+  return [head, new IntegerReader(layouts, bytes.subarray(end + 1))];
+}
+
+export async function unpack(text: string): Promise<RunOperations> {
+  const [head, integers] = await decompress(text);
+  const { f, key, node, texts, errors, zeros, ...rest } = head as PackedHeader;
   const id = prefixSums(integers.take());
-  const invoked = prefixSums(integers.take()).map((units) => units / unitsPerSecond);
+  const invoked = prefixSums(integers.take()).map((units) => (units * 10 ** zeros) / 1e9);
   const latency = integers.take().map(decodeLatency);
   const process = integers.take();
   const functions = named(f, integers.take());
@@ -70,7 +73,7 @@ async function inflate(bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array> {
 }
 
 /** Reverses `differences`, in place. */
-function prefixSums(values: Float64Array): Float64Array {
+export function prefixSums(values: Float64Array): Float64Array {
   for (let index = 1; index < values.length; index++) {
     values[index] = (values[index] as number) + (values[index - 1] as number);
   }
@@ -88,11 +91,8 @@ function decodeKeys(distances: Float64Array): Float64Array {
   return distances;
 }
 
-const powersOfTen = Array.from({ length: 20 }, (_, power) => 10 ** power);
+const powersOfTen = Array.from({ length: 8 }, (_, power) => 10 ** power);
 
 /** Reverses `encodeLatency`. */
-function decodeLatency(code: number): number {
-  if (code < 0) return Infinity;
-  const zeros = Math.floor(code / 1024);
-  return ((code - 1024 * zeros) * (powersOfTen[zeros] as number)) / 1e9;
-}
+const decodeLatency = (code: number): number =>
+  code < 0 ? Infinity : (Math.floor(code / 8) * (powersOfTen[code % 8] as number)) / 1e9;

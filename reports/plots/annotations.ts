@@ -23,7 +23,7 @@ export interface Row {
 /** The maximum number of rows for overlapping items. */
 const maxRows = { fault: 3, leader: 2 } as const;
 
-export function annotationRows({ incidents, faults, leaders, end }: PlottedRun): readonly Row[] {
+export function annotationRows({ incidents, faults, leaders, end }: Pick<PlottedRun, 'incidents' | 'faults' | 'leaders' | 'end'>): readonly Row[] {
   const ofIncidents = incidents.map(({ from, to, name }): Annotation => ({
     kind: 'incident',
     from,
@@ -79,8 +79,6 @@ export const rowsAxis = 'rows';
 
 /** With more leader changes than this in view, their lines are omitted because they would hide the plot. */
 const maxLeaderLines = 40;
-
-type Context = Chart['ctx'];
 
 export function annotationsPlugin(run: PlottedRun, look: Appearance): Plugin {
   const rows = annotationRows(run);
@@ -161,13 +159,13 @@ function drawRow(chart: Chart, items: readonly Annotation[], middle: number, loo
   }
 }
 
-function barColour({ kind, fault }: Annotation): Parameters<typeof colour>[1] {
+export function barColour({ kind, fault }: Annotation): Parameters<typeof colour>[1] {
   if (kind === 'incident') return 'bad';
   return kind === 'fault' ? faultColour(fault) : 'ink-2';
 }
 
 /** Truncates a text to `width`. Returns '' if less than half of it would remain. */
-function truncate(ctx: Context, text: string, width: number): string {
+export function truncate(ctx: { measureText(text: string): { readonly width: number } }, text: string, width: number): string {
   if (ctx.measureText(text).width <= width) return text;
   let length = text.length - 1;
   while (length > 0 && ctx.measureText(`${text.slice(0, length)}…`).width > width) length--;

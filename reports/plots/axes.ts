@@ -10,8 +10,7 @@ import type { TimeSpan } from './plotted-run.ts';
  */
 export const gutter = 58;
 
-/** Returns the time axis. Of several stacked plots, only the lowest sets `isLabelled`. */
-export const timeAxis = ({ from, to }: TimeSpan, look: Appearance, isLabelled: boolean): ScaleOptions<'linear'> => ({
+export const timeAxis = ({ from, to }: TimeSpan, look: Appearance): ScaleOptions<'linear'> => ({
   type: 'linear',
   position: 'bottom',
   min: from,
@@ -20,7 +19,6 @@ export const timeAxis = ({ from, to }: TimeSpan, look: Appearance, isLabelled: b
   border: { color: colour(look, 'line') },
   ticks: {
     ...tickStyle(look),
-    display: isLabelled,
     includeBounds: false,
     maxRotation: 0,
     callback: (value, _, all) => secondsLabel(Number(value), all),

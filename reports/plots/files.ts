@@ -28,7 +28,6 @@ export function* plotFiles(report: RunReport, history: readonly HistoryEvent[]):
     look: { theme: 'light', font: fonts.regular },
     width: size.width,
     hasAnnotations: true,
-    hasTimeLabels: true,
   };
   const painter = new PngPainter(size);
   const { system, workload, seed } = report.plan;

@@ -12,8 +12,6 @@ export interface View extends TimeSpan {
   readonly width: number;
   /** Whether faults, leaders and incidents are labeled above the plot. */
   readonly hasAnnotations: boolean;
-  /** Whether the time axis is labeled. */
-  readonly hasTimeLabels: boolean;
 }
 
 export interface Contents {
@@ -44,7 +42,7 @@ export function plot(run: PlottedRun, view: View, { datasets, axes, legend }: Co
     events: [],
     layout: { padding: margins },
     scales: {
-      x: timeAxis(view, look, view.hasTimeLabels),
+      x: timeAxis(view, look),
       ...(view.hasAnnotations ? { [rowsAxis]: annotationAxis(run, view) } : {}),
       ...axes,
     },

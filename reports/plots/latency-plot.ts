@@ -42,10 +42,10 @@ export function latencyPlot(run: PlottedRun, view: View): Plot {
 
 const [impossible, stale] = ['impossible', 'stale'] as const;
 
-function seriesName({ operations, claimsLinearizability }: PlottedRun, index: number): string {
+function seriesName({ operations }: PlottedRun, index: number): string {
   const marked = operations.marked[index] as number;
   if ((marked & flags.impossible) !== 0) return impossible;
-  if ((marked & flags.stale) !== 0) return claimsLinearizability ? impossible : stale;
+  if ((marked & flags.stale) !== 0) return stale;
   return `${operations.f.index[index]} ${operations.type[index]}`;
 }
 
@@ -84,9 +84,8 @@ function seriesStyles({ operations }: PlottedRun, look: Appearance): ReadonlyMap
   return styles;
 }
 
-function buildLegend({ operations, claimsLinearizability }: PlottedRun, look: Appearance): readonly LegendEntry[] {
+function buildLegend({ operations }: PlottedRun, look: Appearance): readonly LegendEntry[] {
   const { f, type, marked } = operations;
-  const has = (flag: number): boolean => marked.some((flagged) => (flagged & flag) !== 0);
   const [grey, bad] = [colour(look, 'ink-2'), colour(look, 'bad')];
   return [
     ...plottedFunctions(f).map(({ name, colour: own }): LegendEntry => {
@@ -96,10 +95,10 @@ function buildLegend({ operations, claimsLinearizability }: PlottedRun, look: Ap
     ...outcomes
       .filter((outcome, index) => outcome !== 'ok' && type.includes(index))
       .map((outcome) => ({ text: outcomeNames[outcome], pointStyle: outcomeShapes[outcome], stroke: grey })),
-    ...(has(flags.impossible) || (claimsLinearizability && has(flags.stale))
+    ...(marked.some((flagged) => (flagged & flags.impossible) !== 0)
       ? [{ text: 'impossible', ...triangleDown, stroke: bad, fill: bad }]
       : []),
-    ...(!claimsLinearizability && has(flags.stale)
+    ...(marked.includes(flags.stale)
       ? [{ text: 'stale', ...triangleDown, stroke: colour(look, 'ink') }]
       : []),
   ];

@@ -42,8 +42,8 @@ describe('the latency plot', () => {
     expect(data.datasets[0]).toMatchObject({ backgroundColor: `${red}ff` });
   });
 
-  test('shows stale reads as impossible only if the system claims linearizability', () => {
-    const stale = { stale: [1] };
+  test('shows a stale read as impossible only if it is marked as such, like the list of operations', () => {
+    const stale = { stale: [1], impossible: [1] };
     expect(legend(latencyPlot(plotted(operations, stale), wholeRun))).toEqual([
       'read',
       'write',
@@ -51,7 +51,7 @@ describe('the latency plot', () => {
       'indeterminate',
       'impossible',
     ]);
-    const allowed = latencyPlot(plotted(operations, { ...stale, claimsLinearizability: false }), wholeRun);
+    const allowed = latencyPlot(plotted(operations, { stale: [1] }), wholeRun);
     expect(legend(allowed)).toEqual(['read', 'write', 'failed', 'indeterminate', 'stale']);
     expect(Object.keys(series(allowed))).toContain('stale');
   });

@@ -20,8 +20,6 @@ export interface Outline {
   readonly end: number;
   /** The incidents, sorted by start time. */
   readonly incidents: readonly IncidentSpan[];
-  /** Whether the system claims linearizability, which rules out stale reads. */
-  readonly claimsLinearizability: boolean;
   /** The number of operations in the run. The page may include fewer. */
   readonly total: number;
   /** The statistics of all operations if the page includes only some; otherwise null. */
@@ -53,24 +51,28 @@ export interface IncidentSpan extends TimeSpan {
 
 export const plottedRun = (run: RunReport, all: RunOperations): PlottedRun => ({ ...all, ...buildOutline(run, all) });
 
-export function buildOutline(run: RunReport, { operations, faults }: RunOperations): Outline {
+/** Returns a time just after the end of the last operation or fault. */
+export function findEnd({ operations, faults }: RunOperations): number {
   let end = 0;
   for (const [index, invoked] of operations.invoked.entries()) {
     const latency = operations.latency[index] as number;
     end = Math.max(end, latency === Infinity ? invoked : invoked + latency);
   }
   for (const { from, to } of faults) end = Math.max(end, to ?? from);
+  // Round up, so that the last operation is inside the plots.
+  return Math.floor(end * 1e3 + 1) / 1e3;
+}
+
+export function buildOutline(run: RunReport, all: RunOperations): Outline {
   const incidents = getIncidents(run).map((incident) => ({
     from: incident.window.from / 1e9,
     to: incident.window.to / 1e9,
     name: incidentLabel(incident),
   }));
   return {
-    // Round up, so that the last operation is inside the plots.
-    end: Math.floor(end * 1e3 + 1) / 1e3,
+    end: findEnd(all),
     incidents: incidents.toSorted((one, other) => one.from - other.from),
-    claimsLinearizability: run.models.some(({ model, claimed }) => model === 'linearizable' && claimed),
-    total: operations.length,
+    total: all.operations.length,
     summary: null,
   };
 }

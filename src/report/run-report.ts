@@ -2,7 +2,7 @@
  * The data contract between a run and its reporters, and the content of results.json. Reporters receive only this and
  * the history. `schema` is incremented when the meaning of a field changes.
  */
-import type { Anomaly, Counterexample, Edge, Operation, TransactionEdge } from 'knossos-ts';
+import type { Anomaly, Counterexample, DataTypeName, Edge, Operation, TransactionEdge } from 'knossos-ts';
 import type { Incident, RoleChange } from './incident.ts';
 import type { MessageTrace } from './message-trace.ts';
 import type { Shrinkage } from './shrinkage.ts';
@@ -36,6 +36,11 @@ export interface RunReport {
   readonly roles?: readonly RoleChange[];
   /** All checked models, claimed or not, strongest first. */
   readonly models: readonly ModelReport[];
+  /**
+   * The data type against which linearizability or strict serializability was checked. Missing if the workload has none,
+   * and in older reports.
+   */
+  readonly dataType?: DataTypeName;
   /** Missing if only the claims were checked. */
   readonly consistency?: ConsistencyReport;
   /** Missing if only the claims were checked, or if reads cannot be traced to the writes they observed. */

@@ -165,7 +165,7 @@ describe.skipIf(executable === null)('the plots of a run', () => {
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(width);
     expect(
       await page.evaluate(
-        `[...document.querySelectorAll('canvas')].map(${countColours}).filter((count) => count > 20)`,
+        `[...document.querySelectorAll('.plot canvas')].map(${countColours}).filter((count) => count > 20)`,
       ),
     ).toHaveLength(3);
     await page.close();

@@ -46,7 +46,7 @@ export function impossibleOperations(
  * Converts operations to events, omitting the completions of the operations in `setAside`. Each operation gets its own
  * process, because an indeterminate operation may overlap the next operation of the same process.
  */
-function eventsOf(
+export function eventsOf(
   operations: readonly Operation[],
   setAside: ReadonlySet<Operation>,
 ): { readonly events: readonly HistoryEvent[]; readonly invoked: ReadonlyMap<number, Operation> } {

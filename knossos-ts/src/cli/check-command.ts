@@ -4,7 +4,9 @@ import { modelsAndLevels } from '../consistency/options.ts';
 import { overallVerdict } from '../consistency/verdict.ts';
 import { checkFile } from '../file/check-file.ts';
 import { checkModelsFile, type ModelsFileOptions } from '../file/check-models-file.ts';
+import { loadCheckedHistory, type CheckedHistory } from '../file/checked-history.ts';
 import type { CheckFileOptions, FileOptions } from '../file/file-options.ts';
+import { withPlainFile } from '../file/plain-file.ts';
 import { withCopy } from '../file/temporary-file.ts';
 import { formatNames } from '../formats/catalogue.ts';
 import { readJson } from '../formats/json-text.ts';
@@ -42,6 +44,8 @@ export interface CheckContext {
   readonly signal?: AbortSignal | undefined;
   /** Width of the terminal in columns. Undefined if the output is not a terminal. */
   readonly width?: number | undefined;
+  /** If set, the result includes the history, up to this number of events. */
+  readonly maxEvents?: number | undefined;
 }
 
 export interface CheckResult {
@@ -53,6 +57,8 @@ export interface CheckResult {
   readonly notes: readonly string[];
   /** The merged verdict of all keys. Absent with `--models`. */
   readonly verdict?: Verdict;
+  /** Present if the context has `maxEvents`. */
+  readonly history?: CheckedHistory;
 }
 
 /**
@@ -61,28 +67,46 @@ export interface CheckResult {
  * @throws TemporaryFileError if a temporary file cannot be written.
  */
 export async function checkCommand(path: string, flags: CheckFlags, context: CheckContext): Promise<CheckResult> {
-  const { input, signal, width } = context;
+  const { signal, width } = context;
   const common = { ...parseReadFlags(flags), ...optional('signal', signal) };
   const isJson = parseChoice('output', flags.output, ['text', 'json']) === 'json';
   if (flags.models !== undefined) {
     const options = { ...common, ...parseModelsFlags(flags.models, flags) };
-    const analysis = await withHistoryFile(path, input, (file) => checkModelsFile(file, options));
+    const { analysis, ...loaded } = await checkAndLoad(path, context, options, checkModelsFile);
     const valid = overallVerdict(analysis);
     return {
       exitCode: toExitCode(valid),
       output: isJson ? analysisJson(analysis) : modelsText(analysis),
       notes: readingNotes(analysis, valid === true || analysis.holds.length > 0, options.ties),
+      ...loaded,
     };
   }
   const options = { ...common, ...parseModelFlags(flags) };
-  const analysis = await withHistoryFile(path, input, (file) => checkFile(file, options));
+  const { analysis, ...loaded } = await checkAndLoad(path, context, options, checkFile);
   const { verdict, model } = analysis;
   return {
     exitCode: toExitCode(verdict.valid),
     output: isJson ? analysisJson(analysis) : analysisText(analysis, { model, ...optional('width', width) }),
     notes: readingNotes(analysis, verdict.valid === true, options.ties),
     verdict,
+    ...loaded,
   };
+}
+
+/** Runs `check`, and loads the history if the context asks for it. A pipe is copied once for both. */
+function checkAndLoad<Options extends Omit<CheckFileOptions, 'model'>, Result extends CheckedHistory['analysis']>(
+  path: string,
+  { input, maxEvents }: CheckContext,
+  options: Options,
+  check: (file: string, options: Options) => Promise<Result>,
+): Promise<{ readonly analysis: Result; readonly history?: CheckedHistory }> {
+  return withHistoryFile(path, input, async (file) => {
+    if (maxEvents === undefined) return { analysis: await check(file, options) };
+    return withPlainFile(file, async (plain) => {
+      const analysis = await check(plain, options);
+      return { analysis, history: await loadCheckedHistory(plain, options, analysis, maxEvents) };
+    });
+  });
 }
 
 const toExitCode = (valid: Verdict['valid']): CheckResult['exitCode'] => (valid === 'unknown' ? 2 : valid ? 0 : 1);

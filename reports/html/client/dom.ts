@@ -29,6 +29,8 @@ export interface PageElement {
   focus(options?: { readonly preventScroll: boolean }): void;
   scrollIntoView(options: { readonly block: 'nearest' }): void;
   addEventListener(type: string, listener: (event: PageEvent) => void): void;
+  /** Present on canvas elements only. */
+  getContext?(kind: '2d'): CanvasContext;
   /** Present on SVG text elements only. Returns the width in user units. */
   getComputedTextLength?(): number;
   getBoundingClientRect(): {
@@ -38,6 +40,26 @@ export interface PageElement {
     readonly width: number;
     readonly height: number;
   };
+}
+
+export interface CanvasContext {
+  fillStyle: string;
+  strokeStyle: string;
+  font: string;
+  textBaseline: 'middle';
+  scale(x: number, y: number): void;
+  setLineDash(dashes: readonly number[]): void;
+  fillRect(x: number, y: number, width: number, height: number): void;
+  strokeRect(x: number, y: number, width: number, height: number): void;
+  fillText(text: string, x: number, y: number): void;
+  measureText(text: string): { readonly width: number };
+  beginPath(): void;
+  lineTo(x: number, y: number): void;
+  rect(x: number, y: number, width: number, height: number): void;
+  closePath(): void;
+  fill(): void;
+  stroke(): void;
+  clip(): void;
 }
 
 /** The fields that the script reads from events of any type. */
@@ -68,7 +90,9 @@ export interface PageDocument {
 
 export interface PageWindow {
   readonly document: PageDocument;
-  readonly location: { readonly search: string; hash: string; replace(address: string): void };
+  readonly location: { readonly pathname: string; readonly search: string; hash: string; replace(address: string): void };
+  readonly history: { replaceState(state: null, unused: '', address: string): void };
+  readonly devicePixelRatio: number;
   readonly navigator: { readonly clipboard?: { writeText(text: string): Promise<void> } };
   readonly innerWidth: number;
   readonly innerHeight: number;

@@ -1,13 +1,10 @@
-import type { RunOperations } from '../../operations/run-operations.ts';
-import { unpack } from '../../operations/unpack.ts';
 import { enableCopyButtons } from './copy-buttons.ts';
-import type { PageElement, PageWindow, PageDocument } from './dom.ts';
+import type { PageElement, PageWindow } from './dom.ts';
 import type { Tooltip } from './drawing/drawing.ts';
 import { foldOnNarrowScreens } from './folds.ts';
 import { followLinks } from './go-to.ts';
+import { showHistory } from './history.ts';
 import { IncidentView } from './incident-view.ts';
-import { listOperations } from './operations/operations-view.ts';
-import { showPlots } from './plots/plots-view.ts';
 import { showMessages } from './messages/messages-view.ts';
 import { applyTheme } from './theme.ts';
 
@@ -39,9 +36,7 @@ export class Page {
     });
     showMessages(page);
     followLinks(page);
-    const data = loadOperations(page.document);
-    void listOperations(page, data);
-    void showPlots(page, data);
+    void showHistory(page);
   }
 
   #addTooltip(element: PageElement, lines: readonly string[]): void {
@@ -72,10 +67,4 @@ export class Page {
     tooltip.style.setProperty('left', `${left}px`);
     tooltip.style.setProperty('top', `${below ? at.bottom + 8 : Math.max(8, at.top - height - 8)}px`);
   }
-}
-
-/** Unpacks the operations embedded in the page. Returns null if there are none or the browser cannot unpack them. */
-async function loadOperations(document: PageDocument): Promise<RunOperations | null> {
-  const packed = document.querySelector('[data-run]')?.textContent ?? '';
-  return packed === '' || typeof DecompressionStream === 'undefined' ? null : unpack(packed);
 }

@@ -31,7 +31,7 @@ export const operationsStyle: string = css`
 
   .rows {
     position: relative;
-    height: 480px;
+    height: 400px;
     overflow-y: auto;
     font-size: 12.5px;
     outline-offset: -2px;

@@ -34,10 +34,10 @@ export const plotsStyle: string = css`
   }
   .plot {
     position: relative;
-    height: 170px;
+    height: 190px;
   }
   .plot.latency {
-    height: calc(270px + var(--rows, 0px));
+    height: calc(290px + var(--rows, 0px));
   }
   .plot.rate {
     height: 270px;

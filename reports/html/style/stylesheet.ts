@@ -8,6 +8,7 @@ import { nodeLogStyle } from './node-log.ts';
 import { palette } from './palette.ts';
 import { marksStyle } from './marks.ts';
 import { incidentsStyle } from './incidents.ts';
+import { historyStyle } from './history.ts';
 import { operationsStyle } from './operations.ts';
 import { plotsStyle } from './plots.ts';
 import { tablesStyle } from './tables.ts';
@@ -24,5 +25,6 @@ export const stylesheet: string = [
   nodeLogStyle,
   plotsStyle,
   operationsStyle,
+  historyStyle,
   tablesStyle,
 ].join('');

@@ -19,7 +19,6 @@ export function plotted(
     leaders: [],
     end: 10,
     incidents: [],
-    claimsLinearizability: true,
     total: operations.length,
     summary: null,
     ...more,
@@ -32,7 +31,6 @@ export const wholeRun: View = {
   look: { theme: 'light', font: 'Arial' },
   width: 1000,
   hasAnnotations: true,
-  hasTimeLabels: true,
 };
 
 /** Builds a read of the key `x`. */

@@ -84,6 +84,12 @@ export function keyType(workload: Workload): DataTypeName | undefined {
   return isDataType(name) ? name : undefined;
 }
 
+/** Returns the field `RunReport.dataType`. */
+export function reportDataType(workload: Workload): { readonly dataType?: DataTypeName } {
+  const name = keyType(workload) ?? dataTypeOf(workload, 'strict-serializable') ?? '';
+  return isDataType(name) ? { dataType: name } : {};
+}
+
 const isDataType = (name: string): name is DataTypeName => (dataTypeNames as readonly string[]).includes(name);
 
 /** Whether each read identifies the write it observed. The weaker models and the staleness report require this. */

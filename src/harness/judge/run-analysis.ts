@@ -16,7 +16,7 @@ import {
 } from '../plan/plan.ts';
 import { type MarkEvent, type MarkOf, mainPhaseStart, marksOf } from '../results/marks.ts';
 import type { ReadLogs } from '../results/node-logs.ts';
-import { findBoundaryModels, hasTraceableReads, keyType } from './consistency.ts';
+import { findBoundaryModels, hasTraceableReads, keyType, reportDataType } from './consistency.ts';
 import { checkCoverage } from './coverage.ts';
 import { failoverRemark, type FaultCoverageInput, unservedRemarks } from './fault-coverage.ts';
 import { type LoggedFault, faultLog, withinAnyFault } from './fault-log.ts';
@@ -137,6 +137,7 @@ export async function analyze(
     roles,
     ...(plan.shrunk === undefined ? {} : { shrunk: plan.shrunk }),
     models: models.map((model) => ({ ...model, counterexamples: model.counterexamples.slice(0, maxCounterexamples) })),
+    ...reportDataType(test.workload),
     ...(limits.onlyClaims === true ? {} : measureConsistency(recording, models, operations, limits)),
     ...(replicas === null ? {} : { convergence: replicas.report }),
     ...readCounters(test, marks),

@@ -4,7 +4,8 @@ import type { RunOperations, LeaderSpan } from '../../../operations/run-operatio
 import { formatDuration } from '../../../wording.ts';
 
 /** Describes an operation in full, including the details that do not fit in its row. */
-export function describeOperation({ operations, leaders, faults }: RunOperations, index: number): string {
+export function describeOperation(run: RunOperations, index: number): string {
+  const { operations, leaders, faults } = run;
   const { invoked, latency, process, key, node, text, error } = operations;
   const time = invoked[index] as number;
   const took = latency[index] as number;
@@ -19,12 +20,16 @@ export function describeOperation({ operations, leaders, faults }: RunOperations
     ...(nodeName === '' ? [] : [leader === undefined ? nodeName : `${nodeName}, ${leader.role}${term}`]),
     ...(on === '' ? [] : [`key ${on}`]),
     text(index),
-    `invoked at ${time.toFixed(4)} s`,
-    took === Infinity ? 'no response' : formatDuration(took * 1e9),
+    `invoked at ${describeInstant(run, time)}`,
+    took === Infinity ? 'no response' : run.isUntimed === true ? `completed at ${describeInstant(run, time + took)}` : formatDuration(took * 1e9),
     `${displayOutcome(operations, index).label}${reason === '' ? '' : `: ${reason}`}`,
     ...(active.length === 0 ? [] : [`during ${active.join(' and ')}`]),
   ].join(' · ');
 }
+
+/** Formats a time as `18.9340 s`, or as `position 12` if the history has no timestamps. */
+export const describeInstant = ({ isUntimed }: RunOperations, time: number): string =>
+  isUntimed === true ? `position ${Math.round(time)}` : `${time.toFixed(4)} s`;
 
 export interface ShownOutcome {
   readonly mark: 'ok' | 'fail' | 'info' | 'stale' | 'impossible';

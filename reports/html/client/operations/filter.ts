@@ -1,5 +1,6 @@
 /** Filters the list of operations. */
 import { type OperationColumns, flags, outcomes } from '../../../operations/columns.ts';
+import type { TimeSpan } from '../../../plots/plotted-run.ts';
 
 /** The selected filters. Null or '' matches everything. */
 export interface Filter {
@@ -20,9 +21,22 @@ export const noFilter: Filter = { process: null, key: null, f: null, outcome: nu
 export function applyFilter(operations: OperationColumns, filter: Filter): Uint32Array {
   const tests = conditions(operations, filter);
   const found = new Uint32Array(operations.length);
+  if (tests.length === 0) return found.map((_, index) => index);
   let count = 0;
   for (let index = 0; index < operations.length; index++) {
     if (tests.every(([, matches]) => matches(index))) found[count++] = index;
+  }
+  return found.subarray(0, count);
+}
+
+/** Returns the operations of `indexes` that are in progress at some time in a range. */
+export function inRange({ invoked, latency }: OperationColumns, indexes: Uint32Array, { from, to }: TimeSpan): Uint32Array {
+  const found = new Uint32Array(indexes.length);
+  let count = 0;
+  for (const index of indexes) {
+    const start = invoked[index] as number;
+    if (start > to) break;
+    if (start + (latency[index] as number) >= from) found[count++] = index;
   }
   return found.subarray(0, count);
 }

@@ -4,75 +4,99 @@ import { flags } from '../../../operations/columns.ts';
 import type { RunOperations } from '../../../operations/run-operations.ts';
 import type { PageWindow, PageElement } from '../dom.ts';
 import { parseOperationId } from '../go-to.ts';
+import { type Change, type ViewState, debounce } from '../view-state.ts';
 import { Clients, maxClients } from './clients.ts';
 import { describeOperation } from './details.ts';
 import { FilterView } from './filter-view.ts';
-import { type Filter, noFilter, applyFilter, relaxFilter } from './filter.ts';
+import { inRange, relaxFilter } from './filter.ts';
 import { ListView } from './list-view.ts';
 import { RowView } from './row-view.ts';
 import { type ClusterEvent, clusterEvents, type Row, Rows } from './rows.ts';
 
-/** Shows the list once its data is unpacked, or the fallback text if there is no data. */
-export async function listOperations(page: PageWindow, data: Promise<RunOperations | null>): Promise<void> {
-  const root = page.document.querySelector('[data-operations]');
-  const fallback = page.document.querySelector('[data-fallback]');
-  if (root === null || fallback === null) return;
-  const show = (hasList: boolean): void => {
-    root.hidden = !hasList;
-    fallback.hidden = hasList;
-  };
-  // Show the empty list right away, so that the content below it does not move later.
-  show(true);
-  const run = await data;
-  show(run !== null);
-  if (run !== null) new OperationsView(page, root, run).start();
-}
-
-class OperationsView {
+export class OperationsView {
   readonly #page: PageWindow;
   readonly #root: PageElement;
+  readonly #state: ViewState;
   readonly #run: RunOperations;
+  readonly #file: string;
   readonly #events: readonly ClusterEvent[];
   readonly #filters: FilterView;
   readonly #list: ListView;
-  #filter: Filter = noFilter;
+  /** The range of the rows. During a gesture, it lags behind the shared range. */
+  #range: ViewState['range'];
   #rows: Rows;
 
-  constructor(page: PageWindow, root: PageElement, run: RunOperations) {
+  /** `file` names the file that has the operations that the page omits. */
+  constructor(page: PageWindow, root: PageElement, state: ViewState, file: string) {
     const { document } = page;
+    const { run } = state;
     const { operations, concurrency } = run;
     this.#page = page;
     this.#root = root;
+    this.#state = state;
     this.#run = run;
+    this.#file = file;
     this.#events = clusterEvents(run);
-    this.#rows = this.#listed(noFilter);
+    this.#range = state.range;
+    this.#rows = this.#listed();
     const clients = concurrency <= maxClients ? new Clients(operations, concurrency) : null;
     root.style.setProperty('--clients', String(clients === null ? 0 : concurrency));
     const marks = [...root.querySelectorAll('[data-mark]')].map((mark) => [mark.dataset['mark'] ?? '', mark] as const);
     const view = new RowView(document, run, clients, new Map(marks));
-    this.#list = new ListView(this.#part('list'), this.#rows, view, (row) => this.#describe(row));
-    this.#filters = new FilterView(document, root, operations, (filter) => this.#apply(filter));
+    this.#list = new ListView(this.#part('list'), this.#rows, view, (row) => this.#onCurrent(row));
+    this.#filters = new FilterView(document, root, operations, (filter) => state.setFilter(filter));
+    this.#filters.show(state.filter);
   }
 
-  /** Selects the operation in the URL fragment, or else the first impossible operation. */
+  /** Selects the operation in the URL fragment, or else the first impossible operation that is listed. */
   start(): void {
+    const { marked, id } = this.#run.operations;
     this.#page.addEventListener('resize', () => this.#list.draw());
     this.#page.addEventListener('hashchange', () => this.#follow());
+    const followRange = debounce(this.#page, () => this.#followRange());
+    this.#state.subscribe((change) => (change === 'range' ? followRange() : this.#onChange(change)));
     this.#count();
-    const firstImpossible = this.#run.operations.marked.findIndex((marked) => (marked & flags.impossible) !== 0);
-    if (firstImpossible !== -1) this.#list.select(this.#rows.rowOf(firstImpossible), true);
-    this.#follow();
-  }
-  #listed(filter: Filter): Rows {
-    const { operations } = this.#run;
-    return new Rows(applyFilter(operations, filter), operations.invoked, this.#events);
+    const impossible = this.#rows.operations.find((index) => ((marked[index] as number) & flags.impossible) !== 0);
+    if (impossible !== undefined) this.#state.select(impossible);
+    // A range or a filter in the URL that hides the operation in its fragment was chosen later, and takes precedence.
+    const linked = id.indexOf(parseOperationId(this.#page.location.hash) ?? NaN);
+    if (linked === -1 || this.#rows.rowOf(linked) !== null) this.#follow();
   }
 
-  #apply(filter: Filter): void {
-    this.#filter = filter;
-    this.#rows = this.#listed(filter);
+  #listed(): Rows {
+    const { operations } = this.#run;
+    const { matching, range, whole } = this.#state;
+    const events = this.#events.filter(({ at }) => range === whole || (at >= range.from && at <= range.to));
+    return new Rows(range === whole ? matching : inRange(operations, matching, range), operations.invoked, events);
+  }
+
+  #onChange(change: Exclude<Change, 'range'>): void {
+    if (change === 'filter') {
+      this.#filters.show(this.#state.filter);
+      this.#update();
+    } else this.#selectRow();
+  }
+
+  #followRange(): void {
+    if (this.#range !== this.#state.range) this.#update();
+  }
+
+  #update(): void {
+    this.#range = this.#state.range;
+    this.#rows = this.#listed();
     this.#list.show(this.#rows);
+    this.#selectRow();
     this.#count();
+  }
+
+  #selectRow(): void {
+    const { selected } = this.#state;
+    this.#list.select(selected === null ? null : this.#rows.rowOf(selected), true);
+  }
+
+  #onCurrent(row: Row | null): void {
+    this.#describe(row);
+    if (row?.kind === 'operation') this.#state.select(row.operation);
   }
 
   #count(): void {
@@ -90,15 +114,14 @@ class OperationsView {
     const { operations } = this.#run;
     const index = operations.id.indexOf(id);
     if (index === -1) {
-      this.#part('details').textContent = `Operation ${id} is not included in this page. Look for it in history.jsonl.`;
+      this.#part('details').textContent = `Operation ${id} is not included in this page. Look for it in ${this.#file}.`;
       this.#part('details').scrollIntoView({ block: 'nearest' });
       return;
     }
-    if (this.#rows.rowOf(index) === null) {
-      const filter = relaxFilter(operations, this.#filter, index);
-      this.#filters.show(filter);
-      this.#apply(filter);
-    }
+    const state = this.#state;
+    state.reveal(index);
+    this.#followRange();
+    if (this.#rows.rowOf(index) === null) state.setFilter(relaxFilter(operations, state.filter, index));
     this.#list.select(this.#rows.rowOf(index), true);
     const list = this.#part('list');
     this.#root.scrollIntoView({ block: 'nearest' });

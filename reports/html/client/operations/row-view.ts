@@ -38,6 +38,7 @@ export class RowView {
 
   #operation(index: number, next: number): PageElement {
     const { operations } = this.#run;
+    const isUntimed = this.#run.isUntimed === true;
     const { f, key, node, process, text, error } = operations;
     const time = operations.invoked[index] as number;
     const latency = operations.latency[index] as number;
@@ -52,8 +53,8 @@ export class RowView {
       this.#cell(`call ${functionClass(name)}`, this.#part('f', name), text(index).slice(name.length)),
       this.#cell(
         `latency ${functionClass(name)}`,
-        this.#bar(latency),
-        latency === Infinity ? '–' : formatDuration(latency * 1e9),
+        isUntimed ? this.#part('') : this.#bar(latency),
+        latency === Infinity ? '–' : isUntimed ? String(Math.round(latency)) : formatDuration(latency * 1e9),
       ),
       this.#cell('outcome', this.#icon(mark), this.#part('word', label), this.#part('more', error(index))),
     ]);
@@ -72,7 +73,7 @@ export class RowView {
     const row = this.#document.createElement('div');
     row.setAttribute('role', 'row');
     const rail = this.#rail.at(time).map((kind) => this.#part(kind === null ? '' : faultClass(kind)));
-    row.append(this.#part('rail', ...rail), this.#cell('time', time.toFixed(4)), waiting, ...cells);
+    row.append(this.#part('rail', ...rail), this.#cell('time', time.toFixed(this.#run.isUntimed === true ? 0 : 4)), waiting, ...cells);
     return row;
   }
 

@@ -17,8 +17,8 @@ export function clusterEvents({ faults, leaders }: Pick<RunOperations, 'faults' 
   const events: ClusterEvent[] = [];
   for (const { from, to, kind, name } of faults) {
     const about = { fault: kind, from, to: to ?? Infinity };
-    events.push({ ...about, at: from, text: `${name} starts` });
-    if (to !== null) events.push({ ...about, at: to, text: `${name} ends` });
+    events.push({ ...about, at: from, text: from === to ? name : `${name} starts` });
+    if (to !== null && from !== to) events.push({ ...about, at: to, text: `${name} ends` });
   }
   for (const [index, { from, node, role, term }] of leaders.entries()) {
     const text = `${node} becomes ${role}${term === null ? '' : ` in term ${term}`}`;

@@ -17,6 +17,15 @@ export interface Plots {
   click(event: PageEvent): void;
 }
 
+/** Implements `Plots.mark` with an element, for a time axis that starts at `left` and is `width` pixels wide. */
+export function markRange(element: PageElement, positions: readonly [number, number] | null, left: number, width: number): void {
+  element.hidden = positions === null;
+  if (positions === null) return;
+  const [from = 0, to = 0] = positions.toSorted((one, other) => one - other);
+  element.style.setProperty('left', `${left + from * width}px`);
+  element.style.setProperty('width', `${(to - from) * width}px`);
+}
+
 /** A movement of fewer pixels than this is a click, not a drag. */
 const dragThreshold = 5;
 

@@ -1,7 +1,6 @@
 /**
- * Controls the plots of the page. All plots show the same time range, and clicking a point navigates to its operation.
+ * Controls the plots of the page. All plots show the shared time range, and clicking a point navigates to its operation.
  */
-import type { RunOperations } from '../../../operations/run-operations.ts';
 import { rowHeight, annotationAt, type Annotation, annotationRows } from '../../../plots/annotations.ts';
 import type { Plot, View } from '../../../plots/frame.ts';
 import { latencyPlot } from '../../../plots/latency-plot.ts';
@@ -13,21 +12,23 @@ import { sans } from '../../style/fonts.ts';
 import type { PageWindow, PageElement, PageEvent } from '../dom.ts';
 import { goTo } from '../go-to.ts';
 import { describeOperation } from '../operations/details.ts';
+import { currentTheme } from '../theme.ts';
+import { type ViewState, debounce } from '../view-state.ts';
 import { type PageChart, createChart, type NearestPoint, findNearestPoint } from './charts.ts';
-import { Gestures, type Plots } from './gestures.ts';
+import { Gestures, type Plots, markRange } from './gestures.ts';
 import { describeTime, describeView } from './status-line.ts';
-import { padRange, clampRange } from './time-range.ts';
+import { padRange } from './time-range.ts';
 
-/** Draws the plots once the operations are unpacked. If that is not possible, the fallback text stays visible. */
-export async function showPlots(page: PageWindow, data: Promise<RunOperations | null>): Promise<void> {
+/** Draws the plots, if the page has any. */
+export function showPlots(page: PageWindow, state: ViewState): void {
   const root = page.document.querySelector('[data-plots]');
   const outline = page.document.querySelector('[data-outline]')?.textContent;
-  const run = await data;
-  if (root === null || run === null || outline == null) return;
+  const { run } = state;
+  if (root === null || outline == null) return;
   const { summary, ...rest } = JSON.parse(outline) as Outline;
   root.hidden = false;
   const isWhole = run.operations.length === rest.total;
-  new PlotsView(page, root, { ...run, ...rest, summary: isWhole ? null : summary }).start();
+  new PlotsView(page, root, state, { ...run, ...rest, summary: isWhole ? null : summary }).start();
   for (const element of page.document.querySelectorAll('[data-no-plots]')) element.hidden = true;
 }
 
@@ -38,26 +39,32 @@ class PlotsView implements Plots {
   readonly #page: PageWindow;
   readonly #root: PageElement;
   readonly #run: PlottedRun;
-  readonly #whole: TimeSpan;
+  readonly #state: ViewState;
   readonly #canvases: readonly PageElement[];
   #charts: readonly PageChart[] = [];
+  /** The range of the charts. After a change in another view, it lags behind the shared range. */
   #shown: TimeSpan;
 
-  constructor(page: PageWindow, root: PageElement, run: PlottedRun) {
+  constructor(page: PageWindow, root: PageElement, state: ViewState, run: PlottedRun) {
     this.#page = page;
     this.#root = root;
     this.#run = run;
-    this.#whole = { from: 0, to: run.end };
-    this.#shown = this.#whole;
+    this.#state = state;
+    this.#shown = state.range;
     this.#canvases = [...root.querySelectorAll('canvas')];
   }
 
   start(): void {
     this.#root.style.setProperty('--rows', `${annotationRows(this.#run).length * rowHeight}px`);
-    this.#redraw(this.#theme());
-    this.#page.matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => this.#redraw(this.#theme()));
+    this.#redraw(currentTheme(this.#page));
+    this.#page.matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => this.#redraw(currentTheme(this.#page)));
     this.#page.addEventListener('beforeprint', () => this.#redraw('light'));
-    this.#page.addEventListener('afterprint', () => this.#redraw(this.#theme()));
+    this.#page.addEventListener('afterprint', () => this.#redraw(currentTheme(this.#page)));
+    const follow = debounce(this.#page, () => {
+      if (this.#shown !== this.#state.range) this.#adoptRange();
+    });
+    this.#state.subscribe(follow);
+    this.#showReset();
     const track = this.#part('track');
     new Gestures(this).listen(track);
     track.addEventListener('pointermove', (event) => this.#updateStatus(event));
@@ -77,23 +84,24 @@ class PlotsView implements Plots {
   }
 
   show(span: TimeSpan | null): void {
-    this.#shown = span === null ? this.#whole : clampRange(span, this.#whole);
+    this.#state.setRange(span);
+    this.#adoptRange();
+  }
+
+  #adoptRange(): void {
+    this.#shown = this.#state.range;
     this.#part('zoom-to').value = '';
     this.#page.requestAnimationFrame(() => this.#update());
   }
+
   positionOf({ clientX }: PageEvent): number {
     const { left, right } = this.#area();
     return Math.max(0, Math.min((clientX - left) / (right - left), 1));
   }
 
   mark(positions: readonly [number, number] | null): void {
-    const selection = this.#part('selection');
-    selection.hidden = positions === null;
-    if (positions === null) return;
     const { left, right, offset } = this.#area();
-    const [from = 0, to = 0] = positions.toSorted((one, other) => one - other);
-    selection.style.setProperty('left', `${left - offset + from * (right - left)}px`);
-    selection.style.setProperty('width', `${(to - from) * (right - left)}px`);
+    markRange(this.#part('selection'), positions, left - offset, right - left);
   }
 
   click(event: PageEvent): void {
@@ -155,20 +163,10 @@ class PlotsView implements Plots {
     return (this.#charts[0]?.data.datasets ?? []).reduce((sum, { data }) => sum + data.length, 0);
   }
 
-  #theme(): Appearance['theme'] {
-    const chosen = this.#page.document.documentElement.dataset['theme'];
-    const isDark =
-      chosen === undefined ? this.#page.matchMedia('(prefers-color-scheme: dark)').matches : chosen === 'dark';
-    return isDark ? 'dark' : 'light';
-  }
-
   #plots(theme: Appearance['theme']): readonly Plot[] {
     const look: Appearance = { theme, font: sans };
     const width = this.#part('track').clientWidth;
-    return definitions.map((define, index) => {
-      const [isNamed, isTimed] = [index === 0, index === definitions.length - 1];
-      return define(this.#run, { ...this.#shown, look, width, hasAnnotations: isNamed, hasTimeLabels: isTimed });
-    });
+    return definitions.map((define, index) => define(this.#run, { ...this.#shown, look, width, hasAnnotations: index === 0 }));
   }
 
   #redraw(theme: Appearance['theme']): void {
@@ -178,14 +176,18 @@ class PlotsView implements Plots {
   }
 
   #update(): void {
-    for (const [index, plot] of this.#plots(this.#theme()).entries()) {
+    for (const [index, plot] of this.#plots(currentTheme(this.#page)).entries()) {
       const chart = this.#charts[index] as PageChart;
       chart.data = plot.data;
       if (plot.options !== undefined) chart.options = plot.options;
       chart.update('none');
     }
-    this.#part('whole').setAttribute('aria-disabled', String(this.#shown === this.#whole));
+    this.#showReset();
     this.#updateStatus(null);
+  }
+
+  #showReset(): void {
+    this.#part('whole').setAttribute('aria-disabled', String(this.#shown === this.#state.whole));
   }
 
   #part(name: 'track' | 'cross' | 'ring' | 'selection' | 'status' | 'whole' | 'zoom-to'): PageElement {

@@ -1,17 +1,18 @@
 /** The text of the status line below the plots. */
 import { formatCount, pluralize } from '../../../../src/core/format.ts';
 import { lowerBound } from '../../../operations/lower-bound.ts';
+import type { RunOperations } from '../../../operations/run-operations.ts';
 import type { PlottedRun, TimeSpan } from '../../../plots/plotted-run.ts';
 import { formatTime } from '../../../wording.ts';
 import { leadersAt } from '../operations/details.ts';
 
 /** Describes the cluster at a time: `18.93 s · partition n1 | n2 n3 · n3 leader in term 4`. */
-export function describeTime({ faults, leaders }: PlottedRun, time: number): string {
+export function describeTime({ faults, leaders, isUntimed }: Omit<RunOperations, 'operations'>, time: number): string {
   const active = faults.filter(({ from, to }) => from <= time && time < (to ?? Infinity)).map(({ name }) => name);
   const leading = leadersAt(leaders, time).map(
     ({ node, role, term }) => `${node} ${role}${term === null ? '' : ` in term ${term}`}`,
   );
-  return [formatTime(time * 1e9), ...active, ...leading].join(' · ');
+  return [isUntimed === true ? `position ${Math.round(time)}` : formatTime(time * 1e9), ...active, ...leading].join(' · ');
 }
 
 /** Describes how many operations are in view. `marks` is the number of points that the latency plot draws. */

@@ -4,10 +4,10 @@ import { drag, pan, padRange, clampRange, zoom } from './time-range.ts';
 const whole = { from: 0, to: 60 };
 
 test('the range stays within the run and keeps its length at the ends', () => {
-  expect(clampRange({ from: -5, to: 5 }, whole)).toEqual({ from: 0, to: 10 });
-  expect(clampRange({ from: 55, to: 65 }, whole)).toEqual({ from: 50, to: 60 });
-  expect(clampRange({ from: -5, to: 90 }, whole)).toEqual(whole);
-  const { from, to } = clampRange({ from: 30, to: 30 }, whole);
+  expect(clampRange({ from: -5, to: 5 }, whole, 1e-3)).toEqual({ from: 0, to: 10 });
+  expect(clampRange({ from: 55, to: 65 }, whole, 1e-3)).toEqual({ from: 50, to: 60 });
+  expect(clampRange({ from: -5, to: 90 }, whole, 1e-3)).toEqual(whole);
+  const { from, to } = clampRange({ from: 30, to: 30 }, whole, 1e-3);
   expect(to - from).toBeCloseTo(0.001, 6);
 });
 

@@ -1,11 +1,8 @@
 /** Pans and zooms the time range of the plots. */
 import type { TimeSpan } from '../../../plots/plotted-run.ts';
 
-/** The shortest range in seconds. Latencies are of this order, so zooming further shows nothing new. */
-const minLength = 1e-3;
-
 /** Moves a range into `whole`, keeping its length if possible. */
-export function clampRange({ from, to }: TimeSpan, whole: TimeSpan): TimeSpan {
+export function clampRange({ from, to }: TimeSpan, whole: TimeSpan, minLength: number): TimeSpan {
   const length = Math.min(Math.max(to - from, minLength), whole.to - whole.from);
   const start = Math.max(whole.from, Math.min((from + to - length) / 2, whole.to - length));
   return { from: start, to: start + length };

@@ -1,0 +1,70 @@
+/** Loads the history of a file that has been checked, so that a program can display it next to the verdict. */
+import type { DataTypeName } from '../data-types/catalogue.ts';
+import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
+import { pairWithTies } from '../history/pair-operations.ts';
+import type { TieRule } from '../intake/time-ties.ts';
+import { isInvariant } from '../invariants/catalogue.ts';
+import { judgeInOrder } from './check-in-order.ts';
+import type { ModelsFileAnalysis } from './check-models-file.ts';
+import type { CheckFileOptions, FileAnalysis } from './file-options.ts';
+import { ModelDetector } from './model-choice.ts';
+import { heapLimit } from './read-events.ts';
+
+export interface CheckedHistory {
+  readonly analysis: FileAnalysis | ModelsFileAnalysis;
+  /** The first events of the file, in the order in which they were checked. */
+  readonly events: readonly HistoryEvent[];
+  /** The operations of `events`, with `ties` applied. */
+  readonly operations: readonly Operation[];
+  readonly ties: TieRule;
+  /** The data type of the operations. Null if the history was checked against an invariant. */
+  readonly dataType: DataTypeName | null;
+  readonly initial: Value;
+}
+
+type Loaded = Pick<CheckedHistory, 'events' | 'initial'>;
+
+/** Reads the plain file at `path` again, as far as its check did, and keeps the first `maxEvents` events. */
+export async function loadCheckedHistory(
+  path: string,
+  options: Omit<CheckFileOptions, 'model'>,
+  analysis: CheckedHistory['analysis'],
+  maxEvents: number,
+): Promise<CheckedHistory> {
+  const { ties = 'concurrent', budget, signal } = options;
+  const pace = { deadline: performance.now() + (budget?.milliseconds ?? Infinity), signal };
+  const { events, initial } = await judgeInOrder<Loaded>(
+    path,
+    options,
+    { pace, limit: heapLimit() / 32 },
+    {
+      judge: async (open, _, ofFormat = null) => ({
+        events: firstEvents(open(), analysis.events ?? 0, maxEvents),
+        initial: options.initial === undefined ? ofFormat : options.initial,
+      }),
+      unread: () => ({ events: [], initial: null }),
+      isViolated: () => false,
+      confirmed: (loaded) => loaded,
+    },
+  );
+  const model = 'model' in analysis ? analysis.model : detectModel(events);
+  const { operations } = pairWithTies(events, ties);
+  return { analysis, events, operations, ties, dataType: isInvariant(model) ? null : model, initial };
+}
+
+/** Reads all `count` events even if it keeps fewer, because a later line may show that the file needs sorting. */
+function firstEvents(reading: Iterable<HistoryEvent>, count: number, maxEvents: number): readonly HistoryEvent[] {
+  const events: HistoryEvent[] = [];
+  let read = 0;
+  for (const event of reading) {
+    if (events.length < maxEvents) events.push(event);
+    if (++read >= count) break;
+  }
+  return events;
+}
+
+function detectModel(events: readonly HistoryEvent[]): FileAnalysis['model'] {
+  const detector = new ModelDetector();
+  for (const event of events) if (event.process !== 'nemesis') detector.add(event);
+  return detector.detection.model;
+}

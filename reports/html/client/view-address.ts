@@ -1,0 +1,72 @@
+/**
+ * Keeps the time range and the filter in the query of the URL, as in `?from=2.4&to=2.6&key=k1`. The fragment stays free
+ * for links to sections and operations.
+ */
+import { flags, outcomes } from '../../operations/columns.ts';
+import type { PageWindow } from './dom.ts';
+import type { Outcome } from './operations/filter.ts';
+import { type ViewState, debounce } from './view-state.ts';
+
+/** Applies the URL to the state, and then updates the URL whenever the state changes. */
+export function keepInAddress(page: PageWindow, state: ViewState): void {
+  applyQuery(page.location.search, state);
+  const write = (): void => {
+    const { pathname, search, hash } = page.location;
+    const query = formatQuery(search, state);
+    if (query !== search) page.history.replaceState(null, '', `${pathname}${query}${hash}`);
+  };
+  const writeSoon = debounce(page, write);
+  state.subscribe((change) => {
+    if (change !== 'selection') writeSoon();
+  });
+  // Back and Forward restore an earlier query, but leave the view as it is.
+  page.addEventListener('popstate', writeSoon);
+}
+
+/** Applies a query. Values that are malformed, or that name nothing in the history, are ignored. */
+export function applyQuery(search: string, state: ViewState): void {
+  const query = new URLSearchParams(search);
+  const { key, f, process } = state.run.operations;
+  const number = (name: string): number | null => {
+    const value = Number.parseFloat(query.get(name) ?? '');
+    return Number.isFinite(value) ? value : null;
+  };
+  const indexIn = (names: readonly string[], name: string): number | null => {
+    const index = names.findIndex((one) => one === query.get(name));
+    return index === -1 ? null : index;
+  };
+  const [from, to, wanted] = [number('from'), number('to'), number('process')];
+  if (from !== null && to !== null && from < to) state.setRange({ from, to });
+  const known: readonly Outcome[] = [...outcomes, ...(Object.keys(flags) as Outcome[])];
+  state.setFilter({
+    process: wanted !== null && process.includes(wanted) ? wanted : null,
+    key: indexIn(key.names, 'key'),
+    f: indexIn(f.names, 'f'),
+    outcome: known.find((outcome) => outcome === query.get('outcome')) ?? null,
+    text: query.get('search') ?? '',
+  });
+}
+
+/** Returns `search` with the parameters of the state. Other parameters, such as the theme, are kept. */
+export function formatQuery(search: string, { run, range, whole, filter }: ViewState): string {
+  const query = new URLSearchParams(search);
+  const { key, f } = run.operations;
+  // The rounding error is less than a pixel.
+  const decimals = Math.max(0, Math.ceil(4 - Math.log10(range.to - range.from)));
+  const time = (value: number): number | null => (range === whole ? null : Number(value.toFixed(decimals)));
+  const values = {
+    from: time(range.from),
+    to: time(range.to),
+    process: filter.process,
+    key: key.names[filter.key ?? -1] ?? null,
+    f: f.names[filter.f ?? -1] ?? null,
+    outcome: filter.outcome,
+    search: filter.text === '' ? null : filter.text,
+  };
+  for (const [name, value] of Object.entries(values)) {
+    if (value === null) query.delete(name);
+    else query.set(name, String(value));
+  }
+  const text = query.toString();
+  return text === '' ? '' : `?${text}`;
+}
