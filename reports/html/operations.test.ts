@@ -26,9 +26,7 @@ test('the section embeds every operation and links to the history', async () => 
 
 test('a run without operations shows a message instead of a list', () => {
   const root = section({ run: faultFree().run, history: [] });
-  expect(textOf(root)).toMatchInlineSnapshot(
-    `"History There is nothing to list. The clients invoked no operations."`,
-  );
+  expect(textOf(root)).toMatchInlineSnapshot(`"History There is nothing to list. The clients invoked no operations."`);
   expect(having(root, 'data-run')).toEqual([]);
 });
 

@@ -82,7 +82,7 @@ export function historySection(shown: ShownHistory, budget: Budget = pageBudget)
 
 function introduction({ shown, isComplete }: Fitted, total: number, concurrency: number): string {
   if (total === 0) return 'There is nothing to list.';
-  const lines = concurrency > maxClients ? '' : ' The vertical lines in the list show which operations were concurrent.';
+  const lines = concurrency > maxClients ? '' : ' The vertical lines show which operations were concurrent.';
   const order = `in invocation order.${lines}`;
   if (shown === total) return `${total === 1 ? '' : 'All '}${pluralize(total, 'operation')} ${order}`;
   const kept = isComplete
@@ -109,27 +109,27 @@ function card(shown: ShownHistory, packed: string, { characters }: Budget): Mark
     ${packedElement('data-orders', packOrders(orders, orderCharacters + Math.min(characters - packed.length, 1e6)))}`;
 }
 
-const filters = (hasStale: boolean): Markup => html`<div class="filters" role="search" aria-label="Filter operations">
-  <input class="field" type="search" data-field="text" aria-label="Search" placeholder="Search key, value, error" />
-  <select class="field" data-field="process" aria-label="Process">
-    <option value="">All processes</option>
-  </select>
-  <select class="field" data-field="key" aria-label="Key">
-    <option value="">All keys</option>
-  </select>
-  <span class="switch" role="group" aria-label="Operation type" data-group="f">
-    <button type="button" value="">All</button>
-  </span>
-  <span class="switch" role="group" aria-label="Outcome" data-group="outcome">
-    <button type="button" value="">Any</button>
-    <button type="button" value="ok">ok</button>
-    <button type="button" value="fail">failed</button>
-    <button type="button" value="info">indeterminate</button>
-    ${hasStale && html`<button type="button" value="stale">stale</button>`}
-    <button type="button" value="impossible">impossible</button>
-  </span>
-  <span class="count" role="status" data-count></span>
-</div>`;
+const filters = (hasStale: boolean): Markup =>
+  html`<div class="filters" role="search" aria-label="Filter operations">
+    <input class="field" type="search" data-field="text" aria-label="Search" placeholder="Search key, value, error" />
+    <select class="field" data-field="process" aria-label="Process">
+      <option value="">All processes</option>
+    </select>
+    <select class="field" data-field="key" aria-label="Key">
+      <option value="">All keys</option>
+    </select>
+    <span class="switch" role="group" aria-label="Operation type" data-group="f">
+      <button type="button" value="">All</button>
+    </span>
+    <span class="switch" role="group" aria-label="Outcome" data-group="outcome">
+      <button type="button" value="">Any</button>
+      <button type="button" value="ok">ok</button>
+      <button type="button" value="fail">failed</button>
+      <button type="button" value="info">indeterminate</button>
+      ${hasStale && html`<button type="button" value="stale">stale</button>`}
+      <button type="button" value="impossible">impossible</button>
+    </span>
+  </div>`;
 
 const timeline = html`<div class="timeline" data-timeline>
   <div class="timeline-head">
@@ -138,7 +138,9 @@ const timeline = html`<div class="timeline" data-timeline>
       <button class="button" type="button" data-action="violation" hidden>Show the violation</button>
       <button class="button" type="button" data-action="out" aria-label="Zoom out">−</button>
       <button class="button" type="button" data-action="in" aria-label="Zoom in">+</button>
-      <button class="button" type="button" data-action="fit" title="Zoom to the operations that match the filters">Fit</button>
+      <button class="button" type="button" data-action="fit" title="Zoom to the operations that match the filters">
+        Fit
+      </button>
     </div>
   </div>
   <div
@@ -153,6 +155,7 @@ const timeline = html`<div class="timeline" data-timeline>
   <div class="timeline-notes">
     <p role="status" data-pointed></p>
     <p data-order></p>
+    <p class="count" role="status" data-count></p>
   </div>
 </div>`;
 

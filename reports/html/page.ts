@@ -38,8 +38,7 @@ export function page(run: RunReport, history: readonly HistoryEvent[]): string {
     breadcrumb: `${system} · ${plan.workload} · ${nemeses} · ${formatDate(run.startedAt)}`,
     main: html`${verdictSection(run)} ${shrinkageNote(run)} ${messagesSection(run, history)}
     ${incidentsSection(run, history)} ${plotsSection(run, all)} ${operationsSection(run, history, all)} ${facts(run)}
-    ${modelsSection(run)} ${coverageSection(run)} ${errorsSection(run)} ${faultsSection(run, history)}
-    ${files(run)}`,
+    ${modelsSection(run)} ${coverageSection(run)} ${errorsSection(run)} ${faultsSection(run, history)} ${files(run)}`,
     footer: html`This page is self-contained and works offline.
       <span
         >harness ${run.versions.harness} · report schema ${run.schema} · <span class="mono">${run.name}</span></span

@@ -58,7 +58,7 @@ interface Found {
 /** Returns the packed orders. Keys are left out if the text would be longer than `maxCharacters`. */
 export function packOrders(source: OrderSource, maxCharacters: number): string {
   if ('whyNone' in source) return pack([], { isWhole: false, whyNone: source.whyNone });
-  for (let found = findOrders(source); ; ) {
+  for (let found = findOrders(source); ;) {
     const packed = pack(found, { isWhole: source.isWhole, whyNone: null });
     if (packed.length <= maxCharacters || found.length === 0) return packed;
     found = found.slice(0, Math.floor(found.length * Math.min(0.9, maxCharacters / packed.length)));

@@ -117,7 +117,9 @@ export function findMarks(run: RunReport, operations: readonly Operation[]): Mar
   const ofIncidents = getIncidents(run).flatMap(({ evidence }) =>
     'impossible' in evidence ? [evidence.impossible, ...evidence.alsoImpossible.map(({ id }) => id)] : [],
   );
-  const violated = run.models.find(({ model, claimed, valid }) => model === 'linearizable' && claimed && valid === false);
+  const violated = run.models.find(
+    ({ model, claimed, valid }) => model === 'linearizable' && claimed && valid === false,
+  );
   const ofClaim = violated === undefined ? [] : [...stale, ...violated.counterexamples.map((one) => one.impossible)];
   return { impossible: new Set([...ofIncidents, ...ofClaim]), stale: new Set(stale) };
 }

@@ -23,7 +23,12 @@ export interface Row {
 /** The maximum number of rows for overlapping items. */
 const maxRows = { fault: 3, leader: 2 } as const;
 
-export function annotationRows({ incidents, faults, leaders, end }: Pick<PlottedRun, 'incidents' | 'faults' | 'leaders' | 'end'>): readonly Row[] {
+export function annotationRows({
+  incidents,
+  faults,
+  leaders,
+  end,
+}: Pick<PlottedRun, 'incidents' | 'faults' | 'leaders' | 'end'>): readonly Row[] {
   const ofIncidents = incidents.map(({ from, to, name }): Annotation => ({
     kind: 'incident',
     from,
@@ -165,7 +170,11 @@ export function barColour({ kind, fault }: Annotation): Parameters<typeof colour
 }
 
 /** Truncates a text to `width`. Returns '' if less than half of it would remain. */
-export function truncate(ctx: { measureText(text: string): { readonly width: number } }, text: string, width: number): string {
+export function truncate(
+  ctx: { measureText(text: string): { readonly width: number } },
+  text: string,
+  width: number,
+): string {
   if (ctx.measureText(text).width <= width) return text;
   let length = text.length - 1;
   while (length > 0 && ctx.measureText(`${text.slice(0, length)}…`).width > width) length--;

@@ -98,8 +98,6 @@ function buildLegend({ operations }: PlottedRun, look: Appearance): readonly Leg
     ...(marked.some((flagged) => (flagged & flags.impossible) !== 0)
       ? [{ text: 'impossible', ...triangleDown, stroke: bad, fill: bad }]
       : []),
-    ...(marked.includes(flags.stale)
-      ? [{ text: 'stale', ...triangleDown, stroke: colour(look, 'ink') }]
-      : []),
+    ...(marked.includes(flags.stale) ? [{ text: 'stale', ...triangleDown, stroke: colour(look, 'ink') }] : []),
   ];
 }

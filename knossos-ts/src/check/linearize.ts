@@ -37,7 +37,9 @@ export function linearize(
   { model, initial = null, milliseconds = 1_000 }: Omit<ImpossibleOptions, 'most'>,
 ): Linearization {
   const deadline = performance.now() + milliseconds;
-  let history: readonly Operation[] = operations.filter(({ type }) => type !== 'fail').map(renamer(vocabularies[model]));
+  let history: readonly Operation[] = operations
+    .filter(({ type }) => type !== 'fail')
+    .map(renamer(vocabularies[model]));
   let impossible: number | undefined;
   for (;;) {
     const { events, invoked } = eventsOf(history, new Set());

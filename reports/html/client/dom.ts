@@ -90,7 +90,12 @@ export interface PageDocument {
 
 export interface PageWindow {
   readonly document: PageDocument;
-  readonly location: { readonly pathname: string; readonly search: string; hash: string; replace(address: string): void };
+  readonly location: {
+    readonly pathname: string;
+    readonly search: string;
+    hash: string;
+    replace(address: string): void;
+  };
   readonly history: { replaceState(state: null, unused: '', address: string): void };
   readonly devicePixelRatio: number;
   readonly navigator: { readonly clipboard?: { writeText(text: string): Promise<void> } };

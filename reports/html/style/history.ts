@@ -10,7 +10,7 @@ export const historyStyle: string = css`
     flex-wrap: wrap;
     align-items: center;
     gap: 8px 16px;
-    padding: 10px 16px 4px;
+    padding: 10px 16px;
   }
   .timeline .legend {
     display: flex;
@@ -64,10 +64,8 @@ export const historyStyle: string = css`
     overflow-y: auto;
     color: var(--ink);
   }
-  .check-output {
-    padding: 0 18px 16px;
-    overflow-x: auto;
-    overflow-wrap: normal;
+  .timeline-notes .count {
+    text-align: right;
   }
   .check-notes {
     margin-top: 16px;

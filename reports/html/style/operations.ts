@@ -23,11 +23,6 @@ export const operationsStyle: string = css`
   .filters .switch {
     flex-wrap: wrap;
   }
-  .filters .count {
-    margin-left: auto;
-    font-size: 12.5px;
-    color: var(--ink-2);
-  }
 
   .rows {
     position: relative;

@@ -21,7 +21,11 @@ export function describeOperation(run: RunOperations, index: number): string {
     ...(on === '' ? [] : [`key ${on}`]),
     text(index),
     `invoked at ${describeInstant(run, time)}`,
-    took === Infinity ? 'no response' : run.isUntimed === true ? `completed at ${describeInstant(run, time + took)}` : formatDuration(took * 1e9),
+    took === Infinity
+      ? 'no response'
+      : run.isUntimed === true
+        ? `completed at ${describeInstant(run, time + took)}`
+        : formatDuration(took * 1e9),
     `${displayOutcome(operations, index).label}${reason === '' ? '' : `: ${reason}`}`,
     ...(active.length === 0 ? [] : [`during ${active.join(' and ')}`]),
   ].join(' · ');

@@ -30,7 +30,11 @@ export function applyFilter(operations: OperationColumns, filter: Filter): Uint3
 }
 
 /** Returns the operations of `indexes` that are in progress at some time in a range. */
-export function inRange({ invoked, latency }: OperationColumns, indexes: Uint32Array, { from, to }: TimeSpan): Uint32Array {
+export function inRange(
+  { invoked, latency }: OperationColumns,
+  indexes: Uint32Array,
+  { from, to }: TimeSpan,
+): Uint32Array {
   const found = new Uint32Array(indexes.length);
   let count = 0;
   for (const index of indexes) {

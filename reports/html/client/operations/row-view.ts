@@ -73,7 +73,12 @@ export class RowView {
     const row = this.#document.createElement('div');
     row.setAttribute('role', 'row');
     const rail = this.#rail.at(time).map((kind) => this.#part(kind === null ? '' : faultClass(kind)));
-    row.append(this.#part('rail', ...rail), this.#cell('time', time.toFixed(this.#run.isUntimed === true ? 0 : 4)), waiting, ...cells);
+    row.append(
+      this.#part('rail', ...rail),
+      this.#cell('time', time.toFixed(this.#run.isUntimed === true ? 0 : 4)),
+      waiting,
+      ...cells,
+    );
     return row;
   }
 

@@ -18,7 +18,12 @@ export interface Plots {
 }
 
 /** Implements `Plots.mark` with an element, for a time axis that starts at `left` and is `width` pixels wide. */
-export function markRange(element: PageElement, positions: readonly [number, number] | null, left: number, width: number): void {
+export function markRange(
+  element: PageElement,
+  positions: readonly [number, number] | null,
+  left: number,
+  width: number,
+): void {
   element.hidden = positions === null;
   if (positions === null) return;
   const [from = 0, to = 0] = positions.toSorted((one, other) => one - other);

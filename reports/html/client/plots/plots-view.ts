@@ -57,7 +57,9 @@ class PlotsView implements Plots {
   start(): void {
     this.#root.style.setProperty('--rows', `${annotationRows(this.#run).length * rowHeight}px`);
     this.#redraw(currentTheme(this.#page));
-    this.#page.matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => this.#redraw(currentTheme(this.#page)));
+    this.#page
+      .matchMedia('(prefers-color-scheme: dark)')
+      .addEventListener('change', () => this.#redraw(currentTheme(this.#page)));
     this.#page.addEventListener('beforeprint', () => this.#redraw('light'));
     this.#page.addEventListener('afterprint', () => this.#redraw(currentTheme(this.#page)));
     const follow = debounce(this.#page, () => {
@@ -166,7 +168,9 @@ class PlotsView implements Plots {
   #plots(theme: Appearance['theme']): readonly Plot[] {
     const look: Appearance = { theme, font: sans };
     const width = this.#part('track').clientWidth;
-    return definitions.map((define, index) => define(this.#run, { ...this.#shown, look, width, hasAnnotations: index === 0 }));
+    return definitions.map((define, index) =>
+      define(this.#run, { ...this.#shown, look, width, hasAnnotations: index === 0 }),
+    );
   }
 
   #redraw(theme: Appearance['theme']): void {

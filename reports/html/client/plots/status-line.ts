@@ -12,7 +12,9 @@ export function describeTime({ faults, leaders, isUntimed }: Omit<RunOperations,
   const leading = leadersAt(leaders, time).map(
     ({ node, role, term }) => `${node} ${role}${term === null ? '' : ` in term ${term}`}`,
   );
-  return [isUntimed === true ? `position ${Math.round(time)}` : formatTime(time * 1e9), ...active, ...leading].join(' · ');
+  return [isUntimed === true ? `position ${Math.round(time)}` : formatTime(time * 1e9), ...active, ...leading].join(
+    ' · ',
+  );
 }
 
 /** Describes how many operations are in view. `marks` is the number of points that the latency plot draws. */

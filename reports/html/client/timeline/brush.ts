@@ -45,7 +45,10 @@ export class Brush {
 
   /** Draws a frame around a bar. */
   frame({ left, top, width, height }: Box, name: Color, margin: number = 2.5): void {
-    this.outline({ left: left - margin, top: top - margin, width: width + 2 * margin, height: height + 2 * margin }, name);
+    this.outline(
+      { left: left - margin, top: top - margin, width: width + 2 * margin, height: height + 2 * margin },
+      name,
+    );
   }
 
   /** Draws an ok operation as a solid bar, a failed one as a thin bar, and an indeterminate one as a hollow bar. */
@@ -61,20 +64,37 @@ export class Brush {
 
   /** Draws the triangle of an impossible or a stale operation, as in the latency plot. */
   flag(x: number, y: number, isImpossible: boolean): void {
-    const corners = [[x - 4.5, y - 4], [x + 4.5, y - 4], [x, y + 4]] as const;
+    const corners = [
+      [x - 4.5, y - 4],
+      [x + 4.5, y - 4],
+      [x, y + 4],
+    ] as const;
     this.#polygon(corners, isImpossible ? 'bad' : 'card', isImpossible ? 'card' : 'ink');
   }
 
   /** Draws a linearization point. */
   point(x: number, y: number, radius: number): void {
-    this.#polygon([[x - radius, y], [x, y - radius], [x + radius, y], [x, y + radius]], 'ink', 'card');
+    this.#polygon(
+      [
+        [x - radius, y],
+        [x, y - radius],
+        [x + radius, y],
+        [x, y + radius],
+      ],
+      'ink',
+      'card',
+    );
   }
 
   /** Writes a text if at least half of it fits into `maxWidth`. Returns whether it did. */
   text(text: string, x: number, y: number, name: Color, maxWidth: number = Infinity): boolean {
     // No character is narrower than 3 pixels, so the rest of a long text need not be measured.
     const limit = Math.floor(maxWidth / 3);
-    const fitting = truncate(this.context, text.length > limit ? `${text.slice(0, Math.max(0, limit))}…` : text, maxWidth).replace(/^…$/, "");
+    const fitting = truncate(
+      this.context,
+      text.length > limit ? `${text.slice(0, Math.max(0, limit))}…` : text,
+      maxWidth,
+    ).replace(/^…$/, '');
     this.#setFill(name, 1);
     this.context.fillText(fitting, x, y);
     return fitting !== '';

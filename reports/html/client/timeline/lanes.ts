@@ -91,10 +91,13 @@ export function sampleTrack(
   resolution: number,
   visit: (operation: number, next: number) => void,
 ): void {
-  for (let at = Math.max(0, lowerBound(starts, from) - 1); (starts[at] ?? Infinity) <= to; ) {
+  for (let at = Math.max(0, lowerBound(starts, from) - 1); (starts[at] ?? Infinity) <= to;) {
     visit(operations[at] as number, starts[at + 1] ?? Infinity);
     // Cells are aligned to the history and not to the view, so that the sample does not change while panning.
-    const next = Math.max(at + 1, lowerBound(starts, (Math.floor((starts[at] as number) / resolution) + 1) * resolution));
+    const next = Math.max(
+      at + 1,
+      lowerBound(starts, (Math.floor((starts[at] as number) / resolution) + 1) * resolution),
+    );
     const isLastLong = next - 1 > at && (latency[operations[next - 1] as number] as number) > resolution;
     at = isLastLong ? next - 1 : next;
   }

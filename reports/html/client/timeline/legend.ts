@@ -10,7 +10,11 @@ const maxFunctions = 8;
 const size = { width: 18, height: 16 } as const;
 const box = { left: 3, top: 4, width: 12, height: 8 } as const;
 
-export function legendEntries({ f, type, marked }: OperationColumns, hasCited: boolean, hasPoints: boolean): readonly Entry[] {
+export function legendEntries(
+  { f, type, marked }: OperationColumns,
+  hasCited: boolean,
+  hasPoints: boolean,
+): readonly Entry[] {
   const all: readonly (readonly [isPresent: boolean, ...Entry])[] = [
     ...plottedFunctions(f).map(
       ({ name, colour }, at) => [at < maxFunctions, name, (brush: Brush) => brush.bar(box, 'ok', colour)] as const,

@@ -47,13 +47,20 @@ export class OrderChoice {
     const placed = order === undefined ? null : placeOrder(order, run.operations, whole.to);
     if (placed === null) return none(`No linearization points for ${subject}: they exceed the limits of this page.`);
     const states = isWhole ? ' A state shows the keys that its transaction touched.' : '';
-    return { placed, text: `${this.#describe(placed, subject.replace(/^./, (first) => first.toUpperCase()))}${states}` };
+    return {
+      placed,
+      text: `${this.#describe(
+        placed,
+        subject.replace(/^./, (first) => first.toUpperCase()),
+      )}${states}`,
+    };
   }
 
   #describe({ order, end }: PlacedOrder, subject: string): string {
     const { run } = this.#state;
     const steps = pluralize(order.length, 'step');
-    if (end === null) return `${subject} is linearizable. The points show one legal order (${steps}); there may be others.`;
+    if (end === null)
+      return `${subject} is linearizable. The points show one legal order (${steps}); there may be others.`;
     const { process, text } = run.operations;
     return (
       `${subject} is not linearizable. The points show its longest legal prefix (${steps}), which ends at ` +
@@ -68,6 +75,7 @@ const none = (text: string): ChosenOrder => ({ placed: null, text });
 /** Describes the step of an operation, as in `step 3 of 20, state after: 7`. Returns null if it has none. */
 export function describeStep({ order, operations, end }: PlacedOrder, index: number): string | null {
   const step = operations.lastIndexOf(index);
-  if (step !== -1) return `step ${formatCount(step + 1)} of ${formatCount(order.length)}, state after: ${order.state(step)}`;
-  return index === end?.operation ? 'no legal order includes this result' : null;
+  if (step !== -1)
+    return `step ${formatCount(step + 1)} of ${formatCount(order.length)}, state after: ${order.state(step)}`;
+  return index === end?.operation ? 'the legal prefix ends when it returns' : null;
 }

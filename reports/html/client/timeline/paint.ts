@@ -20,6 +20,8 @@ export interface Frame {
   /** The color of each operation type. */
   readonly colours: readonly Color[];
   readonly placed: PlacedOrder | null;
+  /** Whether operations on several keys are shown, so that labels must name the key. */
+  readonly hasKeys: boolean;
   /** The indexes of the operations in counterexamples. */
   readonly cited: readonly number[];
   /** The indexes of the selected operation and of the operation under the pointer. */
@@ -74,7 +76,8 @@ function barOf(frame: Frame, index: number, lane = laneOf(frame, index), limit =
 function paintAxis(brush: Brush, { geometry, run, lanes }: Frame): void {
   const { left, right, width, lanesTop, laneHeight, statesTop, axisTop } = geometry;
   const rule = (top: number, name: Color): void => brush.rectangle({ left, top, width: right - left, height: 1 }, name);
-  if (laneHeight >= 12) for (let lane = 0; lane < lanes.count; lane++) rule(Math.round(lanesTop + lane * laneHeight), 'hair');
+  if (laneHeight >= 12)
+    for (let lane = 0; lane < lanes.count; lane++) rule(Math.round(lanesTop + lane * laneHeight), 'hair');
   rule(statesTop, 'line');
   rule(axisTop, 'line');
   for (const [time, label] of timeTicks(geometry, run.isUntimed === true)) {
@@ -84,7 +87,8 @@ function paintAxis(brush: Brush, { geometry, run, lanes }: Frame): void {
   }
 }
 
-function paintTitles(brush: Brush, { geometry, run, annotations, layers, placed }: Frame): void {
+function paintTitles(brush: Brush, frame: Frame): void {
+  const { geometry, run, annotations, layers, placed } = frame;
   const { left, from, to, laneHeight, statesTop, axisTop } = geometry;
   const title = (candidates: readonly string[], y: number): void => {
     const text = candidates.find((one) => brush.width(one) <= left - 7) ?? candidates.at(-1) ?? '';
@@ -100,7 +104,8 @@ function paintTitles(brush: Brush, { geometry, run, annotations, layers, placed 
     const [top, height] = barExtent(geometry, lane);
     title(one === other ? [`process ${one}`, `p ${one}`] : [`${one} … ${other}`, `${one} …`], top + height / 2);
   });
-  if (placed !== null) title(['state'], (statesTop + axisTop) / 2 + 1);
+  if (placed !== null)
+    title([`${keyPrefix(frame, placed.operations[0])}state`, 'state'], (statesTop + axisTop) / 2 + 1);
   if (run.isUntimed === true) title(['position'], axisTop + 13);
 }
 
@@ -143,9 +148,22 @@ function paintLane(brush: Brush, frame: Frame, layers: Layers, lane: number): vo
       if (layer !== 0 || !hasLabels) return;
       const x = box.left + (marked[index] === 0 ? 0 : 8);
       const room = Math.min(geometry.x(next), geometry.right + 8) - x - 6;
-      if (room >= minLabelWidth) brush.text(`${text(index)}${suffixes[outcome]}`, x, y, isImpossible ? 'bad' : 'ink-2', room);
+      if (room >= minLabelWidth * (frame.hasKeys ? 1.6 : 1))
+        brush.text(
+          `${keyPrefix(frame, index)}${text(index)}${suffixes[outcome]}`,
+          x,
+          y,
+          isImpossible ? 'bad' : 'ink-2',
+          room,
+        );
     });
   });
+}
+
+function keyPrefix({ run, hasKeys }: Frame, operation: number | undefined): string {
+  const { names, index } = run.operations.key;
+  const name = names[index[operation ?? -1] ?? -1] ?? '';
+  return hasKeys && name !== '' ? `${name}: ` : '';
 }
 
 const suffixes = { ok: '', fail: ' (failed)', info: ' (?)' } as const;
@@ -158,7 +176,8 @@ function paintOrder(brush: Brush, frame: Frame, placed: PlacedOrder): void {
   const { from, to, left, right, lanesTop, statesTop, axisTop } = geometry;
   const [first, end] = [lowerBound(placed.times, from), lowerBound(placed.times, to)];
   const middle = (statesTop + axisTop) / 2 + 1;
-  if ((end - first) * minPointDistance > right - left) brush.text('Zoom in to see points and states.', left + 4, middle, 'ink-3');
+  if ((end - first) * minPointDistance > right - left)
+    brush.text('Zoom in to see points and states.', left + 4, middle, 'ink-3');
   else {
     paintStates(brush, frame, placed, Math.max(0, first - 1), end);
     for (let step = first; step < end; step++) paintPoint(brush, frame, placed, step);
@@ -167,7 +186,8 @@ function paintOrder(brush: Brush, frame: Frame, placed: PlacedOrder): void {
   const rest = boxOf(geometry, placed.end.time, to, statesTop + 1, axisTop - statesTop - 1);
   brush.rectangle(rest, 'bad-soft');
   brush.text('no legal order', rest.left + 5, middle, 'bad', rest.width - 5);
-  if (placed.end.time >= from) brush.rectangle({ ...rest, top: lanesTop, width: 1.5, height: axisTop - lanesTop }, 'bad');
+  if (placed.end.time >= from)
+    brush.rectangle({ ...rest, top: lanesTop, width: 1.5, height: axisTop - lanesTop }, 'bad');
 }
 
 /** Paints a segment for each state, and a line up to the point that changed it. */
@@ -196,6 +216,7 @@ function paintPoint(brush: Brush, frame: Frame, { operations, times }: PlacedOrd
   const { invoked, latency } = frame.run.operations;
   const gaveUp = (invoked[index] as number) + (latency[index] as number);
   // An indeterminate operation may take effect after its client gave up.
-  if (gaveUp < (times[step] as number)) brush.rectangle(boxOf(frame.geometry, gaveUp, times[step] as number, y - 0.5, 1), 'ink-3');
+  if (gaveUp < (times[step] as number))
+    brush.rectangle(boxOf(frame.geometry, gaveUp, times[step] as number, y - 0.5, 1), 'ink-3');
   brush.point(x, y, bar.width < 8 ? 3.5 : 5);
 }

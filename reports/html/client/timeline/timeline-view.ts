@@ -108,7 +108,8 @@ export class TimelineView implements Plots {
     const start = run.operations.invoked[selected ?? -1] ?? NaN;
     const around = start >= range.from && start <= range.to ? start : undefined;
     if (action === 'in' || action === 'out') this.show(zoom(range, action === 'in' ? 1 / 3 : 3, around));
-    else if (action === 'fit') this.show(state.matching.length === run.operations.length ? null : this.#spanOf(state.matching));
+    else if (action === 'fit')
+      this.show(state.matching.length === run.operations.length ? null : this.#spanOf(state.matching));
     else this.#showViolation();
   }
 
@@ -119,7 +120,9 @@ export class TimelineView implements Plots {
     const last = placed?.end?.operation;
     const own = this.#counterexamples.find((indexes) => last === undefined || indexes.includes(last));
     const indexes = own ?? [...(placed?.operations.subarray(-5) ?? []), last as number];
-    state.setFilter({ ...noFilter, key: last === undefined ? null : state.filter.key });
+    const { names, index } = state.run.operations.key;
+    const keys = new Set(indexes.map((operation) => index[operation] as number));
+    state.setFilter({ ...noFilter, key: keys.size === 1 && names.length > 1 ? ([...keys][0] ?? null) : null });
     this.show(this.#spanOf(indexes));
     state.select(last ?? (indexes.at(-1) as number));
   }
@@ -194,7 +197,7 @@ export class TimelineView implements Plots {
 
   #draw(): void {
     this.#isScheduled = false;
-    const { run, selected } = this.#state;
+    const { run, selected, filter } = this.#state;
     const geometry = this.#geometry();
     const { placed, text } = this.#choice.current;
     const canvas = this.#part('lanes').querySelector('canvas') as PageElement;
@@ -206,6 +209,7 @@ export class TimelineView implements Plots {
       layers: this.#currentLayers(),
       colours: this.#colours,
       placed,
+      hasKeys: filter.key === null && run.operations.key.names.length > 1,
       cited: this.#counterexamples.flat(),
       highlighted: [selected, this.#pointed?.operation ?? null].filter((index) => index !== null),
     });
