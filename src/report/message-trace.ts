@@ -3,6 +3,7 @@
  * in nanoseconds since the start of the run.
  */
 import type { Interval } from './incident.ts';
+import type { Disturbance } from './shrinkage.ts';
 
 export interface MessageTrace {
   /** The period that the trace covers. For a shrunk run this is usually the whole run. */
@@ -51,4 +52,14 @@ export interface StorySentence {
   readonly messages: readonly number[];
   readonly operations: readonly number[];
   readonly faults: readonly number[];
+}
+
+/** Whether the message is the copy that the disturbance lost, delayed or added. */
+export function isDisturbed(message: Omit<TracedMessage, 'id'>, disturbance: Disturbance): boolean {
+  if (disturbance.kind === 'clock-offset') return false;
+  const { kind, from, to, at } = disturbance;
+  if (message.from !== from || message.to !== to) return false;
+  if (kind === 'replayed') return message.fate === 'duplicate' && message.receivedAt === at + disturbance.delay;
+  if (message.sentAt !== at || message.type !== disturbance.type) return false;
+  return kind === 'lost' ? message.fate === 'lost' : kind === 'delayed' || message.fate === 'duplicate';
 }

@@ -1,22 +1,22 @@
 /** Builds the message diagram of a run: chooses the lanes, and assigns each item its level of detail. */
 import { type HistoryEvent, type Operation, operationsIn, printable } from 'knossos-ts';
-import type { Incident, LogLine } from '../../../src/report/incident.ts';
-import type { MessageTrace, TracedMessage } from '../../../src/report/message-trace.ts';
+import { groupBy } from '../../../src/core/group-by.ts';
+import { isLifecycleLine } from '../../../src/core/log-lines.ts';
+import type { Incident } from '../../../src/report/incident.ts';
+import { type MessageTrace, type TracedMessage, isDisturbed } from '../../../src/report/message-trace.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
-import type { Disturbance } from '../../../src/report/shrinkage.ts';
+
 import { getIncidents } from '../../incidents.ts';
 import { clip, formatDuration } from '../../wording.ts';
 import { laneName } from '../incidents/node-lanes.ts';
-import { type Detail, type Diagram, type DiagramLane, type DiagramMessage, details } from './diagram.ts';
+import { type Diagram, type DiagramLane, type DiagramMessage, details, logTime } from './diagram.ts';
 import { findRepeats } from './repeats.ts';
 import { Timeline, clientOf, findSentences } from './timeline.ts';
 
 /** Further clients share one lane. */
-const maxClientLanes = 5;
-/** The page opens with all messages except repeats if there are at most this many, and otherwise with the story. */
+const maxClientLanes = 4;
+/** A shrunk run opens with all messages except repeats if there are at most this many. Others open with the story. */
 const maxInitialMessages = 80;
-/** A log line belongs to a message if its node sent or received the message within this time, in nanoseconds. */
-const logDistance = 3e6;
 
 export function buildDiagram(run: RunReport, trace: MessageTrace, history: readonly HistoryEvent[]): Diagram {
   const [incident] = getIncidents(run);
@@ -69,20 +69,27 @@ export function buildDiagram(run: RunReport, trace: MessageTrace, history: reado
     );
   }
   const storyMessages = messages.filter(({ detail }) => detail === details.story);
-  // Nodes log their role changes in brackets, and the lanes already show those.
-  for (const line of incident?.log.filter(({ text }) => !/^\[.*\]$/u.test(text)) ?? []) {
-    timeline.addLogLine(line, logDetail(line, storyMessages));
+  const storySteps = new Set(
+    storyMessages.flatMap((one) => [
+      `${one.from} ${logTime(one.sentAt)}`,
+      `${one.to} ${logTime(one.receivedAt ?? -1e3)}`,
+    ]),
+  );
+  // The lanes already show roles, restarts and pauses.
+  for (const line of incident?.log.filter(({ text }) => !isLifecycleLine(text)) ?? []) {
+    timeline.addLogLine(line, storySteps.has(`${line.node} ${logTime(line.at)}`));
   }
   if (incident !== undefined) timeline.addFailure(incident, run.findings);
 
-  const changes = messages.filter(({ detail }) => detail <= details.changes);
+  const isSmall =
+    run.shrunk !== undefined && messages.filter(({ detail }) => detail <= details.changes).length <= maxInitialMessages;
   return {
     lanes,
     messages,
     events: timeline.events,
     periods: timeline.periods,
     sentenceTimes: trace.story.map(({ during }) => during.from),
-    detail: changes.length <= maxInitialMessages || storyMessages.length === 0 ? details.changes : details.story,
+    detail: isSmall || storyMessages.length === 0 ? details.changes : details.story,
   };
 }
 
@@ -97,34 +104,13 @@ function matchOperations(
   messages: readonly TracedMessage[],
   operations: readonly Operation[],
 ): ReadonlyMap<number, Operation> {
-  const byClient = new Map<string, Operation[]>();
-  for (const operation of operations) {
-    const own = byClient.get(clientOf(operation)) ?? [];
-    own.push(operation);
-    byClient.set(clientOf(operation), own);
-  }
+  const byClient = groupBy(operations, clientOf);
   return new Map(
     messages.flatMap(({ id, from, to, sentAt }) => {
       const operation = (byClient.get(from) ?? byClient.get(to))?.findLast(({ invokedAt }) => invokedAt <= sentAt);
       return operation === undefined || operation.completedAt < sentAt ? [] : [[id, operation] as const];
     }),
   );
-}
-
-const isDisturbed = ({ from, to, type, sentAt }: TracedMessage, disturbance: Disturbance): boolean =>
-  disturbance.kind !== 'clock-offset' &&
-  disturbance.from === from &&
-  disturbance.to === to &&
-  disturbance.type === type &&
-  disturbance.at === sentAt;
-
-function logDetail({ node, at }: LogLine, storyMessages: readonly DiagramMessage[]): Detail {
-  const name = laneName(node);
-  const isNear = (time: number | null): boolean => time !== null && Math.abs(time - at) <= logDistance;
-  const belongs = storyMessages.some(
-    ({ from, to, sentAt, receivedAt }) => (from === name && isNear(sentAt)) || (to === name && isNear(receivedAt)),
-  );
-  return belongs ? details.story : details.changes;
 }
 
 /** Gives each node a lane. Clients get their own lanes as far as there is room, starting with those of the story. */
@@ -136,9 +122,17 @@ function chooseLanes(
 ): { readonly lanes: readonly DiagramLane[]; readonly laneOf: (actor: string) => number } {
   const clientsIn = (actors: readonly string[]): readonly string[] =>
     [...new Set(actors)].filter((actor) => !plan.nodes.includes(actor));
-  const named = clientsIn([...inStory.map(clientOf), ...story.flatMap(({ actors }) => actors)]);
+  const ids = new Set(story.flatMap((sentence) => sentence.messages));
+  const mentioned = messages.filter(({ id }) => ids.has(id)).flatMap(({ from, to }) => [from, to]);
+  const named = clientsIn([
+    ...inStory.map(clientOf).toReversed(),
+    ...story.flatMap(({ actors }) => actors),
+    ...mentioned,
+  ]);
   const all = clientsIn([...named, ...messages.flatMap(({ from, to }) => [from, to])]);
-  const own = all.length <= maxClientLanes ? all : named.slice(-maxClientLanes);
+  const own = (all.length <= maxClientLanes ? all : named.slice(0, maxClientLanes)).toSorted(
+    (one, other) => one.length - other.length || (one < other ? -1 : 1),
+  );
   // The first lane is for all other actors. Like any client lane, it is drawn only if it has something to show.
   const actors = ['others', ...own, ...plan.nodes];
   const offenders = incident === undefined || incident.nodes.length === plan.nodes.length ? [] : incident.nodes;

@@ -65,3 +65,6 @@ export interface Period extends DiagramItem {
   readonly end: number | null;
   readonly label: string;
 }
+
+/** Rounds a time to the precision of node logs, so that log lines and roles can be ordered among messages. */
+export const logTime = (nanoseconds: number): number => Math.round(nanoseconds / 1e3);

@@ -10,6 +10,6 @@ export const fates: { readonly [fate in MessageFate]: { readonly name: string; r
   duplicate: { name: 'duplicate', tip: `${head}m-7 0l-7 3v-6z` },
   cut: { name: 'cut by a partition', tip: 'M0-5v10M-3.5-5v10' },
   lost: { name: 'lost', tip: 'M-4-4l8 8m0-8l-8 8' },
-  down: { name: 'recipient down', tip: 'M-4-3.5h7v7h-7z' },
+  down: { name: 'recipient down', tip: 'M0 0a4 4 0 0 0-8 0a4 4 0 0 0 8 0m-1.2-2.8l-5.6 5.6' },
   pending: { name: 'still in flight', tip: 'M-5-4l5 4l-5 4' },
 };

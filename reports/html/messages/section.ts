@@ -1,12 +1,13 @@
 /** The section with the message diagram and the story. The story and its messages are readable without the script. */
 import type { HistoryEvent } from 'knossos-ts';
 import { formatCount, pluralize } from '../../../src/core/format.ts';
+import { groupBy } from '../../../src/core/group-by.ts';
 import type { MessageFate, MessageTrace } from '../../../src/report/message-trace.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
 import { formatExactTime, formatTime } from '../../wording.ts';
 import { type Content, type Markup, dataElement, html } from '../markup.ts';
 import { buildDiagram } from './build-diagram.ts';
-import { type Diagram, details } from './diagram.ts';
+import { type Diagram, type Period, details } from './diagram.ts';
 import { fates } from './fates.ts';
 import { describeFate, summarizeBody } from './message-text.ts';
 
@@ -68,9 +69,10 @@ const detailButtons = [
 ] as const;
 
 function toolbar({ messages, events }: Diagram): Markup {
-  const counts = new Map<string, number>();
-  for (const { type } of messages) counts.set(type, (counts.get(type) ?? 0) + 1);
-  const types = [...counts].toSorted(([, one], [, other]) => other - one).slice(0, limits.types);
+  const types = [...groupBy(messages, ({ type }) => type)]
+    .map(([type, own]) => [type, own.length] as const)
+    .toSorted(([, one], [, other]) => other - one)
+    .slice(0, limits.types);
   return html`<div class="tools noprint">
     <div class="switch" role="group" aria-label="Messages to show">
       ${detailButtons.map(
@@ -101,22 +103,29 @@ function toolbar({ messages, events }: Diagram): Markup {
 
 function legend({ messages, periods, events }: Diagram): Markup {
   const occurring = (Object.keys(fates) as MessageFate[]).filter((fate) => messages.some((one) => one.fate === fate));
-  const entry = (name: string, shape: Markup): Markup =>
-    html`<li><svg viewBox="-26 -7 32 14" aria-hidden="true">${shape}</svg>${name}</li>`;
-  const bar = (look: string): Markup =>
-    html`<rect class="period ${look}" x="-14" y="-7" width="8" height="14" rx="2" />`;
+  const arrow = (fate: MessageFate): Markup =>
+    html`<li>
+      <svg viewBox="-26 -7 32 14" aria-hidden="true">
+        <g class="message fate-${fate}">
+          <path class="shaft" d="M-26 0H0" />
+          <path class="tip" d="${fates[fate].tip}" />
+        </g>
+      </svg>
+      ${fates[fate].name}
+    </li>`;
+  const box = (name: string, look: string, height: number): Markup =>
+    html`<li>
+      <svg viewBox="0 0 10 14" aria-hidden="true">
+        <rect class="${look}" x="1" y="${7 - height / 2}" width="7" height="${height}" />
+      </svg>
+      ${name}
+    </li>`;
+  const has = (kind: Period['kind']): boolean => periods.some((period) => period.kind === kind);
   return html`<ul class="key" aria-label="Legend">
-    ${occurring.map((fate) =>
-      entry(
-        fates[fate].name,
-        html`<g class="message fate-${fate}"
-          ><path class="shaft" d="M-26 0H0" /><path class="tip" d="${fates[fate].tip}"
-        /></g>`,
-      ),
-    )}
-    ${periods.some(({ kind }) => kind === 'operation') && entry('operation', bar('is-operation t-read'))}
-    ${periods.some(({ kind }) => kind === 'leads') && entry('leader', bar('is-leads'))}
-    ${events.some(({ kind }) => kind === 'log') && entry('log line', html`<rect class="log-mark" x="-13" y="-3" width="6" height="6" />`)}
+    ${occurring.map(arrow)} ${has('operation') && box('operation', 'period t-read', 14)}
+    ${has('leads') && box('leader', 'period is-leads', 14)}
+    ${has('fault') && box('node under a fault', 'outage target k-partition chosen', 14)}
+    ${events.some(({ kind }) => kind === 'log') && box('log line', 'log-mark', 7)}
   </ul>`;
 }
 
@@ -124,10 +133,10 @@ const story = (trace: MessageTrace): Content =>
   trace.story.length > 0 &&
   html`<ol class="story" aria-label="The story of the failure">
     ${trace.story.map(
-      ({ text, during }, index) =>
+      ({ text }, index) =>
         html`<li>
           <button type="button" data-sentence="${index}" aria-pressed="false">
-            <span class="number">${index + 1}</span><span>${text} <small>${formatTime(during.from)}</small></span>
+            <span class="number">${index + 1}</span><span>${text}</span>
           </button>
         </li>`,
     )}
@@ -140,7 +149,7 @@ function listing({ messages }: Diagram): Content {
   return html`<details class="listing">
     <summary>The story's ${pluralize(all.length, 'message')} as text</summary>
     <ol>
-      ${left > 0 && html`<li>${pluralize(left, 'earlier message')} in results.json</li>`}
+      ${left > 0 && html`<li>${pluralize(left, 'earlier message')} in messages.json</li>`}
       ${all.slice(-limits.listed).map(
         (message) =>
           html`<li>

@@ -3,13 +3,15 @@ import { type Operation, printable } from 'knossos-ts';
 import type { Incident, LogLine, RoleChange } from '../../../src/report/incident.ts';
 import type { MessageTrace, StorySentence } from '../../../src/report/message-trace.ts';
 import type { FaultReport, FindingReport } from '../../../src/report/run-report.ts';
-import { clip, faultName, formatDuration, formatKey, formatOperation, formatValue } from '../../wording.ts';
+import { clip, faultName, formatKey, formatOperation, formatValue } from '../../wording.ts';
 import { formatRole } from '../incidents/context.ts';
 import { affectedNodes } from '../incidents/node-lanes.ts';
 import { faultClass, functionClass } from '../marks.ts';
-import { type Detail, type DiagramEvent, type DiagramItem, type Period, details } from './diagram.ts';
+import { type Detail, type DiagramEvent, type DiagramItem, type Period, details, logTime } from './diagram.ts';
 
 const maxTextLength = 400;
+/** A sentence may shorten a log line that it quotes, but keeps at least this many characters. */
+const minQuoteLength = 60;
 
 const plain = (text: string): string => clip(printable(clip(text, maxTextLength)), 2 * maxTextLength);
 
@@ -84,8 +86,7 @@ export class Timeline {
       return this.#add({ ...item, sentences: own, kind: type, at, lane: null, label: '', text });
     };
     const start = event('fault', begunAt, label);
-    const end =
-      endedAt === null ? null : event('heal', endedAt, `${label} ends after ${formatDuration(endedAt - begunAt)}`);
+    const end = endedAt === null ? null : event('heal', endedAt, `end of ${label}`);
     this.periods.push({ ...item, kind: 'fault', lanes: affectedNodes(fault).map(this.#laneOf), start, end, label });
   }
 
@@ -111,9 +112,16 @@ export class Timeline {
     }
   }
 
-  addLogLine({ at, node, text }: LogLine, detail: Detail): void {
+  /** Adds a log line. It is part of the story if a sentence quotes it, or if `isWithStoryMessage`. */
+  addLogLine({ at, node, text }: LogLine, isWithStoryMessage: boolean): void {
+    const quoting = findSentences(
+      this.#trace,
+      (one) => one.actors.includes(node) && one.text.includes(text.slice(0, minQuoteLength)),
+    );
+    const sentences = quoting.filter((index) => this.#describes(index, at));
+    const detail = isWithStoryMessage || sentences.length > 0 ? details.story : details.changes;
     const line = `${plain(node)}: ${plain(text)}`;
-    this.#add({ kind: 'log', at, lane: this.#laneOf(node), label: '', text: line, detail, sentences: [], color: '' });
+    this.#add({ kind: 'log', at, lane: this.#laneOf(node), label: '', text: line, detail, sentences, color: '' });
   }
 
   /** Marks a failure that is not an operation: crashes, the final values of diverged replicas, or a stall. */
@@ -147,7 +155,7 @@ export class Timeline {
 
   #describes(sentence: number, at: number): boolean {
     const during = this.#trace.story[sentence]?.during;
-    return during !== undefined && during.from <= at && at <= during.to;
+    return during !== undefined && logTime(during.from) <= logTime(at) && logTime(at) <= logTime(during.to);
   }
 
   /** Adds an event that every level of detail shows, and links it to the sentences about its node at that time. */

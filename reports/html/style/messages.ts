@@ -126,13 +126,12 @@ const frame = css`
     gap: 4px;
   }
   .messages .key svg {
-    width: 32px;
     height: 14px;
   }
 
   .story {
-    padding: 8px;
-    font-size: 13px;
+    padding: 8px 4px;
+    font-size: 12.5px;
     line-height: 1.42;
   }
   .story button {
@@ -140,7 +139,7 @@ const frame = css`
     grid-template-columns: 18px minmax(0, 1fr);
     gap: 8px;
     width: 100%;
-    padding: 6px 8px;
+    padding: 5px 8px;
     border: 0;
     border-radius: 7px;
     background: none;
@@ -154,11 +153,6 @@ const frame = css`
   }
   .story button[aria-pressed='true'] {
     background: color-mix(in srgb, var(--focus) 10%, transparent);
-  }
-  .story small {
-    font-size: 11.5px;
-    color: var(--ink-3);
-    white-space: nowrap;
   }
   .messages .number {
     display: inline-block;
@@ -204,7 +198,7 @@ const frame = css`
 
   @media (min-width: 1001px) {
     .messages:has(.diagram:not([hidden]) + .story) {
-      grid-template-columns: minmax(0, 1fr) clamp(270px, 25%, 340px);
+      grid-template-columns: minmax(0, 1fr) clamp(280px, 27%, 400px);
     }
     .messages .diagram:not([hidden]) + .story {
       contain: size;
@@ -288,20 +282,21 @@ const drawing = css`
     pointer-events: none;
   }
 
-  .messages .outage rect {
-    fill: color-mix(in srgb, var(--c) 4%, transparent);
+  .messages .outage.band {
+    fill: color-mix(in srgb, var(--c) 5%, var(--card));
   }
-  .messages .outage .target {
-    fill: color-mix(in srgb, var(--c) 12%, transparent);
+  .messages .outage.target {
+    fill: color-mix(in srgb, var(--c) 16%, var(--card));
   }
-  .messages .outage.chosen .target {
-    fill: color-mix(in srgb, var(--c) 24%, transparent);
+  .messages .outage.target.chosen {
+    fill: color-mix(in srgb, var(--c) 28%, var(--card));
   }
-  .messages .outage path {
+  .messages .outage:is(.injected, .healed) {
     stroke: var(--c);
     stroke-width: 1.5;
   }
-  .messages .outage .healed {
+  .messages .outage.healed {
+    stroke-width: 1;
     stroke-dasharray: 4 3;
   }
 
@@ -409,6 +404,7 @@ const drawing = css`
   }
   .messages .message.fate-down .tip {
     fill: var(--card);
+    stroke-width: 1.25;
   }
   .messages .fate-late .shaft {
     stroke-dasharray: 7 3;

@@ -1,10 +1,9 @@
 /** Describes messages as story events: needed disturbances, messages about the key, and the traffic during a stall. */
 import { groupBy } from '../../core/group-by.ts';
 import { formatElapsed } from '../../environments/faults.ts';
-import type { TracedMessage } from '../../report/message-trace.ts';
+import { type TracedMessage, isDisturbed } from '../../report/message-trace.ts';
 import { joinNames } from '../judge/incidents/circumstances.ts';
 import { type Focus, findKeyIn } from './focus.ts';
-import { isDisturbed } from './message-sample.ts';
 import { type StoryEvent, scores, shorten } from './story-event.ts';
 
 type Group = readonly [TracedMessage, ...TracedMessage[]];

@@ -1,9 +1,8 @@
 /** Selects a bounded number of messages from those in the window of a failure. */
 import type { ObservedMessage } from '../../environments/environment.ts';
 import { type Body, decodeFrame } from '../../protocol/wire.ts';
-import type { MessageTrace, TracedMessage } from '../../report/message-trace.ts';
+import { type MessageTrace, type TracedMessage, isDisturbed } from '../../report/message-trace.ts';
 import type { RoleChange } from '../../report/incident.ts';
-import type { Disturbance } from '../../report/shrinkage.ts';
 import { type Focus, findKeyIn } from './focus.ts';
 import { shorten } from './story-event.ts';
 
@@ -105,13 +104,3 @@ export class MessageSample {
 /** Returns the inner message if the body is addressed to a child machine. */
 const unwrap = (body: Body): Body =>
   body.type === 'harness/scoped' && 'message' in body ? (body.message as Body) : body;
-
-/** Whether the message is the copy that the disturbance lost, delayed or added. */
-export function isDisturbed(message: Omit<TracedMessage, 'id'>, disturbance: Disturbance): boolean {
-  if (disturbance.kind === 'clock-offset') return false;
-  const { kind, from, to, at } = disturbance;
-  if (message.from !== from || message.to !== to) return false;
-  if (kind === 'replayed') return message.fate === 'duplicate' && message.receivedAt === at + disturbance.delay;
-  if (message.sentAt !== at || message.type !== disturbance.type) return false;
-  return kind === 'lost' ? message.fate === 'lost' : kind === 'delayed' || message.fate === 'duplicate';
-}

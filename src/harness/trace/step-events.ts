@@ -8,13 +8,12 @@ import { formatElapsed } from '../../environments/faults.ts';
 import { isLifecycleLine } from '../../core/log-lines.ts';
 import { clientId } from '../../protocol/wire.ts';
 import type { LogLine, RoleChange } from '../../report/incident.ts';
-import type { TracedMessage } from '../../report/message-trace.ts';
+import { type TracedMessage, isDisturbed } from '../../report/message-trace.ts';
 import { joinNames } from '../judge/incidents/circumstances.ts';
 import { type Classify, templateOf, wordsOf } from '../judge/incidents/line-topics.ts';
 import { seenBy, writtenBy, valueId } from '../judge/observed.ts';
 import type { Focus } from './focus.ts';
 import { describeMessage } from './message-events.ts';
-import { isDisturbed } from './message-sample.ts';
 import { type StoryEvent, lineScores, scores, shorten } from './story-event.ts';
 
 interface Step {

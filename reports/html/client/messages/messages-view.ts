@@ -168,6 +168,15 @@ class MessagesView {
       this.#setFilter({ hiddenTypes: new Set([...this.#filter.hiddenTypes].filter((type) => !own.has(type))) });
     }
     this.#viewport.select(sentence, shouldMove);
+    // Next to the diagram, the story scrolls by itself. Below the diagram this has no effect, so the page stays put.
+    const [story, button] = [
+      this.#root.querySelector('.story'),
+      this.#root.querySelector(`[data-sentence="${sentence}"]`),
+    ];
+    if (story !== null && button !== null) {
+      const [outer, inner] = [story.getBoundingClientRect(), button.getBoundingClientRect()];
+      story.scrollTop += Math.min(inner.top - outer.top, Math.max(0, inner.bottom - outer.bottom));
+    }
     this.#showButtons();
   }
 

@@ -15,18 +15,17 @@ export interface Picture extends Omit<Rows, 'rows'> {
   readonly selected: number | null;
 }
 
-/** The ends of an arrow. A steep arrow is curved, so that it leaves and meets the lanes at a visible angle. */
+/** The ends of an arrow.   */
 interface Course {
   readonly x1: number;
   readonly y1: number;
   readonly x2: number;
   readonly y2: number;
-  readonly isCurved: boolean;
 }
 
 const degrees = (x: number, y: number): number => (Math.atan2(y, x) * 180) / Math.PI;
 
-const maxLabelAngle = 24;
+const maxLabelAngle = 32;
 const barWidth = 8;
 const labelCharWidth = 6.03;
 
@@ -51,7 +50,7 @@ export class Painter {
     const lifelines = columns.lanes.flatMap((x) => (x === null ? [] : [`M${x} 0V${height}`])).join('');
     const svg = this.#element('svg', { width: columns.width, height, 'aria-hidden': 'true' });
     const layers = [
-      shownBars.filter(({ period }) => period.kind === 'fault').map((bar) => this.#fault(bar)),
+      this.#faults(shownBars.filter(({ period }) => period.kind === 'fault')),
       shownRows.map(([index, row]) => this.#row(row, index)),
       [this.#element('path', { class: 'lifeline', d: lifelines })],
       shownBars.filter(({ period }) => period.kind !== 'fault').map((bar) => this.#bar(bar)),
@@ -86,21 +85,27 @@ export class Painter {
     return selected === null ? '' : sentences.includes(selected) ? 'chosen' : 'faded';
   }
 
-  #fault({ period, start, end }: Rows['bars'][number]): PageElement {
+  /** Shades the duration of each fault, and its nodes more strongly. The shades are opaque, so overlaps do not darken. */
+  #faults(bars: Rows['bars']): readonly PageElement[] {
     const { left, right, laneWidth } = this.#picture.columns;
-    const y = this.#y(start, 0);
-    const bottom = this.#y(end, this.#picture.height);
-    const height = bottom - y;
-    return this.#element(
-      'g',
-      { class: `outage ${period.color} ${this.#emphasis(period)}` },
-      this.#element('rect', { x: left, y, width: right - left, height }),
-      ...period.lanes.map((lane) =>
-        this.#element('rect', { class: 'target', x: this.#x(lane) - laneWidth / 2, y, width: laneWidth, height }),
-      ),
-      this.#element('path', { d: start === null ? '' : `M${left} ${y}H${right}` }),
-      this.#element('path', { class: 'healed', d: end === null ? '' : `M${left} ${bottom}H${right}` }),
-    );
+    const parts = bars.map(({ period, start, end }) => {
+      const [y, bottom] = [this.#y(start, 0), this.#y(end, this.#picture.height)];
+      const look = `outage ${period.color} ${this.#emphasis(period)}`;
+      const shade = (kind: string, x: number, width: number): PageElement =>
+        this.#element('rect', { class: `${look} ${kind}`, x, y, width, height: bottom - y });
+      const edge = (kind: string, at: number): PageElement =>
+        this.#element('path', { class: `${look} ${kind}`, d: `M${left} ${at}H${right}` });
+      return {
+        band: shade('band', left, right - left),
+        targets: period.lanes.map((lane) => shade('target', this.#x(lane) - laneWidth / 2, laneWidth)),
+        edges: [...(start === null ? [] : [edge('injected', y)]), ...(end === null ? [] : [edge('healed', bottom)])],
+      };
+    });
+    return [
+      ...parts.map(({ band }) => band),
+      ...parts.flatMap(({ targets }) => targets),
+      ...parts.flatMap(({ edges }) => edges),
+    ];
   }
 
   #bar({ period, start, end }: Rows['bars'][number]): PageElement {
@@ -147,17 +152,16 @@ export class Painter {
     const arrives = end !== null || message.fate === 'down';
     const shortfall = arrives ? barWidth / 2 + 1 : Math.min(22, this.#picture.columns.laneWidth * 0.3);
     const x2 = to + (to > x1 ? -shortfall : shortfall);
-    return { x1, y1, x2, y2, isCurved: x1 === to || y2 - y1 > 2 * Math.abs(to - x1) };
+    return { x1, y1, x2, y2 };
   }
 
   #arrow(arrow: Rows['arrows'][number]): PageElement {
     const { message, start } = arrow;
     const { fate, color, detail } = message;
-    const { x1, y1, x2, y2, isCurved } = this.#course(arrow);
-    const [bend1, bend2] =
-      Math.abs(x2 - x1) < barWidth ? [x1 + 28, x1 + 28] : [x1 + (x2 - x1) * 0.9, x1 + (x2 - x1) * 0.1];
-    const d = isCurved ? `M${x1} ${y1}C${bend1} ${y1} ${bend2} ${y2} ${x2} ${y2}` : `M${x1} ${y1}L${x2} ${y2}`;
-    const angle = isCurved ? degrees(x2 - bend2, 0) : degrees(x2 - x1, y2 - y1);
+    const { x1, y1, x2, y2 } = this.#course(arrow);
+    const isLoop = message.lanes[0] === message.lanes[1];
+    const d = isLoop ? `M${x1} ${y1}C${x1 + 28} ${y1} ${x1 + 28} ${y2} ${x2} ${y2}` : `M${x1} ${y1}L${x2} ${y2}`;
+    const angle = isLoop ? 180 : degrees(x2 - x1, y2 - y1);
     return this.#element(
       'g',
       {

@@ -3,9 +3,17 @@
  * time, because a run alternates between bursts of a millisecond and waits of seconds.
  */
 import { pluralize } from '../../../../src/core/format.ts';
+import { groupBy } from '../../../../src/core/group-by.ts';
 import { lowerBound } from '../../../operations/lower-bound.ts';
 import { formatDuration } from '../../../wording.ts';
-import type { Detail, Diagram, DiagramEvent, DiagramMessage, Period } from '../../messages/diagram.ts';
+import {
+  type Detail,
+  type Diagram,
+  type DiagramEvent,
+  type DiagramMessage,
+  type Period,
+  logTime,
+} from '../../messages/diagram.ts';
 
 export interface Filter {
   readonly detail: Detail;
@@ -29,7 +37,7 @@ export interface Rows {
   readonly arrows: readonly { readonly message: DiagramMessage; readonly start: number; readonly end: number | null }[];
   /** `start` and `end` are null where the period extends beyond the diagram. */
   readonly bars: readonly { readonly period: Period; readonly start: number | null; readonly end: number | null }[];
-  /** The first row of each sentence of the story. */
+  /** The row that carries the number of each sentence of the story. */
   readonly sentenceRows: readonly number[];
 }
 
@@ -38,19 +46,23 @@ const minGap = 50e6;
 
 /** The order of rows at one instant: causes come before their effects. */
 const ranks = {
+  fault: 0,
   heal: 0,
-  fault: 1,
-  receive: 2,
+  receive: 1,
+  log: 2,
   role: 3,
-  log: 4,
-  return: 5,
-  failure: 5,
-  invoke: 6,
-  send: 7,
-  gap: 8,
+  return: 4,
+  failure: 4,
+  invoke: 5,
+  send: 6,
+  gap: 7,
 } as const;
 
-const rankOf = (row: Row): number => ranks[row.kind === 'event' ? row.event.kind : row.kind];
+function rankOf(row: Row): number {
+  // A message that arrives at once must still follow its own sending.
+  if (row.kind === 'receive' && logTime(row.at) === logTime(row.message.sentAt)) return ranks.gap;
+  return ranks[row.kind === 'event' ? row.event.kind : row.kind];
+}
 
 export function arrangeRows(diagram: Diagram, filter: Filter): Rows {
   const isShown = ({ detail, type }: DiagramMessage): boolean =>
@@ -67,7 +79,7 @@ export function arrangeRows(diagram: Diagram, filter: Filter): Rows {
         : [{ kind: 'receive', at: message.receivedAt, sentences: message.sentences, message }],
     ),
     ...events.map((event): Row => ({ kind: 'event', at: event.at, sentences: event.sentences, event })),
-  ].toSorted((one, other) => one.at - other.at || rankOf(one) - rankOf(other));
+  ].toSorted((one, other) => logTime(one.at) - logTime(other.at) || rankOf(one) - rankOf(other));
   const hiddenTimes = diagram.messages.filter((message) => !isShown(message)).map(({ sentAt }) => sentAt);
   const rows = insertGaps(sorted, hiddenTimes);
 
@@ -87,18 +99,12 @@ export function arrangeRows(diagram: Diagram, filter: Filter): Rows {
     bars: diagram.periods
       .filter(({ detail }) => detail <= filter.detail)
       .map((period) => ({ period, start: rowOf(period.start), end: rowOf(period.end) })),
-    sentenceRows: diagram.sentenceTimes.map((time, sentence) => firstRow(rows, sentence, time)),
+    sentenceRows: anchorSentences(rows, diagram.sentenceTimes),
   };
 }
 
 function groupSends(messages: readonly DiagramMessage[]): readonly Row[] {
-  const groups = new Map<string, [DiagramMessage, ...DiagramMessage[]]>();
-  for (const message of messages) {
-    const key = `${message.sentAt} ${message.from} ${message.body}`;
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [message]);
-    else group.push(message);
-  }
+  const groups = groupBy(messages, ({ sentAt, from, body }) => `${sentAt} ${from} ${body}`);
   return [...groups.values()].map((group) => ({
     kind: 'send',
     at: group[0].sentAt,
@@ -117,9 +123,18 @@ function insertGaps(rows: readonly Row[], hiddenTimes: readonly number[]): reado
   });
 }
 
-/** Returns the first row that a sentence refers to from its start on, or else the first row after its start. */
-function firstRow(rows: readonly Row[], sentence: number, time: number): number {
-  const own = rows.findIndex(({ at, sentences }) => at >= time && sentences.includes(sentence));
-  const index = own === -1 ? rows.findIndex(({ at, kind }) => at >= time && kind !== 'gap') : own;
-  return index === -1 ? rows.length - 1 : index;
+/** Anchors each sentence at its first row, or at a later one if that keeps the numbers in order. */
+function anchorSentences(rows: readonly Row[], times: readonly number[]): readonly number[] {
+  let previous = 0;
+  return times.map((time, sentence) => {
+    const candidates = [
+      rows.findIndex(
+        ({ at, sentences }, index) => index >= previous && logTime(at) >= logTime(time) && sentences.includes(sentence),
+      ),
+      rows.findLastIndex(({ sentences }) => sentences.includes(sentence)),
+      rows.findIndex(({ at, kind }) => logTime(at) >= logTime(time) && kind !== 'gap'),
+    ];
+    previous = candidates.find((index) => index !== -1) ?? rows.length - 1;
+    return previous;
+  });
 }

@@ -90,16 +90,16 @@ export class Viewport {
       return;
     }
     const { measured, rows } = this.#layout;
-    const first = rows.sentenceRows[sentence] ?? 0;
-    const last = Math.max(
-      first,
-      measured.findLastIndex(({ row }) => row.sentences.includes(sentence)),
-    );
+    const own = measured.flatMap(({ row }, index) => (row.sentences.includes(sentence) ? [index] : []));
+    const anchor = rows.sentenceRows[sentence] ?? 0;
+    const [first = anchor, last = anchor] = [own[0], own.at(-1)];
     const room = this.#height - 4 * margin;
     const fit = room / measured.slice(first, last + 1).reduce((sum, { height }) => sum + height, 0);
     this.#picture = this.#place(fit < minReadableZoom ? 1 : Math.min(1, fit), sentence);
     const [top, bottom] = [this.rows[first]?.top ?? 0, this.rows[last]?.bottom ?? 0];
-    this.#scrollTo(Math.min(top - 2 * margin, (top + bottom - this.#height) / 2));
+    this.#scrollTo(
+      fit < minReadableZoom ? (this.rows[anchor]?.top ?? 0) - 3 * margin : (top + bottom - this.#height) / 2,
+    );
   }
 
   /** Scrolls a row into view, if it is not visible. */
