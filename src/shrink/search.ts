@@ -10,7 +10,7 @@ export class Trials {
   readonly #runners: readonly RunTrial[];
   readonly #timeUsed: () => number;
   /** No trial starts once this fraction of the time has been used. */
-  timeLimit = Infinity;
+  timeLimit: number = Infinity;
   /** The steps of all trials. Trials that were started in vain are not counted, so the core count does not matter. */
   steps = 0;
 
