@@ -19,6 +19,7 @@ import { workloads } from '../workloads/index.ts';
 import { measure } from './figure.ts';
 
 const visits = 5;
+const frames = 160;
 
 /**
  * Runs Raft on 5 nodes with the register workload: 10 clients, 5 keys at a time, unique values, partitions and kills.
@@ -52,6 +53,26 @@ async function open(browser: Browser, url: string): Promise<Opening> {
   return { real, processor: metrics.find(({ name }) => name === 'TaskDuration')?.value ?? Number.NaN };
 }
 
+/** Zooms the history view in and out again, one step per frame, and returns the milliseconds of CPU time per frame. */
+async function frameTime(browser: Browser, url: string): Promise<number> {
+  const tab = await browser.newPage();
+  await tab.goto(url);
+  await tab.locator('[data-count]', { hasText: 'operations' }).waitFor();
+  await tab.locator('[data-lanes]').scrollIntoViewIfNeeded();
+  const session = await tab.context().newCDPSession(tab);
+  await session.send('Performance.enable', { timeDomain: 'threadTicks' });
+  await tab.evaluate(`(async () => {
+    for (let frame = 0; frame < ${frames}; frame++) {
+      const wheel = new WheelEvent('wheel', { ctrlKey: true, deltaY: frame < ${frames / 2} ? -25 : 25, clientX: 640 });
+      document.querySelector('[data-lanes]').dispatchEvent(wheel);
+      await new Promise(requestAnimationFrame);
+    }
+  })()`);
+  const { metrics } = await session.send('Performance.getMetrics');
+  await tab.close();
+  return ((metrics.find(({ name }) => name === 'TaskDuration')?.value ?? Number.NaN) * 1e3) / frames;
+}
+
 const median = (values: readonly number[]): string =>
   (values.toSorted((one, other) => one - other)[values.length >> 1] ?? Number.NaN).toFixed(2);
 
@@ -83,6 +104,7 @@ try {
   for (let visit = 0; visit < visits; visit++) openings.push(await open(browser, pathToFileURL(file).href));
   const [real, processor] = [median(openings.map((one) => one.real)), median(openings.map((one) => one.processor))];
   print(`opening    ${processor} s of CPU time, ${real} s of wall-clock time (medians of ${visits})`);
+  print(`zooming    ${(await frameTime(browser, pathToFileURL(file).href)).toFixed(1)} ms of CPU time per frame`);
 } finally {
   await browser.close();
   await rm(folder, { recursive: true, force: true });

@@ -104,6 +104,7 @@ const results: Commands = {
     examples: [
       ['analyze', 'The latest run'],
       ['analyze history.edn', 'A Jepsen history; its data type is detected'],
+      ['analyze history.edn --html history.html', 'The same, and a page that shows the history'],
       ['analyze history.edn --model cas-register --init 0', 'The same, with a data type and an initial value'],
     ],
     run: async (flags, terminal) => (await import('./commands/analyze.ts')).analyzeCommand(flags, terminal),

@@ -12,7 +12,7 @@ import { type Content, type Markup, dataElement, html } from '../markup.ts';
 import { orderCards, counterexampleDetails } from './counterexample.ts';
 import { nodeLog } from './log.ts';
 import { drawnOperations, operationLabeler, nameDependency, numberReasons } from './operation-lanes.ts';
-import { buildScene } from './build-scene.ts';
+import { type SceneWithNotes, buildScene } from './build-scene.ts';
 
 const maxReasons = 24;
 
@@ -23,8 +23,20 @@ export function renderCase(
   hidden: boolean,
   maxLogLines: number,
 ): Markup {
-  const { evidence } = incident;
-  const { scene, notes } = buildScene(incident, run, history);
+  return renderEvidence(
+    incident.evidence,
+    buildScene(incident, run, history),
+    nodeLog(incident, run, maxLogLines),
+    hidden,
+  );
+}
+
+export function renderEvidence(
+  evidence: Evidence,
+  { scene, notes }: SceneWithNotes,
+  log: Content = null,
+  hidden: boolean = false,
+): Markup {
   const cards = evidence.kind === 'key' ? orderCards(evidence.counterexample) : [];
   const steps = cards.map(({ operations, description }) => ({ operations, description }));
   return html`<div data-case ${hidden && html`hidden`}>
@@ -32,16 +44,17 @@ export function renderCase(
       <div class="drawing" data-drawing></div>
       ${notes.length > 0 && html`<figcaption>${notes.map((note) => html`<span>${note} </span>`)}</figcaption>`}
     </figure>
-    ${explanation(evidence)} ${evidence.kind === 'key' && counterexampleDetails(evidence.counterexample, cards)}
-    ${nodeLog(incident, run, maxLogLines)} ${dataElement('data-scene', { scene, steps })}
+    ${explanation(evidence, scene.isUntimed !== true)}
+    ${evidence.kind === 'key' && counterexampleDetails(evidence.counterexample, cards)} ${log}
+    ${dataElement('data-scene', { scene, steps })}
   </div>`;
 }
 
-function explanation(evidence: Evidence): Content {
+function explanation(evidence: Evidence, hasTimes: boolean): Content {
   if (evidence.kind === 'crash') return failure(evidence.text, evidence.line);
   if (evidence.kind === 'progress') return failure(evidence.text, null);
   if (evidence.kind === 'replicas') return null;
-  return [reasons(evidence), evidence.kind === 'cycle' && transactions(evidence)];
+  return [reasons(evidence), evidence.kind === 'cycle' && transactions(evidence, hasTimes)];
 }
 
 function failure(text: string, line: string | null): Markup {
@@ -101,7 +114,7 @@ function dependencyLegend(edges: readonly Reason[]): Markup {
 }
 
 /** Lists the contents of the transactions in a cycle, which are too long for the drawing. */
-function transactions(evidence: OperationEvidence): Content {
+function transactions(evidence: OperationEvidence, hasTimes: boolean): Content {
   const all = drawnOperations(evidence).filter(({ f }) => f === 'txn');
   if (all.length === 0) return null;
   const label = operationLabeler(all);
@@ -114,8 +127,8 @@ function transactions(evidence: OperationEvidence): Content {
           >
           <span class="mono">${formatOperation(operation, 300).replace(/^txn /, '')}</span>
           <small
-            >process ${operation.process}${operation.node !== undefined && ` at ${operation.node}`},
-            ${formatExactTime(operation.invokedAt)}</small
+            >process
+            ${operation.process}${operation.node !== undefined && ` at ${operation.node}`}${hasTimes && `, ${formatExactTime(operation.invokedAt)}`}</small
           >
         </li>`,
     )}

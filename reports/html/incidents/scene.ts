@@ -10,6 +10,8 @@ export interface Scene {
   readonly arrows: readonly Arrow[];
   /** Intervals with nothing to draw, where the time axis has a break. */
   readonly quiet: readonly Span[];
+  /** Set if the times are only positions in the order of events, which the axis does not label. */
+  readonly isUntimed?: true;
 }
 
 export interface Span {

@@ -18,6 +18,7 @@ export const historyFileFlags: Flags = inGroup('History files', {
     'RULE',
     'treat events with equal timestamps as concurrent, or as ordered by line (default concurrent)',
   ),
+  html: withValue('FILE', 'also write a self-contained page with the verdict, the counterexample and the history'),
   witness: toggle('show a valid order of the operations, if there is one'),
   independent: toggle(
     'EDN and JSON: read values as [key value] pairs; disable with --no-independent (default: detected)',

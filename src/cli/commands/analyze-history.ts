@@ -1,21 +1,36 @@
 /** Checks a history file that does not belong to a run, with the same code as `knossos-ts check`. */
-import { type CheckFlags, TemporaryFileError, UsageError as CheckUsageError, checkCommand } from 'knossos-ts';
+import {
+  type CheckFlags,
+  TemporaryFileError,
+  UsageError as CheckUsageError,
+  checkCommand,
+  printable,
+} from 'knossos-ts';
 import { UsageError } from '../../core/errors.ts';
 import { type FlagValues, readSeconds, readString } from '../flag-values.ts';
 import type { Terminal } from '../terminal.ts';
 
 /** Prints the result and returns the exit code. A `path` of `-` means standard input. */
 export async function analyzeHistory(path: string, flags: FlagValues, terminal: Terminal): Promise<number> {
+  const pagePath = readString(flags, 'html');
+  // Loading the code of the page takes longer than most checks.
+  const page = pagePath === undefined ? undefined : { path: pagePath, ...(await import('./analyze-page.ts')) };
+  page?.requirePageFile(page.path, path);
   const context = {
+    maxEvents: page?.maxPageEvents,
     // Accessing process.stdin opens it, so defer the access until the input is read.
     input: { [Symbol.asyncIterator]: () => process.stdin[Symbol.asyncIterator]() },
   };
   try {
-    const { exitCode, output, notes, verdict } = await checkCommand(path, toCheckFlags(flags), context);
+    const { exitCode, output, notes, verdict, history } = await checkCommand(path, toCheckFlags(flags), context);
     for (const note of notes) terminal.note(note);
     terminal.print(output);
     if (flags['json'] === true && verdict !== undefined && verdict.valid !== true)
       terminal.note(verdict.valid === false ? verdict.counterexample.sentence : verdict.detail);
+    if (page !== undefined && history !== undefined) {
+      page.writePage(page.path, path, history, notes);
+      terminal.note(`Wrote ${printable(page.path)}.`);
+    }
     return exitCode;
   } catch (error) {
     const isUsage = error instanceof CheckUsageError || error instanceof TemporaryFileError;

@@ -19,6 +19,10 @@ import type { Terminal } from '../terminal.ts';
 import { showRun } from '../execution/run-test.ts';
 
 export async function analyzeRun(path: string, flags: FlagValues, terminal: Terminal): Promise<number> {
+  if (flags['html'] !== undefined && existsSync(path))
+    throw new UsageError(
+      `--html applies only to a history file. Remove it: ${path} is a run, and its page is index.html.`,
+    );
   const unused = Object.keys(historyFileFlags).find((flag) => flags[flag] !== undefined);
   if (unused !== undefined && existsSync(path))
     throw new UsageError(

@@ -103,7 +103,7 @@ export function layOut(scene: Scene, width: number, measure: Measure): Picture {
   const last = lanes.at(-1);
   const bottom = last === undefined ? 20 : last.top + last.height + 2;
   const arrows = routeArrows(scene.arrows, bars, lanes, occupied, labels, width);
-  const ticks = placeTicks(scene, items, axis, labels, bottom, width);
+  const ticks = scene.isUntimed === true ? [] : placeTicks(scene, items, axis, labels, bottom, width);
   return {
     width,
     height: bottom + 24,

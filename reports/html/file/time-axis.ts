@@ -1,0 +1,52 @@
+/**
+ * Chooses the time axis of a history file. Checkers rely on the order of events, and a file's timestamps may be missing,
+ * have any unit, or contradict that order. Such a history is drawn by position instead.
+ */
+import type { CheckedHistory, HistoryEvent } from 'knossos-ts';
+
+export interface TimeAxis {
+  /** The events with times on this axis, in nanoseconds. One position counts as a second. */
+  readonly events: readonly HistoryEvent[];
+  readonly isUntimed: boolean;
+  /** A sentence that explains the axis. */
+  readonly note: string;
+}
+
+/** Timestamps that span fewer nanoseconds than this, in total or per event, are counters or have a coarser unit. */
+const minSpan = { total: 1e7, perEvent: 100 } as const;
+
+export function chooseTimeAxis({ events, ties, analysis }: CheckedHistory): TimeAxis {
+  const times = events.filter(isClient).map(({ time }) => time);
+  const [first = 0, span] = [times[0], (times.at(-1) ?? 0) - (times[0] ?? 0)];
+  const isSorted = times.every((time, index) => time >= (times[index - 1] ?? time));
+  if (isSorted && span >= Math.max(minSpan.total, times.length * minSpan.perEvent)) {
+    const origin = first < 0 || first > span ? first : 0;
+    const note = `Timestamps are read as nanoseconds${origin === 0 ? '' : ', and count from the first operation'}.`;
+    return {
+      events: events.map((event) => ({ ...event, time: Math.max(0, event.time - origin) })),
+      isUntimed: false,
+      note,
+    };
+  }
+  const why =
+    analysis.realTime === false
+      ? 'The file records only the order within each process, so bars of different processes are not comparable.'
+      : isSorted
+        ? 'The file has no timestamps, or they are too close together to be nanoseconds.'
+        : 'The timestamps contradict the order in which the events were checked.';
+  const note = `The axis shows the position of each event, not time. ${why}`;
+  return { events: byPosition(events, ties === 'concurrent'), isUntimed: true, note };
+}
+
+const isClient = ({ process }: HistoryEvent): boolean => process !== 'nemesis';
+
+/** Numbers the client events from 1. If `areTiesConcurrent`, consecutive events with one timestamp share a position. */
+function byPosition(events: readonly HistoryEvent[], areTiesConcurrent: boolean): readonly HistoryEvent[] {
+  let [position, last] = [0, NaN];
+  return events.map((event) => {
+    if (!isClient(event)) return { ...event, time: (position + 0.5) * 1e9 };
+    if (!areTiesConcurrent || event.time !== last) position++;
+    last = event.time;
+    return { ...event, time: position * 1e9 };
+  });
+}

@@ -1,0 +1,84 @@
+/** The violations section of the page of a history file, built from the parts of a run's incidents. */
+import type { Operation } from 'knossos-ts';
+import { pluralize } from '../../../src/core/format.ts';
+import { clip } from '../../wording.ts';
+import type { SceneWithNotes } from '../incidents/build-scene.ts';
+import { renderEvidence } from '../incidents/case.ts';
+import { buildArrows, drawnOperations, operationLanes } from '../incidents/operation-lanes.ts';
+import { type Content, type Markup, html } from '../markup.ts';
+import type { Violation } from './findings.ts';
+
+const maxViolations = 12;
+
+/**
+ * `timed` has the operations by id, with times on the axis of the page. A counterexample is drawn only if the page has
+ * all its operations.
+ */
+export function violationsSection(
+  violations: readonly Violation[],
+  timed: ReadonlyMap<number, Operation>,
+  isUntimed: boolean,
+): Content {
+  const [first, ...others] = violations.slice(0, maxViolations);
+  if (first === undefined) return null;
+  const left = violations.length - maxViolations;
+  const body = ({ title, evidence }: Violation): Markup => {
+    const shown = onAxis(evidence, timed, isUntimed);
+    const isComplete = evidence.operations.every(({ id }) => timed.has(Math.floor(id)));
+    return html`<div class="incident-head"><h3>${title}</h3></div>
+      ${renderEvidence(shown, draw(isComplete ? shown : { ...shown, operations: [] }, isUntimed || !isComplete))}`;
+  };
+  return html`<section id="incidents" data-nav="Violations" aria-labelledby="incidents-title">
+    <div class="section-head">
+      <div><h2 id="incidents-title">Violations</h2></div>
+    </div>
+    <article class="card" data-incident aria-label="${first.title}">${body(first)}</article>
+    ${others.map(
+      (violation) =>
+        html`<details class="card other" data-incident>
+          <summary><b>${violation.title}</b> <span>${clip(violation.sentence, 400)}</span></summary>
+          <article aria-label="${violation.title}">${body(violation)}</article>
+        </details>`,
+    )}
+    ${left > 0 && html`<p class="sub">${pluralize(left, 'more violation')}. Use --json to list them.</p>`}
+  </section>`;
+}
+
+type Evidence = Violation['evidence'];
+
+function onAxis(evidence: Evidence, timed: ReadonlyMap<number, Operation>, isUntimed: boolean): Evidence {
+  const operations = evidence.operations.map((operation) => {
+    // The steps of a drain have ids such as 7.1 and 7.2.
+    const { invokedAt, completedAt } = timed.get(Math.floor(operation.id)) ?? operation;
+    return { ...operation, invokedAt, completedAt };
+  });
+  const why = 'The first operation returned before the second was invoked.';
+  // The checker's own sentence states the time between the two.
+  const reasons = evidence.reasons.map((one) =>
+    isUntimed && evidence.kind === 'key' && one.rule === 'real-time' ? { ...one, why } : one,
+  );
+  return { ...evidence, operations, reasons };
+}
+
+function draw(evidence: Evidence, isUntimed: boolean): SceneWithNotes {
+  const drawn = drawnOperations(evidence);
+  const times = drawn.flatMap(({ type, invokedAt, completedAt }) =>
+    type === 'info' ? invokedAt : [invokedAt, completedAt],
+  );
+  const [from, to] = [Math.min(...times), Math.max(...times)];
+  const lanes = operationLanes(evidence, to + (to - from) / 100, 'impossible');
+  const arrows = buildArrows(evidence);
+  const hidden = evidence.operations.length - drawn.length;
+  const scene = { title: 'Timeline of the counterexample', lanes, faults: [], arrows, quiet: [] };
+  const notes = hidden > 0 ? [`${pluralize(hidden, 'more operation')} not shown.`] : [];
+  if (!isUntimed) return { scene, notes };
+  // Only the first line of a tooltip has no times.
+  const plain = lanes.map((lane) => ({
+    ...lane,
+    items: lane.items.map((item) => ({ ...item, lines: item.lines.slice(0, 1) })),
+  }));
+  return {
+    scene: { ...scene, isUntimed, lanes: plain, arrows: arrows.map((arrow) => ({ ...arrow, gap: '' })) },
+    notes,
+  };
+}
