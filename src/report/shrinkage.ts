@@ -9,7 +9,7 @@ export interface Shrinkage {
   readonly trace?: string;
   readonly before: RunSize;
   readonly after: RunSize;
-  /** False if shrinking ran out of time, so that a smaller run may exist. */
+  /** False if shrinking ran out of time or left some faults untested, so that a smaller run may exist. */
   readonly isComplete: boolean;
   /**
    * The ids of the faults without which the failure disappeared. Only these may be called causes. Any other fault of
