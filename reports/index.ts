@@ -45,3 +45,4 @@ export const reports: {
   html: htmlReport,
   console: consoleReport,
 };
+export { formatRunSize } from './shrinkage.ts';

@@ -3,23 +3,26 @@ import { pluralize } from '../src/core/format.ts';
 import type { RunSize, Shrinkage } from '../src/report/shrinkage.ts';
 import { formatDuration } from './wording.ts';
 
+export const formatRunSize = (size: RunSize, hasDisturbances: boolean = size.disturbances > 0): string =>
+  [
+    pluralize(size.faults, 'fault'),
+    ...(hasDisturbances ? [pluralize(size.disturbances, 'network or clock event')] : []),
+    pluralize(size.operations, 'operation'),
+    pluralize(size.clients, 'client'),
+    pluralize(size.nodes, 'node'),
+    formatDuration(Math.round(size.seconds * 1e9)),
+  ].join(', ');
+
+type Sizes = Pick<Shrinkage, 'before' | 'after' | 'isComplete'>;
+
 /** Formats the size of a run before and after shrinking. */
-export function formatSizes({ before, after }: Shrinkage): readonly [before: string, after: string] {
+export function formatSizes({ before, after }: Sizes): readonly [before: string, after: string] {
   const hasDisturbances = before.disturbances + after.disturbances > 0;
-  const format = ({ faults, disturbances, operations, clients, nodes, seconds }: RunSize): string =>
-    [
-      pluralize(faults, 'fault'),
-      ...(hasDisturbances ? [pluralize(disturbances, 'network or clock event')] : []),
-      pluralize(operations, 'operation'),
-      pluralize(clients, 'client'),
-      pluralize(nodes, 'node'),
-      formatDuration(Math.round(seconds * 1e9)),
-    ].join(', ');
-  return [format(before), format(after)];
+  return [formatRunSize(before, hasDisturbances), formatRunSize(after, hasDisturbances)];
 }
 
 /** Returns the sizes before and after, and a remark if a smaller run may exist. */
-export function shrinkageLines(shrinkage: Shrinkage): readonly string[] {
+export function shrinkageLines(shrinkage: Sizes): readonly string[] {
   const [before, after] = formatSizes(shrinkage);
   return [
     `from ${before}`,

@@ -334,7 +334,7 @@ export const replayFlags: Flags = {
 export const shrinkFlags: Flags = {
   'time-limit': withValue(
     'TIME',
-    'time to spend on shrinking (default on real nodes: 10m, or 20 runs if that is longer)',
+    'time to spend on shrinking (default 60s; on real nodes 10m, or 20 runs if that is longer)',
   ),
   pull,
   ...savedRunFlags,

@@ -1,6 +1,6 @@
 /**
- * The entry point of a worker thread. It runs the simulated seeds that it receives, one at a time, and writes nothing
- * to disk.
+ * The entry point of a worker thread. It runs the simulated seeds and shrinking trials that it receives, one at a time,
+ * and writes nothing to disk.
  */
 import { parentPort, workerData } from 'node:worker_threads';
 import { messageOf } from '../core/errors.ts';
@@ -13,6 +13,7 @@ import { defaultCheckLimits } from '../harness/judge/model-reports.ts';
 import { type Source, faultNemesisNames } from '../harness/plan/plan.ts';
 import { run } from '../harness/run.ts';
 import { setAssertionsEnabled } from '../protocol/assertion.ts';
+import { type TrialRequest, type TrialResult, runTrial } from '../shrink/trial.ts';
 import { catalogue as own } from './catalogue.ts';
 import { configureForSavedRun } from './configuration.ts';
 
@@ -34,8 +35,12 @@ export interface SeedRun {
   readonly steps: readonly Step[];
 }
 
-export type WorkerReply =
-  | { readonly ok: true; readonly value: SeedRun }
+export interface TrialJob {
+  readonly trial: TrialRequest;
+}
+
+export type WorkerReply<Value> =
+  | { readonly ok: true; readonly value: Value }
   | { readonly ok: false; readonly error: string };
 
 const { reason, assertions = true } = workerData as WorkerTask;
@@ -53,21 +58,31 @@ function loadCatalogue(source: Source | undefined): Catalogue | Promise<Catalogu
   return known;
 }
 
-async function runSeed({ request, record }: SeedJob): Promise<WorkerReply> {
+async function runSeed({ request, record }: SeedJob): Promise<SeedRun> {
   const steps: Step[] = [];
   const environment = record
     ? simulation({ observe: (at, who, kind, input) => void steps.push({ at, who, kind, input }) })
     : simulation();
+  const test = expand(request, { ...environment, reason }, await loadCatalogue(request.source));
+  const finished = await run({ test, environment, resultsFolder: null, version: '', program: '', limits, signal });
+  return { result: seedResult(finished, faultNemesisNames(test)), steps };
+}
+
+async function runTrialJob({ trial }: TrialJob): Promise<TrialResult> {
+  const { plan, stormLimit } = trial;
+  const environment = simulation(stormLimit === undefined ? {} : { stormLimit });
+  return await runTrial(trial, environment, await loadCatalogue(plan.source ?? undefined));
+}
+
+async function runJob(job: SeedJob | TrialJob): Promise<WorkerReply<SeedRun | TrialResult>> {
   try {
-    const test = expand(request, { ...environment, reason }, await loadCatalogue(request.source));
-    const finished = await run({ test, environment, resultsFolder: null, version: '', program: '', limits, signal });
-    return { ok: true, value: { result: seedResult(finished, faultNemesisNames(test)), steps } };
+    return { ok: true, value: await ('trial' in job ? runTrialJob(job) : runSeed(job)) };
   } catch (error) {
     return { ok: false, error: messageOf(error) };
   }
 }
 
-parentPort?.on('message', (job: SeedJob) => {
+parentPort?.on('message', (job: SeedJob | TrialJob) => {
   // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a worker thread has no origin
-  void runSeed(job).then((answer) => parentPort?.postMessage(answer));
+  void runJob(job).then((answer) => parentPort?.postMessage(answer));
 });

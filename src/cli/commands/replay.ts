@@ -1,14 +1,13 @@
 /** `harness replay`: runs a saved run again. A simulated run repeats step for step, and the two traces are compared. */
 import { simulation } from '../../environments/simulation/simulation.ts';
 import { defaultCheckLimits } from '../../harness/judge/model-reports.ts';
-import { resolveToRun } from '../../harness/plan/expand.ts';
 import { run } from '../../harness/run.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { type FlagValues, readCount } from '../flag-values.ts';
 import { programName, harnessVersion } from '../program.ts';
 import { type Terminal, interruptible } from '../terminal.ts';
 import { customResultsFolder, showRun } from '../execution/run-test.ts';
-import { type SavedRun, openSavedRun } from './saved-run.ts';
+import { type SavedRun, openSavedRun, resolveSimulated } from './saved-run.ts';
 
 export async function replayCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
   const count = readCount(flags, 'test-count', 1);
@@ -20,13 +19,13 @@ export async function replayCommand(flags: FlagValues, terminal: Terminal): Prom
 }
 
 async function replaySimulation(saved: SavedRun, flags: FlagValues, terminal: Terminal): Promise<number> {
-  const { plan, versions, catalogue, reports, store } = saved;
+  const { versions, reports, store } = saved;
   const json = flags['json'] === true;
   const trace = saved.report?.trace ?? null;
   const environment = simulation();
   return interruptible(terminal.note, async (signal) => {
     const finished = await run({
-      test: resolveToRun(plan, { ...environment, reason: plan.environmentReason }, catalogue),
+      test: resolveSimulated(saved),
       environment,
       resultsFolder: store,
       version: harnessVersion(),

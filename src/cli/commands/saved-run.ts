@@ -1,10 +1,13 @@
-/** Opens a saved run for the commands that run it again: `replay` and `shrink`. */
-import { readFileSync, realpathSync } from 'node:fs';
+/** Opens a saved run or a script file for the commands that run it again: `replay` and `shrink`. */
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import * as v from 'valibot';
+import { simulation } from '../../environments/simulation/simulation.ts';
+import { resolve, resolveToRun } from '../../harness/plan/expand.ts';
+import type { Test } from '../../harness/plan/plan.ts';
 import type { Catalogue } from '../../harness/plan/catalogue.ts';
 import { latestRun } from '../../harness/results/run-folders.ts';
-import { type StoredPlan, readStoredPlan } from '../../harness/results/stored-plan.ts';
+import { type StoredPlan, readScriptFile, readStoredPlan } from '../../harness/results/stored-plan.ts';
 import type { Reporter } from '../../report/reporter.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { Failure } from '../../shrink/failure.ts';
@@ -17,11 +20,11 @@ import { requireFolder } from '../results/writable.ts';
 export interface SavedRun extends StoredPlan {
   /** The path as the user gave it, for messages. It may be the `latest` link, which the next run replaces. */
   readonly path: string;
-  /** The absolute path of the run's folder, without links. */
+  /** The absolute path of the run's folder or of the script file, without links. */
   readonly folder: string;
   /** The run's name, such as `raft-register-partition/20261120T134502.123Z`. */
   readonly name: string;
-  /** Null if results.json is missing or damaged. */
+  /** Null if results.json is missing or damaged, and for a script file. */
   readonly report: RunReport | null;
   readonly catalogue: Catalogue;
   /** Additional reports from the user's configuration. */
@@ -39,7 +42,7 @@ export interface FailedRun extends SavedRun {
 export async function openSavedRun(flags: FlagValues): Promise<SavedRun> {
   const store = readString(flags, 'store') ?? defaultResultsFolder;
   const path = readString(flags, 'path') ?? latestRun(store);
-  const { plan, ...stored } = readStoredPlan(path);
+  const { plan, ...stored } = isScriptFile(path) ? readScriptFile(path) : readStoredPlan(path);
   requireFolder(store, '--store');
   const folder = realpathSync(path);
   const { catalogue, reports, source } = await configureForSavedRun(plan.source, own, readString(flags, 'config'));
@@ -54,6 +57,28 @@ export async function openSavedRun(flags: FlagValues): Promise<SavedRun> {
     reports,
     store,
   };
+}
+
+const isScriptFile = (path: string): boolean =>
+  existsSync(path) ? !statSync(path).isDirectory() : path.endsWith('.json');
+
+/** Returns the test that repeats a simulated run. */
+export function resolveSimulated({ plan, catalogue }: SavedRun): Test {
+  if (plan.script === undefined)
+    return resolveToRun(plan, { ...simulation(), reason: plan.environmentReason }, catalogue);
+  return resolve(plan, catalogue);
+}
+
+/** Returns the name of the run if it is in the results folder for new runs, and null otherwise. */
+export function nameInStore({ store, name, folder }: SavedRun): string | null {
+  const path = join(store, name);
+  return existsSync(join(path, 'test.json')) && realpathSync(path) === folder ? name : null;
+}
+
+/** Returns the name of the run that a shrunk run came from, if the results folder for new runs has its page. */
+export function findOriginal({ store, plan }: SavedRun): string | null {
+  const from = plan.shrunk?.from ?? null;
+  return from !== null && existsSync(join(store, from, 'index.html')) ? from : null;
 }
 
 /** The fields of results.json that identify a failure. */

@@ -1,5 +1,5 @@
 /** `harness shrink` on real nodes: removes faults and idle time while the failure recurs, and saves the smallest run. */
-import { existsSync, readdirSync, realpathSync, renameSync } from 'node:fs';
+import { readdirSync, renameSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { formatDuration } from '../../../reports/index.ts';
 import { invariant } from '../../core/errors.ts';
@@ -20,7 +20,7 @@ import type { FlagValues } from '../flag-values.ts';
 import { programName } from '../program.ts';
 import { type Terminal, interruptible } from '../terminal.ts';
 import { describeTargets, displayPath, formatRunCommand, openEnvironment, readFaultSchedule } from './real-runs.ts';
-import type { FailedRun } from './saved-run.ts';
+import { type FailedRun, nameInStore } from './saved-run.ts';
 import { Trials, estimateOverhead } from './shrink-trials.ts';
 
 /** The default time limit is this many seconds, or the time for this many runs like the original if that is longer. */
@@ -89,11 +89,10 @@ function describeNoResult(count: number, isInterrupted: boolean): string {
 
 function toShrinkage(original: FailedRun, before: RunSize, shrunk: ShrunkSchedule<FinishedRun>): Shrinkage {
   const { run, faults, isFinished } = shrunk;
-  const inResultsFolder = join(original.store, original.name);
   // Scheduled faults are numbered from 1, in the order in which they start.
   const neededFaults = faults.flatMap(({ isNeeded }, index) => (isNeeded ? [index + 1] : []));
   return {
-    from: existsSync(inResultsFolder) && realpathSync(inResultsFolder) === original.folder ? original.name : null,
+    from: nameInStore(original),
     before,
     after: measureRealRun(run),
     // The faults of a liveness phase are never removed one by one.

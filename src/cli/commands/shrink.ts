@@ -9,10 +9,14 @@ import { type FailedRun, type SavedRun, openSavedRun } from './saved-run.ts';
 
 export async function shrinkCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
   const timeLimit = readTimeLimit(flags);
-  const failed = requireFailure(await openSavedRun(flags));
-  if (failed.plan.environment !== 'sim')
-    return await (await import('./shrink-real.ts')).shrinkOnRealNodes(failed, timeLimit, flags, terminal);
-  throw new UsageError(`${failed.path} is a simulated run, which cannot be shrunk.`);
+  const saved = await openSavedRun(flags);
+  if (saved.plan.environment !== 'sim')
+    return await (
+      await import('./shrink-real.ts')
+    ).shrinkOnRealNodes(requireFailure(saved), timeLimit, flags, terminal);
+  // A script file has no results, so its failure is found by running it.
+  const failure = saved.report === null ? null : requireFailure(saved).failure;
+  return await (await import('./shrink-simulated.ts')).shrinkSimulatedRun(saved, failure, timeLimit, flags, terminal);
 }
 
 const maxTimeLimit = 86_400;

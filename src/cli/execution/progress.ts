@@ -1,10 +1,12 @@
 /**
- * Shows the progress of a run: as a block that updates in place on a terminal, otherwise as a line every few seconds.
+ * Shows the progress of a run or of shrinking: as a block that updates in place on a terminal, otherwise as a line every few seconds.
  */
+import { formatRunSize } from '../../../reports/index.ts';
+import type { RunSize } from '../../report/shrinkage.ts';
 import type { Progress } from '../../harness/drive/phases.ts';
 
-export interface ProgressView {
-  show(progress: Progress): void;
+export interface ProgressView<State = Progress> {
+  show(progress: State): void;
   /** Clears the block. */
   end(): void;
 }
@@ -27,11 +29,36 @@ const redrawInterval = 200;
  * `milliseconds` reads a monotonic clock. `lineInterval` is the time between lines, in milliseconds, if the stream is
  * not a terminal.
  */
-export async function progressView(
+export const progressView = (
   stream: NodeJS.WriteStream,
   milliseconds: () => number,
   lineInterval: number,
-): Promise<ProgressView> {
+): Promise<ProgressView> => createView(stream, milliseconds, lineInterval, progressLine, progressBlock);
+
+export interface ShrinkProgress {
+  /** The smallest failing run so far. Null until the failure has been repeated. */
+  readonly size: RunSize | null;
+  /** The remaining time in seconds. */
+  readonly left: number;
+}
+
+/** Like `progressView`, for shrinking a simulated run. */
+export const shrinkProgressView = (
+  stream: NodeJS.WriteStream,
+  milliseconds: () => number,
+  lineInterval: number,
+): Promise<ProgressView<ShrinkProgress>> => createView(stream, milliseconds, lineInterval, shrinkLine, shrinkLine);
+
+const shrinkLine = ({ size, left }: ShrinkProgress): string =>
+  `${size === null ? 'Recording the run' : `Smallest so far: ${formatRunSize(size)}`} (${Math.ceil(left)} s left)`;
+
+async function createView<State>(
+  stream: NodeJS.WriteStream,
+  milliseconds: () => number,
+  lineInterval: number,
+  formatLine: (progress: State) => string,
+  formatBlock: (progress: State) => string,
+): Promise<ProgressView<State>> {
   const block = stream.isTTY ? (await import('log-update')).createLogUpdate(stream) : null;
   const interval = block === null ? lineInterval : redrawInterval;
   let next = block === null ? milliseconds() + lineInterval : 0;
@@ -40,8 +67,8 @@ export async function progressView(
       const now = milliseconds();
       if (now < next) return;
       next = now + interval;
-      if (block === null) stream.write(`${progressLine(progress)}\n`);
-      else block(progressBlock(progress));
+      if (block === null) stream.write(`${formatLine(progress)}\n`);
+      else block(formatBlock(progress));
     },
     end() {
       block?.clear();

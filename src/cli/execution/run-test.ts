@@ -74,12 +74,19 @@ const buildRunSettings = (command: RunCommand, test: Test, signal: AbortSignal):
   test,
   completed: () => (test.system.kind === 'service' ? planTest(command, test.plan.seed) : test),
   environment: command.chosen.environment,
-  resultsFolder: command.store,
+  ...savingSettings(command),
+  signal,
+});
+
+/** The settings of a run that is checked in full and saved in the results folder. */
+export const savingSettings = ({
+  store,
+}: Pick<RunCommand, 'store'>): Omit<RunSettings, 'test' | 'environment' | 'signal'> => ({
+  resultsFolder: store,
   version: harnessVersion(),
   program: programName(),
-  customResultsFolder: customResultsFolder(command),
+  customResultsFolder: customResultsFolder({ store }),
   limits: defaultCheckLimits,
-  signal,
 });
 
 /**

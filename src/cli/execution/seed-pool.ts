@@ -1,4 +1,4 @@
-/** A pool of worker threads that run simulated seeds, at most one per processor at a time. */
+/** A pool of worker threads that run simulated seeds or shrinking trials, at most one per processor at a time. */
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import { HarnessError } from '../../core/errors.ts';
@@ -6,12 +6,14 @@ import { type SeedThread, runTwice, type Step } from '../../explore/determinism.
 import type { PlanRequest } from '../../harness/plan/expand.ts';
 import type { RunSeed } from '../../harness/run-seeds.ts';
 import type { SeedResult } from '../../harness/seed-result.ts';
-import type { SeedJob, SeedRun, WorkerReply, WorkerTask } from '../seed-program.ts';
+import type { RunTrial, TrialRequest, TrialResult } from '../../shrink/trial.ts';
+import type { SeedJob, SeedRun, TrialJob, WorkerReply, WorkerTask } from '../seed-program.ts';
 
-export type SeedRunner = Pick<SeedWorker, 'run' | 'record' | 'close'>;
+export type SeedRunner = Pick<SeedWorker, 'run' | 'record' | 'trial' | 'close'>;
 
 export class SeedPool implements AsyncDisposable {
-  readonly #workers: SeedRunner[] = [];
+  /** Each worker is started when it is first needed. */
+  readonly #workers = new Map<number, SeedRunner>();
   readonly #size: number;
   readonly #start: () => SeedRunner;
 
@@ -31,19 +33,55 @@ export class SeedPool implements AsyncDisposable {
   ): readonly RunSeed[] {
     return Array.from({ length: this.#size }, (_, index): RunSeed => {
       const first = this.#thread(2 * index, requestFor);
-      // The second thread is only started when it is needed.
-      const twice: RunSeed = (seed) => runTwice(first, this.#thread(2 * index + 1, requestFor))(seed);
+      const twice = runTwice(first, this.#thread(2 * index + 1, requestFor));
       return (seed) => (runsTwice(seed) ? twice(seed) : first.run(seed));
     });
   }
 
+  /**
+   * Returns one `RunTrial` function per slot of the pool. Once `signal` is aborted, every trial resolves at once as if
+   * it had not failed, and the thread of an unfinished trial is terminated.
+   */
+  trialRunners(signal: AbortSignal): readonly RunTrial[] {
+    const abandoned: TrialResult = { steps: 0, failed: null };
+    return Array.from({ length: this.#size }, (_, index): RunTrial => async (request) => {
+      if (signal.aborted) return abandoned;
+      const worker = this.#worker(2 * index);
+      let abandon = (): void => {};
+      try {
+        return await new Promise((resolve, reject) => {
+          abandon = () => {
+            this.#workers.delete(2 * index);
+            worker.close().then(() => resolve(abandoned), reject);
+          };
+          signal.addEventListener('abort', abandon);
+          worker.trial(request).then(resolve, reject);
+        });
+      } catch (error) {
+        // The thread may have crashed, and later seeds must not wait for it.
+        abandon();
+        throw error;
+      } finally {
+        signal.removeEventListener('abort', abandon);
+      }
+    });
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all(Object.values(this.#workers).map((worker) => worker.close()));
+    await Promise.all([...this.#workers.values()].map((worker) => worker.close()));
+  }
+
+  #worker(index: number): SeedRunner {
+    const worker = this.#workers.get(index) ?? this.#start();
+    this.#workers.set(index, worker);
+    return worker;
   }
 
   #thread(index: number, requestFor: (seed: number) => PlanRequest): SeedThread {
-    const worker = (this.#workers[index] ??= this.#start());
-    return { run: (seed) => worker.run(requestFor(seed)), record: (seed) => worker.record(requestFor(seed)) };
+    return {
+      run: (seed) => this.#worker(index).run(requestFor(seed)),
+      record: (seed) => this.#worker(index).record(requestFor(seed)),
+    };
   }
 }
 
@@ -53,7 +91,7 @@ export const maxYoungGenerationSizeMb = 96;
 /** The bundle of `seed-program.ts`, which loads faster than its modules. */
 const seedProgram = new URL('../../../program/seed-program.js', import.meta.url);
 
-/** A worker thread that runs one seed at a time. */
+/** A worker thread that runs one seed or trial at a time. */
 export class SeedWorker {
   readonly #worker: Worker;
 
@@ -63,26 +101,31 @@ export class SeedWorker {
   }
 
   async run(request: PlanRequest): Promise<SeedResult> {
-    return (await this.#send({ request, record: false })).result;
+    return (await this.#send<SeedRun>({ request, record: false }, `Seed ${request.seed}`)).result;
   }
 
   /** Runs the request and resolves to all simulation steps, in order. */
   async record(request: PlanRequest): Promise<readonly Step[]> {
-    return (await this.#send({ request, record: true })).steps;
+    return (await this.#send<SeedRun>({ request, record: true }, `Seed ${request.seed}`)).steps;
+  }
+
+  async trial(trial: TrialRequest): Promise<TrialResult> {
+    return await this.#send({ trial }, 'A shrinking trial');
   }
 
   async close(): Promise<void> {
     await this.#worker.terminate();
   }
 
-  #send(job: SeedJob): Promise<SeedRun> {
+  /** `name` identifies the job in an error message. */
+  #send<Value>(job: SeedJob | TrialJob, name: string): Promise<Value> {
     return new Promise((resolve, reject) => {
       const fail = (error: Error): void => reject(error);
       this.#worker.once('error', fail);
-      this.#worker.once('message', (reply: WorkerReply) => {
+      this.#worker.once('message', (reply: WorkerReply<Value>) => {
         this.#worker.off('error', fail);
         if (reply.ok) resolve(reply.value);
-        else reject(new HarnessError(`Seed ${job.request.seed}: ${reply.error}`));
+        else reject(new HarnessError(`${name}: ${reply.error}`));
       });
       // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a worker thread has no origin
       this.#worker.postMessage(job);

@@ -1,0 +1,86 @@
+/** `harness shrink` for a simulated run or a script file. */
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
+import { formatDuration } from '../../../reports/index.ts';
+import { seconds } from '../../core/time.ts';
+import { simulation } from '../../environments/simulation/simulation.ts';
+import { quote } from '../../harness/plan/command.ts';
+import { scriptFile } from '../../harness/results/stored-plan.ts';
+import { type FinishedRun, run } from '../../harness/run.ts';
+import { type Failure, describeFailure, findFailure } from '../../shrink/failure.ts';
+import { savingSettings, showRun } from '../execution/run-test.ts';
+import { SeedPool } from '../execution/seed-pool.ts';
+import { shrinkRun } from '../execution/shrink-run.ts';
+import type { FlagValues } from '../flag-values.ts';
+import { programName } from '../program.ts';
+import { type Terminal, interruptible } from '../terminal.ts';
+import { displayPath, formatRunCommand } from './real-runs.ts';
+import { type SavedRun, findOriginal, nameInStore, resolveSimulated } from './saved-run.ts';
+
+/** In seconds. */
+const defaultTimeLimit = 60;
+/** The time between progress lines in milliseconds, if the output is not a terminal. */
+const progressEvery = 5_000;
+
+/**
+ * `known` is the failure in the run's results, or null if it has no results. `givenLimit` is in seconds. Resolves to the
+ * exit code: 1 if there is a shrunk run, and 2 otherwise.
+ */
+export async function shrinkSimulatedRun(
+  saved: SavedRun,
+  known: Failure | null,
+  givenLimit: number | undefined,
+  flags: FlagValues,
+  terminal: Terminal,
+): Promise<number> {
+  const { plan, catalogue, store, reports } = saved;
+  const json = flags['json'] === true;
+  const timeLimit = givenLimit ?? defaultTimeLimit;
+  const path = displayPath(saved);
+  const test = resolveSimulated(saved);
+  const giveUp = (headline: string): number => {
+    const outcome = { kind: 'inconclusive', exitCode: 2, headline, reasons: [] };
+    terminal.print(json ? JSON.stringify({ outcome, shrunk: null }, null, 2) : headline);
+    return outcome.exitCode;
+  };
+  const replay = `To see its current result: ${formatRunCommand('replay', path, saved)}`;
+  const interrupted = 'Interrupted before the run had been repeated, so nothing was saved.';
+  const work = async (signal: AbortSignal): Promise<number> => {
+    const unsaved = { ...savingSettings(saved), resultsFolder: null, test, environment: simulation(), signal };
+    const failure = known ?? findFailure((await run(unsaved)).report);
+    if (signal.aborted) return giveUp(interrupted);
+    if (failure === null) return giveUp(`${path} does not fail, so there is nothing to shrink. ${replay}`);
+    const limit = formatDuration(seconds(timeLimit));
+    terminal.note(`Shrinking ${path} for up to ${limit} (--time-limit): ${describeFailure(failure)}.`);
+    await using pool = new SeedPool(plan.environmentReason, availableParallelism());
+    // A run that is shrunk again keeps the size and the link of the run that was found.
+    const from = plan.shrunk === undefined ? nameInStore(saved) : findOriginal(saved);
+    const result = await shrinkRun({ plan, failure, from, catalogue, store, pool, timeLimit, progressEvery }, signal);
+    if (result.kind === 'gone')
+      return giveUp(
+        `${path} no longer shows ${describeFailure(failure)}, so there is nothing to shrink. The code may have changed since that run. ${replay}`,
+      );
+    if (result.kind === 'unfinished')
+      return giveUp(
+        signal.aborted
+          ? interrupted
+          : `Repeating the run takes over ${limit}, so nothing was saved. Raise --time-limit.`,
+      );
+    await showRun({ terminal, reports, json }, result.run);
+    if (result.run.saveError !== null) terminal.note(`The shrunk run could not be saved: ${result.run.saveError}`);
+    for (const line of describeRegressionTest(result.run)) (json ? terminal.note : terminal.print)(line);
+    return result.run.report.outcome.exitCode;
+  };
+  return await interruptible(terminal.note, work, 'Interrupted: saving the smallest failing run so far.');
+}
+
+function describeRegressionTest({ folder, report }: FinishedRun): readonly string[] {
+  if (folder === null) return [];
+  const fix = report.plan.bug === null ? 'once it is fixed' : 'with --bug none';
+  return [
+    '',
+    `To keep it as a regression test, commit the script. Its replay exits with 1 while the bug exists, and with 0 ${fix}:`,
+    `  cp ${quote(join(folder.path, scriptFile))} regression.json`,
+    `  ${programName()} replay regression.json`,
+  ];
+}
