@@ -1,5 +1,5 @@
 /** States what a shrunk run was reduced from, and which disturbances its failure depends on. */
-import { formatCount } from '../../src/core/format.ts';
+import { formatCount, pluralize } from '../../src/core/format.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import type { Disturbance } from '../../src/report/shrinkage.ts';
 import { formatSizes } from '../shrinkage.ts';
@@ -7,7 +7,7 @@ import { formatDuration, formatExactTime } from '../wording.ts';
 import { type Content, html } from './markup.ts';
 import { isInFolder } from './paths.ts';
 
-const maxDisturbances = 6;
+const maxDisturbances = 30;
 
 export function shrinkageNote({ name, shrunk }: RunReport): Content {
   if (shrunk === undefined) return null;
@@ -24,14 +24,23 @@ export function shrinkageNote({ name, shrunk }: RunReport): Content {
       Shrunk to <b>${after}</b> from ${original} (${before}).
       ${!isComplete && 'Shrinking is incomplete, so a smaller run may exist.'}
     </p>
-    ${needed.length > 0 && html`<p>The failure depends on: ${needed.join('; ')}${left > 0 && `; and ${formatCount(left)} more`}.</p>`}
+    ${
+      needed.length > 0 &&
+      html`<details>
+        <summary>The failure needs ${pluralize(neededDisturbances.length, 'network or clock event')}</summary>
+        <ul>
+          ${needed.map((text) => html`<li>${text}</li>`)}
+          ${left > 0 && html`<li>and ${formatCount(left)} more in results.json</li>`}
+        </ul>
+      </details>`
+    }
   </div>`;
 }
 
 function describeDisturbance(disturbance: Disturbance): string {
   if (disturbance.kind === 'clock-offset') {
     const { node, by } = disturbance;
-    return `${node}'s clock is ${formatDuration(Math.abs(by))} ${by < 0 ? 'behind' : 'ahead'}`;
+    return `${node}'s wall clock is ${formatDuration(Math.abs(by))} ${by < 0 ? 'behind' : 'ahead'}`;
   }
   const { type, from, to, at } = disturbance;
   const message = `the ${type} from ${from} to ${to} at ${formatExactTime(at)}`;

@@ -39,6 +39,17 @@ test('a repeat that the story refers to, and a message that the failure depends 
   ]);
 });
 
+test('the story shows a reply with its request, and a broadcast with all of its recipients', () => {
+  const story = [{ ...trace.story[1]!, messages: [3] }];
+  const { messages } = buildDiagram({ ...run, incidents: [] }, { ...trace, story }, history);
+  const shown = messages.filter(({ detail, sentAt }) => detail === details.story && sentAt < 700e6);
+  expect(shown.map(({ from, to, type }) => `${from} ${to} ${type}`)).toEqual([
+    'n1 n2 append',
+    'n1 n3 append',
+    'n2 n1 append-reply',
+  ]);
+});
+
 test('clients that the story does not name share a lane if there are many', () => {
   const more = Array.from({ length: 9 }, (_, index) => ({
     ...trace.messages[0]!,

@@ -9,14 +9,17 @@ import type { RunReport } from '../../../src/report/run-report.ts';
 import { getIncidents } from '../../incidents.ts';
 import { clip, formatDuration } from '../../wording.ts';
 import { laneName } from '../incidents/node-lanes.ts';
-import { type Diagram, type DiagramLane, type DiagramMessage, details, logTime } from './diagram.ts';
+import { type Detail, type Diagram, type DiagramLane, type DiagramMessage, details, logTime } from './diagram.ts';
 import { findRepeats } from './repeats.ts';
+import { withContext } from './story-context.ts';
 import { Timeline, clientOf, findSentences } from './timeline.ts';
 
 /** Further clients share one lane. */
 const maxClientLanes = 4;
 /** A shrunk run opens with all messages except repeats if there are at most this many. Others open with the story. */
 const maxInitialMessages = 80;
+/** The story includes what a node logs as it sends or receives one of its messages, unless that is more lines than this. */
+const maxLinesPerStep = 3;
 
 export function buildDiagram(run: RunReport, trace: MessageTrace, history: readonly HistoryEvent[]): Diagram {
   const [incident] = getIncidents(run);
@@ -30,33 +33,18 @@ export function buildDiagram(run: RunReport, trace: MessageTrace, history: reado
   const served = matchOperations(trace.messages, operations);
   const drawn = new Set([...inStory, ...served.values()]);
   const { lanes, laneOf } = chooseLanes(run, trace, inStory, incident);
-  const repeats = findRepeats(
-    trace.messages,
-    inStory.map((one) => ({ from: one.invokedAt, to: one.completedAt })),
-  );
-  const disturbances = run.shrunk?.neededDisturbances ?? [];
-
-  const messages = trace.messages.map((message): DiagramMessage => {
-    const { id, ...traced } = message;
-    const operation = served.get(id);
-    const sentences = findSentences(trace, (sentence) => sentence.messages.includes(id));
-    const isRepeat = repeats.has(id) && (operation === undefined || message.sentAt > operation.invokedAt);
-    const isInStory =
-      sentences.length > 0 ||
-      disturbances.some((disturbance) => isDisturbed(message, disturbance)) ||
-      (operation !== undefined && storyIds.has(operation.id) && !isRepeat);
-    return {
-      ...traced,
-      from: laneName(traced.from),
-      to: laneName(traced.to),
-      type: clip(printable(traced.type), 40),
-      body: printable(clip(traced.body, 2000)),
-      lanes: [laneOf(traced.from), laneOf(traced.to)],
-      detail: isInStory ? details.story : isRepeat ? details.all : details.changes,
-      sentences,
-      color: operation !== undefined && operation.id === offending ? 'bad' : '',
-    };
-  });
+  const detailOf = rateMessages(run, trace, inStory, served);
+  const messages = trace.messages.map(({ id, ...traced }): DiagramMessage => ({
+    ...traced,
+    from: laneName(traced.from),
+    to: laneName(traced.to),
+    type: clip(printable(traced.type), 40),
+    body: printable(clip(traced.body, 2000)),
+    lanes: [laneOf(traced.from), laneOf(traced.to)],
+    detail: detailOf(id),
+    sentences: findSentences(trace, (sentence) => sentence.messages.includes(id)),
+    color: offending !== undefined && served.get(id)?.id === offending ? 'bad' : '',
+  }));
 
   const timeline = new Timeline(trace, laneOf);
   for (const fault of run.faults) timeline.addFault(fault);
@@ -76,8 +64,9 @@ export function buildDiagram(run: RunReport, trace: MessageTrace, history: reado
     ]),
   );
   // The lanes already show roles, restarts and pauses.
-  for (const line of incident?.log.filter(({ text }) => !isLifecycleLine(text)) ?? []) {
-    timeline.addLogLine(line, storySteps.has(`${line.node} ${logTime(line.at)}`));
+  const lines = incident?.log.filter(({ text }) => !isLifecycleLine(text)) ?? [];
+  for (const [step, own] of groupBy(lines, ({ node, at }) => `${node} ${logTime(at)}`)) {
+    for (const line of own) timeline.addLogLine(line, storySteps.has(step) && own.length <= maxLinesPerStep);
   }
   if (incident !== undefined) timeline.addFailure(incident, run.findings);
 
@@ -90,6 +79,34 @@ export function buildDiagram(run: RunReport, trace: MessageTrace, history: reado
     periods: timeline.periods,
     sentenceTimes: trace.story.map(({ during }) => during.from),
     detail: isSmall || storyMessages.length === 0 ? details.changes : details.story,
+  };
+}
+
+/** Returns a function that maps the id of a message to its level of detail. */
+function rateMessages(
+  { shrunk }: RunReport,
+  { messages, story }: MessageTrace,
+  inStory: readonly Operation[],
+  served: ReadonlyMap<number, Operation>,
+): (id: number) => Detail {
+  const repeats = findRepeats(
+    messages,
+    inStory.map((one) => ({ from: one.invokedAt, to: one.completedAt })),
+  );
+  const referred = new Set(story.flatMap((sentence) => sentence.messages));
+  const chosen = messages.filter((message) => {
+    const operation = served.get(message.id);
+    return (
+      referred.has(message.id) ||
+      shrunk?.neededDisturbances.some((disturbance) => isDisturbed(message, disturbance)) === true ||
+      (operation !== undefined && inStory.includes(operation) && !repeats.has(message.id))
+    );
+  });
+  const shown = withContext(chosen, messages);
+  return (id) => {
+    if (shown.has(id)) return details.story;
+    const isRoutine = repeats.has(id) && !served.has(id);
+    return isRoutine ? details.all : details.changes;
   };
 }
 

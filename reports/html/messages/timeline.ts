@@ -93,9 +93,12 @@ export class Timeline {
   /** Adds the role changes of one node, which must be sorted by time. */
   addRoles(changes: readonly RoleChange[]): void {
     const held = changes.filter(({ at }, index) => this.#overlaps(at, changes[index + 1]?.at ?? Infinity));
-    const starts = held.map((change) => {
-      const label = formatRole(change);
-      const text = `${plain(change.node)} is ${label}`;
+    const starts = held.map((change, index) => {
+      const whole = formatRole(change);
+      // A short label covers fewer arrows, so only a leader's label has both the role and the term.
+      const [role = '', term = role] = whole.split(', ');
+      const label = change.leads ? whole : held[index - 1]?.role === change.role ? term : role;
+      const text = `${plain(change.node)} is ${whole}`;
       return this.#addAt(change.node, { kind: 'role', at: change.at, label, text, color: change.leads ? 'leads' : '' });
     });
     for (const [index, change] of held.entries()) {

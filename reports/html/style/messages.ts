@@ -9,6 +9,10 @@ const frame = css`
     font-size: 13px;
     color: var(--ink-2);
   }
+  .shrinkage ul {
+    padding-left: 32px;
+    list-style: disc;
+  }
   .shrinkage b {
     color: var(--ink);
   }
@@ -436,7 +440,10 @@ const drawing = css`
     fill: var(--c, var(--ink-2));
     text-anchor: middle;
   }
-  .messages .tag.is-gap rect {
+  .messages .tag.is-log text {
+    font-style: italic;
+  }
+  .messages .tag:is(.is-gap, .is-log) rect {
     stroke: none;
   }
   .messages .tag.leads {

@@ -81,12 +81,14 @@ export function arrangeRows(diagram: Diagram, filter: Filter): Rows {
     ...events.map((event): Row => ({ kind: 'event', at: event.at, sentences: event.sentences, event })),
   ].toSorted((one, other) => logTime(one.at) - logTime(other.at) || rankOf(one) - rankOf(other));
   const hiddenTimes = diagram.messages.filter((message) => !isShown(message)).map(({ sentAt }) => sentAt);
-  const rows = insertGaps(sorted, hiddenTimes);
-
+  const rows: Row[] = [];
   const positions = new Map<DiagramMessage | DiagramEvent | undefined, number>();
-  for (const [index, row] of rows.entries()) {
-    if (row.kind === 'receive') positions.set(row.message, index);
-    if (row.kind === 'event') positions.set(row.event, index);
+  for (const [index, row] of sorted.entries()) {
+    const gap = gapBetween(sorted[index - 1]?.at ?? row.at, row.at, hiddenTimes);
+    if (gap !== null) rows.push(gap);
+    if (row.kind === 'receive') positions.set(row.message, rows.length);
+    if (row.kind === 'event') positions.set(row.event, rows.length);
+    if (!endsAt(row, sorted[index + 1])) rows.push(row);
   }
   const rowOf = (event: number | null): number | null => positions.get(diagram.events[event ?? -1]) ?? null;
   return {
@@ -113,23 +115,32 @@ function groupSends(messages: readonly DiagramMessage[]): readonly Row[] {
   }));
 }
 
-function insertGaps(rows: readonly Row[], hiddenTimes: readonly number[]): readonly Row[] {
-  return rows.flatMap((row, index): readonly Row[] => {
-    const previous = rows[index - 1]?.at ?? row.at;
-    if (row.at - previous < minGap) return [row];
-    const hidden = lowerBound(hiddenTimes, row.at) - lowerBound(hiddenTimes, previous);
-    const text = `${formatDuration(row.at - previous)} later${hidden === 0 ? '' : ` · ${pluralize(hidden, 'message')} hidden`}`;
-    return [{ kind: 'gap', at: previous, sentences: [], text }, row];
-  });
+/** Whether `row` is a normal arrival whose arrow can end at the next row, where the recipient logs or sends at once. */
+function endsAt(row: Row, next: Row | undefined): boolean {
+  if (row.kind !== 'receive' || row.message.fate !== 'delivered' || next === undefined) return false;
+  const lane =
+    next.kind === 'send'
+      ? next.messages[0].lanes[0]
+      : next.kind === 'event' && next.event.kind === 'log'
+        ? next.event.lane
+        : null;
+  return lane === row.message.lanes[1] && logTime(next.at) === logTime(row.at);
+}
+
+function gapBetween(from: number, to: number, hiddenTimes: readonly number[]): Row | null {
+  if (to - from < minGap) return null;
+  const hidden = lowerBound(hiddenTimes, to) - lowerBound(hiddenTimes, from);
+  const text = `${formatDuration(to - from)} later${hidden === 0 ? '' : ` · ${pluralize(hidden, 'message')} hidden`}`;
+  return { kind: 'gap', at: from, sentences: [], text };
 }
 
 /** Anchors each sentence at its first row, or at a later one if that keeps the numbers in order. */
 function anchorSentences(rows: readonly Row[], times: readonly number[]): readonly number[] {
-  let previous = 0;
+  let previous = -1;
   return times.map((time, sentence) => {
     const candidates = [
       rows.findIndex(
-        ({ at, sentences }, index) => index >= previous && logTime(at) >= logTime(time) && sentences.includes(sentence),
+        ({ at, sentences }, index) => index > previous && logTime(at) >= logTime(time) && sentences.includes(sentence),
       ),
       rows.findLastIndex(({ sentences }) => sentences.includes(sentence)),
       rows.findIndex(({ at, kind }) => logTime(at) >= logTime(time) && kind !== 'gap'),

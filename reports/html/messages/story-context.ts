@@ -1,0 +1,27 @@
+/** Finds the messages without which those of the story would mislead. */
+import { groupBy } from '../../../src/core/group-by.ts';
+import type { TracedMessage } from '../../../src/report/message-trace.ts';
+
+/** A node that sends a message at most this long after it received one probably answers it. In nanoseconds. */
+const maxReplyDelay = 10e6;
+
+/**
+ * Returns the ids of the `chosen` messages, of the requests that they answer, and of the other messages of the same
+ * broadcasts. A reply would otherwise appear unsolicited, and a broadcast would seem to go to a single node.
+ */
+export function withContext(chosen: readonly TracedMessage[], all: readonly TracedMessage[]): ReadonlySet<number> {
+  const arrivals = groupBy(
+    all
+      .filter(({ receivedAt }) => receivedAt !== null)
+      .toSorted((one, other) => (one.receivedAt ?? 0) - (other.receivedAt ?? 0)),
+    ({ to }) => to,
+  );
+  const requests = chosen.flatMap(({ from, to, sentAt }) => {
+    const last = arrivals.get(from)?.findLast(({ receivedAt }) => (receivedAt ?? 0) <= sentAt);
+    return last?.from === to && sentAt - (last.receivedAt ?? 0) <= maxReplyDelay ? [last] : [];
+  });
+  const broadcasts = new Set([...chosen, ...requests].map(broadcastOf));
+  return new Set(all.filter((message) => broadcasts.has(broadcastOf(message))).map(({ id }) => id));
+}
+
+const broadcastOf = ({ sentAt, from, body }: TracedMessage): string => `${sentAt} ${from} ${body}`;
