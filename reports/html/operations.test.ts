@@ -42,9 +42,9 @@ test('if not all operations fit, the page reports how many are shown and whether
   const introduction = (operations: number): string =>
     textOf(having(section({ run, history }, { characters: 1e6, operations }), 'data-introduction')[0]!);
   expect(introduction(10)).toMatchInlineSnapshot(
-    `"Showing 10 of 25 operations, in invocation order. The vertical lines show which operations were concurrent. All failed, indeterminate and stale operations are included, as are all operations around incidents."`,
+    `"Showing 10 of 25 operations, in invocation order. The vertical lines in the list show which operations were concurrent. All failed, indeterminate and stale operations are included, as are all operations around incidents."`,
   );
   expect(introduction(2)).toMatchInlineSnapshot(
-    `"Showing 2 of 25 operations, in invocation order. The vertical lines show which operations were concurrent. Some failed, indeterminate or stale operations did not fit."`,
+    `"Showing 2 of 25 operations, in invocation order. The vertical lines in the list show which operations were concurrent. Some failed, indeterminate or stale operations did not fit."`,
   );
 });

@@ -82,7 +82,8 @@ export function historySection(shown: ShownHistory, budget: Budget = pageBudget)
 
 function introduction({ shown, isComplete }: Fitted, total: number, concurrency: number): string {
   if (total === 0) return 'There is nothing to list.';
-  const lines = concurrency > maxClients ? '' : ' The vertical lines show which operations were concurrent.';
+  const lines =
+    concurrency > maxClients ? '' : ' The vertical lines in the list show which operations were concurrent.';
   const order = `in invocation order.${lines}`;
   if (shown === total) return `${total === 1 ? '' : 'All '}${pluralize(total, 'operation')} ${order}`;
   const kept = isComplete

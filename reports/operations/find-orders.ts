@@ -36,7 +36,8 @@ export function runOrderSource(run: RunReport, operations: readonly Operation[],
   const { dataType, models } = run;
   const checked = models.find(({ model }) => model === (isWhole ? 'strict-serializable' : 'linearizable'));
   if (dataType === undefined || checked === undefined)
-    return { whyNone: 'This report has no order of the operations against a sequential data type.' };
+    return { whyNone: 'They are available only for workloads that are checked against a sequential data type.' };
+  if (isWhole && checked.valid === 'unknown') return { whyNone: 'The check did not decide strict serializability.' };
   return {
     operations,
     model: dataType,
@@ -48,7 +49,7 @@ export function runOrderSource(run: RunReport, operations: readonly Operation[],
   };
 }
 
-const limits = { operations: 400_000, milliseconds: 10_000, millisecondsPerKey: 2_000, stateLength: 120 } as const;
+const limits = { operations: 400_000, milliseconds: 10_000, millisecondsPerKey: 3_000, stateLength: 120 } as const;
 
 interface Found {
   readonly first: number;

@@ -101,7 +101,7 @@ test('a violation that the check leaves undecided is not shown as one', async ()
   expect(await pageOf(lines(calls))).toMatchObject({ code: 2, cases: 0, orders: [['unknown']] });
   expect(await pageOf(lines(calls), '--models', 'strict-serializable')).toMatchObject({
     code: 1,
-    headline: 'The history violates strict-serializable.',
+    headline: 'The history violates strict serializability.',
     cases: 1,
     orders: [[false, 'x: [1]']],
   });
@@ -117,11 +117,11 @@ test('an invariant and a weak model have no linearization points', async () => {
     ),
   ).toMatchObject({
     code: 0,
-    orders: 'An invariant does not require an order of the operations.',
+    orders: 'The history was not checked against a sequential data type.',
   });
   expect(await pageOf(lines(stale), '--models', 'causal')).toMatchObject({
     code: 0,
-    headline: 'The history satisfies causal.',
+    headline: 'The history satisfies causal consistency.',
     orders: 'The models that were checked do not require a single order that respects real time.',
   });
 });
@@ -150,7 +150,15 @@ test('the page never replaces the history, and needs a writable path', async () 
   ] as const;
   const results = [];
   for (const [path, output] of attempts) results.push(await check(path, '--html', output));
-  expect(results.map(({ code, notes }) => `${code} ${notes.replace(folder, 'FOLDER')}`)).toMatchInlineSnapshot();
+  expect(results.map(({ code, notes }) => `${code} ${notes.replace(folder, 'FOLDER')}`)).toMatchInlineSnapshot(`
+    [
+      "254 Cannot write jepsen/history.jsonl: it is the history to check. Choose another file with --html.",
+      "254 Cannot write link.html: it is the history to check. Choose another file with --html.",
+      "254 Cannot write jepsen/history.jsonl: it is the history to check. Choose another file with --html.",
+      "254 Cannot write FOLDER: it is not a file. Choose another one with --html.",
+      "254 Cannot write jepsen/history.jsonl/page.html: jepsen/history.jsonl is not a folder. Choose another file with --html.",
+    ]
+  `);
   expect(readFileSync(input, 'utf8')).toBe(lines(stale));
 });
 

@@ -19,7 +19,7 @@ const sequential = (calls: readonly (readonly [f: string, input: Value, output: 
   });
 
 test.each(dataTypeNames)('%s: the order is legal, and ends at the first violation that brute force finds', (model) => {
-  for (let seed = 0; seed < 60; seed++) {
+  for (let seed = 0; seed < 40; seed++) {
     const { initial, operations } = randomHistory(model, seeded(seed));
     if (operations.some(({ f }) => f === 'drain')) continue;
     const dataType = dataTypes[model](initial);

@@ -10,7 +10,7 @@ import type { Operation, Value } from '../history/operation.ts';
 import { pairOperations } from '../history/pair-operations.ts';
 import { pending, until } from '../history/prefix.ts';
 import { valueKey, type ValueKey } from '../history/value.ts';
-import type { OrderStep } from '../verdict.ts';
+import type { KeyVerdict, OrderStep, Verdict } from '../verdict.ts';
 import { checkSync } from './check.ts';
 import { eventsOf, type ImpossibleOptions } from './impossible-operations.ts';
 import { interpretOperations } from './interpret-operations.ts';
@@ -45,7 +45,7 @@ export function linearize(
     const { events, invoked } = eventsOf(history, new Set());
     const budget = { milliseconds: Math.max(0, deadline - performance.now()) };
     const { verdict, keys } = checkSync(events, { model, initial, ties: 'ordered', budget, witness: true });
-    if (verdict.valid === 'unknown') return { valid: 'unknown', detail: verdict.detail };
+    if (verdict.valid === 'unknown') return { valid: 'unknown', detail: whyUndecided(verdict, keys) };
     // The steps of a drain have ids such as 7.1 and 7.2. Rounding down yields the id of the drain.
     const original = (id: number): Operation => invoked.get(Math.floor(id)) as Operation;
     if (verdict.valid) {
@@ -61,6 +61,11 @@ export function linearize(
     impossible = last.id;
     history = until(last, history).map((operation) => (operation.id === last.id ? pending(operation) : operation));
   }
+}
+
+function whyUndecided(verdict: Verdict & { readonly valid: 'unknown' }, keys: readonly KeyVerdict[]): string {
+  if (verdict.reason === 'time') return 'no order was found within the time limit';
+  return keys.flatMap((key) => (key.verdict.valid === 'unknown' ? key.verdict.detail : []))[0] ?? verdict.detail;
 }
 
 /** Returns the steps of the witnesses with their states, or undefined if the witnesses are incomplete or illegal. */

@@ -1,4 +1,4 @@
-/** Reads the verdict and the violations from either kind of analysis: of one data type or invariant, or of several models. */
+/** Reads the verdict and the violations from the analysis of one data type or invariant, or of several models. */
 import {
   type CheckedHistory,
   type FileAnalysis,
@@ -11,6 +11,7 @@ import {
 } from 'knossos-ts';
 import { capitalize } from '../../../src/core/format.ts';
 import { type Evidence, keyEvidence } from '../../../src/report/incident.ts';
+import { modelNoun } from '../../../src/report/labels.ts';
 import { formatKey, formatValue } from '../../wording.ts';
 
 export interface Violation {
@@ -25,8 +26,8 @@ export interface Findings {
   /** Sentences that support the headline. */
   readonly summary: string;
   readonly violations: readonly Violation[];
-  /** Returns whether the check found a key linearizable. `isWhole` asks about the whole history instead. */
-  readonly isLinearizable: (key: Value, isWhole: boolean) => Verdict['valid'] | undefined;
+  /** Whether the check supports this verdict on the linearizability of a key, or of the whole history if `isWhole`. */
+  readonly isConfirmed: (key: Value, valid: boolean, isWhole: boolean) => boolean;
 }
 
 export const readFindings = ({ analysis, dataType }: CheckedHistory): Findings =>
@@ -34,9 +35,9 @@ export const readFindings = ({ analysis, dataType }: CheckedHistory): Findings =
 
 const keyId = (key: Value): string => formatValue(key, Infinity);
 
-function keyVerdicts({ keys, verdict }: Pick<FileAnalysis, 'keys' | 'verdict'>): Findings['isLinearizable'] {
+function keyVerdicts({ keys, verdict }: FileAnalysis): Findings['isConfirmed'] {
   const byKey = new Map(keys.map((one) => [keyId(one.key), one.verdict.valid]));
-  return (key, isWhole) => (isWhole ? verdict.valid : byKey.get(keyId(key)));
+  return (key, valid, isWhole) => valid === (isWhole ? verdict.valid : byKey.get(keyId(key)));
 }
 
 function ofModel(analysis: FileAnalysis, isInvariant: boolean): Findings {
@@ -61,7 +62,7 @@ function ofModel(analysis: FileAnalysis, isInvariant: boolean): Findings {
       const title = `${capitalize(anomaly?.name ?? 'violation')}${key === null ? '' : ` on key ${formatKey(key, 40)}`}`;
       return { title, sentence, evidence };
     }),
-    isLinearizable: keyVerdicts(analysis),
+    isConfirmed: keyVerdicts(analysis),
   };
 }
 
@@ -70,49 +71,53 @@ const toSentence = (text: string): string => capitalize(text).replace(/[.]?$/, '
 type Refuted = Extract<ModelVerdict | IsolationVerdict, { readonly valid: false }>['counterexample'];
 
 function ofModels(analysis: ModelsFileAnalysis): Findings {
-  const { verdicts, levels, breaks, transactions, linearizability } = analysis;
+  const { verdicts, levels } = analysis;
   const valid = overallVerdict(analysis);
-  const isolation = levels === undefined ? transactions?.isolation : undefined;
-  const all = [...(levels ?? []), ...verdicts];
-  const named = (wanted: Verdict['valid']): readonly string[] =>
-    all.flatMap(([name, one]) => (one.valid === wanted ? name : []));
-  const refuted = [
-    ...(isolation?.breaks ?? []).flatMap((level) => isolation?.anomalies.find((one) => one.level === level) ?? []),
-    ...[...(levels?.values() ?? []), ...breaks.flatMap((model) => verdicts.get(model) ?? [])].flatMap(
-      (one): readonly Refuted[] => (one.valid === false ? [one.counterexample] : []),
-    ),
-  ];
-  const distinct = refuted.filter(
-    ({ sentence }, index) => refuted.findIndex((one) => one.sentence === sentence) === index,
+  const isolation = isolationFindings(analysis);
+  const ofBreaks = analysis.breaks.flatMap((model) => refutationOf(verdicts.get(model)));
+  // One counterexample often rules out several models.
+  const refuted = [...isolation.refuted, ...ofBreaks].filter(
+    ({ sentence }, index, all) => all.findIndex((one) => one.sentence === sentence) === index,
   );
-  const weakest =
-    isolation === undefined || isolation.breaks.length === 0
-      ? [...named(false).filter((name) => levels?.has(name as never)), ...breaks]
-      : isolation.breaks;
-  const holds = [...(isolation?.holds ?? named(true).filter((name) => levels?.has(name as never))), ...analysis.holds];
-  const headlines = {
-    true: `The history satisfies ${holds.join(', ')}.`,
-    false: `The history violates ${weakest.join(', ')}.`,
-    unknown: 'The check is undecided.',
-  };
-  const held = holds.length === 0 ? '' : `It satisfies ${holds.join(', ')}.`;
-  const open = `Undecided: ${named('unknown').join(', ')}. ${held}`;
+  const holds = nouns([...isolation.holds, ...analysis.holds]);
+  const breaks = nouns(isolation.breaks.length > 0 ? isolation.breaks : analysis.breaks);
+  const open = nouns([...(levels ?? []), ...verdicts].flatMap(([name, one]) => (one.valid === 'unknown' ? name : [])));
+  const held = holds === '' ? '' : ` The history satisfies ${holds}.`;
+  const texts = {
+    true: [held.trim(), 'No requested model is violated.'],
+    false: [`The history violates ${breaks}.`, `${refuted[0]?.sentence ?? ''}${held}`],
+    unknown: ['The check is undecided.', `It could not decide ${open}.${held}`],
+  } as const;
+  const [headline, summary] = texts[`${valid}`];
   const overall = (verdicts.get('linearizable') ?? levels?.get('strict-serializable'))?.valid;
   return {
     valid,
-    headline: headlines[`${valid}`],
-    summary:
-      valid === true
-        ? 'No requested model is violated.'
-        : valid === false
-          ? `${distinct[0]?.sentence ?? ''} ${held}`
-          : open,
-    violations: distinct.map(cycleViolation),
-    isLinearizable:
-      linearizability === undefined || overall === 'unknown'
-        ? (_, isWhole) => (isWhole || overall === true ? overall : undefined)
-        : keyVerdicts(linearizability),
+    headline,
+    summary,
+    violations: refuted.map(cycleViolation),
+    // A history that is not linearizable may still have keys that are.
+    isConfirmed: (_, found, isWhole) => found === overall || (overall === false && !isWhole),
   };
+}
+
+const nouns = (models: readonly string[]): string => models.map(modelNoun).join(', ');
+
+const refutationOf = (verdict: ModelVerdict | IsolationVerdict | undefined): readonly Refuted[] =>
+  verdict?.valid === false ? [verdict.counterexample] : [];
+
+/** Returns the findings on the levels that were requested by name, or else on the strongest and weakest of all levels. */
+function isolationFindings({ levels, transactions }: ModelsFileAnalysis): {
+  readonly holds: readonly string[];
+  readonly breaks: readonly string[];
+  readonly refuted: readonly Refuted[];
+} {
+  if (levels !== undefined) {
+    const named = (valid: boolean): readonly string[] =>
+      [...levels].flatMap(([level, one]) => (one.valid === valid ? level : []));
+    return { holds: named(true), breaks: named(false), refuted: [...levels.values()].flatMap(refutationOf) };
+  }
+  const { holds = [], breaks = [], anomalies = [] } = transactions?.isolation ?? {};
+  return { holds, breaks, refuted: breaks.flatMap((level) => anomalies.find((one) => one.level === level) ?? []) };
 }
 
 function cycleViolation(refuted: Refuted): Violation {
@@ -122,8 +127,8 @@ function cycleViolation(refuted: Refuted): Violation {
   const impossible = ('impossible' in refuted ? refuted.impossible : undefined) ?? -1;
   const title =
     'model' in refuted
-      ? `Violation of ${refuted.model}`
-      : `${capitalize(refuted.anomaly ?? 'violation')}, which rules out ${refuted.level}`;
+      ? `Violation of ${modelNoun(refuted.model)}`
+      : `${capitalize(refuted.anomaly ?? 'violation')}, which rules out ${modelNoun(refuted.level)}`;
   return {
     title,
     sentence,

@@ -51,7 +51,7 @@ export function filePage(file: CheckedFile): string {
         <p class="lede">${findings.summary}</p>
         ${notesList(file, axis)}
       </section>
-      ${violationsSection(findings.violations, timed, axis.isUntimed)} ${modelsSection(history)}
+      ${violationsSection(findings.violations, timed, axis)} ${modelsSection(history)}
       ${fileHistory(file, findings, axis, operations)}`,
     footer: html`This page is self-contained and works offline. <span>harness ${version}</span>`,
   });
@@ -82,7 +82,7 @@ function modelsSection({ analysis }: CheckedHistory): Markup | null {
     <div class="section-head">
       <div><h2 id="models-title">Consistency models</h2></div>
     </div>
-    <ul class="card list check-models">
+    <ul class="card list">
       ${[...(levels ?? isolation), ...models].map(([model, verdict]) => {
         const [tone] = verdicts[`${verdict.valid}`];
         const word = verdict.valid === 'unknown' ? 'unknown' : verdict.valid ? 'holds' : 'violated';
@@ -138,7 +138,7 @@ function orderSource(
   findings: Findings,
   isWhole: boolean,
 ): OrderSource {
-  if (dataType === null) return { whyNone: 'An invariant does not require an order of the operations.' };
+  if (dataType === null) return { whyNone: 'The history was not checked against a sequential data type.' };
   if (analysis.realTime === false) return { whyNone: 'They depend on real time, which this history does not record.' };
   if (
     !(
@@ -154,6 +154,6 @@ function orderSource(
     initial,
     isWhole,
     firstKeys: findings.violations.flatMap(({ evidence }) => evidence.operations.slice(-1).map(({ key }) => key)),
-    isConfirmed: (key, valid) => findings.isLinearizable(key, isWhole) === valid,
+    isConfirmed: (key, valid) => findings.isConfirmed(key, valid, isWhole),
   };
 }

@@ -8,6 +8,8 @@ export interface TimeAxis {
   /** The events with times on this axis, in nanoseconds. One position counts as a second. */
   readonly events: readonly HistoryEvent[];
   readonly isUntimed: boolean;
+  /** Whether the times are those of the file, which the checker's sentences quote. */
+  readonly isAsWritten: boolean;
   /** A sentence that explains the axis. */
   readonly note: string;
 }
@@ -25,6 +27,7 @@ export function chooseTimeAxis({ events, ties, analysis }: CheckedHistory): Time
     return {
       events: events.map((event) => ({ ...event, time: Math.max(0, event.time - origin) })),
       isUntimed: false,
+      isAsWritten: origin === 0,
       note,
     };
   }
@@ -35,7 +38,7 @@ export function chooseTimeAxis({ events, ties, analysis }: CheckedHistory): Time
         ? 'The file has no timestamps, or they are too close together to be nanoseconds.'
         : 'The timestamps contradict the order in which the events were checked.';
   const note = `The axis shows the position of each event, not time. ${why}`;
-  return { events: byPosition(events, ties === 'concurrent'), isUntimed: true, note };
+  return { events: byPosition(events, ties === 'concurrent'), isUntimed: true, isAsWritten: false, note };
 }
 
 const isClient = ({ process }: HistoryEvent): boolean => process !== 'nemesis';

@@ -7,6 +7,7 @@ import { renderEvidence } from '../incidents/case.ts';
 import { buildArrows, drawnOperations, operationLanes } from '../incidents/operation-lanes.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 import type { Violation } from './findings.ts';
+import type { TimeAxis } from './time-axis.ts';
 
 const maxViolations = 12;
 
@@ -17,13 +18,13 @@ const maxViolations = 12;
 export function violationsSection(
   violations: readonly Violation[],
   timed: ReadonlyMap<number, Operation>,
-  isUntimed: boolean,
+  { isUntimed, isAsWritten }: TimeAxis,
 ): Content {
   const [first, ...others] = violations.slice(0, maxViolations);
   if (first === undefined) return null;
   const left = violations.length - maxViolations;
   const body = ({ title, evidence }: Violation): Markup => {
-    const shown = onAxis(evidence, timed, isUntimed);
+    const shown = onAxis(evidence, timed, isAsWritten);
     const isComplete = evidence.operations.every(({ id }) => timed.has(Math.floor(id)));
     return html`<div class="incident-head"><h3>${title}</h3></div>
       ${renderEvidence(shown, draw(isComplete ? shown : { ...shown, operations: [] }, isUntimed || !isComplete))}`;
@@ -46,17 +47,20 @@ export function violationsSection(
 
 type Evidence = Violation['evidence'];
 
-function onAxis(evidence: Evidence, timed: ReadonlyMap<number, Operation>, isUntimed: boolean): Evidence {
+/** Replacements for the checker's reasons, which quote times, on a page with a different axis. */
+const reasonsWithoutTimes: ReadonlyMap<string, string> = new Map([
+  ['real-time', 'The first operation returned before the second was invoked.'],
+  ['reads-from', 'Only the first operation can have produced the value that the second saw.'],
+]);
+
+function onAxis(evidence: Evidence, timed: ReadonlyMap<number, Operation>, isAsWritten: boolean): Evidence {
   const operations = evidence.operations.map((operation) => {
     // The steps of a drain have ids such as 7.1 and 7.2.
     const { invokedAt, completedAt } = timed.get(Math.floor(operation.id)) ?? operation;
     return { ...operation, invokedAt, completedAt };
   });
-  const why = 'The first operation returned before the second was invoked.';
-  // The checker's own sentence states the time between the two.
-  const reasons = evidence.reasons.map((one) =>
-    isUntimed && evidence.kind === 'key' && one.rule === 'real-time' ? { ...one, why } : one,
-  );
+  if (isAsWritten || evidence.kind !== 'key') return { ...evidence, operations };
+  const reasons = evidence.reasons.map((one) => ({ ...one, why: reasonsWithoutTimes.get(one.rule) ?? one.why }));
   return { ...evidence, operations, reasons };
 }
 

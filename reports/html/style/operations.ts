@@ -26,7 +26,7 @@ export const operationsStyle: string = css`
 
   .rows {
     position: relative;
-    height: 400px;
+    height: clamp(90px, var(--row-count, 20) * 28px + 34px, 400px);
     overflow-y: auto;
     font-size: 12.5px;
     outline-offset: -2px;
@@ -34,10 +34,12 @@ export const operationsStyle: string = css`
   }
   .rows [role='row'] {
     display: grid;
-    grid-template-columns: 72px calc(var(--clients, 0) * 13px) 88px 92px 60px minmax(120px, 1fr) minmax(
+    /* The column of the clients fits its title, unless there are too many clients to show it. */
+    --clients-width: min(var(--clients, 0) * 70px, max(70px, var(--clients, 0) * 13px));
+    grid-template-columns: 72px var(--clients-width) 88px 92px 60px minmax(120px, 1fr) minmax(120px, 150px) minmax(
         120px,
-        150px
-      ) minmax(120px, 190px);
+        190px
+      );
     column-gap: 14px;
     align-items: center;
     height: 28px;

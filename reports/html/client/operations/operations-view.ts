@@ -41,6 +41,7 @@ export class OperationsView {
     this.#rows = this.#listed();
     const clients = concurrency <= maxClients ? new Clients(operations, concurrency) : null;
     root.style.setProperty('--clients', String(clients === null ? 0 : concurrency));
+    root.style.setProperty('--row-count', String(operations.length + this.#events.length));
     const marks = [...root.querySelectorAll('[data-mark]')].map((mark) => [mark.dataset['mark'] ?? '', mark] as const);
     const view = new RowView(document, run, clients, new Map(marks));
     this.#list = new ListView(this.#part('list'), this.#rows, view, (row) => this.#onCurrent(row));

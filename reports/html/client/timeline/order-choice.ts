@@ -43,7 +43,8 @@ export class OrderChoice {
     const name = isWhole ? '' : (run.operations.key.names[key] as string);
     const subject = name === '' ? 'the history' : `key ${name}`;
     const order = isWhole ? orders[0] : this.#byKey.get(key);
-    if (order?.valid === 'unknown') return none(`No linearization points for ${subject}: ${order.detail}.`);
+    if (order?.valid === 'unknown')
+      return none(`No linearization points for ${subject}: ${order.detail.replace(/\.$/, '')}.`);
     const placed = order === undefined ? null : placeOrder(order, run.operations, whole.to);
     if (placed === null) return none(`No linearization points for ${subject}: they exceed the limits of this page.`);
     const states = isWhole ? ' A state shows the keys that its transaction touched.' : '';

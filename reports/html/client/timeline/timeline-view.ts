@@ -145,10 +145,11 @@ export class TimelineView implements Plots {
     event.preventDefault();
     const { selected, matching, range, run } = this.#state;
     const { placed } = this.#choice.current;
-    const steps = [...new Set([...(placed?.operations ?? []), ...(placed?.end == null ? [] : [placed.end.operation])])];
-    const step = steps.indexOf(selected ?? -1);
+    const steps = [...(placed?.operations ?? []), ...(placed?.end == null ? [] : [placed.end.operation])];
+    // An operation may have several steps.
+    const step = by > 0 ? steps.lastIndexOf(selected ?? -1) : steps.indexOf(selected ?? -1);
     const from = selected === null ? lowerBound(run.operations.invoked, range.from) : selected + Number(by > 0);
-    const next = (step === -1 ? undefined : steps[step + by]) ?? matching[lowerBound(matching, from) - Number(by < 0)];
+    const next = step === -1 ? matching[lowerBound(matching, from) - Number(by < 0)] : steps[step + by];
     if (next === undefined) return;
     this.#pointed = null;
     this.#state.reveal(next);
