@@ -67,19 +67,19 @@ export function transactions(): Fixture {
     {
       before: transfer.id,
       after: audit.id,
-      rule: 'write-read',
+      rule: 'wr',
       why: `#${audit.id} read the alice that #${transfer.id} wrote`,
     },
     {
       before: audit.id,
       after: late.id,
-      rule: 'read-write',
+      rule: 'rw',
       why: `#${audit.id} read the carol that #${late.id} replaced`,
     },
     {
       before: late.id,
       after: transfer.id,
-      rule: 'read-write',
+      rule: 'rw',
       why: `#${late.id} read the bob that #${transfer.id} replaced`,
     },
   ];

@@ -40,13 +40,13 @@ test('a crashed node is marked at the time of the crash', () => {
   ]);
 });
 
-test('transactions are labeled by id', () => {
+test('transactions are labeled by id, and their edges by dependency', () => {
   const { lanes, arrows } = sceneIn(transactions());
   expect(lanes.map(formatLane).slice(0, 3)).toEqual(['process 3: txn #0', 'process 6: TXN #2', 'process 8: txn #3']);
-  expect(arrows.map(({ before, after }) => [before, after])).toEqual([
-    [0, 3],
-    [3, 2],
-    [2, 0],
+  expect(arrows.map(({ before, after, dependency }) => [before, after, dependency])).toEqual([
+    [0, 3, 'wr'],
+    [3, 2, 'rw'],
+    [2, 0, 'rw'],
   ]);
 });
 

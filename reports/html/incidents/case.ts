@@ -99,9 +99,9 @@ function reasons(evidence: OperationEvidence & { readonly kind: 'key' | 'cycle' 
 }
 
 const meanings: ReadonlyMap<string, string> = new Map([
-  ['ww', 'the second overwrote what the first wrote'],
+  ['ww', 'the second wrote a newer version than the first'],
   ['wr', 'the second read what the first wrote'],
-  ['rw', 'the second overwrote what the first read'],
+  ['rw', 'the first read an older version than the second wrote'],
   ['real time', 'the first returned before the second was invoked'],
   ['process', 'one process ran both in this order'],
 ]);

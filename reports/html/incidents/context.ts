@@ -130,7 +130,7 @@ function formatFaultTime(fault: FaultReport, incident: Incident): string {
 
 /**
  * Describes the last change in the cluster before an incident: lost records, a new leader, or a restarted node. If
- * nothing changed and the store has no hint, it falls back to the last log line of an
+ * nothing changed and there is neither a cause nor a hint, it falls back to the last log line of an
  * offending node.
  */
 export function describeLastChange(incident: Incident, roles: readonly RoleChange[]): string | null {
@@ -153,7 +153,7 @@ export function describeLastChange(incident: Incident, roles: readonly RoleChang
     inWindow.findLast(({ leads }) => leads) ?? inWindow.findLast(({ node }) => nodes.includes(node)) ?? inWindow.at(-1);
   if (change !== undefined)
     return `${clip(printable(change.node), 40)}: ${formatRole(change)}, since ${formatTime(change.at)}`;
-  if (likelyCause !== undefined) return null;
+  if (likelyCause !== undefined || incident.cause !== undefined) return null;
   const earlier = log.filter(({ at }) => at <= onset);
   const line = earlier.findLast(({ node }) => nodes.includes(node)) ?? earlier.at(-1);
   return line === undefined ? null : formatLogLine(line);

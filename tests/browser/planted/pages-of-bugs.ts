@@ -77,8 +77,9 @@ async function isValid(events: readonly HistoryEvent[], name: string): Promise<b
   return (await check(events, { models: [model] })).verdicts.get(model)?.valid ?? 'unknown';
 }
 
-/** Whether the logs of an incident show that a node changed its role or state. */
-const hasChange = ({ log }: Incident): boolean => log.some(({ text }) => text.startsWith('['));
+/** Whether the logs of an incident show that a node changed its role or state before the onset. */
+const hasChange = ({ log, onset = Infinity }: Incident): boolean =>
+  log.some(({ at, text }) => at <= onset && text.startsWith('['));
 
 export function testPagesOf(system: keyof typeof systems): void {
   describe.skipIf(executable === null)(`the page of a planted bug in ${system} shows the cause`, () => {
@@ -114,7 +115,7 @@ export function testPagesOf(system: keyof typeof systems): void {
         const due = {
           nodes: incident.nodes.length > 0,
           fault: incident.faults.length > 0,
-          change: hasChange(incident),
+          change: incident.cause === undefined && hasChange(incident),
         };
         for (const [what, isDue] of Object.entries(due)) {
           const depth = depths[what as keyof typeof depths];

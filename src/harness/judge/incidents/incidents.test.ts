@@ -209,7 +209,7 @@ it('merges repeats of a crash, and includes the source location and the log', as
 
 it('names the nodes that made no progress, but not the other healthy nodes', async () => {
   const text =
-    'With only n1, n2 healthy for 9 s, these operations never succeeded: write at n2. Last error: no leader.';
+    'With only n1, n2 healthy for 9 s, these operations never succeeded: write at n2. Last error: n3 is down.';
   const { incidents } = await findIncidents(
     failures([], [], { findings: [{ kind: 'liveness', node: '', at: 9 * second, text }] }),
   );

@@ -262,11 +262,12 @@ export function stallSymptoms(
   }));
 }
 
-/** Returns the nodes that a liveness error names, except those that it only lists as healthy. */
+/** Returns the nodes that a liveness error names, except those that it only lists as healthy or quotes in an error. */
 function stalledNodes(text: string, all: readonly string[]): readonly string[] {
   const words = new Set(
     firstLine(text)
       .replace(/^With only .*? healthy/, '')
+      .replace(/ Last error: .*/, '')
       .split(/[^\w.:-]+|[.,:]+(?=\s|$)/),
   );
   return all.filter((node) => words.has(node));
