@@ -2,8 +2,9 @@
  * Takes screenshots of reports: node tests/browser/pictures.js FOLDER [RUN...]. All runs are simulated and
  * deterministic, so the screenshots change only when the reports do. Without run names, it captures the full page of
  * every run in both themes, which CI archives. With names, it captures the parts that the docs show (npm run pictures).
+ * The name message-diagram stands for the diagram of the run `violated` after shrinking.
  */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
@@ -42,6 +43,7 @@ try {
       for (const theme of ['light', 'dark']) await takePage(report, join(folder, `${name}-${theme}.png`), theme);
     } else if (names.includes(name)) await takeParts(runHarness(name, run), join(folder, name));
   }
+  if (names.includes('message-diagram')) await takeDiagram(join(folder, 'message-diagram.png'));
 } finally {
   await browser.close();
   rmSync(work, { recursive: true, force: true });
@@ -125,6 +127,39 @@ async function takeSummary(report, path) {
   await page.setViewportSize({ width: 1400, height: 900 });
   await page.evaluate('new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))');
   await page.locator('main').screenshot({ path });
+  await page.close();
+}
+
+/**
+ * Shrinks a stale read, and captures its message diagram from the partition to the failure.
+ * @param {string} path
+ */
+async function takeDiagram(path) {
+  const report = runHarness('message-diagram', runs.violated);
+  const store = join(work, 'message-diagram');
+  spawnSync(process.execPath, [harness, 'shrink', report, '--time-limit', '600', '--store', store], {
+    stdio: 'ignore',
+  });
+  const shrunk = realpathSync(join(store, 'latest'));
+  if (shrunk === report) throw new Error(`The run was not shrunk: ${runs.violated.args}`);
+  const page = await open(shrunk, 'light');
+  await setStyle(page, 'header, main > :not(#messages), .inspector, .listing', 'display: none');
+  await page.setViewportSize({ width: 1520, height: 1400 });
+  await page.locator('#messages [data-detail="0"]').click();
+  // Make the diagram exactly as tall as the part from the fault on.
+  await page.evaluate(`(async () => {
+    const box = (selector) => document.querySelector(selector).getBoundingClientRect();
+    const [diagram, viewport] = ['[data-diagram]', '[data-viewport]'].map((one) => document.querySelector(one));
+    diagram.style.height = '1300px';
+    viewport.scrollTop = 0;
+    await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));
+    const needed = box('[data-canvas]').bottom - box('.entry.is-fault').top + box('[data-heads]').height + 6;
+    diagram.style.height = 1300 + needed - viewport.clientHeight + 'px';
+    viewport.scrollTop = viewport.scrollHeight;
+    await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));
+  })()`);
+  await page.mouse.move(0, 0);
+  await page.locator('[data-messages]').screenshot({ path });
   await page.close();
 }
 

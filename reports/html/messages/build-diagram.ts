@@ -34,17 +34,20 @@ export function buildDiagram(run: RunReport, trace: MessageTrace, history: reado
   const drawn = new Set([...inStory, ...served.values()]);
   const { lanes, laneOf } = chooseLanes(run, trace, inStory, incident);
   const detailOf = rateMessages(run, trace, inStory, served);
-  const messages = trace.messages.map(({ id, ...traced }): DiagramMessage => ({
-    ...traced,
-    from: laneName(traced.from),
-    to: laneName(traced.to),
-    type: clip(printable(traced.type), 40),
-    body: printable(clip(traced.body, 2000)),
-    lanes: [laneOf(traced.from), laneOf(traced.to)],
-    detail: detailOf(id),
-    sentences: findSentences(trace, (sentence) => sentence.messages.includes(id)),
-    color: offending !== undefined && served.get(id)?.id === offending ? 'bad' : '',
-  }));
+  const messages = trace.messages.map((message): DiagramMessage => {
+    const { id, ...traced } = message;
+    return {
+      ...traced,
+      from: laneName(traced.from),
+      to: laneName(traced.to),
+      type: clip(printable(traced.type), 40),
+      body: printable(clip(traced.body, 2000)),
+      lanes: [laneOf(traced.from), laneOf(traced.to)],
+      detail: detailOf(message),
+      sentences: findSentences(trace, (sentence) => sentence.messages.includes(id)),
+      color: offending !== undefined && served.get(id)?.id === offending ? 'bad' : '',
+    };
+  });
 
   const timeline = new Timeline(trace, laneOf);
   for (const fault of run.faults) timeline.addFault(fault);
@@ -82,13 +85,13 @@ export function buildDiagram(run: RunReport, trace: MessageTrace, history: reado
   };
 }
 
-/** Returns a function that maps the id of a message to its level of detail. */
+/** Returns a function that maps a message to its level of detail. */
 function rateMessages(
   { shrunk }: RunReport,
   { messages, story }: MessageTrace,
   inStory: readonly Operation[],
   served: ReadonlyMap<number, Operation>,
-): (id: number) => Detail {
+): (message: TracedMessage) => Detail {
   const repeats = findRepeats(
     messages,
     inStory.map((one) => ({ from: one.invokedAt, to: one.completedAt })),
@@ -103,9 +106,9 @@ function rateMessages(
     );
   });
   const shown = withContext(chosen, messages);
-  return (id) => {
+  return ({ id, fate }) => {
     if (shown.has(id)) return details.story;
-    const isRoutine = repeats.has(id) && !served.has(id);
+    const isRoutine = (repeats.has(id) || fate === 'pending') && !served.has(id);
     return isRoutine ? details.all : details.changes;
   };
 }

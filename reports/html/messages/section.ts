@@ -64,7 +64,7 @@ function describeTrace({ window, messages, leftOut }: MessageTrace): string {
 
 const detailButtons = [
   [details.story, 'Story', 'Only the messages and operations of the story'],
-  [details.changes, 'No repeats', 'Hide heartbeats and other messages that repeat the previous one'],
+  [details.changes, 'No repeats', 'Hide heartbeats, other repeated messages, and messages still in flight at the end'],
   [details.all, 'All', 'Every message'],
 ] as const;
 

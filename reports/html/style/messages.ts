@@ -360,7 +360,7 @@ const drawing = css`
   .messages .entry:is(.is-fault, .is-failure) .caption {
     font-weight: 600;
   }
-  .messages .entry.is-receive .caption {
+  .messages .entry.is-receive tspan {
     fill: var(--open);
   }
   .messages .entry.is-gap .caption {
@@ -440,10 +440,7 @@ const drawing = css`
     fill: var(--c, var(--ink-2));
     text-anchor: middle;
   }
-  .messages .tag.is-log text {
-    font-style: italic;
-  }
-  .messages .tag:is(.is-gap, .is-log) rect {
+  .messages .tag.is-gap rect {
     stroke: none;
   }
   .messages .tag.leads {

@@ -1,4 +1,4 @@
-/** Draws the header of the message diagram: the name of each lane, and the roles and faults at the top of the view. */
+/** Draws the header of the message diagram: the name of each lane, and the operations, roles and faults at the top of the view. */
 import type { DiagramLane } from '../../messages/diagram.ts';
 import type { PageDocument, PageElement } from '../dom.ts';
 import { svgElement } from '../drawing/svg.ts';
@@ -25,27 +25,29 @@ export function paintLaneHeads(
   const active = bars
     .filter(({ start, end }) => (rows[start ?? -1]?.y ?? -Infinity) <= top && top < (rows[end ?? -1]?.y ?? Infinity))
     .map(({ period }) => period);
+  const skewed = lanes.filter(({ clock }) => clock !== '').length;
   const names = lanes.flatMap(({ name, isNode, isOffending, clock }, lane) => {
     const x = columns.lanes[lane] ?? null;
     if (x === null) return [];
-    const role = active.find((period) => isNode && period.kind !== 'fault' && period.lanes.includes(lane));
-    const notes = isNode ? (role?.label.split(', ') ?? []) : [lane === 0 ? '' : 'client'];
+    const held =
+      lane === 0 ? undefined : active.find((period) => period.kind !== 'fault' && period.lanes.includes(lane));
+    const notes = held?.label.split(isNode ? ', ' : ': ') ?? (isNode || lane === 0 ? [] : ['client']);
     const length = columns.laneWidth / charWidth;
     return [
       text(`lane-name${isOffending ? ' offending' : ''}`, x, 0, name, length),
       ...notes
         .slice(0, 2)
-        .map((note, line) => text(`lane-note${role?.kind === 'leads' ? ' leads' : ''}`, x, line + 1, note, length)),
+        .map((note, line) => text(`lane-note${held?.kind === 'leads' ? ' leads' : ''}`, x, line + 1, note, length)),
       ...(clock === ''
         ? []
-        : [text('lane-note skew', x, 3, length < 15 ? clock : `clock ${clock}`, Math.max(length, 9))]),
+        : [text('lane-note skew', x, 3, length < 15 && skewed > 1 ? clock : `clock ${clock}`, Infinity)]),
     ];
   });
   const faults = columns.captionLength === 0 ? [] : active.filter(({ kind }) => kind === 'fault').slice(0, 3);
   return svgElement(
     document,
     'svg',
-    { width: columns.width, height: lanes.some(({ clock }) => clock !== '') ? 52 + lineHeight : 52 },
+    { width: columns.width, height: skewed > 0 ? 52 + lineHeight : 52 },
     ...names,
     ...(columns.left > 60 ? [text('time', columns.left - 6, 2, 'time (s)', columns.left / font.charWidth)] : []),
     ...faults.map(({ label, color }, index) =>

@@ -67,7 +67,8 @@ export function measureRows({ rows }: Rows, { captionLength }: Columns): readonl
     if (text === '' || row.kind === 'gap')
       return { row, caption, height: text === '' ? rowHeights.blank : rowHeights.gap };
     const isInStory =
-      row.kind === 'event' || (row.kind === 'send' && row.messages.some(({ detail }) => detail === details.story));
+      row.kind === 'event' ||
+      (row.kind === 'send' ? row.messages : [row.message]).some(({ detail }) => detail === details.story);
     const lines =
       captionLength === 0 ? 1 : wrap(text, captionLength, isInStory ? maxLines.story : maxLines.other).length;
     return { row, caption, height: rowHeights.line + (lines - 1) * font.lineHeight };
@@ -100,7 +101,7 @@ export const margin = 12;
 
 /**
  * Places the rows at a zoom factor. Where rows are too close for all of their text, it prefers the failure, then the
- * rows of the `selected` sentence, then faults and roles, then the story.
+ * rows of the `selected` sentence, then faults, then the story.
  */
 export function placeRows(
   measured: readonly MeasuredRow[],
@@ -132,6 +133,6 @@ function priority(row: Row, selected: number | null): number {
   if (kind === 'failure') return 0;
   if (selected !== null && row.sentences.includes(selected)) return 1;
   if (kind === 'fault' || kind === 'heal') return 2;
-  if (row.sentences.length > 0) return kind === 'send' ? 4 : 3;
-  return kind === 'role' || kind === 'invoke' ? 5 : 6;
+  if (row.sentences.length > 0) return kind === 'log' ? 5 : kind === 'send' ? 4 : 3;
+  return kind === 'role' || kind === 'invoke' ? 6 : 7;
 }

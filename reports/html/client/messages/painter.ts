@@ -181,7 +181,7 @@ export class Painter {
     if (row.kind !== 'event') return [];
     const { event } = row;
     const x = this.#x(event.lane);
-    if (event.kind === 'log' && hasCaptions)
+    if (event.kind === 'log')
       return [this.#element('rect', { class: 'log-mark', x: x - 3, y: y - 3, width: 6, height: 6 })];
     const text = pillText(event, hasCaptions);
     return text === '' ? [] : [this.#pill(text, `is-${event.kind} ${event.color}`, x, y)];
@@ -238,5 +238,5 @@ export class Painter {
 
 function pillText({ kind, label, text }: DiagramEvent, hasCaptions: boolean): string {
   if (kind === 'failure') return `✕ ${label}`;
-  return (kind === 'fault' || kind === 'heal' || kind === 'log') && !hasCaptions ? text : label;
+  return (kind === 'fault' || kind === 'heal') && !hasCaptions ? text : label;
 }

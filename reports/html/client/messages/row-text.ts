@@ -19,12 +19,10 @@ export function captionOf(row: Row): Caption {
     const [{ from, type, body }] = row.messages;
     return { lead: `${from}→${row.messages.map(formatRecipient).join(',')} ${type} `, rest: summarizeBody(body) };
   }
-  const { from, to, type, fate, sentAt } = row.message;
+  const { from, to, type, fate, sentAt, body } = row.message;
   if (fate === 'delivered') return { lead: '', rest: '' };
-  return {
-    lead: '',
-    rest: `${to} receives the ${fates[fate].name} ${type} that ${from} sent ${formatDuration(row.at - sentAt)} earlier`,
-  };
+  const age = formatDuration(row.at - sentAt);
+  return { lead: `${to} receives ${from}'s ${fates[fate].name} ${type} after ${age} `, rest: summarizeBody(body) };
 }
 
 const formatRecipient = ({ to, fate }: DiagramMessage): string => (fate === 'delivered' ? to : `${to}(${fate})`);

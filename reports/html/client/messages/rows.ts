@@ -50,9 +50,9 @@ const ranks = {
   heal: 0,
   receive: 1,
   log: 2,
-  role: 3,
-  return: 4,
-  failure: 4,
+  return: 3,
+  failure: 3,
+  role: 4,
   invoke: 5,
   send: 6,
   gap: 7,
@@ -115,16 +115,10 @@ function groupSends(messages: readonly DiagramMessage[]): readonly Row[] {
   }));
 }
 
-/** Whether `row` is a normal arrival whose arrow can end at the next row, where the recipient logs or sends at once. */
+/** Whether `row` is a normal arrival that the recipient logs in the next row, so that the arrow can end there. */
 function endsAt(row: Row, next: Row | undefined): boolean {
-  if (row.kind !== 'receive' || row.message.fate !== 'delivered' || next === undefined) return false;
-  const lane =
-    next.kind === 'send'
-      ? next.messages[0].lanes[0]
-      : next.kind === 'event' && next.event.kind === 'log'
-        ? next.event.lane
-        : null;
-  return lane === row.message.lanes[1] && logTime(next.at) === logTime(row.at);
+  if (row.kind !== 'receive' || row.message.fate !== 'delivered' || next?.kind !== 'event') return false;
+  return next.event.kind === 'log' && next.event.lane === row.message.lanes[1] && logTime(next.at) === logTime(row.at);
 }
 
 function gapBetween(from: number, to: number, hiddenTimes: readonly number[]): Row | null {
