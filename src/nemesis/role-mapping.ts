@@ -75,5 +75,6 @@ function renameNodes(fault: Fault, rename: Rename): Fault {
 /** Returns the links or nodes of a fault as text that does not depend on their order. */
 function targetsOf(fault: Fault): string {
   const links = fault.kind === 'partition' ? fault.cut : fault.kind === 'packets' ? fault.links : null;
-  return (links?.map((link) => link.join('>')) ?? affectedNodes(fault)).toSorted().join(' ');
+  const targets: readonly string[] = links?.map((link) => link.join('>')) ?? affectedNodes(fault);
+  return targets.toSorted().join(' ');
 }

@@ -117,6 +117,7 @@ const canaries: readonly (readonly [path: string, code: string, expected: string
   ['src/harness/x.ts', "import { a } from '../../systems/index.ts';", 'only the catalogue may import systems/index.ts'],
   ['src/harness/x.ts', "import type { a } from '../environments/environment.ts';", null],
   ['src/explore/x.ts', "import { a } from '../protocol/a.ts';", 'src/explore may not import src/protocol/a.ts'],
+  ['src/shrink/x.ts', "import { a } from '../cli/a.ts';", 'src/shrink may not import src/cli/a.ts'],
   [
     'systems/x/a.ts',
     "import { a } from '../../src/runtimes/real/a.ts';",
