@@ -1,27 +1,35 @@
 /**
- * Runs seeds of one system until a seed fails or the CPU budget is spent, and prints the result as JSON. The benchmark
- * applies a mutation while bundling this program, so the sources stay unchanged.
+ * Runs seeds of one system until a seed fails or the CPU budget is spent, shrinks the failure if asked to, and
+ * prints the result as JSON. Given a plan with a script, it replays that instead. The benchmarks apply a mutation while bundling this program, so the sources stay unchanged.
  */
+import { readFileSync } from 'node:fs';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
-import { type Search, drawSwarm, maxNodes } from '../../src/explore/swarm.ts';
-import { defaultCheckLimits } from '../../src/harness/judge/model-reports.ts';
-import { expand } from '../../src/harness/plan/expand.ts';
-import { faultNemesisNames } from '../../src/harness/plan/plan.ts';
-import { run } from '../../src/harness/run.ts';
+import type { Search } from '../../src/explore/swarm.ts';
+import { type PlanRequest, expand } from '../../src/harness/plan/expand.ts';
+import { type RunPlan, faultNemesisNames } from '../../src/harness/plan/plan.ts';
 import { isFailing, seedResult } from '../../src/harness/seed-result.ts';
 import { setAssertionsEnabled } from '../../src/protocol/assertion.ts';
 import { catalogue } from '../../src/cli/catalogue.ts';
+import { createSwarm } from '../../src/cli/execution/seed-draws.ts';
+import { type ShrunkCase, replayExitCode, shrinkCase, simulate, startCpuClock } from './shrink-case.ts';
 
 export interface CampaignPlan {
-  readonly system: string;
-  /** Options of the system. */
-  readonly set: readonly string[];
+  /** The request from which the options of each seed are drawn. Its seed is the first one. */
+  readonly request: PlanRequest;
+  /** The planted bug to enable, if any. */
+  readonly bug?: string | undefined;
   readonly search: Search;
   /** Whether the systems check their assertions. */
   readonly assertions: boolean;
-  readonly first: number;
   /** The CPU budget in seconds. */
   readonly cpuSeconds: number;
+  /** The CPU budget for shrinking the failure. Default: it is not shrunk. */
+  readonly shrinkSeconds?: number;
+}
+
+export interface ReplayPlan {
+  readonly replay: RunPlan;
+  readonly assertions: boolean;
 }
 
 export interface CampaignResult {
@@ -30,36 +38,32 @@ export interface CampaignResult {
   readonly cpuSeconds: number;
   /** Null if no seed failed. */
   readonly found: { readonly seed: number; readonly kind: string; readonly headline: string } | null;
+  readonly shrunk?: ShrunkCase;
 }
 
-async function campaign({ system, set, search, assertions, first, cpuSeconds }: CampaignPlan): Promise<CampaignResult> {
-  setAssertionsEnabled(assertions);
+async function campaign({ request, bug, search, cpuSeconds, shrinkSeconds }: CampaignPlan): Promise<CampaignResult> {
   const environment = simulation();
-  const choice = { ...environment, reason: '' };
-  const base = { system, set, nemesis: 'all', liveness: true, seed: first };
-  const widest = expand({ ...base, nodeCount: maxNodes }, choice, catalogue);
-  const limits = { ...defaultCheckLimits, workers: 0, onlyClaims: true } as const;
-  const { signal } = new AbortController();
-  const start = process.cpuUsage();
-  const spent = (): number => {
-    const { user, system: kernel } = process.cpuUsage(start);
-    return (user + kernel) / 1e6;
-  };
+  const draw = createSwarm(request, { environment, reason: '' }, search);
+  const first = request.seed;
+  const spent = startCpuClock();
   let inconclusive = 0;
   for (let seed = first; ; seed++) {
-    const test = expand(drawSwarm(base, widest, seed, search), choice, catalogue);
-    const finished = await run({ test, environment, resultsFolder: null, version: '', program: '', limits, signal });
+    const test = expand({ ...draw(seed), bug }, { ...environment, reason: '' }, catalogue);
+    const finished = await simulate(test);
     const result = seedResult(finished, faultNemesisNames(test));
     const seeds = seed - first + 1;
     if (result.kind === 'inconclusive' || result.kind === 'unknown') inconclusive++;
     if (isFailing(result)) {
       const { kind, findings } = result;
       const headline = findings.length > 0 ? `${result.headline} ${findings.join(' ')}` : result.headline;
-      return { seeds, inconclusive, cpuSeconds: spent(), found: { seed, kind, headline } };
+      const found = { seeds, inconclusive, cpuSeconds: spent(), found: { seed, kind, headline } };
+      if (shrinkSeconds === undefined) return found;
+      return { ...found, shrunk: await shrinkCase(test, finished.report, shrinkSeconds) };
     }
     if (spent() >= cpuSeconds) return { seeds, inconclusive, cpuSeconds: spent(), found: null };
   }
 }
 
-const plan = JSON.parse(process.argv[2] ?? '') as CampaignPlan;
-process.stdout.write(`${JSON.stringify(await campaign(plan))}\n`);
+const plan = JSON.parse(readFileSync(0, 'utf8')) as CampaignPlan | ReplayPlan;
+setAssertionsEnabled(plan.assertions);
+process.stdout.write(`${JSON.stringify(await ('replay' in plan ? replayExitCode(plan.replay) : campaign(plan)))}\n`);

@@ -138,9 +138,18 @@ export function removeNode(candidate: Candidate, index: number): Candidate | nul
   return relabel(candidate, fewer, (at) => (at === index ? null : at > index ? at - 1 : at));
 }
 
-/** Gives the part of each node to the node that comes `by` places later. */
-export const rotateNodes = (candidate: Candidate, by: number): Candidate =>
-  relabel(candidate, candidate.nodes, (index) => (index + by) % candidate.nodes.length);
+/**
+ * Lets the nodes swap their parts after `from`: node `i` is replaced by node `order[i]`. The draws up to then are kept,
+ * so the same node wins the first election.
+ */
+export function permuteNodes(candidate: Candidate, order: readonly number[], from: number): Candidate {
+  const permuted = relabel(candidate, candidate.nodes, (index) => order[index] ?? index);
+  const { draws: early } = filterDraws(candidate, (_, at) => at <= from).script;
+  const { draws: late } = filterDraws(permuted, (_, at) => at > from).script;
+  const names = new Set([...Object.keys(early), ...Object.keys(late)]);
+  const draws = Object.fromEntries([...names].map((name) => [name, [...(early[name] ?? []), ...(late[name] ?? [])]]));
+  return withScript(permuted, { draws });
+}
 
 /** Renumbers the clients without gaps. Each keeps its node. */
 export const compactClients = (candidate: Candidate): Candidate =>

@@ -18,7 +18,7 @@ import {
   removeNode,
   renameInjection,
   replaceActions,
-  rotateNodes,
+  permuteNodes,
   withScript,
 } from './edits.ts';
 import type { Search } from './search.ts';
@@ -94,24 +94,40 @@ async function trimEnd(search: Search): Promise<void> {
 }
 
 /**
- * Removes everything before the last few faults. The nodes then start from other roles, so each rotation of the nodes
- * is tried. These candidates are short, and so they are cheap.
+ * Removes everything before the last few faults. The nodes then start from other roles, so they are also permuted.
+ * These candidates are short, and so they are cheap.
  */
 async function trimStart(search: Search): Promise<void> {
   const { best } = search;
   const all = faultsIn(best.script);
   const start = best.script.actions[0]?.at ?? 0;
-  const counts = [1, 2, 3, 4, 6, 8, 12, 16, 24].filter((count) => count <= all.length / 2);
-  const pace = paceOf(search);
-  const cuts = counts.flatMap((count) => best.nodes.map((_, by) => ({ at: (all.at(-count)?.at ?? 0) - pace / 2, by })));
-  await search.tryInOrder(
-    lazily(cuts, ({ at, by }) => {
-      if (at <= start) return null;
-      const rest = cutTime(keepState(search, start, at), start, Math.round(at));
-      return by === 0 ? rest : rotateNodes(rest, by);
-    }),
-  );
+  const cuts = [1, 2, 4, 6, 9, 14]
+    .filter((count) => count < all.length * 0.7)
+    .map((count) => Math.round((all.at(-count)?.at ?? 0) - paceOf(search) / 2))
+    .filter((at) => at > start);
+  function* candidates(): Iterable<Candidate> {
+    for (const at of cuts) {
+      const rest = cutTime(keepState(search, start, at), start, at);
+      yield rest;
+      for (const order of reorderings(best.nodes.length)) yield permuteNodes(rest, order, start);
+    }
+  }
+  await search.tryInOrder(candidates());
 }
+
+/** Returns the rotations and reflections of `count` indexes, except the identity. For three, these are all orders. */
+function reorderings(count: number): readonly (readonly number[])[] {
+  const rotations = Array.from({ length: count }, (_, by) =>
+    Array.from({ length: count }, (__, at) => (at + by) % count),
+  );
+  return [...rotations.slice(1), ...(count > 2 ? rotations.map((order) => order.toReversed()) : [])];
+}
+
+/** The periods from one fault to the next. Removing them keeps the later faults close to the state that they need. */
+const periods: Parts<readonly [from: number, to: number]> = {
+  list: ({ script }) => faultsIn(script).map(({ at }, index, all) => [at - 1, (all[index + 1] ?? script.end).at - 1]),
+  remove: (candidate, parts) => cutTime(candidate, parts[0]?.[0] ?? 0, parts.at(-1)?.[1] ?? 0),
+};
 
 /** Moves the last write of each key before `to` to `from`, where it survives a cut. */
 function keepState(search: Search, from: number, to: number): Candidate {
@@ -334,6 +350,7 @@ export const coarsePasses: readonly Pass[] = [
 ];
 
 export const finePasses: readonly Pass[] = [
+  (search) => removeChunks(search, periods, 8),
   (search) => removeChunks(search, faults),
   trimEnd,
   removeUnrelatedCalls,

@@ -1,0 +1,59 @@
+/** The two halves of a shrinking measurement: shrinking a failure, and replaying the result on the correct system. */
+import { simulation } from '../../src/environments/simulation/simulation.ts';
+import { defaultCheckLimits } from '../../src/harness/judge/model-reports.ts';
+import { resolve } from '../../src/harness/plan/expand.ts';
+import type { RunPlan, Test } from '../../src/harness/plan/plan.ts';
+import { run } from '../../src/harness/run.ts';
+import { catalogue } from '../../src/cli/catalogue.ts';
+import type { RunReport } from '../../src/report/run-report.ts';
+import { findFailure } from '../../src/shrink/failure.ts';
+import { shrinkSimulation } from '../../src/shrink/shrink-simulation.ts';
+import { type RunTrial, runTrial } from '../../src/shrink/trial.ts';
+
+export interface ShrunkCase {
+  /** `Failure.kind`. */
+  readonly failure: string;
+  /** Null if the script of the run did not fail. */
+  readonly plan: RunPlan | null;
+  /** The exit code of the shrunk run when it is replayed. */
+  readonly exitCode: number | null;
+  readonly cpuSeconds: number;
+}
+
+/** Returns a function that reads the CPU seconds used from now on. */
+export function startCpuClock(): () => number {
+  const start = process.cpuUsage();
+  return () => {
+    const { user, system } = process.cpuUsage(start);
+    return (user + system) / 1e6;
+  };
+}
+
+/** Simulates a test without saving it. */
+export const simulate = (test: Test): ReturnType<typeof run> =>
+  run({
+    test,
+    environment: simulation(),
+    resultsFolder: null,
+    version: '',
+    program: '',
+    limits: { ...defaultCheckLimits, workers: 0, onlyClaims: true },
+    signal: new AbortController().signal,
+  });
+
+const inProcess: RunTrial = (request) =>
+  runTrial(request, simulation(request.stormLimit === undefined ? {} : { stormLimit: request.stormLimit }), catalogue);
+
+/** Shrinks a failed run on one core, within `cpuSeconds`. */
+export async function shrinkCase(test: Test, report: RunReport, cpuSeconds: number): Promise<ShrunkCase> {
+  const failure = findFailure(report);
+  if (failure === null) throw new Error(`Seed ${test.plan.seed} did not fail.`);
+  const spent = startCpuClock();
+  const timeUsed = (): number => spent() / cpuSeconds;
+  const plan = await shrinkSimulation({ test, failure, from: null, runners: [inProcess], timeUsed });
+  const used = spent();
+  return { failure: failure.kind, plan, exitCode: plan && (await replayExitCode(plan)), cpuSeconds: used };
+}
+
+export const replayExitCode = async (plan: RunPlan): Promise<number> =>
+  (await simulate(resolve(plan, catalogue))).report.outcome.exitCode;
