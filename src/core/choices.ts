@@ -38,6 +38,8 @@ export interface Transmission {
 export interface Replay extends Route {
   readonly at: number;
   readonly delay: number;
+  /** The number of the cluster's events that come first at that instant. Defaults to 0. */
+  readonly index?: number | undefined;
 }
 
 /** Returns a stream whose numbers `choices` can observe and override. Without `choices`, returns `random` itself. */

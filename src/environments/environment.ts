@@ -153,7 +153,8 @@ export interface Finding {
 /** The control node's clock and connections. Operations are timed only by this monotonic clock. */
 export interface World {
   now(): Instant;
-  after(delay: Duration, fire: () => void): Cancel;
+  /** Set `isCounted` for the timer of a client, which is an event of the cluster. See `Sequencer.order`. */
+  after(delay: Duration, fire: () => void, isCounted?: boolean): Cancel;
   /** Connects one client to all nodes. The receiver is not called after `close`. */
   connect(client: ClientId, receive: ClientReceiver): ClientConnection;
 }

@@ -92,14 +92,14 @@ export class SimulatedCluster implements Cluster {
     );
     this.world = {
       now: () => timeline.now(),
-      after: (delay, fire) =>
+      after: (delay, fire, isCounted = false) =>
         timeline.after(
           delay,
           () => {
             timeline.trace('control', 'timer', '');
             fire();
           },
-          false,
+          isCounted,
         ),
       connect: (client, receive) => clients.connect(client, receive),
     };
@@ -172,7 +172,8 @@ function createNetwork({ timeline, random, profile, hooks, find }: NetworkParts)
 } {
   const { choices, messages } = hooks;
   const echo = (to: NodeId, frame: string, at: Instant): void => {
-    choices?.replayed({ from: decodeFrame(frame).src, to, type: messageType(frame), at, delay: timeline.now() - at });
+    const timing = { at, ...(timeline.order > 1 ? { index: timeline.order - 1 } : {}), delay: timeline.now() - at };
+    choices?.replayed({ from: decodeFrame(frame).src, to, type: messageType(frame), ...timing });
     find(to)?.receivePeer(frame, messages?.replayed(to, frame));
   };
   const replays = choices?.replays ?? null;

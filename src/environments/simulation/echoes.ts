@@ -10,7 +10,7 @@
 import type { Replay } from '../../core/choices.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
-import { type Instant, nanoseconds } from '../../core/time.ts';
+import { type Instant, instant, nanoseconds } from '../../core/time.ts';
 import { decodeFrame, messageType } from '../../protocol/wire.ts';
 import type { Timeline } from '../../runtimes/simulated/timeline.ts';
 import type { NetworkProfile } from '../environment.ts';
@@ -136,15 +136,16 @@ export class ScriptedEchoes {
 
   constructor(timeline: Timeline, replays: readonly Replay[], receive: Echo) {
     this.#timeline = timeline;
-    for (const { from, to, type, at, delay } of replays) {
+    for (const { from, to, type, at, delay, index = 0 } of replays) {
       const arrivals = this.#arrivals.get(`${to} ${type}`) ?? [];
       this.#arrivals.set(`${to} ${type}`, arrivals);
-      timeline.after(nanoseconds(at + delay), () => {
+      const replay = (): void => {
         let closest: (typeof arrivals)[number] | undefined;
         for (const one of arrivals)
           if (one.from === from && Math.abs(one.at - at) < Math.abs((closest?.at ?? Infinity) - at)) closest = one;
         if (closest !== undefined) receive(to as NodeId, closest.frame, closest.at);
-      });
+      };
+      timeline.place(instant(at + delay), index, replay, true);
     }
   }
 

@@ -462,7 +462,7 @@ export function guard(failed: (error: unknown) => void): Guard {
 
 const guardedWorld = ({ world }: Cluster, safe: Guard): World => ({
   now: () => world.now(),
-  after: (delay: Duration, fire) => world.after(delay, safe(fire)),
+  after: (delay: Duration, fire, isCounted) => world.after(delay, safe(fire), isCounted),
   connect: (client, receiver) =>
     world.connect(client, {
       reply: safe((attempt, body) => receiver.reply(attempt, body)),

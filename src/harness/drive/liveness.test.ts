@@ -13,6 +13,7 @@ import { Journal } from '../results/journal.ts';
 import { type Mark, type MarkEvent, marksOf } from '../results/marks.ts';
 import { type FakeBehaviour, FakeCluster, serve } from '../testing/fake-cluster.ts';
 import { fakeTest } from '../testing/fake-test.ts';
+import { kill, scriptOf } from '../testing/scripts.ts';
 import { drive } from './driver.ts';
 import { type Candidates, pickFaults, pickHealthySet, Liveness } from './liveness.ts';
 
@@ -132,6 +133,7 @@ function startPhase(test: Test) {
   };
   return {
     phase,
+    marks,
     lost,
     healthyNodes: names.filter((node) => node !== lost),
     answer,
@@ -369,5 +371,46 @@ describe('the liveness phase', () => {
       ]
     `);
     expect(at(marks, 'liveness')).toBeNaN();
+  });
+});
+
+describe('the liveness phase of a script', () => {
+  /** Fails a read at n1 at each of these times, in seconds, and returns the marks at the deadline. */
+  function failReads(times: readonly number[], down = ['n3']): readonly string[] {
+    const test = live();
+    const ending = {
+      kind: 'liveness',
+      healthy: nodeNames(3).filter((node) => !down.includes(node)),
+      required: [{ node: nodeId('n1'), f: 'read' }],
+      faults: [{ fault: kill(...down), nodes: down.map(nodeId) }],
+    } as const;
+    const { phase, answer, wait, marks } = startPhase({
+      ...test,
+      plan: { ...test.plan, script: scriptOf({ ending }) },
+    });
+    for (const time of times) answer('n1', seconds(time), 'fail');
+    wait(100);
+    expect(phase.state(false)).toBe('done');
+    return marks.flatMap((mark) =>
+      mark.mark === 'finding' || mark.mark === 'note' ? `${mark.mark}: ${mark.text}` : [],
+    );
+  }
+
+  it('finds a stall if three calls fail after the recovery time', () => {
+    expect(failReads([31, 40, 50])).toEqual([
+      'finding: With only n1, n2 healthy for 90 s, these operations never succeeded: read at n1. Last error: No.',
+    ]);
+  });
+
+  it('does not count the calls that fail within the recovery time', () => {
+    expect(failReads([1, 10, 20, 29, 40, 50])).toEqual([
+      'note: With only n1, n2 healthy for 90 s, the script tried these operations fewer than 3 times after the recovery time: read at n1.',
+    ]);
+  });
+
+  it('finds no stall with a healthy set that no claim covers', () => {
+    expect(failReads([31, 40, 50], ['n2', 'n3'])).toEqual([
+      'note: With only n1 healthy for 90 s, these operations never succeeded: read at n1, but no claim guarantees progress with these healthy nodes and faults. Last error: No.',
+    ]);
   });
 });

@@ -22,6 +22,7 @@ import { writtenBy } from '../judge/observed.ts';
 import { type RunPlan, type Test, claimsOf } from '../plan/plan.ts';
 import type { Mark } from '../results/marks.ts';
 import type { LivenessPlan } from '../script/script.ts';
+import { isLivenessClaimed } from '../script/script-progress.ts';
 import type { FaultInjector } from './fault-injector.ts';
 import type { EndedOperation } from './operations.ts';
 import { type Recovery, recoveryGuarantee } from './recovery.ts';
@@ -57,6 +58,9 @@ const quietTime = ({ strikes }: RunPlan): Duration => Math.min(quiet, 2 * (strik
 const defaultRecovery = seconds(30);
 /** The number of operations that may time out at a client before one succeeds. */
 const maxTimeouts = 12;
+
+/** The number of calls that must fail in a script. Fewer may fail in any system, for example because of a conflict. */
+const minScriptTries = 3;
 
 const recoveryTime = (recovery: Recovery): Duration =>
   recovery.kind === 'guaranteed' ? recovery.within : defaultRecovery;
@@ -98,11 +102,15 @@ export class Liveness {
   }
 
   private constructor(options: LivenessOptions, { healthy, required, faults }: LivenessPlan) {
-    const { operationTimeout } = options.test.plan;
+    const { test, nodes } = options;
+    const { operationTimeout, script } = test.plan;
     this.#options = options;
     this.plan = { healthy, required, faults };
     this.#healthy = healthy;
-    this.#recovery = recoveryGuarantee(options.test);
+    this.#recovery =
+      script === undefined || isLivenessClaimed(this.plan, claimsOf(test), nodes)
+        ? recoveryGuarantee(test)
+        : { kind: 'none', why: 'no claim guarantees progress with these healthy nodes and faults' };
     this.#limit = livenessLimit(this.#recovery, operationTimeout);
     this.#deadline = plus(options.world.now(), prepareLimit);
     this.#requirements = required.map(({ node, f }) => ({ node, f, met: false, tried: 0, lastError: '' }));
@@ -205,10 +213,11 @@ export class Liveness {
    * tried.
    */
   #reportMissing(): void {
-    const { mark, world } = this.#options;
+    const { mark, test, world } = this.#options;
+    const minTries = test.plan.script === undefined ? 1 : minScriptTries;
     const missing = this.#requirements.filter(({ met }) => !met);
-    const failed = missing.filter(({ tried }) => tried > 0);
-    const untried = missing.filter(({ tried }) => tried === 0);
+    const failed = missing.filter(({ tried }) => tried >= minTries);
+    const untried = missing.filter(({ tried }) => tried < minTries);
     const prefix = `With only ${this.#healthy.join(', ')} healthy for ${Number(inSeconds(this.#limit).toPrecision(3))} s`;
     if (failed.length > 0) {
       const recovery = this.#recovery;
@@ -217,8 +226,11 @@ export class Liveness {
       if (recovery.kind === 'guaranteed') mark({ mark: 'finding', kind: 'liveness', node: '', at: world.now(), text });
       else mark({ mark: 'note', text });
     }
-    if (untried.length > 0)
-      mark({ mark: 'note', text: `${prefix}, no client tried these operations: ${formatRequirements(untried)}.` });
+    const problem =
+      test.plan.script === undefined
+        ? 'no client tried these operations'
+        : `the script tried these operations fewer than ${minTries} times after the recovery time`;
+    if (untried.length > 0) mark({ mark: 'note', text: `${prefix}, ${problem}: ${formatRequirements(untried)}.` });
   }
 }
 

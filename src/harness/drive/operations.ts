@@ -57,7 +57,10 @@ interface OpenOperation {
  */
 const maxLateSweeps = 10;
 
-/** Creates the clients and the generator of a test, for a cluster with these nodes. `main` replaces the workload's main generator. */
+/**
+ * Creates the clients and the generator of a test, for a cluster with these nodes. `main` replaces the workload's main
+ * generator.
+ */
 export function createOperations(
   { plan, system, workload }: Test,
   nodes: readonly NodeId[],
@@ -268,7 +271,7 @@ export class ClientProcess {
         this.#timers.get(timer)?.();
         this.#timers.set(
           timer,
-          world.after(after, () => this.#step({ kind: 'timer', timer })),
+          world.after(after, () => this.#step({ kind: 'timer', timer }), true),
         );
       },
       clearTimer: (timer) => {

@@ -8,6 +8,7 @@ import type { Claim } from '../../protocol/system.ts';
 import { allowsProgress } from '../plan/network.ts';
 import { timeoutScale } from '../plan/options.ts';
 import { type Test, claimsOf } from '../plan/plan.ts';
+import { scriptAllowsProgress } from '../script/script-progress.ts';
 import { minRecoveryLimit } from './phases.ts';
 
 /** The guaranteed recovery time, or the reason why none applies to this run. */
@@ -18,8 +19,11 @@ export type Recovery =
 /** Recovery is not guaranteed if the network drops or delays too many messages (see `allowsProgress`). */
 export function recoveryGuarantee(test: Test): Recovery {
   const { plan } = test;
-  if (!allowsProgress(plan.weather, Math.min(1, timeoutScale(test))))
+  const pace = Math.min(1, timeoutScale(test));
+  if (!allowsProgress(plan.weather, pace))
     return { kind: 'none', why: 'recovery is not guaranteed on such an unreliable network (--network)' };
+  if (plan.script !== undefined && !scriptAllowsProgress(plan.script, plan, pace))
+    return { kind: 'none', why: 'the script loses or delays too many messages after its main phase' };
   const claimed = claimsOf(test).flatMap((claim) => claim.recoversWithin ?? []);
   if (claimed.length > 0) return { kind: 'guaranteed', within: Math.max(...claimed) as Duration };
   return { kind: 'none', why: `${plan.system} claims no recovery time with these options` };

@@ -24,7 +24,8 @@ export class ScriptPlayer implements Generator {
   readonly #sequencer: Sequencer;
   readonly #targets: PlayerTargets;
   /** The calls that are due and have not been invoked. */
-  readonly #due: CallAction[] = [];
+  #due: CallAction[] = [];
+  readonly #end: Position;
   #stopped = false;
   #cancel: Cancel = () => {};
 
@@ -33,6 +34,7 @@ export class ScriptPlayer implements Generator {
     const later = actions.findIndex(({ at }) => at > end.at);
     const entries: readonly Entry[] = actions;
     this.#entries = entries.toSpliced(later === -1 ? actions.length : later, 0, { ...end, type: 'end' });
+    this.#end = end;
     this.#sequencer = sequencer;
     this.#targets = targets;
   }
@@ -41,8 +43,12 @@ export class ScriptPlayer implements Generator {
     this.#schedule(0);
   }
 
-  /** Skips the remaining actions. The generator is done once the calls that are already due have been invoked. */
+  /**
+   * Skips the remaining actions. The generator is done once the calls of the main phase that still wait for their
+   * clients have been invoked.
+   */
   stop(): void {
+    this.#due = this.#due.filter(({ at }) => at <= this.#end.at);
     this.#stopped = true;
     this.#cancel();
     this.#targets.poll();

@@ -27,7 +27,7 @@ import { type ModelResult, noKeys, undecided } from './model-result.ts';
 import { operationErrors } from './operation-errors.ts';
 import { type OutcomeInput, judge } from './outcome.ts';
 import { checkConvergence, stalenessReport } from './replicas.ts';
-import { checkScriptCoverage } from './script-coverage.ts';
+import { checkScriptCoverage, scriptRemarks } from './script-coverage.ts';
 import { findDecider } from './transactions.ts';
 
 export interface Recording {
@@ -96,7 +96,7 @@ export async function analyze(
           functions: test.workload.functions(plan.workloadOptions),
           ended: end !== undefined,
           interrupted: end?.interrupted === true,
-          missedDeadlines: marks.flatMap(({ mark }) => (mark.mark === 'note' ? [mark.text] : [])),
+          missedDeadlines: missedDeadlines(marks),
           finalFrom,
           churnEnd: plan.shifts === undefined ? undefined : (mainPhase(marks)?.to ?? Infinity),
         });
@@ -218,7 +218,7 @@ function collectNotes({ test, torn }: Recording, injected: FaultCoverageInput, f
       ? [`The time limit ended quorum churn before all ${plan.shifts} quorum changes were made. Raise --time-limit.`]
       : []),
     ...(failover === null ? [] : [failover]),
-    ...unservedRemarks(injected),
+    ...(plan.script === undefined ? unservedRemarks(injected) : []),
     ...(isLeaderless ? randomPrimaryRemarks(system.name, primaryTargets(test)) : []),
     ...(missing.length === 0
       ? []
@@ -229,7 +229,9 @@ function collectNotes({ test, torn }: Recording, injected: FaultCoverageInput, f
       : [`Checked against --claim ${plan.promise} instead of the claims of ${systemTitle(system)}.`]),
     ...(system.remarks?.(systemOptionsOf(plan), plan.nodes) ?? []),
     // A workload's remarks assume that its own generator made the calls.
-    ...(plan.script === undefined ? (workload.remarks?.(operations, plan.workloadOptions, finalFrom) ?? []) : []),
+    ...(plan.script === undefined
+      ? (workload.remarks?.(operations, plan.workloadOptions, finalFrom) ?? [])
+      : scriptRemarks(test, missedDeadlines(marks))),
   ];
 }
 
@@ -267,6 +269,9 @@ function countLeaderChanges(marks: readonly MarkEvent[]): number | null {
   const leaders = marks.filter(({ mark }) => mark.mark === 'leader').length;
   return leaders === 0 ? null : leaders - 1;
 }
+
+const missedDeadlines = (marks: readonly MarkEvent[]): readonly string[] =>
+  marks.flatMap(({ mark }) => (mark.mark === 'note' ? [mark.text] : []));
 
 const isEnd = (mark: MarkEvent['mark']): boolean => mark.mark === 'phase' && mark.phase === 'end';
 

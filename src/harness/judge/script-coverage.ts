@@ -5,6 +5,8 @@
 import type { Operation } from 'knossos-ts';
 import { pluralize } from '../../core/format.ts';
 import type { CoverageItem } from '../../report/run-report.ts';
+import { recoveryGuarantee } from '../drive/recovery.ts';
+import type { Test } from '../plan/plan.ts';
 import { type Script, callsIn, faultsIn } from '../script/script.ts';
 import type { LoggedFault } from './fault-log.ts';
 
@@ -28,4 +30,11 @@ export function checkScriptCoverage(
   }
   const performed = `${pluralize(faultsIn(script).length, 'fault')} and ${pluralize(calls, 'call')}`;
   return [{ name, met: true, text: `The script was performed: ${performed}.` }];
+}
+
+/** Missed deadlines do not make a script inconclusive, so they are shown as remarks. */
+export function scriptRemarks(test: Test, missedDeadlines: readonly string[]): readonly string[] {
+  const recovery = recoveryGuarantee(test);
+  if (missedDeadlines.length === 0 || recovery.kind === 'guaranteed') return missedDeadlines;
+  return [...missedDeadlines, `A lack of progress is no finding in this run, because ${recovery.why}.`];
 }

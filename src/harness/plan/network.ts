@@ -80,16 +80,24 @@ export function parseNetwork(text: string): PlannedNetwork {
   };
 }
 
+/** The worst network on which a protocol with its default timeouts must make progress. */
+export const progressLimits: Readonly<Record<'delay' | 'slowest' | 'slowShare' | 'loss', number>> = {
+  delay: milliseconds(40),
+  slowest: milliseconds(400),
+  slowShare: 0.12,
+  loss: 0.1,
+};
+
 /**
  * Whether a protocol that is tuned for a normal network can still make progress: nearly all round trips take less than
  * 100 ms, and few messages are lost. Most profiles that `explore` generates qualify. `pace` is the ratio of the
  * system's timeouts to their defaults; shorter timeouts need a faster network.
  */
 export const allowsProgress = ({ delay, slowShare = 0, slowest, loss = 0 }: PlannedNetwork, pace = 1): boolean =>
-  (delay === undefined || delay[1] <= pace * milliseconds(40)) &&
-  (slowest === undefined || slowest <= pace * milliseconds(400)) &&
-  slowShare <= 0.12 &&
-  loss <= 0.1;
+  (delay === undefined || delay[1] <= pace * progressLimits.delay) &&
+  (slowest === undefined || slowest <= pace * progressLimits.slowest) &&
+  slowShare <= progressLimits.slowShare &&
+  loss <= progressLimits.loss;
 
 /**
  * The round-trip time, with a margin, if both the request and the response have the maximum delay. Capped at

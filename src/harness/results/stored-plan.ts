@@ -15,7 +15,8 @@ import { storedOptions } from '../../core/aliases.ts';
 import type { PlannedNetwork } from '../plan/network.ts';
 import type { RunPlan, Source } from '../plan/plan.ts';
 import type { Script } from '../script/script.ts';
-import { disturbanceSchema, findScriptProblem, formatScript, scriptSchema } from '../script/script-format.ts';
+import { disturbanceSchema, formatScript, scriptSchema } from '../script/script-format.ts';
+import { findScriptProblem } from '../script/script-problems.ts';
 import { decode, plannedSchedule } from './schedule-file.ts';
 
 export interface StoredPlan {

@@ -74,8 +74,14 @@ export interface LivenessPlan {
   readonly faults: readonly { readonly fault: Fault; readonly nodes: readonly NodeId[] }[];
 }
 
-/** `index` tells apart messages of one type that are sent on one link at the same instant. It defaults to 0. */
+/**
+ * `index` tells apart messages of one type that are sent on one link at the same instant. It defaults to 0. For a
+ * replayed message, see `Replay`.
+ */
 export type ScriptedDisturbance = Disturbance & { readonly index?: number | undefined };
+
+/** The limit on every time in a script: one day, which is the longest time limit of a run. */
+export const maxTime = 86_400e9;
 
 export const callsIn = ({ actions }: Script): readonly CallAction[] =>
   actions.filter((action) => action.type === 'call');

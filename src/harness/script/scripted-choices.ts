@@ -29,8 +29,8 @@ export class ScriptedChoices implements Choices {
     this.#concurrency = concurrency;
     this.#reach = strikes ?? seconds(1);
     this.replays = script.disturbances.filter((one) => one.kind === 'replayed');
-    for (const one of script.disturbances) {
-      if (one.kind === 'clock-offset' || one.kind === 'replayed') continue;
+    const ofMessages = script.disturbances.filter((one) => one.kind !== 'clock-offset' && one.kind !== 'replayed');
+    for (const one of ofMessages.toSorted((one, other) => one.at - other.at)) {
       const name = byThread(routeName(one), concurrency);
       const waiting = this.#waiting.get(name) ?? [];
       this.#waiting.set(name, waiting);
@@ -51,7 +51,10 @@ export class ScriptedChoices implements Choices {
     return 0;
   }
 
-  /** A message that the script knows nothing about takes the mean latency. */
+  /**
+   * A message that the script knows nothing about takes the mean latency. Only a disturbance can take a message out of
+   * the normal range, so that every unusual delay is visible.
+   */
   transmission(route: Route, [min, max]: readonly [number, number]): Transmission {
     const stream = this.#stream(routeName(route));
     const now = this.#now();
@@ -61,8 +64,9 @@ export class ScriptedChoices implements Choices {
       if (one.kind === 'duplicated') duplicates.push(one.delay);
       else delay = one.kind === 'lost' ? null : one.delay;
     }
-    if (delay === undefined) delay = stream.take(now, this.#reach) ?? Math.floor((min + max) / 2);
-    return { delay, duplicates };
+    if (delay !== undefined) return { delay, duplicates };
+    const latency = stream.take(now, this.#reach) ?? Math.floor((min + max) / 2);
+    return { delay: Math.min(max, Math.max(min, latency)), duplicates };
   }
 
   replayed(): void {}
@@ -89,8 +93,8 @@ export class ScriptedChoices implements Choices {
         [best, distance] = [one, Math.abs(one.at - now)];
     }
     if (best === null) return [];
-    const { at, index: bestIndex } = best;
-    const taken = waiting.filter((one) => one.at === at && one.index === bestIndex);
+    const { at, index: bestIndex = 0 } = best;
+    const taken = waiting.filter((one) => one.at === at && (one.index ?? 0) === bestIndex);
     const rest = waiting.filter((one) => !taken.includes(one) && one.at > now - this.#reach);
     this.#waiting.set(stream.name, rest);
     return taken;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { milliseconds } from '../../core/time.ts';
+import { instant, milliseconds, nanoseconds } from '../../core/time.ts';
 import { Timeline } from './timeline.ts';
 
 function play(names: readonly string[]): { readonly order: string[]; readonly hash: string } {
@@ -47,4 +47,38 @@ test('a canceled event does not run or advance time', () => {
   cancel();
   while (timeline.advance());
   expect(timeline.now()).toBe(milliseconds(1));
+});
+
+/** Places an action among the events a, b and c at 5 ns, of which b is not counted, and d at 6 ns. */
+function placeAmongEvents(at: number, order: number): string {
+  const timeline = new Timeline();
+  const seen: string[] = [];
+  for (const name of ['a', 'b', 'c', 'd'])
+    timeline.after(nanoseconds(name === 'd' ? 6 : 5), () => seen.push(name), name !== 'b');
+  timeline.after(nanoseconds(5), () => expect.unreachable())();
+  timeline.place(instant(at), order, () => seen.push(`[${timeline.now()} ${timeline.order}]`));
+  while (timeline.advance());
+  return seen.join(' ');
+}
+
+test('a placed action runs once as many counted events have run at its instant as its order says', () => {
+  expect([0, 1, 2].map((order) => placeAmongEvents(5, order))).toEqual([
+    '[5 0] a b c d',
+    'a [5 1] b c d',
+    'a b c [5 2] d',
+  ]);
+  expect(placeAmongEvents(6, 1)).toBe('a b c d [6 1]');
+});
+
+test('a placed action runs at its instant even if fewer events happen at it', () => {
+  expect([4, 5, 7].map((at) => placeAmongEvents(at, 9))).toEqual(['[4 0] a b c d', 'a b c [5 2] d', 'a b c d [7 0]']);
+});
+
+test('an action that is placed in the past runs immediately, and a canceled one never', () => {
+  const timeline = new Timeline();
+  const seen: number[] = [];
+  timeline.place(instant(9), 0, () => expect.unreachable())();
+  timeline.after(nanoseconds(5), () => timeline.place(instant(1), 0, () => seen.push(timeline.now())));
+  while (timeline.advance());
+  expect([seen, timeline.now()]).toEqual([[5], 5]);
 });

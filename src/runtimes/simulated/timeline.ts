@@ -13,8 +13,7 @@ interface Entry {
 }
 
 /** An action that is due once `order` events have run at its instant. */
-interface Placed {
-  fire: (() => void) | null;
+interface Placed extends Entry {
   readonly order: number;
 }
 
@@ -65,8 +64,8 @@ export class Timeline {
   }
 
   /** Runs `fire` at the instant, as soon as `order` counted events have run at it, or after its last event. */
-  place(at: Instant, order: number, fire: () => void): Cancel {
-    const entry: Placed = { fire, order };
+  place(at: Instant, order: number, fire: () => void, isCounted = false): Cancel {
+    const entry: Placed = { fire, isCounted, order };
     this.#placed.push(Math.max(at, this.#now), entry);
     return () => {
       entry.fire = null;
@@ -90,7 +89,7 @@ export class Timeline {
       if (entry === undefined || entry.fire === null) continue;
       if (at !== this.#now) this.#order = 0;
       this.#now = at;
-      if ('isCounted' in entry && entry.isCounted) this.#order++;
+      if (entry.isCounted) this.#order++;
       entry.fire();
       return true;
     }

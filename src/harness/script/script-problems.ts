@@ -1,0 +1,155 @@
+/**
+ * Finds the mistakes in a well-formed script that an edit by hand can introduce. Each message names the place in the
+ * script file. Without these checks, a malformed call or an absurd fault would be reported as a failure of the system.
+ */
+import { UsageError } from '../../core/errors.ts';
+import { type NodeId, noKey, nodeNames } from '../../core/ids.ts';
+import type { Json } from '../../core/json.ts';
+import { milliseconds, seconds } from '../../core/time.ts';
+import { type Fault, affectedNodes } from '../../environments/faults.ts';
+import { keyNumber } from '../../generators/key-rotation.ts';
+import { type RunPlan, type Test, durationLimits } from '../plan/plan.ts';
+import { type Action, type CallAction, type Script, type ScriptedDisturbance, maxTime } from './script.ts';
+
+type Plan = Pick<RunPlan, 'nodes' | 'concurrency' | 'attemptTimeout' | 'operationTimeout'>;
+
+/** The limits of `--node-count` and `--concurrency`. */
+const [maxNodes, maxClients] = [99, 10_000];
+const minStrobePeriod = milliseconds(1);
+/** A sync that is in progress when its fault is healed delays the recovery. */
+const maxSync = seconds(1);
+/** The final phase reads every key up to the highest one. */
+const maxKeyNumber = 100_000;
+const maxIncrement = 1_000_000;
+
+/** Returns the first reason why the script cannot be performed with this plan, or null. */
+export function findScriptProblem(script: Script, plan: Plan): string | null {
+  const { ending, disturbances } = script;
+  const { nodes } = plan;
+  const { healthy = [], required = [], faults = [] } = ending.kind === 'liveness' ? ending : {};
+  return (
+    findPlanProblem(plan) ??
+    findActionProblem(script, plan) ??
+    findIn('ending.healthy', healthy, (node) => findUnknownNode([node], nodes)) ??
+    findIn('ending.required', required, ({ node }) => findUnknownNode(node === null ? [] : [node], nodes)) ??
+    findIn('ending.faults', faults, (one) => findFaultProblem(one, nodes)) ??
+    findIn('disturbances', disturbances, (one) => findDisturbanceProblem(one, nodes))
+  );
+}
+
+/** Throws a UsageError if the script needs something that the system or the workload does not support. */
+export function checkScriptSupport({ plan, system, workload }: Test): void {
+  const known = [...workload.functions(plan.workloadOptions), ...workload.decides.flatMap((one) => one.operations)];
+  const findProblem = (action: Action): string | null => {
+    if (action.type === 'call' && !system.operations.includes(action.f))
+      return `calls ${action.f}, which ${system.name} does not support`;
+    if (action.type === 'call' && !known.includes(action.f))
+      return `calls ${action.f}, which the workload ${workload.name} cannot check`;
+    if (action.type !== 'inject' || action.fault.kind !== 'membership') return null;
+    const isSupported = (action.fault.leads === true ? system.membership?.transfer : system.membership) !== undefined;
+    return isSupported ? null : `is a membership fault that ${system.name} does not support`;
+  };
+  const problem = findIn('actions', plan.script?.actions ?? [], findProblem);
+  if (problem !== null) throw new UsageError(`The script cannot be performed: ${problem}. Remove that action.`);
+}
+
+function findIn<Item>(
+  path: string,
+  items: readonly Item[],
+  findProblem: (item: Item, index: number) => string | null,
+): string | null {
+  for (const [index, item] of items.entries()) {
+    const problem = findProblem(item, index);
+    if (problem !== null) return `script.${path}.${index} ${problem}`;
+  }
+  return null;
+}
+
+function findPlanProblem({ nodes, concurrency, attemptTimeout, operationTimeout }: Plan): string | null {
+  if (nodes.length > maxNodes || nodes.join() !== nodeNames(nodes.length).join())
+    return `plan.nodes must be n1, n2 and so on, up to n${maxNodes}`;
+  if (concurrency > maxClients) return `plan.concurrency must be at most ${maxClients}`;
+  const [[min], [, max]] = [durationLimits['attempt-timeout'], durationLimits['operation-timeout']];
+  if (seconds(min) <= attemptTimeout && attemptTimeout <= operationTimeout && operationTimeout <= seconds(max))
+    return null;
+  return `plan.attemptTimeout and plan.operationTimeout must be from ${min} s to ${max} s in nanoseconds, and in that order`;
+}
+
+function findActionProblem({ actions, end, ending }: Script, { nodes, concurrency }: Plan): string | null {
+  const [injected, active, added] = [new Set<number>(), new Set<number>(), new Set<string>()];
+  return findIn('actions', actions, (action, index) => {
+    if (action.at < (actions[index - 1]?.at ?? 0)) return 'is earlier than the action before it';
+    if (action.at > end.at && (action.type !== 'call' || ending.kind !== 'liveness')) return 'comes after script.end';
+    if (action.type === 'call')
+      return action.client < concurrency
+        ? findCallProblem(action, added)
+        : `uses client ${action.client}, but plan.concurrency is ${concurrency}`;
+    if (action.type === 'heal')
+      return active.delete(action.id) ? null : `heals fault ${action.id}, which is not active`;
+    if (injected.has(action.id)) return `reuses the fault id ${action.id}`;
+    injected.add(action.id);
+    active.add(action.id);
+    return findFaultProblem(action, nodes);
+  });
+}
+
+/** `added` collects the elements of sets. Their checker takes an element that appears twice for a violation. */
+function findCallProblem({ f, key, value }: CallAction, added: Set<string>): string | null {
+  if (f === 'txn') {
+    if (key !== noKey) return 'is a txn, so its key must be ""';
+    if (!Array.isArray(value) || !value.every(isPart)) return 'is a txn whose value is not a list of [f, key, value]';
+    return value.map(([, name]) => findKeyProblem(name)).find((problem) => problem !== null) ?? null;
+  }
+  if (f === 'cas' && !(Array.isArray(value) && value.length === 2)) return 'is a cas whose value is not [from, to]';
+  const whole = Number.isSafeInteger(value) ? (value as number) : null;
+  if (f === 'increment' && (whole === null || whole < 1 || whole > maxIncrement))
+    return `is an increment whose value is not a whole number from 1 to ${maxIncrement}`;
+  if (f === 'add') {
+    if (whole === null) return 'is an add whose value is not a whole number';
+    if (added.has(`${whole} ${key}`)) return `adds ${whole} to the same set a second time`;
+    added.add(`${whole} ${key}`);
+  }
+  return findKeyProblem(key);
+}
+
+const isPart = (part: Json): part is [f: string, key: string, value: Json] =>
+  Array.isArray(part) && part.length === 3 && typeof part[0] === 'string' && typeof part[1] === 'string';
+
+function findKeyProblem(key: string): string | null {
+  if (key === noKey) return 'has no key';
+  return keyNumber(key) > maxKeyNumber ? `uses a key whose number is above ${maxKeyNumber}` : null;
+}
+
+function findFaultProblem(
+  { fault, nodes: named }: { readonly fault: Fault; readonly nodes: readonly NodeId[] },
+  nodes: readonly NodeId[],
+): string | null {
+  const affected = affectedNodes(fault);
+  if (affected.length === 0) return 'affects no node';
+  return findUnknownNode([...affected, ...named], nodes) ?? findRangeProblem(fault);
+}
+
+function findRangeProblem(fault: Fault): string | null {
+  const outside = (name: string, given: number, min: number, max = maxTime): string | null =>
+    given >= min && given <= max ? null : `has ${name} ${given}, but it must be from ${min} to ${max}`;
+  if (fault.kind === 'disk' && fault.trouble.type === 'slow') return outside('sync', fault.trouble.sync, 0, maxSync);
+  if (fault.kind === 'packets' && fault.weather.type === 'reorder') return outside('within', fault.weather.within, 0);
+  if (fault.kind === 'packets' && fault.weather.type === 'delay')
+    return outside('delay', fault.weather.delay, 0) ?? outside('jitter', fault.weather.jitter, 0);
+  if (fault.kind !== 'clock') return null;
+  const { skew } = fault;
+  if (skew.type === 'drift') return outside('rate', skew.rate, -0.99, 1);
+  const by = outside('by', skew.by, -maxTime);
+  return skew.type === 'bump' ? by : (by ?? outside('period', skew.period, minStrobePeriod));
+}
+
+function findDisturbanceProblem(one: ScriptedDisturbance, nodes: readonly NodeId[]): string | null {
+  if (one.kind === 'clock-offset') return findUnknownNode([one.node], nodes);
+  if (!/^c\d+$/.test(one.from)) return findUnknownNode([one.from, one.to], nodes);
+  return one.kind === 'delayed' ? findUnknownNode([one.to], nodes) : 'concerns a request, which can only be delayed';
+}
+
+function findUnknownNode(names: readonly string[], nodes: readonly NodeId[]): string | null {
+  const unknown = names.find((name) => !nodes.includes(name as NodeId));
+  return unknown === undefined ? null : `names the node ${unknown}, which is not in plan.nodes`;
+}

@@ -1,0 +1,69 @@
+/** A script repeats the run that it was recorded from, whichever options `explore` draws. */
+import { expect, it } from 'vitest';
+import { sampleSize } from '../../knossos-ts/src/testing/sample-size.ts';
+import { catalogue } from '../../src/cli/catalogue.ts';
+import { seeded } from '../../src/core/random.ts';
+import { drawSwarm, maxNodes } from '../../src/explore/swarm.ts';
+import { workloadFallbacks } from '../../src/harness/plan/options.ts';
+import type { Test } from '../../src/harness/plan/plan.ts';
+import { unsupported } from '../../src/harness/plan/workload-support.ts';
+import { type Script, callsIn, faultsIn } from '../../src/harness/script/script.ts';
+import { findScriptProblem } from '../../src/harness/script/script-problems.ts';
+import { removeCalls, removeFaults } from '../../src/shrink/edits.ts';
+import { type ObservedRun, observeRun, planTest, scriptedTest } from './runs.ts';
+
+/** Draws a test as `explore` does, with any workload, and shortens it. */
+function drawTest(seed: number): Test {
+  const systems = Object.values(catalogue.systems);
+  const system = systems[seed % systems.length] ?? expect.unreachable();
+  const workloads = Object.values(catalogue.workloads).filter(
+    (one) => unsupported(one, system, workloadFallbacks(one, system)).length === 0,
+  );
+  const workload = seeded(seed).pick(workloads).name;
+  const base = { system: system.name, workload, nemesis: 'all', liveness: true, seed };
+  const request = drawSwarm(base, planTest({ ...base, nodeCount: maxNodes }), seed);
+  const { shifts, strikes, nemesisInterval = 1 } = request;
+  if (shifts !== undefined) return planTest({ ...request, shifts: Math.min(shifts, 10) });
+  return planTest({ ...request, timeLimit: strikes === undefined ? 1 + 2 * nemesisInterval : 8 * strikes });
+}
+
+/** Compares only up to the first difference, because a diff of thousands of steps is slow and unreadable. */
+function expectSame(actual: readonly string[], expected: readonly string[]): void {
+  const found = expected.findIndex((line, index) => line !== actual[index]);
+  const index = found === -1 ? expected.length : found;
+  const around = (lines: readonly string[]): readonly string[] => lines.slice(Math.max(0, index - 2), index + 1);
+  expect(around(actual)).toEqual(around(expected));
+}
+
+async function replay(test: Test, script: Script): Promise<ObservedRun> {
+  expect(findScriptProblem(script, test.plan)).toBeNull();
+  return await observeRun(scriptedTest(test, script));
+}
+
+async function expectRepeats(test: Test, { recorder, steps, operations }: ObservedRun): Promise<void> {
+  const again = await replay(test, recorder.script());
+  expectSame(again.steps, steps);
+  expectSame(again.operations, operations);
+}
+
+const seeds = Array.from({ length: sampleSize(1, 4, 200) }, (_, index) => index + 1);
+
+it.each(seeds)('seed %i is repeated by its script, and an edited script by its own recording', async (seed) => {
+  const test = drawTest(seed);
+  const live = await observeRun(test);
+  expect(live.report.trace).toEqual((await observeRun(test, false)).report.trace);
+  await expectRepeats(test, live);
+
+  // A flat script may go on for a moment after the end of the original run.
+  const flat = await replay(test, live.recorder.flatScript('stop'));
+  expectSame(flat.steps.slice(0, live.steps.length), live.steps);
+  expectSame(flat.operations, live.operations);
+
+  const script = live.recorder.script();
+  const random = seeded(seed).fork('edits');
+  const some = <T>(items: readonly T[]): readonly T[] => items.filter(() => random.chance(0.3));
+  const smaller = removeFaults(removeCalls({ ...test.plan, script }, some(callsIn(script))), some(faultsIn(script)));
+  const edited = await replay(test, smaller.script);
+  expect(edited.report.outcome.exitCode).not.toBe(1);
+  await expectRepeats(test, edited);
+});

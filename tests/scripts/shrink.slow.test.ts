@@ -1,0 +1,97 @@
+/** Shrinks one short run for each kind of failure, without worker threads. */
+import { expect, it } from 'vitest';
+import { catalogue } from '../../src/cli/catalogue.ts';
+import { simulation } from '../../src/environments/simulation/simulation.ts';
+import { type PlanRequest, resolve } from '../../src/harness/plan/expand.ts';
+import type { RunPlan, Test } from '../../src/harness/plan/plan.ts';
+import { findScriptProblem } from '../../src/harness/script/script-problems.ts';
+import { type Failure, findFailure, showsFailure } from '../../src/shrink/failure.ts';
+import { shrinkSimulation } from '../../src/shrink/shrink-simulation.ts';
+import { type RunTrial, runTrial } from '../../src/shrink/trial.ts';
+import { observeRun, planTest } from './runs.ts';
+
+const short = { nodeCount: 3, concurrency: '1n', rate: 15, timeLimit: 5, nemesisInterval: 1 };
+const staleRead = { system: 'raft', bug: 'stale-read', nemesis: 'partition:primary', nemesisInterval: 2, seed: 5 };
+const linearizable: Failure = { kind: 'violation', model: 'linearizable' };
+
+const runner: RunTrial = (request) =>
+  runTrial(request, simulation(request.stormLimit === undefined ? {} : { stormLimit: request.stormLimit }), catalogue);
+
+const shrink = (test: Test, failure: Failure, runners = [runner], timeUsed = 0): Promise<RunPlan | null> =>
+  shrinkSimulation({ test, failure, from: null, runners, timeUsed: () => timeUsed });
+
+/** Checks that a shrunk plan can be saved, that it fails as recorded, and that the correct system passes it. */
+async function expectRegressionTest(shrunk: RunPlan | null, failure: Failure): Promise<RunPlan> {
+  const plan = shrunk ?? expect.unreachable('the failure was not repeated');
+  expect(plan.script && findScriptProblem(plan.script, plan)).toBeNull();
+  const { report } = await observeRun(resolve(plan, catalogue), false);
+  expect([showsFailure(report, failure), report.trace?.hash]).toEqual([true, plan.shrunk?.trace]);
+  const control = await observeRun(resolve({ ...plan, bug: null }, catalogue), false);
+  expect(control.report.outcome).toMatchObject({ kind: 'valid' });
+  return plan;
+}
+
+const cases: readonly (readonly [name: string, PlanRequest, Partial<Failure>])[] = [
+  ['a violation', staleRead, linearizable],
+  [
+    'a transaction anomaly',
+    {
+      system: 'two-phase-commit',
+      bug: 'unlocked-reads',
+      nemesis: 'packets',
+      concurrency: '2n',
+      rate: 100,
+      timeLimit: 2,
+      seed: 1,
+    },
+    { kind: 'violation', model: 'strict-serializable' },
+  ],
+  [
+    'divergence',
+    { system: 'quorum', bug: 'lost-hint', nemesis: 'partition', timeLimit: 3, seed: 1 },
+    { kind: 'violation', model: 'eventual' },
+  ],
+  ['a crash', { system: 'raft', bug: 'vote-for-shorter-log', nemesis: 'partition,kill', seed: 6 }, { kind: 'crash' }],
+  [
+    'a stall',
+    { system: 'craq', bug: 'skip-resend-after-repair', nemesis: 'kill', nemesisInterval: 2, seed: 3 },
+    { kind: 'stall' },
+  ],
+];
+
+it.each(cases)('%s shrinks to a small script that only the planted bug fails', async (_, request, expected) => {
+  const test = planTest({ ...short, ...request });
+  const { models, findings } = (await observeRun(test, false)).report;
+  const failure = findFailure({ models: expected.kind === 'violation' ? models : [], findings });
+  expect(failure).toMatchObject(expected);
+  if (failure === null) return;
+  const { shrunk, script } = await expectRegressionTest(await shrink(test, failure), failure);
+  expect(shrunk?.isComplete).toBe(true);
+  expect(shrunk?.after.faults).toBeLessThanOrEqual(3);
+  expect(shrunk?.after.operations).toBeLessThanOrEqual(5);
+  expect(shrunk?.after.disturbances).toBeLessThanOrEqual(2);
+  if (failure.kind === 'stall') expect(script?.ending.kind).not.toBe('stop');
+});
+
+it('the result does not depend on the number of runners', async () => {
+  const test = planTest({ ...short, ...staleRead });
+  expect(await shrink(test, linearizable, [runner, runner, runner])).toEqual(await shrink(test, linearizable));
+});
+
+it('nodes are removed only while the quorums fit, and a clock offset that matters is kept', async () => {
+  const quorums = { system: 'quorum', bug: 'wall-clock-versions', nodeCount: 5, set: ['read=3', 'write=3'] };
+  const test = planTest({ ...short, ...quorums, rate: 60, timeLimit: 1, seed: 2 });
+  const plan = await expectRegressionTest(await shrink(test, linearizable), linearizable);
+  expect([plan.nodes.length, plan.systemOptions]).toEqual([3, test.plan.systemOptions]);
+  expect(new Set(plan.shrunk?.neededDisturbances.map(({ kind }) => kind))).toEqual(new Set(['clock-offset']));
+});
+
+it('without any time, the result still fails and calls no fault needed', async () => {
+  const test = planTest({ ...short, ...staleRead });
+  const { shrunk } = await expectRegressionTest(await shrink(test, linearizable, [runner], 1), linearizable);
+  expect(shrunk).toMatchObject({ isComplete: false, neededFaults: [], neededDisturbances: [] });
+});
+
+it('a run without the failure has no result', async () => {
+  expect(await shrink(planTest({ ...short, ...staleRead, bug: undefined }), linearizable)).toBeNull();
+});
