@@ -21,6 +21,7 @@ export {
   outcomeLabels,
   rowExitCode,
   summarizeRun,
+  summarizeShrunkRun,
   formatTitle,
   type Identity,
 } from './rows/summary.ts';
@@ -45,4 +46,4 @@ export const reports: {
   html: htmlReport,
   console: consoleReport,
 };
-export { formatRunSize } from './shrinkage.ts';
+export { formatRunSize, shrinkageLines } from './shrinkage.ts';

@@ -9,6 +9,7 @@ import { consistencyModels } from 'knossos-ts';
 import type { Generator, GeneratorStep, GeneratorContext } from '../src/generators/generator.ts';
 import { finalReads } from '../src/generators/final-reads.ts';
 import { keyName } from '../src/generators/key-rotation.ts';
+import { callsWith, integerInput, noInput } from '../src/generators/inputs.ts';
 import type { OptionValues, Workload } from '../src/generators/workload.ts';
 import type { OptionDefinition } from '../src/protocol/system.ts';
 
@@ -54,6 +55,7 @@ export const converge: Workload = {
   summary: 'Reads and writes of single keys. At the end, all nodes must converge on the same contents.',
   options,
   functions: (values) => (Number(values['write-fraction']) === 1 ? ['write'] : operations),
+  accepts: callsWith({ read: noInput, write: integerInput }),
   decides: [
     ...consistencyModels.map((model) => ({ model, dataModel: 'cas-register', operations })),
     { model: 'eventual', dataModel: 'cas-register', operations },

@@ -8,6 +8,7 @@ import { pluralize } from '../src/core/format.ts';
 import type { Json } from '../src/core/json.ts';
 import { changesAndReads } from '../src/generators/changes-and-reads.ts';
 import { settledReads } from '../src/generators/settled-reads.ts';
+import { callsWith, integerInput, noInput } from '../src/generators/inputs.ts';
 import type { Workload, Settlement } from '../src/generators/workload.ts';
 import type { OptionDefinition } from '../src/protocol/system.ts';
 import { countReaders } from './register.ts';
@@ -43,6 +44,7 @@ export const counter: Workload = {
   summary: 'Increments and reads of counters; every acknowledged increment must count exactly once.',
   options,
   functions: () => functions,
+  accepts: callsWith({ increment: (amount) => integerInput(amount) && Number(amount) > 0, count: noInput }),
   decides: [
     { model: 'linearizable', dataModel: 'counter', operations: functions },
     { model: 'eventual', dataModel: 'counter', operations: functions },

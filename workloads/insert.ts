@@ -7,6 +7,7 @@
 import { finalReads } from '../src/generators/final-reads.ts';
 import type { Generator, GeneratorContext, GeneratorStep } from '../src/generators/generator.ts';
 import { KeyRotation } from '../src/generators/key-rotation.ts';
+import { callsWith, integerInput, noInput } from '../src/generators/inputs.ts';
 import type { OptionValues, Workload } from '../src/generators/workload.ts';
 import type { OptionDefinition } from '../src/protocol/system.ts';
 import { countReaders } from './register.ts';
@@ -77,6 +78,7 @@ export const insert: Workload = {
   summary: 'Inserts and reads of single keys. Only the first insert of each key may succeed.',
   options,
   functions: () => ['read', 'insert'],
+  accepts: callsWith({ read: noInput, insert: integerInput }),
   decides: [{ model: 'linearizable', dataModel: 'put-if-absent', operations: ['read', 'insert'] }],
   generator(plan) {
     const { values } = plan;

@@ -10,6 +10,7 @@ import { forwardUpdate } from '../src/generators/combinators.ts';
 import { type FinalReadsPlan, finalReads } from '../src/generators/final-reads.ts';
 import type { Generator, GeneratorContext, GeneratorEvent, GeneratorStep } from '../src/generators/generator.ts';
 import { KeyRotation } from '../src/generators/key-rotation.ts';
+import { callsWith } from '../src/generators/inputs.ts';
 import type { Workload } from '../src/generators/workload.ts';
 import type { OptionDefinition } from '../src/protocol/system.ts';
 import { formatRatio, groupByKey, formatValue } from './remarks.ts';
@@ -40,12 +41,15 @@ const options: readonly OptionDefinition[] = [
 
 const functions = ['acquire', 'release'];
 
+const isOwner = (value: Json): boolean => typeof value === 'string';
+
 export const lock: Workload = {
   name: 'lock',
   summary:
     'Acquires and releases of locks. Each lock may have only one owner at a time, and must not expire during the run.',
   options,
   functions: () => functions,
+  accepts: callsWith({ acquire: isOwner, release: isOwner }),
   decides: [{ model: 'linearizable', dataModel: 'owned-lock', operations: functions }],
   remarks: (history) => describeOwnership(analyzeOwnership(history)),
   generator: ({ values }) =>

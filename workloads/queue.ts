@@ -7,6 +7,7 @@ import type { Operation, Value } from 'knossos-ts';
 import { pluralize } from '../src/core/format.ts';
 import { changesAndReads } from '../src/generators/changes-and-reads.ts';
 import { finalReads } from '../src/generators/final-reads.ts';
+import { callsWith, integerInput, noInput } from '../src/generators/inputs.ts';
 import type { Workload } from '../src/generators/workload.ts';
 import type { OptionDefinition } from '../src/protocol/system.ts';
 import { groupByKey, formatValue } from './remarks.ts';
@@ -35,6 +36,7 @@ export const queue: Workload = {
   summary: 'Enqueues and dequeues. Every acknowledged value must be dequeued exactly once, in any order.',
   options,
   functions: () => functions,
+  accepts: callsWith({ enqueue: integerInput, dequeue: noInput, drain: noInput }),
   decides: [{ model: 'linearizable', dataModel: 'unordered-queue', operations: functions }],
   remarks: (history) => describeAnomalies(analyzeQueues(history)),
   generator: ({ values }) =>

@@ -10,6 +10,7 @@ import type { Random } from '../src/core/random.ts';
 import { finalReads } from '../src/generators/final-reads.ts';
 import type { Generator, GeneratorContext, GeneratorEvent, GeneratorStep } from '../src/generators/generator.ts';
 import { KeyRotation } from '../src/generators/key-rotation.ts';
+import { callsWith, integerInput, noInput } from '../src/generators/inputs.ts';
 import type { OptionValues, Workload, WorkloadPlan } from '../src/generators/workload.ts';
 import type { Call } from '../src/protocol/client.ts';
 import type { OptionDefinition } from '../src/protocol/system.ts';
@@ -148,6 +149,11 @@ export const register: Workload = {
   summary: 'Reads, writes and compare-and-sets of single keys. Keys are replaced as the run goes on.',
   options,
   functions: (values) => ['read', ...(['write', 'cas'] as const).filter((f) => parseWeights(values)[f] > 0)],
+  accepts: callsWith({
+    read: noInput,
+    write: integerInput,
+    cas: (pair) => Array.isArray(pair) && pair.length === 2 && pair.every(integerInput),
+  }),
   check(values) {
     const { read, write, cas } = parseWeights(values);
     if (read + write + cas === 0)

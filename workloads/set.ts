@@ -8,6 +8,7 @@ import { pluralize } from '../src/core/format.ts';
 import type { Json } from '../src/core/json.ts';
 import { changesAndReads } from '../src/generators/changes-and-reads.ts';
 import { settledReads } from '../src/generators/settled-reads.ts';
+import { callsWith, integerInput, noInput } from '../src/generators/inputs.ts';
 import type { Workload, Settlement } from '../src/generators/workload.ts';
 import type { OptionDefinition } from '../src/protocol/system.ts';
 import { countReaders } from './register.ts';
@@ -37,6 +38,7 @@ export const set: Workload = {
   summary: 'Adds elements to sets and reads whole sets. Every acknowledged element must be present at the end.',
   options,
   functions: () => functions,
+  accepts: callsWith({ add: integerInput, elements: noInput }),
   decides: [
     { model: 'linearizable', dataModel: 'set', operations: functions },
     { model: 'eventual', dataModel: 'set', operations: functions },

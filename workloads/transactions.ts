@@ -9,6 +9,7 @@ import type { Random } from '../src/core/random.ts';
 import { finalReads } from '../src/generators/final-reads.ts';
 import type { Generator, GeneratorContext, GeneratorStep } from '../src/generators/generator.ts';
 import { KeyRotation } from '../src/generators/key-rotation.ts';
+import { callsWith, integerInput, noInput, partsInput } from '../src/generators/inputs.ts';
 import type { Workload } from '../src/generators/workload.ts';
 import type { OptionDefinition } from '../src/protocol/system.ts';
 
@@ -93,6 +94,7 @@ class Transactions implements Generator {
 export const transactionsOver = (kind: Kind): Omit<Workload, 'name' | 'summary'> => ({
   options: makeOptions(kind),
   functions: () => ['txn'],
+  accepts: callsWith({ txn: partsInput({ read: noInput, [kind.change]: integerInput }) }),
   decides: transactionModels.map((model) => ({ model, dataModel: kind.dataModel, operations: ['read', 'txn'] })),
   generator({ values }) {
     const number = (name: string): number => Number(values[name]);

@@ -13,6 +13,7 @@ import type { Json } from '../src/core/json.ts';
 import type { Random } from '../src/core/random.ts';
 import { readEverywhere } from '../src/generators/final-reads.ts';
 import type { Generator, GeneratorContext, GeneratorEvent, GeneratorStep } from '../src/generators/generator.ts';
+import { callsWith, integerInput, noInput, partsInput } from '../src/generators/inputs.ts';
 import type { OptionValues, Workload } from '../src/generators/workload.ts';
 import type { Call } from '../src/protocol/client.ts';
 import type { OptionDefinition } from '../src/protocol/system.ts';
@@ -79,6 +80,13 @@ interface State {
 }
 
 type Part = readonly [f: 'r' | 'w' | 'c', key: string, value: Json];
+
+const isBalance = (value: Json): boolean =>
+  typeof value === 'object' &&
+  value !== null &&
+  'balance' in value &&
+  integerInput(value['balance'] ?? null) &&
+  integerInput(value['id'] ?? null);
 
 const txn = (parts: readonly Part[]): Call => ({ f: 'txn', key: noKey, value: parts });
 const read = (key: string): Call => ({ f: 'read', key, value: null });
@@ -187,6 +195,7 @@ export const txnBank: Workload = {
   summary: 'Transfers between accounts, as two-key transactions, and reads of one account or all accounts.',
   options,
   functions: () => operations,
+  accepts: callsWith({ read: noInput, txn: partsInput({ r: noInput, c: integerInput, w: isBalance }) }),
   decides: transactionModels.map((model) => ({ model, dataModel: 'versioned-registers', operations })),
   remarks: (history, values) => checkTotals(history, accountsOf(values).length, Number(values['balance'])),
   generator(plan) {

@@ -1,7 +1,8 @@
-/** Formats a run for a plain log: one line if it passed, and up to six lines otherwise. */
+/** Formats a run for a plain log: one line if it passed, and up to seven lines otherwise. */
 import { printable } from 'knossos-ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import type { RunSummary } from '../../src/report/run-summary.ts';
+import { formatRunSize } from '../shrinkage.ts';
 import { clip, formatVersion } from '../wording.ts';
 
 const marks: { readonly [code in RunSummary['exitCode']]: string } = { 0: '✓', 1: '✗', 2: '?' };
@@ -22,14 +23,13 @@ export const formatHeading = ({ title, brief }: Pick<Named, 'title' | 'brief'>):
 
 /**
  * Returns the row's sentence with a note such as `(first of 13 failures; 7 of 20 seeds run)`, followed by the cause if it
- * is known. Returns an empty string if the row has no sentence.
+ * is known. The shrunk run is described if there is one. Returns an empty string if the row has no sentence.
  */
-export function formatSentence({
-  sentence,
-  cause,
-  failures,
-  seeds,
-}: Pick<RunSummary, 'sentence' | 'cause' | 'failures' | 'seeds'>): string {
+export function formatSentence(row: Pick<RunSummary, 'sentence' | 'cause' | 'failures' | 'seeds' | 'shrunk'>): string {
+  const { seeds, shrunk } = row;
+  const { sentence, cause } = shrunk ?? row;
+  // The other failures of the original run are not in the shrunk run.
+  const failures = shrunk === undefined ? row.failures : seeds.failed;
   if (sentence === null) return '';
   const noun = seeds.failed > 1 ? 'failed seeds' : 'failures';
   const notes = [...(failures > 1 ? [`first of ${formatCount(failures)} ${noun}`] : []), ...seedsRun(seeds)];
@@ -61,7 +61,8 @@ export const formatNextStep = ({ seeds, repeat }: Pick<RunSummary, 'seeds' | 're
 
 /** Formats a row for the brief log. `store` is the results folder, as a path to show to the user. */
 export function briefText(row: RunSummary, store: string): string {
-  const { exitCode, during, folder, seeds, figures } = row;
+  const { exitCode, seeds, figures, shrunk } = row;
+  const { during, folder } = shrunk ?? row;
   const version = formatVersion(row);
   if (exitCode === 0) {
     const many = seeds.count === 1 ? '' : `, ${pluralize(seeds.count, 'seed')}`;
@@ -71,6 +72,7 @@ export function briefText(row: RunSummary, store: string): string {
     briefLine(row),
     ...(row.sentence === null ? [] : [`  ${formatSentence(row)}`]),
     ...(during === null ? [] : [`  during: ${firstLine(during)}`]),
+    ...(shrunk === undefined ? [] : [`  shrunk to: ${formatRunSize(shrunk.after)}`]),
     ...(version === '' ? [] : [`  tested: ${version}`]),
     `  ${formatNextStep(row)}`,
     ...(folder === null ? [] : [`  report: ${printable(`${store}/${folder}/index.html`)}`]),

@@ -3,7 +3,7 @@ import { computeFigures } from '../../src/report/figures.ts';
 import type { Evidence, Incident, RoleChange } from '../../src/report/incident.ts';
 import { modelNoun } from '../../src/report/labels.ts';
 import type { RunOutcome, RunPlanSummary, RunReport } from '../../src/report/run-report.ts';
-import type { RunSummary } from '../../src/report/run-summary.ts';
+import type { RunSummary, ShrunkSummary } from '../../src/report/run-summary.ts';
 import { endedBefore, getIncidents, getIncidentFaults, incidentTime, isNeeded } from '../incidents.ts';
 import { getReasons, getVerdict } from '../verdict.ts';
 import { formatDuration, faultName, formatTime } from '../wording.ts';
@@ -23,7 +23,7 @@ export function summarizeRun(run: RunReport, folder: string | null = run.name): 
   const incidents = outcome.exitCode === 1 ? getIncidents(run).filter(({ promised }) => promised) : [];
   const [first] = incidents;
   return {
-    ...identifyRun({ ...plan, nemesis: plan.nemeses.join(',') }, run.command),
+    ...identifyReport(run),
     ...(run.versions.store === undefined ? {} : { version: run.versions.store }),
     seeds: { first: plan.seed, count: 1, failed: outcome.exitCode === 1 ? 1 : 0 },
     startedAt,
@@ -40,6 +40,20 @@ export function summarizeRun(run: RunReport, folder: string | null = run.name): 
     holds: run.consistency?.holds ?? run.models.flatMap(({ model, valid }) => (valid === true ? [model] : [])),
     figures: computeFigures(run),
   };
+}
+
+/** Returns undefined unless the run is the result of shrinking, and failed. */
+export function summarizeShrunkRun(run: RunReport, folder: string): ShrunkSummary | undefined {
+  if (run.shrunk === undefined || run.outcome.exitCode !== 1) return undefined;
+  const { sentence, cause, during } = summarizeRun(run, folder);
+  const { before, after, isComplete } = run.shrunk;
+  return { folder, sentence, ...(cause === undefined ? {} : { cause }), during, before, after, isComplete };
+}
+
+/** A script is a plan of its own, so that its result is not compared with runs of the same options. */
+function identifyReport({ plan, command, planCommand }: RunReport): Identity {
+  const identity = identifyRun({ ...plan, nemesis: plan.nemeses.join(',') }, planCommand ?? command);
+  return planCommand === undefined ? identity : { ...identity, plan: `replay ${identity.plan}`, repeat: command };
 }
 
 export type Identity = Pick<

@@ -11,8 +11,13 @@ export interface ListedRow {
   readonly tone: Tone;
   /** The verdict label, such as `Valid` or `Planted bug found`. */
   readonly verdict: string;
-  /** The URL of the run's page, relative to the results folder, or null if the page does not exist. */
+  /**
+   * The URL of the shrunk run's page or else of the run's page, relative to the results folder. Null if neither page
+   * exists.
+   */
   readonly page: string | null;
+  /** The URL of the page of the run as found, or null if that page does not exist. */
+  readonly original: string | null;
   /** The URLs of the other runs in this row. */
   readonly others: readonly string[];
 }
@@ -57,12 +62,15 @@ function listedRow(row: RunSummary, change: Change, hasPage: (folder: string) =>
   const judged = { outcome: row, plan: row };
   const pageUrl = (folder: string): readonly string[] =>
     isRun(folder) && hasPage(folder) ? [`${folder}/index.html`] : [];
+  const [original = null] = row.folder === null ? [] : pageUrl(row.folder);
+  const [page = original] = row.shrunk === undefined ? [] : pageUrl(row.shrunk.folder);
   return {
     row,
     change,
     tone: verdictTone(judged),
     verdict: verdictLabel(judged),
-    page: row.folder === null ? null : (pageUrl(row.folder)[0] ?? null),
+    page,
+    original,
     others: (row.others ?? []).flatMap(pageUrl),
   };
 }

@@ -8,6 +8,7 @@ import { mark, faultClass } from '../html/marks.ts';
 import { type Content, type Markup, html } from '../html/markup.ts';
 import { formatSentence } from '../rows/brief.ts';
 import { groupGaps, listNotRun } from '../rows/gaps.ts';
+import { formatRunSize } from '../shrinkage.ts';
 import { formatDate, formatDuration, formatSeeds, formatVersion } from '../wording.ts';
 import { changeBadge } from './change-badge.ts';
 import { filterBar, filterAttributes } from './filter.ts';
@@ -107,9 +108,16 @@ const failure = (one: ListedRow): Markup =>
 const linkedTitle = ({ row, page }: ListedRow): Markup =>
   html`<b>${page === null ? row.title : html`<a href="${page}">${row.title}</a>`}</b>`;
 
-const explanation = ({ row }: ListedRow): Content =>
+const explanation = ({ row, original }: ListedRow): Content =>
   row.sentence !== null &&
   html`<p>${formatSentence(row)}</p>
+    ${
+      row.shrunk !== undefined &&
+      html`<p class="sub">
+        Shrunk to
+        ${formatRunSize(row.shrunk.after)}${original !== null && html` from <a href="${original}">the original run</a>`}.
+      </p>`
+    }
     ${row.exitCode !== 0 && html`<p class="sub"><code>${row.repeat}</code></p>`}`;
 
 const runsTable = (commands: readonly ListedCommand[]): Markup =>

@@ -63,7 +63,7 @@ const testing: Commands = {
     summary: 'simulate many seeds, each with random faults, cluster size, network and load',
     flags: exploreFlags,
     examples: [
-      ['explore --system raft --seeds 10000', 'Run until a seed fails'],
+      ['explore --system raft --seeds 10000', 'Run until a seed fails, then shrink that run'],
       ['explore --system raft --nemesis kill --bug no-fsync --keep-going --seed 1', 'List all failing seeds'],
       ['explore --system raft --seeds 100 --check-determinism 100', 'Run each seed twice and compare the steps'],
     ],
@@ -110,18 +110,27 @@ const results: Commands = {
     run: async (flags, terminal) => (await import('./commands/analyze.ts')).analyzeCommand(flags, terminal),
   },
   replay: {
-    summary: 'repeat a saved run: step for step in simulation, with the same faults on real nodes',
-    positional: { name: 'path', placeholder: 'PATH', description: 'run folder (default: the latest run)' },
+    summary: 'repeat a saved run or a script: step for step in simulation, with the same faults on real nodes',
+    positional: {
+      name: 'path',
+      placeholder: 'PATH',
+      description: 'run folder or script file (default: the latest run)',
+    },
     flags: () => replayFlags,
     examples: [
       ['replay store/raft-register-kill/20261122T084501.210Z', 'Repeat this run with the current code'],
+      ['replay tests/stale-read.json', 'A regression test: exit code 1 with the bug, 0 after the fix'],
       ['replay --test-count 10', 'Count how often a failure on real nodes recurs'],
     ],
     run: async (flags, terminal) => (await import('./commands/replay.ts')).replayCommand(flags, terminal),
   },
   shrink: {
     summary: 'reduce a failed run to a smaller run with the same kind of failure',
-    positional: { name: 'path', placeholder: 'PATH', description: 'run folder (default: the latest run)' },
+    positional: {
+      name: 'path',
+      placeholder: 'PATH',
+      description: 'run folder or script file (default: the latest run)',
+    },
     flags: () => shrinkFlags,
     examples: [
       ['shrink', 'The latest run'],

@@ -70,6 +70,7 @@ const valueCompleters: { readonly [flag: string]: (context: CompletionContext) =
     return completeNemeses(value, together, Object.values((await catalogue()).nemeses));
   },
   bug: async ({ name: command, words }) => {
+    if (command === 'replay') return ['none'];
     const all = Object.values((await catalogue()).systems);
     if (command === 'matrix') return all.flatMap(({ name, bugs }) => bugs.map((bug) => `${name}:${bug.name}`));
     const chosen = all.filter(({ name }) => words.includes(name) || words.includes(`--system=${name}`));

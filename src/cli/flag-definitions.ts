@@ -224,6 +224,7 @@ export const exploreFlags = ({ systems, workloads, nemeses }: Choices): Flags =>
     seed: firstSeed,
     shard,
     'keep-going': toggle('continue after a failure, and list all failing seeds'),
+    shrink: { ...toggle('do not shrink the first failure, which takes up to 15s'), isOnByDefault: true },
     'check-determinism': withValue(
       'N',
       'run the first N seeds twice, in different threads, and compare their steps (default 0)',
@@ -265,6 +266,10 @@ export const matrixFlags = ({ systems, stores, workloads, nemeses }: Choices): F
     'stop-early': stopEarly,
     jobs: withValue('N', 'cells to run at once (default 1); in simulation, threads to use (default: one per CPU)'),
     shard,
+    shrink: {
+      ...toggle('in simulation: do not shrink the first failure of each cell, which takes up to 10s'),
+      isOnByDefault: true,
+    },
     resume: toggle('continue the latest interrupted matrix in the results folder, with its flags'),
     'fail-on-skip': failOnSkip,
   }),
@@ -327,6 +332,8 @@ export const savedRunFlags: Flags = {
 
 export const replayFlags: Flags = {
   'test-count': withValue('N', 'on real nodes: number of runs, all with the same faults and seed (default 1)'),
+  bug: withValue('none', "turn the run's planted bug off, but keep the options that it set"),
+  record: withValue('FILE', 'in simulation: write the whole run to this file as a script'),
   pull,
   ...savedRunFlags,
 };

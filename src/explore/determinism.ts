@@ -35,8 +35,14 @@ export const runTwice =
     return reportDivergence(compared, other, await describeDivergence(seed, first, second));
   };
 
+const nondeterminism = 'The run is not deterministic';
+
+/** Whether the two runs of the seed took different steps. */
+export const isNondeterministic = ({ headline, reasons }: SeedResult): boolean =>
+  [headline, ...reasons].some((text) => text.startsWith(nondeterminism));
+
 function reportDivergence(one: SeedResult, other: SeedResult, difference: string): SeedResult {
-  const headline = `The run is not deterministic: it produced the traces ${one.trace?.hash} and ${other.trace?.hash}.`;
+  const headline = `${nondeterminism}: it produced the traces ${one.trace?.hash} and ${other.trace?.hash}.`;
   if (one.kind === 'violated') return { ...one, reasons: [headline, difference, ...one.reasons] };
   const before = isFailing(one) ? [one.headline, ...one.reasons] : [];
   return { ...one, kind: 'finding', headline, reasons: [difference, ...before] };

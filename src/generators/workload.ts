@@ -1,5 +1,6 @@
 /** A workload defines the operations to generate and the consistency models that can be checked on its histories. */
 import type { Operation } from 'knossos-ts';
+import type { Call } from '../protocol/client.ts';
 import type { AnyConsistencyModel, OptionDefinition } from '../protocol/system.ts';
 import type { Generator } from './generator.ts';
 import type { Duration } from '../core/time.ts';
@@ -12,6 +13,8 @@ export interface Workload {
   check?(values: OptionValues): void;
   /** Returns the functions that the workload generates with these options. */
   functions(values: OptionValues): readonly string[];
+  /** Whether the key and the input of a call have the form that the workload generates. Validates script files. */
+  accepts?(call: Call): boolean;
   /** The consistency models that can be checked on its histories, each with the knossos-ts data type to use. */
   readonly decides: readonly {
     readonly model: AnyConsistencyModel;

@@ -72,7 +72,10 @@ export interface FinishedRun {
 
 export async function run(settings: RunSettings): Promise<FinishedRun> {
   const { resultsFolder, version, program, customResultsFolder } = settings;
-  const command = repeatCommand(settings.test, program, customResultsFolder);
+  const command =
+    settings.test.plan.script === undefined
+      ? repeatCommand(settings.test, program, customResultsFolder)
+      : `${program} replay ${scriptFile}`;
   const started = new Date();
   let versions: RunReport['versions'] = { harness: version, node: process.versions.node };
   const startedAt = started.toISOString();

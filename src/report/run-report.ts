@@ -25,6 +25,11 @@ export interface RunReport {
   readonly plan: RunPlanSummary;
   /** The command that repeats this run. */
   readonly command: string;
+  /**
+   * Set if the run followed a script: the `test` command with the same options. It identifies the plan, but does not
+   * repeat the run.
+   */
+  readonly planCommand?: string;
   readonly outcome: RunOutcome;
   /** The failures of the run: violated claims first, then by time. Missing in older reports. */
   readonly incidents?: readonly Incident[];

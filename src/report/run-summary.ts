@@ -3,6 +3,7 @@
  * cover many seeds of one plan. Each command saves its rows as a record in the results folder.
  */
 import type { RunOutcome } from './run-report.ts';
+import type { Shrinkage } from './shrinkage.ts';
 
 export interface RunSummary {
   /** For example `raft × partition` or `quorum (read=1) × partition,kill, counter`. */
@@ -57,9 +58,17 @@ export interface RunSummary {
   readonly folder: string | null;
   /** The paths of further saved runs of this row. Missing if there are none. */
   readonly others?: readonly string[];
+  /** The result of shrinking the run in `folder`. Reports lead with it. The other fields describe the run as found. */
+  readonly shrunk?: ShrunkSummary | undefined;
   /** The strongest models that held. */
   readonly holds: readonly string[];
   readonly figures: Figures;
+}
+
+export interface ShrunkSummary
+  extends Pick<RunSummary, 'sentence' | 'cause' | 'during'>, Pick<Shrinkage, 'before' | 'after' | 'isComplete'> {
+  /** The shrunk run's path in the results folder. */
+  readonly folder: string;
 }
 
 /** The metrics that are compared across repeated runs of a plan. */

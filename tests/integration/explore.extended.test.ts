@@ -10,7 +10,7 @@ beforeAll(() => {
 afterAll(() => project[Symbol.dispose]());
 
 const explore = (...words: readonly string[]) =>
-  project.harness('explore', '--system', 'raft', ...words.flatMap((word) => word.split(' ')));
+  project.harness('explore', '--system', 'raft', '--no-shrink', ...words.flatMap((word) => word.split(' ')));
 
 interface Failure {
   readonly seed: number;

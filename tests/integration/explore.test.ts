@@ -13,7 +13,8 @@ const mask = (output: string): string =>
 
 it('prints the verdict once, then the cause and a replay command that reproduces the failure', async () => {
   using project = new TempProject();
-  const words = 'explore --system raft --bug stale-read --nemesis partition --seeds 60 --seed 1 --reporter console';
+  const words =
+    'explore --system raft --bug stale-read --nemesis partition --seeds 60 --seed 1 --no-shrink --reporter console';
   const { code, out } = await project.harness(...words.split(' '));
   expect(mask(out)).toMatchInlineSnapshot(`
     "Exploring raft in simulation: 60 seeds, starting at 1.

@@ -25,7 +25,7 @@ const titles = ({ rows }: Pick<CommandRecord, 'rows'>): readonly string[] => row
 describe('a matrix', () => {
   it('continues after a planted bug, skips unsupported cells, and exits 1', async () => {
     const { code, out, err } = await matrix(
-      '--system raft,quorum --nemesis partition,membership --seeds 3 --time-limit 10 --bug raft:stale-read --store red',
+      '--system raft,quorum --nemesis partition,membership --seeds 3 --time-limit 10 --bug raft:stale-read --no-shrink --store red',
     );
     expect(err).toContain('Environment: sim, because --env sim was given. Seed: 1.');
     expect(out).toMatch(/^✗ raft \(bug stale-read\) × partition {2,}read-your-writes/m);

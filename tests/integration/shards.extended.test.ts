@@ -29,7 +29,7 @@ async function both(name: string, command: string, count: number, ...more: reado
   return { whole, shards, joined };
 }
 
-const buggy = 'explore --system raft --bug stale-read --nemesis partition --seeds 12';
+const buggy = 'explore --system raft --bug stale-read --nemesis partition --seeds 12 --no-shrink';
 
 it.each([
   ['stops at the first failure', buggy, 1],
@@ -42,7 +42,7 @@ it.each([
 });
 
 it('a matrix with a planted bug in one cell', async () => {
-  const command = 'matrix --env sim --system raft,quorum --nemesis partition,membership,pause --seeds 2';
+  const command = 'matrix --env sim --system raft,quorum --nemesis partition,membership,pause --seeds 2 --no-shrink';
   const { whole, shards, joined } = await both('matrix', `${command} --bug raft:stale-read`, 2, '--json');
   expect(maskTimes(joined.out)).toBe(maskTimes(whole.out));
   expect([whole.code, joined.code]).toEqual([1, 1]);

@@ -1,4 +1,5 @@
 /** `harness explore`: runs many simulated seeds in parallel, each with randomly drawn options. */
+import { availableParallelism } from 'node:os';
 import { pluralize } from '../../core/format.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import { type Exploration, judgeExploration } from '../../explore/exploration.ts';
@@ -17,6 +18,8 @@ import {
   formatJson,
   formatSaveWarnings,
   formatVerdict,
+  locateShrunkRun,
+  type SavedShrunkRun,
 } from '../execution/campaign-text.ts';
 import { catalogue } from '../catalogue.ts';
 import { configure } from '../configuration.ts';
@@ -28,6 +31,7 @@ import { readRequest } from '../execution/request.ts';
 import { createCommandRows } from '../results/row-reporters.ts';
 import { parseSearch, createSwarm } from '../execution/seed-draws.ts';
 import { SeedPool } from '../execution/seed-pool.ts';
+import { type ShrunkFailure, shrinkFailure } from '../execution/shrink-failure.ts';
 import { savedRunRow, campaignRow } from '../execution/campaign-row.ts';
 import {
   selectWorkFlags,
@@ -42,6 +46,8 @@ import { requireFolder } from '../results/writable.ts';
 
 /** The maximum number of failed runs that are saved to the results folder. */
 const maxSavedRuns = 3;
+/** The time limit for shrinking the first failure, in seconds. */
+const shrinkTimeLimit = 15;
 
 export async function exploreCommand(given: FlagValues, terminal: Terminal): Promise<number> {
   await requireSimulatable(given);
@@ -77,9 +83,14 @@ export async function exploreCommand(given: FlagValues, terminal: Terminal): Pro
     determinismSeeds: twice,
     draw,
     workFlags: selectWorkFlags(flags),
+    shrinks: flags['shrink'] !== false,
     verbose: flags['verbose'] === true || rows.isQuiet,
   };
-  return interruptible(terminal.note, (signal) => explore(command, options, signal));
+  return interruptible(
+    terminal.note,
+    (signal) => explore(command, options, signal),
+    'Interrupted: reporting the results so far.',
+  );
 }
 
 /**
@@ -100,16 +111,19 @@ interface ExploreOptions {
   readonly draw: (seed: number) => PlanRequest;
   /** The flags that determine which runs are executed. */
   readonly workFlags: FlagValues;
+  /** Whether to shrink the first failure. */
+  readonly shrinks: boolean;
   /** Whether to print statistics and full commands. Always true in CI, where the run folders may not be preserved. */
   readonly verbose: boolean;
 }
 
 async function explore(command: TestCommand, options: ExploreOptions, signal: AbortSignal): Promise<number> {
   const { terminal, json, chosen, request, rows } = command;
-  const { seeds, totalSeeds, shard, determinismSeeds, draw, workFlags, verbose } = options;
+  const { seeds, totalSeeds, shard, determinismSeeds, draw, workFlags, shrinks, verbose } = options;
   const fullCommand = (seed: number): string =>
     repeatCommand(planTest({ ...command, request: draw(seed) }, seed), programName());
   const summary: string[] = [];
+  const willShrink = ({ failing }: Exploration): boolean => shrinks && failing !== null;
   const campaign: Campaign<Exploration> = {
     seeds,
     requestFor: draw,
@@ -117,14 +131,21 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
     runsTwice: (seed) => seed < request.seed + determinismSeeds,
     selectSeedsToSave: ({ failures }) => failures.slice(0, maxSavedRuns),
     onResult: logProgress(terminal.note, rows.progressEvery, seeds.count),
-    onVerdict: (verdict, elapsed) =>
-      json ? terminal.print(formatJson(verdict, elapsed, fullCommand)) : rows.print(formatVerdict(verdict)),
+    onVerdict: (verdict, elapsed) => {
+      // The JSON and the log of a CI job wait for the shrunk run, so they cannot show the verdict at once.
+      if (willShrink(verdict) && (json || rows.isQuiet)) terminal.note(verdict.outcome.headline);
+      if (!json) rows.print(formatVerdict(verdict));
+      else if (!willShrink(verdict)) terminal.print(formatJson(verdict, elapsed, fullCommand));
+    },
     printSummary: verbose && !json ? (text) => void summary.push(text) : null,
   };
-  await using pool = new SeedPool(chosen.reason, seeds.count);
+  await using pool = new SeedPool(chosen.reason, availableParallelism());
   const result = await runCampaign(command, campaign, pool, signal);
   const { report, totals, seconds } = result;
-  const saved = savedFailures(result.saved);
+  const shrunk = shrinks ? await shrinkFirst(command, draw, result.saved, pool, signal) : null;
+  const shrunkRun = locateShrunkRun(command.store, shrunk?.summary);
+  if (json && willShrink(report)) terminal.print(formatJson(report, seconds, fullCommand, shrunkRun));
+  const saved = savedFailures(result.saved, shrunkRun);
   const checksDeterminism = determinismSeeds > 0;
   if (json) for (const [seed, { path }] of saved) terminal.note(`Saved seed ${seed} in ${path}`);
   else {
@@ -134,13 +155,13 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
       shortCommand: (seed: number) => singleSeedCommand(workFlags, seed),
     };
     const details = { exploration: report, requested: seeds.count, seconds, checksDeterminism, verbose, saved };
-    rows.print(formatDetails({ ...details, ...commands, summary: summary.join('\n') }));
+    rows.print(
+      formatDetails({ ...details, ...commands, summary: (verbose ? shrunk?.text : undefined) ?? summary.join('\n') }),
+    );
   }
   for (const warning of result.saved.flatMap(formatSaveWarnings)) terminal.note(warning);
-  const unused = faultNemesisNames(planTest(command, request.seed)).filter((name) => !totals.nemeses.includes(name));
-  if (unused.length > 0 && report.outcome.exitCode === 0)
-    terminal.note(`No seed used ${unused.join(', ')}. Run more seeds, or select fewer nemeses with --nemesis.`);
-  rows.add(summarize(command, options, result, fullCommand));
+  if (report.outcome.exitCode === 0) noteUnusedNemeses(command, totals.nemeses);
+  rows.add(summarize(command, options, { ...result, shrunk: shrunk?.summary }, fullCommand));
   if (shard !== null) {
     const commands = Object.fromEntries(totals.failures.map(({ seed }) => [seed, fullCommand(seed)]));
     const settings = { asked: workFlags, wanted: totalSeeds, keepGoing: seeds.keepGoing, checksDeterminism };
@@ -150,20 +171,41 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
   return record.exitCode;
 }
 
-const savedFailures = (saved: readonly SavedRun[]): ReadonlyMap<number, SavedFailure> =>
+async function shrinkFirst(
+  command: TestCommand,
+  draw: ExploreOptions['draw'],
+  [first]: readonly SavedRun[],
+  pool: SeedPool,
+  signal: AbortSignal,
+): Promise<ShrunkFailure | null> {
+  if (first?.run == null) return null;
+  const { result, run } = first;
+  const { plan } = planTest({ ...command, request: draw(result.seed) }, result.seed);
+  const limits = { pool, timeLimit: shrinkTimeLimit, progressEvery: command.rows.progressEvery };
+  return await shrinkFailure(command, { name: `seed ${result.seed}`, result, run, plan, ...limits }, signal);
+}
+
+/** `shrunk` is the shrunk run of the first failure. */
+const savedFailures = (saved: readonly SavedRun[], shrunk?: SavedShrunkRun): ReadonlyMap<number, SavedFailure> =>
   new Map(
-    saved.flatMap(({ result, run }) =>
-      run?.folder == null
-        ? []
-        : [[result.seed, { path: run.folder.path, cause: savedRunRow(run)?.sentence ?? null }] as const],
-    ),
+    saved.flatMap(({ result, run }, index) => {
+      if (run?.folder == null) return [];
+      const cause = savedRunRow(run)?.sentence ?? null;
+      return [[result.seed, { path: run.folder.path, cause, shrunk: index === 0 ? shrunk : undefined }] as const];
+    }),
   );
+
+function noteUnusedNemeses(command: TestCommand, used: readonly string[]): void {
+  const unused = faultNemesisNames(planTest(command, command.request.seed)).filter((name) => !used.includes(name));
+  if (unused.length > 0)
+    command.terminal.note(`No seed used ${unused.join(', ')}. Run more seeds, or select fewer nemeses with --nemesis.`);
+}
 
 /** Returns the row that represents the exploration in the command record. */
 function summarize(
   command: TestCommand,
   { seeds: { first, count }, shard, workFlags }: ExploreOptions,
-  result: CampaignResult<Exploration>,
+  result: CampaignResult<Exploration> & Pick<RunSummary, 'shrunk'>,
   fullCommand: (seed: number) => string,
 ): RunSummary {
   const { report, totals, saved } = result;

@@ -21,6 +21,7 @@ import type { CommandRows } from '../results/command-rows.ts';
 import type { ChosenEnvironment, EnvironmentChoice } from '../execution/environments.ts';
 import { programName } from '../program.ts';
 import { SeedPool } from '../execution/seed-pool.ts';
+import { shrinkFailure } from '../execution/shrink-failure.ts';
 import type { Terminal } from '../terminal.ts';
 import { type RunCommand, customResultsFolder, identifyTest, planTest } from '../execution/run-test.ts';
 import { unlessAborted } from './test.ts';
@@ -34,6 +35,8 @@ export interface Matrix {
   readonly seeds: number;
   /** Null selects the default for the environment. */
   readonly jobs: number | null;
+  /** Whether to shrink the first failure of each simulated cell. */
+  readonly shrinks: boolean;
   readonly choice: EnvironmentChoice;
   readonly pull: PullPolicy;
   readonly command: Omit<RunCommand, 'request' | 'chosen'>;
@@ -101,8 +104,11 @@ async function openEnvironment({ cells, progress, choice, pull, command, signal 
   return { environment, reason: choice.reason };
 }
 
+/** The time limit for shrinking, in seconds. It is short, because one bug may fail many cells. */
+const shrinkTimeLimit = 10;
+
 async function runCells(matrix: Matrix, chosen: ChosenEnvironment): Promise<void> {
-  const { cells, titles, progress, rows, seeds, command, signal } = matrix;
+  const { cells, titles, progress, rows, seeds, shrinks, command, signal } = matrix;
   const { name } = chosen.environment;
   const processors = availableParallelism();
   const jobs = limitJobs(name, matrix.jobs ?? 1, processors);
@@ -115,7 +121,8 @@ async function runCells(matrix: Matrix, chosen: ChosenEnvironment): Promise<void
     if (signal.aborted || cell?.kind !== 'possible') return;
     if (pool === null) command.terminal.note(`Running ${titles[index]} (${position + 1} of ${all.length})`);
     const { request, test: planned } = cell;
-    const result = await runCell({ command: { ...command, request, chosen }, planned, seeds, pool, signal });
+    const shrinking = shrinks ? { timeLimit: shrinkTimeLimit, progressEvery: rows.progressEvery } : null;
+    const result = await runCell({ command: { ...command, request, chosen }, planned, seeds, pool, shrinking, signal });
     if (result.kind === 'skipped') progress.skip(index, result.reason);
     else if (result.isInterrupted)
       command.terminal.note(`${titles[index]} was interrupted, so its result was discarded.`);
@@ -133,7 +140,7 @@ type CellResult =
   | {
       readonly kind: 'row';
       readonly row: RunSummary;
-      /** The console summary of the failed run, if any. */
+      /** The console summary of the failed run or of its shrunk run, if any. */
       readonly details: string;
       /** Why the run folder is missing or incomplete; null if it is complete. */
       readonly saveError: string | null;
@@ -149,11 +156,13 @@ interface CellRun {
   readonly seeds: number;
   /** Null for real nodes. */
   readonly pool: SeedPool | null;
+  /** Null if a failure is not shrunk. */
+  readonly shrinking: { readonly timeLimit: number; readonly progressEvery: number } | null;
   readonly signal: AbortSignal;
 }
 
 /** Runs one cell, which is a batch of seeds. An error affects only the row of that cell. */
-async function runCell({ command, planned, seeds, pool, signal }: CellRun): Promise<CellResult> {
+async function runCell({ command, planned, seeds, pool, shrinking, signal }: CellRun): Promise<CellResult> {
   const startedAt = new Date().toISOString();
   const details: string[] = [];
   const print = (text: string): void => void details.push(text);
@@ -174,7 +183,16 @@ async function runCell({ command, planned, seeds, pool, signal }: CellRun): Prom
     // An interrupted cell is rerun on --resume, so remove its run to avoid a duplicate. Runs on real nodes stay,
     // because they may show what was hanging.
     if (isInterrupted && pool !== null) for (const name of batch.folders) removeRun(command.store, { name });
-    return { kind: 'row', row, details: details.join('\n'), saveError: batch.saveError, isInterrupted };
+    const found = { kind: 'row', row, details: details.join('\n'), saveError: batch.saveError, isInterrupted } as const;
+    if (shrinking === null || pool === null || run === null || report.failing === null) return found;
+    const name = `${row.title} (${row.brief})`;
+    const { plan } = planTest(command, report.failing.seed);
+    const shrunk = await shrinkFailure(
+      command,
+      { name, result: report.failing, run, plan, pool, ...shrinking },
+      signal,
+    );
+    return shrunk === null ? found : { ...found, row: { ...row, shrunk: shrunk.summary }, details: shrunk.text };
   } catch (error) {
     if (error instanceof UnsupportedError) return { kind: 'skipped', reason: error.message };
     const row = errorRow(identify(seed), seed, messageOf(error));

@@ -59,11 +59,12 @@ export async function matrixCommand(given: FlagValues, terminal: Terminal): Prom
   const progress = new Progress({ asked, cells: titles, own: ownCells(cells, shard), shard, whyLeft }, earlier);
   const rows = createCommandRows('matrix', flags, terminal);
   const json = flags['json'] === true;
+  const shrinks = flags['shrink'] !== false;
   const command = { catalogue, reports, store, json, terminal };
   terminal.note(`Environment: ${choice.name}, because ${choice.reason}. Seed: ${shared.seed}.`);
   return await interruptible(
     terminal.note,
-    (signal) => runMatrix({ cells, titles, progress, rows, seeds, jobs, choice, pull, command, signal }),
+    (signal) => runMatrix({ cells, titles, progress, rows, seeds, jobs, shrinks, choice, pull, command, signal }),
     'Interrupted: stopping the current cell.',
   );
 }

@@ -29,7 +29,13 @@ import {
 } from '../../matrix/shards.ts';
 import type { CommandRecord } from '../../report/run-summary.ts';
 import { type RemainingSeeds, campaignRow } from '../execution/campaign-row.ts';
-import { type SavedFailure, formatDetails, formatJson, formatVerdict } from '../execution/campaign-text.ts';
+import {
+  type SavedFailure,
+  formatDetails,
+  formatJson,
+  formatVerdict,
+  locateShrunkRun,
+} from '../execution/campaign-text.ts';
 import type { CommandRows } from '../results/command-rows.ts';
 import { type FlagValues, defaultResultsFolder, readString } from '../flag-values.ts';
 import { resumeCommand, showMatrix } from './matrix-run.ts';
@@ -224,19 +230,21 @@ async function judgeExplorationShards(
   const all = shards.flatMap(({ record }) => record.rows);
   const folders = all.flatMap(({ folder, others = [] }) => [...(folder === null ? [] : [folder]), ...others]);
   const kept = deciding === undefined ? null : row;
+  const shrunk = locateShrunkRun(store, kept?.shrunk);
   if (json === null) {
     // A shard's row describes only its first failure.
     const saved = new Map<number, SavedFailure>();
     if (explored.failing !== null && kept?.folder != null)
-      saved.set(explored.failing.seed, { path: `${store}/${kept.folder}`, cause: kept.sentence });
+      saved.set(explored.failing.seed, { path: `${store}/${kept.folder}`, cause: kept.sentence, shrunk });
     const shortCommand = (seed: number): string => singleSeedCommand(part.asked, seed);
     const details = { exploration: explored, requested: wanted, seconds, checksDeterminism, verbose, saved };
     rows.print(formatVerdict(explored));
     rows.print(formatDetails({ ...details, summary: '', program: programName(), shortCommand, fullCommand }));
-  } else json(formatJson(explored, seconds, fullCommand));
+  } else json(formatJson(explored, seconds, fullCommand, shrunk));
   const left = remainingShards(group, part, totals.count);
   const { startedAt } = timing;
-  rows.add(campaignRow({ identity: row, startedAt, seconds, report: explored, totals, kept, folders, left }));
+  const runs = { kept, shrunk: kept?.shrunk, folders };
+  rows.add(campaignRow({ identity: row, startedAt, seconds, report: explored, totals, left, ...runs }));
   return (await rows.end(explored.outcome.exitCode, (whole) => ({ ...whole, ...timing }))).exitCode;
 }
 

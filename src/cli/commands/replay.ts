@@ -1,52 +1,102 @@
-/** `harness replay`: runs a saved run again. A simulated run repeats step for step, and the two traces are compared. */
+/**
+ * `harness replay`: runs a saved run or a script again. A simulated run repeats step for step, and the two traces are
+ * compared.
+ */
+import { dirname } from 'node:path';
+import { UsageError } from '../../core/errors.ts';
+import { formatCount } from '../../core/format.ts';
+import { machineError } from '../../core/machine-error.ts';
 import { simulation } from '../../environments/simulation/simulation.ts';
-import { defaultCheckLimits } from '../../harness/judge/model-reports.ts';
-import { run } from '../../harness/run.ts';
+import { quote } from '../../harness/plan/command.ts';
+import type { RunPlan } from '../../harness/plan/plan.ts';
+import { writeAtomically } from '../../harness/results/atomic-write.ts';
+import { formatScriptFile } from '../../harness/results/stored-plan.ts';
+import { ScriptRecorder } from '../../harness/script/recorder.ts';
 import type { RunReport } from '../../report/run-report.ts';
-import { type FlagValues, readCount } from '../flag-values.ts';
+import { scriptedPlan } from '../../shrink/search.ts';
+import { type FlagValues, readCount, readString } from '../flag-values.ts';
 import { programName, harnessVersion } from '../program.ts';
+import { requireFile } from '../results/writable.ts';
 import { type Terminal, interruptible } from '../terminal.ts';
-import { customResultsFolder, showRun } from '../execution/run-test.ts';
-import { type SavedRun, openSavedRun, resolveSimulated } from './saved-run.ts';
+import { savingSettings, showRun } from '../execution/run-test.ts';
+import { type SavedRun, findOriginal, openSavedRun, resolveSimulated, runSimulated } from './saved-run.ts';
 
 export async function replayCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
   const count = readCount(flags, 'test-count', 1);
-  const saved = await openSavedRun(flags);
-  if (saved.plan.environment !== 'sim')
+  const original = await openSavedRun(flags);
+  const saved = { ...original, plan: planReplay(original, readString(flags, 'bug')) };
+  if (saved.plan.environment !== 'sim') {
+    if (flags['record'] !== undefined)
+      throw new UsageError(`Only a simulated run has a script, and ${saved.path} ran on real nodes. Remove --record.`);
     return await (await import('./replay-real.ts')).replayOnRealNodes(saved, count, flags, terminal);
+  }
   if (count > 1) terminal.note(`A simulated run repeats exactly, so it is replayed once instead of ${count} times.`);
-  return await replaySimulation(saved, flags, terminal);
+  return await replaySimulation(saved, original.plan, flags, terminal);
 }
 
-async function replaySimulation(saved: SavedRun, flags: FlagValues, terminal: Terminal): Promise<number> {
-  const { versions, reports, store } = saved;
+/** `bug` is the value of `--bug`. Without its planted bug, a plan keeps the options that the bug had set. */
+function planReplay(saved: SavedRun, bug: string | undefined): RunPlan {
+  const { plan } = saved;
+  if (bug === 'none' && plan.bug !== null) return { ...plan, bug: null, shrunk: undefined };
+  if (bug !== undefined && bug !== 'none' && bug !== plan.bug)
+    throw new UsageError(`A replay can only turn the planted bug off, with --bug none; got "${bug}".`);
+  return plan.shrunk === undefined ? plan : { ...plan, shrunk: { ...plan.shrunk, from: findOriginal(saved) } };
+}
+
+/** `before` is the plan as it was saved. */
+async function replaySimulation(
+  saved: SavedRun,
+  before: RunPlan,
+  flags: FlagValues,
+  terminal: Terminal,
+): Promise<number> {
   const json = flags['json'] === true;
-  const trace = saved.report?.trace ?? null;
-  const environment = simulation();
+  const print = json ? terminal.note : terminal.print;
+  const file = readString(flags, 'record');
+  if (file !== undefined) requireFile(file, '--record');
+  const test = resolveSimulated(saved);
+  const recorder = file === undefined ? undefined : new ScriptRecorder(test.plan);
   return interruptible(terminal.note, async (signal) => {
-    const finished = await run({
-      test: resolveSimulated(saved),
-      environment,
-      resultsFolder: store,
-      version: harnessVersion(),
-      program: programName(),
-      customResultsFolder: customResultsFolder({ store }),
-      limits: defaultCheckLimits,
-      signal,
-    });
-    await showRun({ terminal, reports, json }, finished);
-    (json ? terminal.note : terminal.print)(`  ${compareTraces(trace, finished.report.trace, versions.harness)}`);
-    return finished.report.outcome.exitCode;
+    const settings = { ...savingSettings(saved), test, environment: simulation(), recorder, signal };
+    const finished = await runSimulated(saved, settings);
+    const { report } = finished;
+    await showRun({ terminal, reports: saved.reports, json }, finished);
+    if (signal.aborted) return report.outcome.exitCode;
+    print(`  steps       ${compareSteps({ ...saved, plan: before }, report)}`);
+    if (file !== undefined && recorder !== undefined) {
+      writeScript(file, test.plan, recorder, report);
+      print(`  script      ${file}`);
+    }
+    return report.outcome.exitCode;
   });
 }
 
-function compareTraces(before: RunReport['trace'], now: RunReport['trace'], version: string): string {
-  if (before === null || now === null) return 'steps       not compared: the original run has no readable results.json';
-  if (before.hash === now.hash) return `steps       the same ${now.events.toLocaleString('en')} events as before`;
-  const other =
-    version === harnessVersion() ? 'The code has changed since that run' : `That run used harness ${version}`;
+function writeScript(file: string, recorded: RunPlan, recorder: ScriptRecorder, report: RunReport): void {
+  const { nodes, concurrency } = recorded;
+  const { startedAt, versions } = report;
+  const script = recorder.script();
+  const plan = scriptedPlan(recorded, { nodes, concurrency, script });
+  const command = `${programName()} replay ${quote(file)}`;
+  try {
+    writeAtomically(file, formatScriptFile({ schema: 1, startedAt, versions, command, plan }, script, dirname(file)));
+  } catch (error) {
+    throw machineError(error, { path: file, alternative: 'choose another file with --record' }) ?? error;
+  }
+}
+
+function compareSteps({ plan, report, versions }: SavedRun, { plan: { bug }, trace: now }: RunReport): string {
+  const before = report?.trace ?? null;
+  const hash = before?.hash ?? plan.shrunk?.trace;
+  if (now === null || hash === undefined)
+    return `not compared: ${plan.script === undefined ? 'the original run has no readable results.json' : 'the script has no trace hash'}`;
+  if (hash === now.hash) return `the same ${formatCount(now.events)} events as before`;
+  if (bug !== plan.bug) return `different from the original run, which had the planted bug ${plan.bug}`;
+  const isSameVersion = versions.harness === harnessVersion();
+  const other = isSameVersion ? 'The code has changed since that run' : `That run used harness ${versions.harness}`;
+  if (plan.script !== undefined || before === null)
+    return `different from the recorded run. ${isSameVersion ? 'The code or the script has changed since then' : other}.`;
   // The hash covers the text of error replies, so rewording one changes it.
   if (before.events === now.events)
-    return `steps       the same number of events (${now.events.toLocaleString('en')}), but DIFFERENT contents or times. ${other}.`;
-  return `steps       DIFFERENT from the original run (${before.events.toLocaleString('en')} events, hash ${before.hash}). ${other}.`;
+    return `the same number of events (${formatCount(now.events)}), but DIFFERENT contents or times. ${other}.`;
+  return `DIFFERENT from the original run (${formatCount(before.events)} events, hash ${before.hash}). ${other}.`;
 }

@@ -49,7 +49,8 @@ export async function runsCommand(flags: FlagValues, { print, note }: Terminal):
 
 function formatRow(row: RunSummary, change: Change | undefined, store: string): string {
   const changed = change === undefined ? [] : describeChanges(change);
-  const report = row.folder === null ? null : `${store}/${row.folder}/index.html`;
+  const { folder } = row.shrunk ?? row;
+  const report = folder === null ? null : `${store}/${folder}/index.html`;
   return [
     `  ${[`${briefLine(row)}, ${formatSeeds(row.seeds)}`, ...changed].join('; ')}`,
     ...(row.sentence === null ? [] : [`    ${formatSentence(row)}`]),

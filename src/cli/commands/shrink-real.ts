@@ -17,6 +17,7 @@ import { findFailureTime, measureRealRun } from '../../shrink/real-trial.ts';
 import { type ShrunkSchedule, shrinkSchedule } from '../../shrink/schedule-search.ts';
 import { customResultsFolder, showRun } from '../execution/run-test.ts';
 import type { FlagValues } from '../flag-values.ts';
+import { linkShrunkRun } from '../results/update-verdict.ts';
 import { programName } from '../program.ts';
 import { type Terminal, interruptible } from '../terminal.ts';
 import { describeTargets, displayPath, formatRunCommand, openEnvironment, readFaultSchedule } from './real-runs.ts';
@@ -60,6 +61,7 @@ export async function shrinkOnRealNodes(
     }
     const saved = await save(original, shrunk.run, toShrinkage(original, before, shrunk));
     await showRun({ terminal, reports: original.reports, json }, saved);
+    linkShrunkRun(original.store, saved, note);
     const replay = `${formatRunCommand('replay', saved.folder?.path ?? '', original)} --test-count 10`;
     const lines = ['', ...describeEvidence(shrunk), `To measure how often the shrunk run fails: ${replay}`];
     (json ? note : terminal.print)(lines.join('\n'));

@@ -6,16 +6,17 @@ import { seconds } from '../../core/time.ts';
 import { simulation } from '../../environments/simulation/simulation.ts';
 import { quote } from '../../harness/plan/command.ts';
 import { scriptFile } from '../../harness/results/stored-plan.ts';
-import { type FinishedRun, run } from '../../harness/run.ts';
+import type { FinishedRun } from '../../harness/run.ts';
 import { type Failure, describeFailure, findFailure } from '../../shrink/failure.ts';
 import { savingSettings, showRun } from '../execution/run-test.ts';
 import { SeedPool } from '../execution/seed-pool.ts';
 import { shrinkRun } from '../execution/shrink-run.ts';
 import type { FlagValues } from '../flag-values.ts';
+import { linkShrunkRun } from '../results/update-verdict.ts';
 import { programName } from '../program.ts';
 import { type Terminal, interruptible } from '../terminal.ts';
 import { displayPath, formatRunCommand } from './real-runs.ts';
-import { type SavedRun, findOriginal, nameInStore, resolveSimulated } from './saved-run.ts';
+import { type SavedRun, findOriginal, nameInStore, resolveSimulated, runSimulated } from './saved-run.ts';
 
 /** In seconds. */
 const defaultTimeLimit = 60;
@@ -33,11 +34,12 @@ export async function shrinkSimulatedRun(
   flags: FlagValues,
   terminal: Terminal,
 ): Promise<number> {
-  const { plan, catalogue, store, reports } = saved;
+  const { catalogue, store, reports } = saved;
   const json = flags['json'] === true;
   const timeLimit = givenLimit ?? defaultTimeLimit;
   const path = displayPath(saved);
   const test = resolveSimulated(saved);
+  const { plan } = test;
   const giveUp = (headline: string): number => {
     const outcome = { kind: 'inconclusive', exitCode: 2, headline, reasons: [] };
     terminal.print(json ? JSON.stringify({ outcome, shrunk: null }, null, 2) : headline);
@@ -47,7 +49,7 @@ export async function shrinkSimulatedRun(
   const interrupted = 'Interrupted before the run had been repeated, so nothing was saved.';
   const work = async (signal: AbortSignal): Promise<number> => {
     const unsaved = { ...savingSettings(saved), resultsFolder: null, test, environment: simulation(), signal };
-    const failure = known ?? findFailure((await run(unsaved)).report);
+    const failure = known ?? findFailure((await runSimulated(saved, unsaved)).report);
     if (signal.aborted) return giveUp(interrupted);
     if (failure === null) return giveUp(`${path} does not fail, so there is nothing to shrink. ${replay}`);
     const limit = formatDuration(seconds(timeLimit));
@@ -67,6 +69,7 @@ export async function shrinkSimulatedRun(
           : `Repeating the run takes over ${limit}, so nothing was saved. Raise --time-limit.`,
       );
     await showRun({ terminal, reports, json }, result.run);
+    linkShrunkRun(store, result.run, terminal.note);
     if (result.run.saveError !== null) terminal.note(`The shrunk run could not be saved: ${result.run.saveError}`);
     for (const line of describeRegressionTest(result.run)) (json ? terminal.note : terminal.print)(line);
     return result.run.report.outcome.exitCode;

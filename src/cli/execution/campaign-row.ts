@@ -16,6 +16,8 @@ export interface CampaignRowInput {
   readonly totals: SeedTotals;
   /** The row of the saved run, if any. */
   readonly kept: RunSummary | null;
+  /** The result of shrinking the saved run, if any. */
+  readonly shrunk?: RunSummary['shrunk'];
   /** The names of all saved run folders. */
   readonly folders: readonly string[];
   /** The seeds that were not run; null if all were. */
@@ -40,6 +42,7 @@ export function campaignRow({
   report,
   totals,
   kept,
+  shrunk,
   folders,
   left,
 }: CampaignRowInput): RunSummary {
@@ -74,6 +77,7 @@ export function campaignRow({
     repeat: rest?.repeat ?? identity.repeat,
     folder: kept?.folder ?? null,
     ...(others.length === 0 ? {} : { others }),
+    ...(shrunk === undefined ? {} : { shrunk }),
     holds: kept?.holds ?? [],
     figures: totals.figures,
   };

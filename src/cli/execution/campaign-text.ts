@@ -1,12 +1,14 @@
 /** Formats the results of batches and explorations. */
+import { join } from 'node:path';
 import { printable } from 'knossos-ts';
-import { formatDuration, statusMark, formatVersion } from '../../../reports/index.ts';
+import { formatDuration, statusMark, formatVersion, shrinkageLines } from '../../../reports/index.ts';
 import { formatCount, formatPercentFloor, pluralize } from '../../core/format.ts';
 import type { Exploration } from '../../explore/exploration.ts';
 import type { BatchReport } from '../../harness/batch.ts';
 import { quote } from '../../harness/plan/command.ts';
 import type { FinishedRun } from '../../harness/run.ts';
 import type { SeedResult } from '../../harness/seed-result.ts';
+import type { ShrunkSummary } from '../../report/run-summary.ts';
 import type { SavedRun } from './campaign.ts';
 
 const maxReasons = 5;
@@ -46,7 +48,17 @@ export interface SavedFailure {
   readonly path: string;
   /** The description of its first incident, or null. */
   readonly cause: string | null;
+  readonly shrunk?: SavedShrunkRun | undefined;
 }
+
+/** A shrunk run in the results folder. */
+export interface SavedShrunkRun extends ShrunkSummary {
+  /** Absolute or relative to the working directory. */
+  readonly path: string;
+}
+
+export const locateShrunkRun = (store: string, shrunk: ShrunkSummary | undefined): SavedShrunkRun | undefined =>
+  shrunk && { ...shrunk, path: join(store, shrunk.folder) };
 
 export interface ExplorationDetails {
   readonly exploration: Exploration;
@@ -56,7 +68,7 @@ export interface ExplorationDetails {
   readonly checksDeterminism: boolean;
   /** Whether to add statistics and full commands. */
   readonly verbose: boolean;
-  /** The console summary of the first failed run, which includes its full command. Empty if there is none. */
+  /** The console summary of the first failed run, which includes its full command, or of its shrunk run. Empty if there is none. */
   readonly summary: string;
   /** The command with which the user invoked the harness. */
   readonly program: string;
@@ -98,18 +110,34 @@ function formatFailure(
 ): readonly string[] {
   const { verbose, program, shortCommand, fullCommand } = details;
   const saved = details.saved.get(seed);
+  if (saved?.shrunk !== undefined)
+    return [
+      ...formatShrunkRun(saved.shrunk, program),
+      field('original', `${saved.path}/index.html`),
+      ...(verbose ? [field('repeat', fullCommand(seed))] : []),
+    ];
   // `reasons` lists only findings, so take the explanation of a violation from the saved run.
   const violation = kind === 'violated' && saved?.cause != null ? [printable(saved.cause)] : [];
   const causes = [...new Set([...violation, ...reasons])].slice(0, verbose ? maxReasons : 2);
   return [
     ...(causes.length === 0 ? [] : [field('incident', causes.join('\n'))]),
-    ...(saved === undefined
-      ? []
-      : [field('replay', `${program} replay ${quote(saved.path)}`), field('report', `${saved.path}/index.html`)]),
+    ...(saved === undefined ? [] : formatLinks(saved.path, program)),
     ...(verbose && !hasSummary ? [field('repeat', fullCommand(seed))] : []),
     ...(!verbose && saved === undefined ? [field('repeat', shortCommand(seed))] : []),
   ];
 }
+
+const formatShrunkRun = (shrunk: SavedShrunkRun, program: string): readonly string[] => [
+  ...(shrunk.sentence === null ? [] : [field('incident', printable(shrunk.sentence))]),
+  ...(shrunk.cause === undefined ? [] : [field('cause', printable(shrunk.cause))]),
+  field('shrunk', shrinkageLines(shrunk).join('\n')),
+  ...formatLinks(shrunk.path, program),
+];
+
+const formatLinks = (path: string, program: string): readonly string[] => [
+  field('replay', `${program} replay ${quote(path)}`),
+  field('report', `${path}/index.html`),
+];
 
 function formatExplorationStatistics({
   exploration,
@@ -162,10 +190,15 @@ function formatStatistics(
   ];
 }
 
-/** Formats an exploration for `--json`. Each failure gets the full command that repeats it. */
-export function formatJson(exploration: Exploration, seconds: number, fullCommand: (seed: number) => string): string {
+/** Formats an exploration for `--json`. Each failure gets the full command that repeats it. `shrunk` is the shrunk run of the first failure. */
+export function formatJson(
+  exploration: Exploration,
+  seconds: number,
+  fullCommand: (seed: number) => string,
+  shrunk: SavedShrunkRun | null = null,
+): string {
   const failures = exploration.failures.map((failure) => ({ ...failure, command: fullCommand(failure.seed) }));
-  return JSON.stringify({ ...exploration, failures, failing: failures[0] ?? null, seconds }, null, 2);
+  return JSON.stringify({ ...exploration, failures, failing: failures[0] ?? null, shrunk, seconds }, null, 2);
 }
 
 /** Returns warnings if a run could not be saved, or if the saved run differs from the one that was judged. */

@@ -16,6 +16,7 @@ const incidentalFlags = new Set([
   'jobs',
   'pull',
   'shard',
+  'shrink',
   'verbose',
   'help',
   'version',

@@ -44,7 +44,11 @@ export function loadRecords({ store, history }: RecordSources, limit: number = I
 }
 
 const collectRunFolders = (records: readonly CommandRecord[]): ReadonlySet<string | null> =>
-  new Set(records.flatMap(({ rows }) => rows.flatMap(({ folder, others = [] }) => [folder, ...others])));
+  new Set(
+    records.flatMap(({ rows }) =>
+      rows.flatMap(({ folder, shrunk, others = [] }) => [folder, shrunk?.folder ?? null, ...others]),
+    ),
+  );
 
 /**
  * The time limit for creating records, in milliseconds. A large report takes several milliseconds to read; the next
@@ -69,10 +73,14 @@ const syntheticId = (run: string): string =>
 const isSynthetic = ({ id, rows: [row] }: CommandRecord): boolean =>
   typeof row?.folder === 'string' && id === syntheticId(row.folder);
 
-/** Returns null if the run has not ended or its report cannot be read. */
+/**
+ * Returns null if the run has not ended or its report cannot be read. Also returns null if it was shrunk from a run in
+ * this folder, because it is not a second failure.
+ */
 function createRecord(store: string, { name, startedAt }: StoredRun): CommandRecord | null {
   try {
     const report = JSON.parse(readFileSync(join(store, name, 'results.json'), 'utf8')) as RunReport;
+    if (typeof report.shrunk?.from === 'string') return null;
     const row = summarizeRun(report, name);
     const record = {
       schema: 1,

@@ -1,12 +1,15 @@
-/** Updates the records and the results index after `harness analyze` has rechecked a run. */
+/** Updates the records and the results index after `harness analyze` has rechecked a run, or `harness shrink` has shrunk one. */
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { listGaps, outcomeLabels, summarizeRun } from '../../../reports/index.ts';
+import { listGaps, outcomeLabels, summarizeRun, summarizeShrunkRun } from '../../../reports/index.ts';
+import { messageOf } from '../../core/errors.ts';
+import type { FinishedRun } from '../../harness/run.ts';
 import { readRecords, writeRecord } from '../../harness/results/records.ts';
 import type { RunFolder } from '../../harness/results/run-folders.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { CommandRecord, RunSummary } from '../../report/run-summary.ts';
 import { writeIndexPage } from './index-page.ts';
+import { loadRecords } from './load-records.ts';
 
 /**
  * Replaces the verdict of the run in every record that lists it. Does nothing if the run is not in a results folder.
@@ -17,7 +20,30 @@ export function updateVerdict({ path, name }: Pick<RunFolder, 'path' | 'name'>, 
   const rechecked = summarizeRun(report, name);
   for (const record of readRecords(store))
     if (record.rows.some(({ folder }) => folder === name)) writeRecord(store, updateRecord(record, rechecked));
+  replaceShrunk(store, ({ shrunk }) => shrunk?.folder === name, summarizeShrunkRun(report, name));
   writeIndexPage({ store });
+}
+
+/** Adds a shrunk run to the row of its original. Only warns on failure, because the run itself is saved. */
+export function linkShrunkRun(store: string, { report, folder }: FinishedRun, note: (text: string) => void): void {
+  if (folder === null) return;
+  const from = report.shrunk?.from ?? undefined;
+  const isOriginal = (row: RunSummary): boolean =>
+    from !== undefined && [row.folder, row.shrunk?.folder].includes(from);
+  try {
+    // Creates the record of the original run if it has none.
+    loadRecords({ store });
+    replaceShrunk(store, isOriginal, summarizeShrunkRun(report, folder.name));
+    writeIndexPage({ store });
+  } catch (error) {
+    note(`Warning: the results index does not show the shrunk run: ${messageOf(error)}`);
+  }
+}
+
+function replaceShrunk(store: string, matches: (row: RunSummary) => boolean, shrunk: RunSummary['shrunk']): void {
+  for (const record of readRecords(store))
+    if (record.rows.some(matches))
+      writeRecord(store, { ...record, rows: record.rows.map((row) => (matches(row) ? { ...row, shrunk } : row)) });
 }
 
 function updateRecord(record: CommandRecord, rechecked: RunSummary): CommandRecord {
@@ -31,7 +57,9 @@ function updateRecord(record: CommandRecord, rechecked: RunSummary): CommandReco
 export function applyVerdict(row: RunSummary, rechecked: RunSummary): RunSummary {
   const { count, failed } = row.seeds;
   const { plan, repeat, startedAt, seconds } = row;
-  if (count === 1) return { ...rechecked, plan, repeat, startedAt, seconds };
+  // The shrunk run explains the row only while the original run fails.
+  const shrunk = rechecked.exitCode === 1 ? row.shrunk : undefined;
+  if (count === 1) return { ...rechecked, plan, repeat, startedAt, seconds, shrunk };
   const [failedBefore, failsNow] = [row.exitCode === 1 ? 1 : 0, rechecked.exitCode === 1 ? 1 : 0];
   // A row can be inconclusive overall even though each of its seeds passed.
   if (failedBefore + failsNow === 0 && rechecked.exitCode <= row.exitCode) return row;
@@ -49,6 +77,7 @@ export function applyVerdict(row: RunSummary, rechecked: RunSummary): RunSummary
       cause,
       during,
       holds,
+      shrunk,
       failures: Math.max(failing, rechecked.failures),
     };
   // Other seeds failed, but only their number is known.
@@ -60,6 +89,7 @@ export function applyVerdict(row: RunSummary, rechecked: RunSummary): RunSummary
     sentence: rest,
     cause: undefined,
     during: null,
+    shrunk,
     failures: failing,
   };
 }

@@ -106,10 +106,11 @@ export async function analyze(
   );
   const unclaimed = unclaimedFunctions(test);
   const found = { models, findings, faults, operations, marks, nodes: plan.nodes, peeks: replicas?.divergent ?? [] };
+  const shrunk = findShrinkage(plan, end?.trace?.hash);
   const { incidents, roles } = await findIncidents({
     ...found,
     divergence: replicas?.found.refutation?.sentence,
-    shrunk: plan.shrunk,
+    shrunk,
     readLogs,
     likelyCause: (violation) => test.system.likelyCause?.(violation, systemOptionsOf(plan)),
     dataType: keyType(test.workload),
@@ -121,7 +122,7 @@ export async function analyze(
     startedAt: recording.startedAt,
     versions: recording.versions,
     plan: summarizePlan(plan, bugDefaults(test)),
-    command: describeRepeat(recording),
+    ...describeRepeat(recording),
     outcome: judge({
       ...describeSubject(test),
       models,
@@ -135,7 +136,7 @@ export async function analyze(
     }),
     incidents,
     roles,
-    ...(plan.shrunk === undefined ? {} : { shrunk: plan.shrunk }),
+    ...(shrunk === undefined ? {} : { shrunk }),
     models: models.map((model) => ({ ...model, counterexamples: model.counterexamples.slice(0, maxCounterexamples) })),
     ...reportDataType(test.workload),
     ...(limits.onlyClaims === true ? {} : measureConsistency(recording, models, operations, limits)),
@@ -159,10 +160,19 @@ const measureDurations = ({ setup, events }: Recording, checkStart: number): Run
   check: (performance.now() - checkStart) / 1000,
 });
 
-/** Returns the command that repeats the run. */
-function describeRepeat({ test, name, program, customResultsFolder }: Recording): string {
-  if (test.plan.script === undefined) return repeatCommand(test, program, customResultsFolder);
-  return replayCommand(name, program, customResultsFolder);
+/** The causes that shrinking established hold only for a run that takes the same steps. */
+const findShrinkage = ({ shrunk }: RunPlan, hash: string | undefined): RunPlan['shrunk'] =>
+  shrunk?.trace === undefined || shrunk.trace === hash ? shrunk : undefined;
+
+function describeRepeat({
+  test,
+  name,
+  program,
+  customResultsFolder,
+}: Recording): Pick<RunReport, 'command' | 'planCommand'> {
+  const command = repeatCommand(test, program, customResultsFolder);
+  if (test.plan.script === undefined) return { command };
+  return { command: replayCommand(name, program, customResultsFolder), planCommand: command };
 }
 
 /** Checks convergence from the final reads, for workloads that do not read the nodes' values directly. */

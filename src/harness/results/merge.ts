@@ -18,6 +18,7 @@ export function withMovedFolders(row: RunSummary, moved: Moved): RunSummary {
     ...row,
     folder: row.folder === null ? null : rename(row.folder),
     ...(row.others === undefined ? {} : { others: row.others.map(rename) }),
+    ...(row.shrunk === undefined ? {} : { shrunk: { ...row.shrunk, folder: rename(row.shrunk.folder) } }),
   };
 }
 

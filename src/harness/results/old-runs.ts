@@ -14,7 +14,10 @@ export interface OldRunCriteria {
   readonly shown: ReadonlySet<string | null>;
 }
 
-/** Returns the runs to delete, oldest first. A folder without a valid test.json is not a run, whatever its name. */
+/**
+ * Returns the runs to delete, oldest first. A folder without a valid test.json is not a run, whatever its name. A run
+ * and the runs that were shrunk from it are kept or deleted together.
+ */
 export function findOldRuns({
   resultsFolder,
   before,
@@ -23,19 +26,22 @@ export function findOldRuns({
   shown,
 }: OldRunCriteria): readonly StoredRun[] {
   const plans = runFolders(resultsFolder).flatMap((run) => {
-    const plan = readPlanKey(join(resultsFolder, run.name, 'test.json'));
-    return plan === null ? [] : [{ run, plan }];
+    const plan = readPlan(join(resultsFolder, run.name, 'test.json'));
+    return plan === null ? [] : [{ run, key: plan.key, original: plan.shrunkFrom ?? run.name }];
   });
-  const newest = new Map(plans.map(({ run, plan }) => [plan, run]));
-  return plans.flatMap(({ run, plan }) => {
-    const isNewest = newest.get(plan) === run || shown.has(run.name);
-    const isKept = (!includeNewest && isNewest) || isRunning(run);
-    return run.startedAt < before && !isKept ? [run] : [];
+  const newest = new Map(plans.flatMap(({ run, key, original }) => (original === run.name ? [[key, run]] : [])));
+  const kept = plans.filter(({ run, key }) => {
+    const isNewest = newest.get(key) === run || shown.has(run.name);
+    return run.startedAt >= before || (!includeNewest && isNewest) || isRunning(run);
   });
+  const keptOriginals = new Set(kept.flatMap(({ run, original }) => [run.name, original]));
+  return plans.flatMap(({ run, original }) =>
+    keptOriginals.has(original) || keptOriginals.has(run.name) ? [] : [run],
+  );
 }
 
-/** Returns a key that identifies the plan regardless of its seed, or null if the file is not a plan. */
-function readPlanKey(path: string): string | null {
+/** Returns null if the file is not a plan. `key` identifies the plan regardless of its seed. */
+function readPlan(path: string): { readonly key: string; readonly shrunkFrom: string | null } | null {
   try {
     if (!lstatSync(path).isFile()) return null;
     const { schema, plan } = JSON.parse(readFileSync(path, 'utf8')) as {
@@ -43,7 +49,9 @@ function readPlanKey(path: string): string | null {
       readonly plan?: unknown;
     };
     if (schema !== 1 || typeof plan !== 'object' || plan === null || !('system' in plan)) return null;
-    return JSON.stringify({ ...plan, seed: null, environmentReason: null });
+    const from = (plan as { readonly shrunk?: { readonly from?: unknown } | null }).shrunk?.from;
+    const key = JSON.stringify({ ...plan, seed: null, environmentReason: null });
+    return { key, shrunkFrom: typeof from === 'string' ? from : null };
   } catch {
     return null;
   }

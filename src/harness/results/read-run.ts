@@ -31,7 +31,8 @@ export function readRecording(
   const name = `${basename(dirname(folder))}/${basename(folder)}`;
   const { startedAt, versions, plan } = stored;
   const resolved = resolve({ ...plan, source: plan.source && (source ?? plan.source) }, catalogue);
-  const test = withoutUnsupported(resolved, upgradeCommand(stored.command, plan));
+  const test =
+    plan.script === undefined ? withoutUnsupported(resolved, upgradeCommand(stored.command, plan)) : resolved;
   const recording = { test, name, startedAt, versions, program, setup: readSetupTime(folder), events, torn };
   const shown = relative('.', folder);
   const location = { path: folder, alternative: 'analyze a copy of it elsewhere' };

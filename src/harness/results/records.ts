@@ -11,6 +11,7 @@ import { upgradeCommand, upgradeFlags, upgradeSettings } from '../../core/aliase
 import { maxShards } from '../plan/shard.ts';
 import { writeAtomically } from './atomic-write.ts';
 import { formatFolderTime } from './run-folders.ts';
+import { runSizeSchema } from './stored-plan.ts';
 
 export const recordsFolder = (resultsFolder: string): string => join(resultsFolder, 'records');
 
@@ -120,6 +121,17 @@ const row = v.object({
   repeat: v.string(),
   folder: orNull,
   others: v.optional(v.array(v.string())),
+  shrunk: v.optional(
+    v.object({
+      folder: v.string(),
+      sentence: orNull,
+      cause: v.optional(v.string()),
+      during: orNull,
+      before: runSizeSchema,
+      after: runSizeSchema,
+      isComplete: v.boolean(),
+    }),
+  ),
   holds: v.array(v.string()),
   figures: v.object({ operations: number, ok: number, worked: number, served: ratio, recovery: v.nullable(number) }),
 });

@@ -10,7 +10,7 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Duration } from '../../core/time.ts';
 import { anyConsistencyModels } from '../../protocol/system.ts';
 import type { RunReport } from '../../report/run-report.ts';
-import type { Shrinkage } from '../../report/shrinkage.ts';
+import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
 import { storedOptions } from '../../core/aliases.ts';
 import type { PlannedNetwork } from '../plan/network.ts';
 import type { RunPlan, Source } from '../plan/plan.ts';
@@ -81,7 +81,7 @@ const sourceSchema = v.object({
 const nodeLimits = v.object({ memory: v.nullable(number), cpus: v.nullable(number) });
 const cluster = v.object({ nodes: v.string(), faults: v.nullable(v.string()) });
 
-const runSize = v.object({
+export const runSizeSchema: v.GenericSchema<unknown, RunSize> = v.object({
   faults: count(0),
   disturbances: count(0),
   operations: count(0),
@@ -93,8 +93,8 @@ const shrinkage: v.GenericSchema<unknown, Shrinkage> = v.object({
   from: v.nullable(v.string()),
   seed: v.exactOptional(count(0)),
   trace: v.exactOptional(v.string()),
-  before: runSize,
-  after: runSize,
+  before: runSizeSchema,
+  after: runSizeSchema,
   isComplete: v.boolean(),
   neededFaults: v.array(count(1)),
   neededDisturbances: v.array(disturbanceSchema),

@@ -44,7 +44,7 @@ interface Found {
 }
 
 async function find(project: TempProject, { system, bug, nemesis, workload }: Planted): Promise<Found> {
-  const wanted = ['--system', system, '--bug', bug, '--nemesis', nemesis, '--workload', workload];
+  const wanted = ['--system', system, '--bug', bug, '--nemesis', nemesis, '--workload', workload, '--no-shrink'];
   const { code, out, err } = await project.harness('explore', ...wanted, '--seed', '1', '--seeds', '2000');
   expect([code, err, out]).toEqual([1, expect.anything(), expect.anything()]);
   const folder = project.path('store', 'latest');

@@ -1,0 +1,60 @@
+/** Shrinks the first failure of an exploration or of a matrix cell, after its verdict is known. */
+import { formatDuration, summarizeShrunkRun } from '../../../reports/index.ts';
+import { messageOf } from '../../core/errors.ts';
+import { seconds } from '../../core/time.ts';
+import { isNondeterministic } from '../../explore/determinism.ts';
+import { quote } from '../../harness/plan/command.ts';
+import type { FinishedRun } from '../../harness/run.ts';
+import type { SeedResult } from '../../harness/seed-result.ts';
+import type { ShrunkSummary } from '../../report/run-summary.ts';
+import { findFailure } from '../../shrink/failure.ts';
+import { programName } from '../program.ts';
+import { type RunCommand, showRun } from './run-test.ts';
+import { type ShrinkSettings, shrinkRun } from './shrink-run.ts';
+
+export interface FoundFailure extends Pick<ShrinkSettings, 'plan' | 'pool' | 'timeLimit' | 'progressEvery'> {
+  /** The name of the failure in messages, such as `seed 7`. */
+  readonly name: string;
+  /** The result that counts for the verdict. */
+  readonly result: SeedResult;
+  /** The saved run of that seed. */
+  readonly run: FinishedRun;
+}
+
+export interface ShrunkFailure {
+  readonly summary: ShrunkSummary;
+  /** The console summary of the shrunk run. */
+  readonly text: string;
+}
+
+/** Returns null if there is no shrunk run. It never rejects, so that an error cannot affect the verdict. */
+export async function shrinkFailure(
+  command: RunCommand,
+  { name, result, run: { report, folder }, ...settings }: FoundFailure,
+  signal: AbortSignal,
+): Promise<ShrunkFailure | null> {
+  const { catalogue, store, terminal } = command;
+  const failure = findFailure(report);
+  const isRepeatable = report.trace?.hash === result.trace?.hash && !isNondeterministic(result);
+  if (signal.aborted || failure === null || folder === null || !isRepeatable) return null;
+  const giveUp = (reason: string): null => {
+    terminal.note(`Could not shrink ${name}. ${reason}`);
+    return null;
+  };
+  const limit = formatDuration(seconds(settings.timeLimit));
+  terminal.note(`Shrinking ${name} for up to ${limit} (--no-shrink skips this).`);
+  try {
+    const shrunk = await shrinkRun({ ...settings, failure, from: folder.name, catalogue, store }, signal);
+    if (shrunk.kind === 'gone') return giveUp('Its failure did not recur when it was replayed as a script.');
+    if (shrunk.kind === 'unfinished')
+      return giveUp(`There was not enough time. To try again: ${programName()} shrink ${quote(folder.path)}`);
+    const { run } = shrunk;
+    const summary = run.folder === null ? undefined : summarizeShrunkRun(run.report, run.folder.name);
+    if (summary === undefined) return giveUp(run.saveError ?? 'The shrunk run could not be saved.');
+    const texts: string[] = [];
+    await showRun({ ...command, json: false, rows: { print: (text) => void texts.push(text) } }, run);
+    return { summary, text: texts.join('\n') };
+  } catch (error) {
+    return giveUp(messageOf(error));
+  }
+}

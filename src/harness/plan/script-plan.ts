@@ -1,0 +1,58 @@
+/** Resolves the plan of a script file, which may have been edited or may be older than the system. */
+import { UsageError } from '../../core/errors.ts';
+import type { OptionValues } from '../../generators/workload.ts';
+import type { Script } from '../script/script.ts';
+import type { Catalogue } from './catalogue.ts';
+import { resolve } from './expand.ts';
+import { type OptionOwner, parseSettings, withFallbacks, workloadFallbacks } from './options.ts';
+import { type RunPlan, type Test, claimsOf } from './plan.ts';
+
+/**
+ * Options that the plan lacks get their defaults. Throws a UsageError that names `file` if an option or a call is
+ * invalid, because the run would blame the system for it.
+ */
+export function resolveScript(plan: RunPlan, script: Script, catalogue: Catalogue, file: string): Test {
+  try {
+    const test = withCheckedOptions(resolve(plan, catalogue));
+    checkCalls(test, script);
+    return test;
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    throw new UsageError(`${file} is not a valid script. ${error.message}`, { cause: error });
+  }
+}
+
+function withCheckedOptions(test: Test): Test {
+  const { plan, system, workload } = test;
+  const systemOwner: OptionOwner = { owner: 'system', name: system.name, definitions: system.options };
+  const workloadOwner: OptionOwner = { owner: 'workload', name: workload.name, definitions: workload.options };
+  const systemOptions = checkOptions(systemOwner, plan.systemOptions, withFallbacks(system.options));
+  const workloadOptions = checkOptions(workloadOwner, plan.workloadOptions, workloadFallbacks(workload, system));
+  const checked = { ...test, plan: { ...plan, systemOptions, workloadOptions } };
+  workload.check?.(workloadOptions);
+  // A system rejects conflicting options when it is asked for its claims.
+  claimsOf(checked);
+  return checked;
+}
+
+function checkOptions(owner: OptionOwner, given: OptionValues, defaults: OptionValues): OptionValues {
+  const changed = Object.entries(given).filter(([name, value]) => defaults[name] !== value);
+  const settings = changed.map(([name, value]) => `${name}=${value}`);
+  return { ...defaults, ...parseSettings(settings, [owner])[owner.owner] };
+}
+
+function checkCalls({ plan, system, workload }: Test, { actions }: Script): void {
+  // The final reads may use a function that the options exclude from the main phase.
+  const supported = workload.decides
+    .flatMap(({ operations }) => operations)
+    .filter((f) => system.operations.includes(f));
+  const functions = [...new Set([...workload.functions(plan.workloadOptions), ...supported])];
+  for (const [index, action] of actions.entries()) {
+    if (action.type !== 'call') continue;
+    const [name, f] = [`script.actions.${index}`, JSON.stringify(action.f.slice(0, 40))];
+    if (!functions.includes(action.f))
+      throw new UsageError(`${name} calls ${f}, but the ${workload.name} workload has only ${functions.join(', ')}.`);
+    if (workload.accepts?.(action) === false)
+      throw new UsageError(`${name} calls ${f} with a key or value that does not fit the ${workload.name} workload.`);
+  }
+}
