@@ -3,9 +3,9 @@
  * the reports.
  */
 import { join } from 'node:path';
-import { HistoryError, type HistoryEvent, formatEdnLines } from 'knossos-ts';
+import { type HistoryEvent, formatEdnLines } from 'knossos-ts';
 import type { Choices } from '../core/choices.ts';
-import { UsageError, messageOf } from '../core/errors.ts';
+import { messageOf } from '../core/errors.ts';
 import { MachineError, inResultsFolder } from '../core/machine-error.ts';
 import type { Deployment, Environment } from '../environments/environment.ts';
 import type { Reporter } from '../report/reporter.ts';
@@ -131,18 +131,9 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
     };
   } catch (error) {
     log.write(error instanceof Error ? (error.stack ?? error.message) : String(error));
-    throw settings.test.plan.script === undefined ? error : toScriptError(error);
+    throw error;
   }
 }
-
-/** A checker rejects a history only if a call of the script does not belong to the workload. */
-const toScriptError = (error: unknown): unknown =>
-  error instanceof HistoryError
-    ? new UsageError(
-        `The script has a call that the workload cannot check. ${error.message}. Correct or remove that call.`,
-        { cause: error },
-      )
-    : error;
 
 /** Returns a source that gets the messages of a run by repeating it. */
 function repeating(settings: RunSettings, events: readonly HistoryEvent[]): MessageSource {

@@ -12,11 +12,11 @@ import {
   cutEnd,
   cutTime,
   filterDraws,
+  permuteNodes,
   removeCalls,
   removeDisturbances,
   removeFaults,
   removeNode,
-  rotateNodes,
 } from './edits.ts';
 
 const candidateOf = (fields: Partial<Script>): Candidate => ({
@@ -149,9 +149,15 @@ describe('renaming', () => {
     expect([compact.concurrency, ...callsIn(compact.script).map(({ client }) => client)]).toEqual([3, 2, 1, 2]);
   });
 
-  it('rotates clients and faults together, and a full rotation changes nothing', () => {
-    expect(actionsOf(rotateNodes(sample, 1)).slice(0, 2)).toEqual(['100 kill n2 n3', '200 c0 write 1']);
-    expect(rotateNodes(rotateNodes(sample, 1), 2)).toEqual(compactClients(sample));
+  it('permutes clients and faults together, and only the later draws', () => {
+    const permuted = permuteNodes(sample, [1, 2, 0], 100);
+    expect(actionsOf(permuted).slice(0, 2)).toEqual(['100 kill n2 n3', '200 c0 write 1']);
+    expect(permuted.script.draws).toEqual({
+      'n1>n3 vote': [100, 1],
+      'n2>n1 vote': [300, 2, 700, 3],
+      'n3/elections': [300, 4],
+      'c0 latency': [200, 5],
+    });
   });
 });
 
@@ -165,7 +171,7 @@ function editAtRandom(candidate: Candidate, random: Random): Candidate | null {
     () => cutEnd(candidate, from),
     () => cutTime(candidate, from, from + random.below(script.end.at - from + 1)),
     () => removeNode(candidate, random.below(nodes.length)),
-    () => rotateNodes(candidate, random.below(nodes.length)),
+    () => permuteNodes(candidate, random.shuffle([...nodes.keys()]), from),
     () => compactClients(candidate),
   ])();
 }

@@ -1,6 +1,5 @@
 /** Scripts that were written or edited by hand, played against correct systems. */
 import { expect, it } from 'vitest';
-import { UsageError } from '../../src/core/errors.ts';
 import { nodeNames } from '../../src/core/ids.ts';
 import { instant, milliseconds, seconds } from '../../src/core/time.ts';
 import type { PlanRequest } from '../../src/harness/plan/expand.ts';
@@ -56,12 +55,4 @@ it('a system whose votes are all lost after the main phase is not reported as st
       "A lack of progress is no finding in this run, because the script loses or delays too many messages after its main phase.",
     ]
   `);
-});
-
-it('a transaction that the workload cannot check is a usage error', async () => {
-  const actions = [
-    call(start, 'txn', [['erase', 'k1', 1]], { key: '' }),
-    call(end.at, 'txn', [['read', 'k1', null]], { key: '' }),
-  ];
-  await expect(play({ actions }, { workload: 'append' }).then(() => 'passed')).rejects.toThrow(UsageError);
 });

@@ -3,19 +3,22 @@ import { expect, it } from 'vitest';
 import { sampleSize } from '../../knossos-ts/src/testing/sample-size.ts';
 import { catalogue } from '../../src/cli/catalogue.ts';
 import { seeded } from '../../src/core/random.ts';
+import { instant, seconds } from '../../src/core/time.ts';
 import { drawSwarm, maxNodes } from '../../src/explore/swarm.ts';
 import { workloadFallbacks } from '../../src/harness/plan/options.ts';
 import type { Test } from '../../src/harness/plan/plan.ts';
 import { unsupported } from '../../src/harness/plan/workload-support.ts';
 import { type Script, callsIn, faultsIn } from '../../src/harness/script/script.ts';
 import { findScriptProblem } from '../../src/harness/script/script-problems.ts';
+import { inject, kill, partition } from '../../src/harness/testing/scripts.ts';
 import { removeCalls, removeFaults } from '../../src/shrink/edits.ts';
 import { type ObservedRun, observeRun, planTest, scriptedTest } from './runs.ts';
 
 /** Draws a test as `explore` does, with any workload, and shortens it. */
 function drawTest(seed: number): Test {
   const systems = Object.values(catalogue.systems);
-  const system = systems[seed % systems.length] ?? expect.unreachable();
+  const system = systems[seed % systems.length];
+  if (system === undefined) throw new Error('no system is registered');
   const workloads = Object.values(catalogue.workloads).filter(
     (one) => unsupported(one, system, workloadFallbacks(one, system)).length === 0,
   );
@@ -66,4 +69,15 @@ it.each(seeds)('seed %i is repeated by its script, and an edited script by its o
   const edited = await replay(test, smaller.script);
   expect(edited.report.outcome.exitCode).not.toBe(1);
   await expectRepeats(test, edited);
+});
+
+it('a run with a schedule is repeated by its script', async () => {
+  const faults = [inject(seconds(0.2), 1, partition('n1>n2', 'n1>n3')), inject(seconds(0.5), 2, kill('n2'))].map(
+    ({ type: _type, id: _id, ...fault }) => ({ ...fault, until: instant(fault.at + seconds(0.6)) }),
+  );
+  const schedule = { file: 'schedule.json', timesFrom: 'main-phase', faults } as const;
+  const test = planTest({ system: 'raft', nodeCount: 3, rate: 20, timeLimit: 2, seed: 1, schedule });
+  const live = await observeRun(test);
+  expect(faultsIn(live.recorder.script())).toHaveLength(2);
+  await expectRepeats(test, live);
 });

@@ -21,8 +21,8 @@ const shrink = (test: Test, failure: Failure, runners = [runner], timeUsed = 0):
   shrinkSimulation({ test, failure, from: null, runners, timeUsed: () => timeUsed });
 
 /** Checks that a shrunk plan can be saved, that it fails as recorded, and that the correct system passes it. */
-async function expectRegressionTest(shrunk: RunPlan | null, failure: Failure): Promise<RunPlan> {
-  const plan = shrunk ?? expect.unreachable('the failure was not repeated');
+async function expectRegressionTest(plan: RunPlan | null, failure: Failure): Promise<RunPlan> {
+  if (plan === null) throw new Error('the failure was not repeated');
   expect(plan.script && findScriptProblem(plan.script, plan)).toBeNull();
   const { report } = await observeRun(resolve(plan, catalogue), false);
   expect([showsFailure(report, failure), report.trace?.hash]).toEqual([true, plan.shrunk?.trace]);
@@ -47,9 +47,22 @@ const cases: readonly (readonly [name: string, PlanRequest, Partial<Failure>])[]
     { kind: 'violation', model: 'strict-serializable' },
   ],
   [
-    'divergence',
+    'a violation of eventual consistency',
     { system: 'quorum', bug: 'lost-hint', nemesis: 'partition', timeLimit: 3, seed: 1 },
     { kind: 'violation', model: 'eventual' },
+  ],
+  [
+    'divergence',
+    {
+      system: 'raft',
+      bug: 'snapshot-loses-session',
+      nemesis: 'kill',
+      workload: 'counter',
+      rate: 60,
+      set: ['snapshotEvery=5'],
+      seed: 1,
+    },
+    { kind: 'divergence' },
   ],
   ['a crash', { system: 'raft', bug: 'vote-for-shorter-log', nemesis: 'partition,kill', seed: 6 }, { kind: 'crash' }],
   [
@@ -70,7 +83,8 @@ it.each(cases)('%s shrinks to a small script that only the planted bug fails', a
   expect(shrunk?.after.faults).toBeLessThanOrEqual(3);
   expect(shrunk?.after.operations).toBeLessThanOrEqual(5);
   expect(shrunk?.after.disturbances).toBeLessThanOrEqual(2);
-  if (failure.kind === 'stall') expect(script?.ending.kind).not.toBe('stop');
+  // A stall is only shown if the cluster gets its recovery time.
+  expect([failure.kind, script?.ending.kind]).not.toEqual(['stall', 'stop']);
 });
 
 it('the result does not depend on the number of runners', async () => {

@@ -90,19 +90,7 @@ export class SimulatedCluster implements Cluster {
         }),
       ]),
     );
-    this.world = {
-      now: () => timeline.now(),
-      after: (delay, fire, isCounted = false) =>
-        timeline.after(
-          delay,
-          () => {
-            timeline.trace('control', 'timer', '');
-            fire();
-          },
-          isCounted,
-        ),
-      connect: (client, receive) => clients.connect(client, receive),
-    };
+    this.world = createWorld(timeline, clients);
     const { nodes, world } = this;
     // Membership requests are never delayed. A late one could revert a newer change, through no fault of the system.
     const operators: World = { ...world, connect: (client, receive) => clients.connect(client, receive, true) };
@@ -156,6 +144,20 @@ export class SimulatedCluster implements Cluster {
     this.#logs?.flush();
   }
 }
+
+const createWorld = (timeline: Timeline, clients: SimulatedClients): World => ({
+  now: () => timeline.now(),
+  after: (delay, fire, isCounted = false) =>
+    timeline.after(
+      delay,
+      () => {
+        timeline.trace('control', 'timer', '');
+        fire();
+      },
+      isCounted,
+    ),
+  connect: (client, receive) => clients.connect(client, receive),
+});
 
 interface NetworkParts {
   readonly timeline: Timeline;

@@ -15,6 +15,7 @@ export function resolveScript(plan: RunPlan, script: Script, catalogue: Catalogu
   try {
     const test = withCheckedOptions(resolve(plan, catalogue));
     checkCalls(test, script);
+    checkMembership(test, script);
     return test;
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
@@ -54,5 +55,13 @@ function checkCalls({ plan, system, workload }: Test, { actions }: Script): void
       throw new UsageError(`${name} calls ${f}, but the ${workload.name} workload has only ${functions.join(', ')}.`);
     if (workload.accepts?.(action) === false)
       throw new UsageError(`${name} calls ${f} with a key or value that does not fit the ${workload.name} workload.`);
+  }
+}
+
+function checkMembership({ system }: Test, { actions }: Script): void {
+  for (const [index, action] of actions.entries()) {
+    if (action.type !== 'inject' || action.fault.kind !== 'membership') continue;
+    if ((action.fault.leads === true ? system.membership?.transfer : system.membership) === undefined)
+      throw new UsageError(`script.actions.${index} is a membership fault that ${system.name} does not support.`);
   }
 }

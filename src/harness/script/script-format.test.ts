@@ -5,11 +5,11 @@ import { afterAll, expect, it } from 'vitest';
 import { UsageError } from '../../core/errors.ts';
 import { nodeId } from '../../core/ids.ts';
 import { instant } from '../../core/time.ts';
+import { resolveScript } from '../plan/script-plan.ts';
 import { formatScriptFile, readScriptFile } from '../results/stored-plan.ts';
-import { fakeTest } from '../testing/fake-test.ts';
+import { fakeCatalogue, fakeTest } from '../testing/fake-test.ts';
 import { call, heal, inject, kill, partition, scriptOf } from '../testing/scripts.ts';
-import type { Action, Script } from './script.ts';
-import { checkScriptSupport } from './script-problems.ts';
+import type { Script } from './script.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'harness-script-'));
 const path = join(folder, 'script.json');
@@ -147,26 +147,14 @@ it('an action that cannot be performed is named', () => {
 
 it('a call that a correct system could fail is named', () => {
   expect([
-    problemOfActions(call(1, 'cas', 5)),
-    problemOfActions(call(1, 'increment', -1)),
+    problemOfActions(call(1, 'increment', Number.MAX_SAFE_INTEGER)),
     problemOfActions(call(1, 'add', 1), call(1, 'add', 1, { key: 'k2' }), call(1, 'add', 1)),
-    problemOfActions(call(1, 'add')),
-    problemOfActions(call(1, 'read', null, { key: '' })),
-    problemOfActions(call(1, 'txn', [])),
-    problemOfActions(call(1, 'txn', [5], { key: '' })),
     problemOfActions(call(1, 'txn', [['read', 'k9999999999', null]], { key: '' })),
-  ]).toMatchInlineSnapshot(`
-    [
-      "script.actions.0 is a cas whose value is not [from, to]",
-      "script.actions.0 is an increment whose value is not a whole number from 1 to 1000000",
-      "script.actions.2 adds 1 to the same set a second time",
-      "script.actions.0 is an add whose value is not a whole number",
-      "script.actions.0 has no key",
-      "script.actions.0 is a txn, so its key must be """,
-      "script.actions.0 is a txn whose value is not a list of [f, key, value]",
-      "script.actions.0 uses a key whose number is above 100000",
-    ]
-  `);
+  ]).toEqual([
+    'script.actions.0 increments by more than 1000000',
+    'script.actions.2 adds an element to the same set a second time',
+    'script.actions.0 uses a key whose number is above 100000',
+  ]);
 });
 
 it('an ending, a disturbance or a plan that does not fit is named', () => {
@@ -195,14 +183,9 @@ it('an ending, a disturbance or a plan that does not fit is named', () => {
   `);
 });
 
-it('an action that the system or the workload does not support is named', () => {
-  const system = { ...test.system, operations: [...test.system.operations, 'add'] };
-  const check = (action: Action) => (): void =>
-    checkScriptSupport({ ...test, system, plan: { ...test.plan, script: scriptOf({ actions: [action] }) } });
-  expect(check(call(1, 'read'))).not.toThrow();
-  expect(check(call(1, 'scan'))).toThrow('script.actions.0 calls scan, which ledger does not support');
-  expect(check(call(1, 'add', 1))).toThrow('script.actions.0 calls add, which the workload scribble cannot check');
-  expect(check(inject(1, 1, { kind: 'membership', node: nodeId('n1') }))).toThrow(
-    'script.actions.0 is a membership fault that ledger does not support',
+it('a membership fault that the system does not support is named', () => {
+  const script = scriptOf({ actions: [inject(1, 1, { kind: 'membership', node: nodeId('n1') })] });
+  expect(() => resolveScript(test.plan, script, fakeCatalogue, 'script.json')).toThrow(
+    'script.json is not a valid script. script.actions.0 is a membership fault that ledger does not support.',
   );
 });

@@ -80,17 +80,19 @@ export const scriptSchema: v.GenericSchema<unknown, Script> = v.strictObject({
   draws: v.record(v.string(), v.pipe(v.array(count), v.check(isStream, 'expected times and values, sorted by time'))),
 });
 
+const block = (open: string, lines: readonly string[], close: string): string =>
+  `${open}${lines.map((line) => `\n      ${line}`).join(',')}${lines.length === 0 ? '' : '\n    '}${close}`;
+
+const list = (items: readonly unknown[]): string =>
+  block(
+    '[',
+    items.map((item) => JSON.stringify(item)),
+    ']',
+  );
+
 /** Formats a script with one action, disturbance or stream per line, indented as a field of the top-level object. */
 export function formatScript(script: Script): string {
   const { seed, quickChecks, actions, end, ending, disturbances, draws } = script;
-  const block = (open: string, lines: readonly string[], close: string): string =>
-    `${open}${lines.map((line) => `\n      ${line}`).join(',')}${lines.length === 0 ? '' : '\n    '}${close}`;
-  const list = (items: readonly unknown[]): string =>
-    block(
-      '[',
-      items.map((item) => JSON.stringify(item)),
-      ']',
-    );
   const streams = Object.entries(draws).map(([name, entries]) => `${JSON.stringify(name)}: ${JSON.stringify(entries)}`);
   const fields = [
     `"seed": ${seed}`,

@@ -1,15 +1,14 @@
 /**
  * Finds the mistakes in a well-formed script that an edit by hand can introduce. Each message names the place in the
- * script file. Without these checks, a malformed call or an absurd fault would be reported as a failure of the system.
+ * script file. Without these checks, an absurd call or fault would be reported as a failure of the system.
  */
-import { UsageError } from '../../core/errors.ts';
-import { type NodeId, noKey, nodeNames } from '../../core/ids.ts';
+import { type NodeId, nodeNames } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
 import { milliseconds, seconds } from '../../core/time.ts';
 import { type Fault, affectedNodes } from '../../environments/faults.ts';
 import { keyNumber } from '../../generators/key-rotation.ts';
-import { type RunPlan, type Test, durationLimits } from '../plan/plan.ts';
-import { type Action, type CallAction, type Script, type ScriptedDisturbance, maxTime } from './script.ts';
+import { type RunPlan, durationLimits } from '../plan/plan.ts';
+import { type CallAction, type Script, type ScriptedDisturbance, maxTime } from './script.ts';
 
 type Plan = Pick<RunPlan, 'nodes' | 'concurrency' | 'attemptTimeout' | 'operationTimeout'>;
 
@@ -35,22 +34,6 @@ export function findScriptProblem(script: Script, plan: Plan): string | null {
     findIn('ending.faults', faults, (one) => findFaultProblem(one, nodes)) ??
     findIn('disturbances', disturbances, (one) => findDisturbanceProblem(one, nodes))
   );
-}
-
-/** Throws a UsageError if the script needs something that the system or the workload does not support. */
-export function checkScriptSupport({ plan, system, workload }: Test): void {
-  const known = [...workload.functions(plan.workloadOptions), ...workload.decides.flatMap((one) => one.operations)];
-  const findProblem = (action: Action): string | null => {
-    if (action.type === 'call' && !system.operations.includes(action.f))
-      return `calls ${action.f}, which ${system.name} does not support`;
-    if (action.type === 'call' && !known.includes(action.f))
-      return `calls ${action.f}, which the workload ${workload.name} cannot check`;
-    if (action.type !== 'inject' || action.fault.kind !== 'membership') return null;
-    const isSupported = (action.fault.leads === true ? system.membership?.transfer : system.membership) !== undefined;
-    return isSupported ? null : `is a membership fault that ${system.name} does not support`;
-  };
-  const problem = findIn('actions', plan.script?.actions ?? [], findProblem);
-  if (problem !== null) throw new UsageError(`The script cannot be performed: ${problem}. Remove that action.`);
 }
 
 function findIn<Item>(
@@ -93,31 +76,22 @@ function findActionProblem({ actions, end, ending }: Script, { nodes, concurrenc
   });
 }
 
-/** `added` collects the elements of sets. Their checker takes an element that appears twice for a violation. */
+/**
+ * Checks what `Workload.accepts` does not. `added` collects the elements of sets, because their checker takes an element
+ * that appears twice for a violation.
+ */
 function findCallProblem({ f, key, value }: CallAction, added: Set<string>): string | null {
-  if (f === 'txn') {
-    if (key !== noKey) return 'is a txn, so its key must be ""';
-    if (!Array.isArray(value) || !value.every(isPart)) return 'is a txn whose value is not a list of [f, key, value]';
-    return value.map(([, name]) => findKeyProblem(name)).find((problem) => problem !== null) ?? null;
-  }
-  if (f === 'cas' && !(Array.isArray(value) && value.length === 2)) return 'is a cas whose value is not [from, to]';
-  const whole = Number.isSafeInteger(value) ? (value as number) : null;
-  if (f === 'increment' && (whole === null || whole < 1 || whole > maxIncrement))
-    return `is an increment whose value is not a whole number from 1 to ${maxIncrement}`;
+  if (f === 'increment' && typeof value === 'number' && value > maxIncrement)
+    return `increments by more than ${maxIncrement}`;
   if (f === 'add') {
-    if (whole === null) return 'is an add whose value is not a whole number';
-    if (added.has(`${whole} ${key}`)) return `adds ${whole} to the same set a second time`;
-    added.add(`${whole} ${key}`);
+    const element = JSON.stringify([key, value]);
+    if (added.has(element)) return 'adds an element to the same set a second time';
+    added.add(element);
   }
-  return findKeyProblem(key);
-}
-
-const isPart = (part: Json): part is [f: string, key: string, value: Json] =>
-  Array.isArray(part) && part.length === 3 && typeof part[0] === 'string' && typeof part[1] === 'string';
-
-function findKeyProblem(key: string): string | null {
-  if (key === noKey) return 'has no key';
-  return keyNumber(key) > maxKeyNumber ? `uses a key whose number is above ${maxKeyNumber}` : null;
+  const parts: readonly Json[] = f === 'txn' && Array.isArray(value) ? value : [];
+  const keys = [key, ...parts.map((part) => (Array.isArray(part) ? (part[1] as Json) : null))];
+  const isTooHigh = keys.some((name) => typeof name === 'string' && keyNumber(name) > maxKeyNumber);
+  return isTooHigh ? `uses a key whose number is above ${maxKeyNumber}` : null;
 }
 
 function findFaultProblem(
@@ -129,9 +103,10 @@ function findFaultProblem(
   return findUnknownNode([...affected, ...named], nodes) ?? findRangeProblem(fault);
 }
 
+const outside = (name: string, given: number, min: number, max = maxTime): string | null =>
+  given >= min && given <= max ? null : `has ${name} ${given}, but it must be from ${min} to ${max}`;
+
 function findRangeProblem(fault: Fault): string | null {
-  const outside = (name: string, given: number, min: number, max = maxTime): string | null =>
-    given >= min && given <= max ? null : `has ${name} ${given}, but it must be from ${min} to ${max}`;
   if (fault.kind === 'disk' && fault.trouble.type === 'slow') return outside('sync', fault.trouble.sync, 0, maxSync);
   if (fault.kind === 'packets' && fault.weather.type === 'reorder') return outside('within', fault.weather.within, 0);
   if (fault.kind === 'packets' && fault.weather.type === 'delay')

@@ -30,7 +30,7 @@ export class ScriptedChoices implements Choices {
     this.#reach = strikes ?? seconds(1);
     this.replays = script.disturbances.filter((one) => one.kind === 'replayed');
     const ofMessages = script.disturbances.filter((one) => one.kind !== 'clock-offset' && one.kind !== 'replayed');
-    for (const one of ofMessages.toSorted((one, other) => one.at - other.at)) {
+    for (const one of ofMessages.toSorted((first, second) => first.at - second.at)) {
       const name = byThread(routeName(one), concurrency);
       const waiting = this.#waiting.get(name) ?? [];
       this.#waiting.set(name, waiting);
