@@ -16,10 +16,11 @@ export function formatEntry({ seq, change }: Entry): string {
   return `${entry}: ${change.kind === 'version' ? `${change.key} = ${brief(change.value)}` : 'failed cas'}, ${origin}`;
 }
 
-export function formatRead(store: Store, key: string, version: Version | null): string {
-  const found = version === null ? 'null' : `${brief(version.value)} from entry ${version.seq}`;
-  return `read ${key} = ${found}; committed up to entry ${store.committed}`;
-}
+export const formatVersion = (version: Version | null): string =>
+  version === null ? 'null' : `${brief(version.value)} from entry ${version.seq}`;
+
+export const formatRead = (store: Store, key: string, version: Version | null): string =>
+  `read ${key} = ${formatVersion(version)}; committed up to entry ${store.committed}`;
 
 export function formatConfiguration(now: Configuration, before: Configuration): string {
   const chain = `chain of epoch ${now.epoch}`;

@@ -9,7 +9,7 @@
 import { formatPercent, pluralize } from '../../src/core/format.ts';
 import type { NodeId } from '../../src/core/ids.ts';
 import type { Inspection } from '../../src/core/inspection.ts';
-import { type Json, sameJson } from '../../src/core/json.ts';
+import { type Json, brief, sameJson } from '../../src/core/json.ts';
 import type { Now } from '../../src/core/time.ts';
 import { assertion } from '../../src/protocol/assertion.ts';
 import { codes } from '../../src/protocol/outcomes.ts';
@@ -41,7 +41,7 @@ import type {
   VersionQuery,
   VersionReply,
 } from './messages.ts';
-import { formatRecovery, formatEntry, formatRead, formatConfiguration } from './logging.ts';
+import { formatRecovery, formatEntry, formatRead, formatConfiguration, formatVersion } from './logging.ts';
 import { ConfigurationManager, ConfigurationService } from './manager.ts';
 import { CraqNode, newLink, type Fetching } from './node.ts';
 import { parseRequest, type Operation } from './requests.ts';
@@ -235,13 +235,14 @@ function rejectIfUnavailable(node: CraqNode, request: RequestId): boolean {
   return true;
 }
 
-function decide({ store }: CraqNode, operation: Operation): Change {
+function decide({ store, effects }: CraqNode, operation: Operation): Change {
   const { key, session, sequence } = operation;
   if (operation.type === 'write') {
     const response = { type: 'write_ok' };
     return { kind: 'version', key, value: operation.value, session, sequence, response };
   }
   const current = store.newest(key);
+  effects.log?.(`compared ${key} = ${formatVersion(current)} with ${brief(operation.from)} for a cas`);
   if (current === null && operation.creates !== true) {
     const response = errorBody(codes.keyDoesNotExist, `Key ${key} does not exist`);
     return { kind: 'refusal', session, sequence, response };

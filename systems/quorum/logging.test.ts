@@ -68,6 +68,17 @@ describe('the node log shows', () => {
     `);
   });
 
+  test('a compaction, with the version that triggered it', () => {
+    const cluster = new TestCluster({ values: { compactEvery: 1 } });
+    cluster.write('n1', 1);
+    cluster.write('n1', 2);
+    expect(cluster.takeEvents().filter((line) => line.startsWith('n1 compacted'))).toMatchInlineSnapshot(`
+      [
+        "n1 compacted the log to 1 version and 0 hints, with a = 2, stamp 2 n1.1.5",
+      ]
+    `);
+  });
+
   test('the state recovered after a restart', () => {
     const cluster = new TestCluster();
     cluster.write('n1', 1);

@@ -25,9 +25,9 @@ describe('the node logs show', () => {
         "n1 became leader in term 1 with votes from n1 n2; members are n1 n2 n3",
         "n2 following n1 in term 1",
         "n3 following n1 in term 1",
-        "n1 committed entry 1 of term 1: no-op; matched on n1 n2",
-        "n1 committed entry 2 of term 1: open-session; matched on n1 n2",
-        "n1 committed entry 3 of term 1: write 1 to a, session 2, sequence 1; matched on n1 n2",
+        "n1 committed entry 1 of term 1: no-op; counted copies on n1 n2",
+        "n1 committed entry 2 of term 1: open-session; counted copies on n1 n2",
+        "n1 committed entry 3 of term 1: write 1 to a, session 2, sequence 1; counted copies on n1 n2",
         "n1 read a = 1 as leader in term 1 after heartbeat round 1, applied up to entry 3",
       ]
     `);
@@ -50,8 +50,8 @@ describe('the node logs show', () => {
         "n2 counted the vote that n3 granted in term 2",
         "n2 became leader in term 2 with votes from n2 n3; members are n1 n2 n3",
         "n3 following n2 in term 2",
-        "n2 committed entry 3 of term 1: write 1 to a, session 2, sequence 1; matched on n2 n3",
-        "n2 committed entry 4 of term 2: no-op; matched on n2 n3",
+        "n2 committed entry 3 of term 1: write 1 to a, session 2, sequence 1; counted copies on n2 n3",
+        "n2 committed entry 4 of term 2: no-op; counted copies on n2 n3",
         "n3 applied entry 3 of term 1: write 1 to a, session 2, sequence 1",
         "n1 no leader for 847 ms, starting pre-vote for term 2",
         "n1 following n2 in term 2",
@@ -99,7 +99,7 @@ describe('the node logs show', () => {
         "n1 switched to configuration n1 n2 at entry 4",
         "n2 switched to configuration n1 n2 at entry 4",
         "n3 switched to configuration n1 n2 at entry 4",
-        "n1 committed entry 4 of term 1: members are n1 n2; matched on n1 n2",
+        "n1 committed entry 4 of term 1: members are n1 n2; counted copies on n1 n2",
       ]
     `);
   });

@@ -246,7 +246,7 @@ export class RaftNode {
     const text = formatApplied(index, entry, response, this.stateMachine.wasDuplicate);
     if (role.kind !== 'leader') return this.effects.log?.(`applied ${text}`);
     const matched = role.leadership.followers.filter(({ matchIndex }) => matchIndex >= index).map(({ id }) => id);
-    this.effects.log?.(`committed ${text}; matched on ${[this.self, ...matched].join(' ')}`);
+    this.effects.log?.(`committed ${text}; counted copies on ${[this.self, ...matched].join(' ')}`);
   }
 
   /** Updates the configuration after the log has changed from index `from` onward. */

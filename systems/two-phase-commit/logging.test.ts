@@ -52,6 +52,18 @@ describe('the node log shows', () => {
     `);
   });
 
+  test('a checkpoint, with the prepared transactions that it retains', () => {
+    const cluster = new TestCluster({ values: { compactEvery: 1 } });
+    for (const value of [1, 2, 3]) cluster.perform('n1', write(value));
+    expect(cluster.takeEvents().filter((line) => line.startsWith('n2 wrote a checkpoint'))).toMatchInlineSnapshot(`
+      [
+        "n2 wrote a checkpoint after the commit record of n1.1.2: 1 value, 1 decision, prepared transactions: none",
+        "n2 wrote a checkpoint after the prepare record of n1.1.3: 1 value, 0 decisions, prepared transactions: n1.1.3",
+        "n2 wrote a checkpoint after the commit record of n1.1.3: 1 value, 1 decision, prepared transactions: none",
+      ]
+    `);
+  });
+
   test('the reason for an abort', () => {
     const cluster = new TestCluster();
     cluster.isolate('n3');

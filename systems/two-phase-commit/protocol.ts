@@ -233,7 +233,10 @@ class Coordinator {
       return effects.reply(request, conflict);
     }
     const { writes, answer } = execute(operation, (key) => journal.valueOf(key));
-    if (writes.length === 0) return effects.reply(request, answer);
+    if (writes.length === 0) {
+      effects.log?.(`answered ${operation.f} on ${keys.join(' ')} from its own values; ${formatLocks(journal, keys)}`);
+      return effects.reply(request, answer);
+    }
     if (this.#waiting.size + this.unacknowledged >= settings.maxOpen) return effects.reply(request, tooMany);
     const locked = settings.bugs.has('unlocked-reads') ? writes.map(({ key }) => key) : keys;
     const transaction: Transaction = { id: this.#nextId(), keys: locked, writes };

@@ -11,6 +11,8 @@ export interface Focus {
   readonly isShrunk: boolean;
   readonly window: Interval;
   readonly keys: readonly string[];
+  /** When the first operation of the run was invoked. */
+  readonly firstInvocation: number;
   /** The operations that prove the failure, sorted by invocation. */
   readonly evidence: readonly Operation[];
   /** The faults that the shrunk run needs, or else those of the incident. */
@@ -43,6 +45,7 @@ export function findFocus(
     isShrunk: shrunk !== undefined,
     window: { from: shrunk === undefined ? Math.max(0, start - leadTime) : 0, to },
     keys: findKeys(incident).filter((key) => typeof key === 'string'),
+    firstInvocation: operations[0]?.invokedAt ?? 0,
     evidence,
     faults,
     disturbances: shrunk?.neededDisturbances ?? [],

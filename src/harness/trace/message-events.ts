@@ -14,8 +14,7 @@ export function messageEvents(
   messages: readonly TracedMessage[],
   nodes: readonly string[],
 ): readonly StoryEvent[] {
-  const isNeeded = (one: TracedMessage): boolean => focus.disturbances.some((needed) => isDisturbed(one, needed));
-  const lost = messages.filter((one) => one.fate === 'lost' && isNeeded(one));
+  const lost = messages.filter((one) => one.fate === 'lost' && isNeeded(one, focus));
   const between = messages.filter(({ from, to }) => nodes.includes(from) && nodes.includes(to));
   const keyed = between.filter((one) => findKeyIn(one.body, focus) !== undefined && !lost.includes(one));
   const { kind } = focus.incident.evidence;
@@ -23,7 +22,7 @@ export function messageEvents(
     ...lost.map((one) => ({
       ...linksTo([one]),
       at: one.sentAt,
-      score: scores.disturbance,
+      score: disturbanceScore(focus),
       subject: 'The network',
       action: `loses ${describeMessage(one)} to ${one.to}`,
     })),
@@ -33,9 +32,52 @@ export function messageEvents(
   ];
 }
 
+const isNeeded = (message: TracedMessage, { disturbances }: Focus): boolean =>
+  disturbances.some((one) => isDisturbed(message, one));
+
+/** A few needed disturbances are all told. Many would fill the story, so they compete with the other events. */
+const disturbanceScore = ({ disturbances }: Focus): number =>
+  disturbances.length <= 4 ? scores.disturbance : scores.oneOfManyDisturbances;
+
+/** The delay that is worth a mention, in nanoseconds. Before shrinking, a run is full of harmless delays. */
+const minNotableDelay = { shrunk: 5e6, other: 1e8 };
+
+export function isIrregular(message: TracedMessage | undefined, { isShrunk }: Focus): boolean {
+  if (message?.fate !== 'late' && message?.fate !== 'duplicate') return false;
+  return (message.receivedAt ?? 0) - message.sentAt > (isShrunk ? minNotableDelay.shrunk : minNotableDelay.other);
+}
+
+/**
+ * Returns the messages whose arrival matters even if the recipient logged nothing: the needed disturbances, and the
+ * duplicates and old messages that a node received while it served an operation of the evidence.
+ */
+export function scoreArrivals(focus: Focus, messages: readonly TracedMessage[]): ReadonlyMap<TracedMessage, number> {
+  const unusual = messages.filter(({ fate }) => fate === 'late' || fate === 'duplicate');
+  const found = new Map(unusual.filter((one) => isNeeded(one, focus)).map((one) => [one, disturbanceScore(focus)]));
+  const latest = focus.evidence
+    .filter(({ type }) => type === 'ok')
+    .slice(-3)
+    .toReversed();
+  for (const [index, { node, invokedAt, completedAt }] of latest.entries()) {
+    const during = unusual.filter(
+      ({ to, receivedAt }) => to === node && (receivedAt ?? 0) > invokedAt && (receivedAt ?? 0) < completedAt,
+    );
+    const stale = during.filter(
+      (one) => one.fate === 'duplicate' || (one.sentAt < invokedAt && isIrregular(one, focus)),
+    );
+    for (const [rank, message] of stale.slice(-3).toReversed().entries())
+      found.set(message, Math.max(found.get(message) ?? 0, scores.staleMessage - 8 * (index + rank)));
+  }
+  return found;
+}
+
+export function describeArrival(message: TracedMessage): string {
+  const age = formatElapsed((message.receivedAt ?? message.sentAt) - message.sentAt);
+  return `receives ${message.fate === 'duplicate' ? 'another copy of ' : ''}${describeMessage(message)} ${age} after it was sent`;
+}
+
 /** Returns a noun phrase such as `n2's vote-reply {term: 1, granted: true}`. */
-export const describeMessage = ({ from, type, body }: TracedMessage): string =>
-  `${from}'s ${type}${formatFields(body)}`;
+const describeMessage = ({ from, type, body }: TracedMessage): string => `${from}'s ${type}${formatFields(body)}`;
 
 function formatFields(body: string): string {
   const fields = body
@@ -43,12 +85,17 @@ function formatFields(body: string): string {
     .replaceAll(/,?"(?:msg_id|in_reply_to)":\d+/g, '')
     .replaceAll(/"(\w+)":/g, '$1: ')
     .replaceAll(/,(?=\w+: )/g, ', ');
-  return fields === '{}' ? '' : ` ${shorten(fields, 120)}`;
+  const shown = shorten(fields, 120);
+  return fields === '{}' ? '' : ` ${shown}${shown.endsWith('…') ? '}' : ''}`;
 }
 
-/** Returns the text of an error response, or null for any other message. */
-export const errorText = (message: TracedMessage | undefined): string | null =>
-  message?.type === 'error' ? (/"text":"((?:[^"\\]|\\.){1,200})"/.exec(message.body)?.[1] ?? null) : null;
+/** Describes an error response as `error 11 (“No known leader”)`. Returns null for any other message. */
+export function errorText(message: TracedMessage | undefined): string | null {
+  if (message?.type !== 'error') return null;
+  const code = /"code":(\d+)/.exec(message.body)?.[1];
+  const text = /"text":"((?:[^"\\]|\\.)+)"/.exec(message.body)?.[1];
+  return `${code === undefined ? 'an error' : `error ${code}`}${text === undefined ? '' : ` (“${shorten(text, 120)}”)`}`;
+}
 
 const linksTo = (group: readonly TracedMessage[]): Pick<StoryEvent, 'actors' | 'messages'> => ({
   actors: group.flatMap(({ from, to }) => [from, to]),
@@ -62,7 +109,7 @@ const groups = (messages: readonly TracedMessage[], key: (message: TracedMessage
 const dropReasons: { readonly [fate: string]: string } = {
   cut: 'the partition drops it',
   lost: 'the network loses it',
-  down: 'it finds no running node',
+  down: 'not running',
 };
 
 /** Describes the first message of each sender, type and fate that names the key. Dropped messages rank higher. */
@@ -99,7 +146,7 @@ function errorEvents(messages: readonly TracedMessage[], { incident }: Focus): r
         from: group[0].sentAt,
         score: scores.repeatedError - 25 * index,
         subject: last.from,
-        action: `answers clients repeatedly with “${errorText(last)}” for ${formatElapsed(last.sentAt - group[0].sentAt)}`,
+        action: `answers clients repeatedly with ${errorText(last)}`,
       };
     });
 }
@@ -110,7 +157,9 @@ function errorEvents(messages: readonly TracedMessage[], { incident }: Focus): r
  */
 function ongoingEvents(between: readonly TracedMessage[], { incident }: Focus): readonly StoryEvent[] {
   const { from, to } = incident.window;
-  const late = between.filter(({ sentAt, receivedAt }) => receivedAt !== null && sentAt >= (from + to) / 2);
+  const late = between.filter(
+    ({ sentAt, receivedAt, body }) => receivedAt !== null && sentAt >= (from + to) / 2 && !body.endsWith('…'),
+  );
   const repeated = groups(late, (one) => `${one.from} ${one.to} ${one.body}`).filter((group) => group.length > 2);
   return repeated.slice(0, 6).map((group, index) => {
     const last = group.at(-1) ?? group[0];

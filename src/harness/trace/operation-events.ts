@@ -3,16 +3,24 @@ import type { Operation, Value } from 'knossos-ts';
 import { formatElapsed } from '../../environments/faults.ts';
 import { clientId } from '../../protocol/wire.ts';
 import type { TracedMessage } from '../../report/message-trace.ts';
-import { isRefused, transactionParts, writtenBy, valueId } from '../judge/observed.ts';
-import type { Focus } from './focus.ts';
+import { isRefused, operationKeys, transactionParts, writtenBy, valueId } from '../judge/observed.ts';
+import { type Focus, findKeyIn } from './focus.ts';
 import { errorText } from './message-events.ts';
 import { type StoryEvent, scores, shorten } from './story-event.ts';
 
 /** The number of operations in the evidence that outrank every other event. */
 const maxEvidence = 5;
 
+/** With more other operations than this, none of them stands out, so none is told. */
+const maxOthers = 20;
+
 /** The duration of an operation is stated if it exceeds this many nanoseconds. */
 const slow = 5e7;
+
+const laterOutcomes = { ok: '', fail: ' that later fails', info: ' whose outcome stays unknown' } as const;
+
+/** An error response that takes longer than this many nanoseconds is not an immediate refusal. */
+const minErrorLatency = 1e5;
 
 /** Returns events for the evidence and, in a shrunk run, for the other operations. */
 export function operationEvents(
@@ -28,7 +36,10 @@ export function operationEvents(
     index >= evidence.length - maxEvidence ? scores.evidence : scores.furtherEvidence;
   return [
     ...evidence.flatMap((one, index) => (one.id === described ? [] : toEvent(one, score(index), window.to, messages))),
-    ...others.slice(0, 30).map((one, index) => toEvent(one, scores.operation - index, window.to, messages)),
+    ...evidence.slice(-maxEvidence).flatMap((one) => lateErrorEvents(one, messages)),
+    ...(others.length > maxOthers ? [] : others).map((one, index) =>
+      toEvent(one, scores.operation - index, window.to, messages),
+    ),
   ];
 }
 
@@ -48,9 +59,9 @@ function toEvent(operation: Operation, score: number, until: number, all: readon
   const where = node === undefined ? '' : ` at ${node}`;
   const took = completedAt - invokedAt > slow ? ` after ${formatElapsed(completedAt - invokedAt)}` : '';
   const error = errorText(messages.findLast((one) => one.to === clientId(process)));
-  const reason = error === null ? '' : `: “${error}”`;
+  const reason = error === null ? '' : ` with ${error}`;
   const call = describeCall(operation);
-  let action = `starts a ${call}${type === 'info' ? ', whose outcome stays unknown' : ''}`;
+  let action = `starts a ${call}${laterOutcomes[type]}`;
   if (isKnown && type === 'fail') action = `has its ${call} rejected${where}${took}${reason}`;
   else if (isKnown) action = `${describeResult(operation)}${where}${took}`;
   return {
@@ -63,6 +74,38 @@ function toEvent(operation: Operation, score: number, until: number, all: readon
     messages: messages.map((one) => one.id),
     operations: [id],
   };
+}
+
+/**
+ * Describes the error that a node returned after it had worked longest on a request for the key. Such a request may
+ * have had an effect. The final error of a failed operation is part of the operation's own event.
+ */
+function lateErrorEvents(operation: Operation, all: readonly TracedMessage[]): readonly StoryEvent[] {
+  const messages = messagesOf(operation, all);
+  const keys = operationKeys(operation).filter((key) => typeof key === 'string');
+  const errors = messages.flatMap((response, index) => {
+    const text = errorText(response);
+    const request = messages.findLast(({ to }, before) => before < index && to === response.from);
+    const latency = response.sentAt - (request?.receivedAt ?? Infinity);
+    const isFinal = response.receivedAt === operation.completedAt && operation.type !== 'info';
+    return text === null || request === undefined || latency < minErrorLatency || isFinal
+      ? []
+      : [{ request, response, text, latency }];
+  });
+  return errors
+    .filter(({ request }) => findKeyIn(request.body, { keys }) !== undefined)
+    .toSorted((one, other) => other.latency - one.latency)
+    .slice(0, 1)
+    .map(({ request, response, text, latency }) => ({
+      at: response.sentAt,
+      from: request.sentAt,
+      score: scores.lateError,
+      subject: response.from,
+      action: `answers process ${operation.process}'s ${request.type} after ${formatElapsed(latency)} with ${text}`,
+      actors: [response.from, response.to],
+      messages: [request.id, response.id],
+      operations: [operation.id],
+    }));
 }
 
 const show = (value: Value, limit = 40): string => shorten(valueId(value), limit);

@@ -4,16 +4,15 @@
  * works for any protocol.
  */
 import { groupBy } from '../../core/group-by.ts';
-import { formatElapsed } from '../../environments/faults.ts';
 import { isLifecycleLine } from '../../core/log-lines.ts';
 import { clientId } from '../../protocol/wire.ts';
 import type { LogLine, RoleChange } from '../../report/incident.ts';
-import { type TracedMessage, isDisturbed } from '../../report/message-trace.ts';
+import type { TracedMessage } from '../../report/message-trace.ts';
 import { joinNames } from '../judge/incidents/circumstances.ts';
 import { type Classify, templateOf, wordsOf } from '../judge/incidents/line-topics.ts';
 import { seenBy, writtenBy, valueId } from '../judge/observed.ts';
 import type { Focus } from './focus.ts';
-import { describeMessage } from './message-events.ts';
+import { describeArrival, isIrregular, scoreArrivals } from './message-events.ts';
 import { type StoryEvent, lineScores, scores, shorten } from './story-event.ts';
 
 interface Step {
@@ -23,6 +22,8 @@ interface Step {
   message?: TracedMessage;
   /** Set if the node became a leader in this step, or ceased to be one. */
   role?: RoleChange;
+  /** Set if the arrival of the message is an event by itself. */
+  arrivalScore?: number;
   isRestart: boolean;
 }
 
@@ -40,9 +41,6 @@ const maxScoreGap = 22;
 
 /** Nodes that log the same lines within this many nanoseconds share an event. */
 const mergeWindow = 5e7;
-
-/** In nanoseconds. */
-const minNotableDelay = 1e8;
 
 /** Logs have a resolution of one microsecond. */
 const stepId = (node: string, at: number): string => `${node} ${(at / 1e9).toFixed(6)}`;
@@ -86,12 +84,15 @@ function collectSteps(
     if (isInWindow && role !== '' && leads !== (latest.get(node)?.leads ?? false)) getStep(node, at).role = change;
     latest.set(node, change);
   }
+  const notable = scoreArrivals(focus, messages);
   // A resumed node handles many messages at one instant, so its lines cannot be attributed to one of them.
   const arrivals = groupBy(messages, ({ to, receivedAt }) => (receivedAt === null ? '' : stepId(to, receivedAt)));
   for (const [id, arrived] of arrivals) {
-    const message = arrived.length === 1 ? arrived[0] : arrived.find((one) => isNeeded(one, focus));
-    if (message === undefined || message.receivedAt === null || !(steps.has(id) || isNeeded(message, focus))) continue;
-    getStep(message.to, message.receivedAt).message = message;
+    const message = arrived.length === 1 ? arrived[0] : arrived.find((one) => notable.has(one));
+    if (message === undefined || message.receivedAt === null) continue;
+    const arrivalScore = notable.get(message);
+    if (arrivalScore !== undefined) getStep(message.to, message.receivedAt).arrivalScore = arrivalScore;
+    if (steps.has(id)) getStep(message.to, message.receivedAt).message = message;
   }
   return [...steps.values()]
     .filter(({ node, at, isRestart }) => !isRestart || isUnderFault(node, at, focus))
@@ -103,15 +104,6 @@ const isUnderFault = (node: string, at: number, { faults }: Focus): boolean =>
   faults.some(
     ({ begin, begunAt, endedAt }) => begin.nodes.includes(node) && at >= begunAt && at <= (endedAt ?? Infinity) + 1e3,
   );
-
-const isNeeded = (message: TracedMessage, { disturbances }: Focus): boolean =>
-  disturbances.some((one) => isDisturbed(message, one));
-
-/** Whether a message is worth a mention. Before shrinking, a run is full of harmless short delays. */
-function isIrregular(message: TracedMessage | undefined, { isShrunk }: Focus): boolean {
-  if (message?.fate !== 'late' && message?.fate !== 'duplicate') return false;
-  return (message.receivedAt ?? 0) - message.sentAt > (isShrunk ? 0 : minNotableDelay);
-}
 
 function scoreLines(
   focus: Focus,
@@ -126,15 +118,19 @@ function scoreLines(
       .map(({ value }) => valueId(value)),
   );
   const deciding = findDecidingSteps(focus, steps, messages);
+  const firstAction = Math.min(focus.firstInvocation, ...focus.faults.map(({ begunAt }) => begunAt));
   const lines = steps.flatMap((step) =>
     step.lines.map((text): ScoredLine => {
-      const isRelated = classify(text) === 'related';
+      const topic = classify(text);
+      const isRelated = topic === 'related';
       const score =
         lineScores.base +
-        (isRelated ? lineScores.key : 0) +
+        (isRelated ? lineScores.key : 0) -
+        (topic === 'unrelated' && !deciding.has(step) ? lineScores.otherKey : 0) +
         (isRelated && namesValue(text, keys, values) ? lineScores.value : 0) +
         (incident.nodes.includes(step.node) ? lineScores.node : 0) +
-        (step.isRestart ? lineScores.restart : 0) +
+        (step.isRestart ? lineScores.restart : 0) -
+        (step.at < firstAction ? lineScores.setup : 0) +
         (deciding.has(step) ? lineScores.response : 0) +
         (isIrregular(step.message, focus) ? lineScores.irregular : 0);
       return { step, text, score };
@@ -142,7 +138,12 @@ function scoreLines(
   );
   // A stall is explained by its first lines, and other failures by their last.
   const ordered = incident.evidence.kind === 'progress' ? lines : lines.toReversed();
-  for (const similar of groupBy(ordered, ({ text }) => templateOf(text)).values()) adjustForFrequency(similar);
+  const { from, to } = incident.window;
+  for (const similar of groupBy(ordered, ({ text }) => templateOf(text)).values()) {
+    const last = similar.at(-1) ?? similar[0];
+    if (incident.evidence.kind === 'progress' && last.step.at > (from + to) / 2) last.score += lineScores.persistent;
+    adjustForFrequency(similar);
+  }
   return lines;
 }
 
@@ -195,13 +196,12 @@ function findDecidingSteps(
 }
 
 function toEvent(step: Step, lines: readonly ScoredLine[], focus: Focus): StoryEvent | null {
-  const { node, at, message, role } = step;
+  const { node, at, message, role, arrivalScore = 0 } = step;
   const best = lines.toSorted((one, other) => other.score - one.score).slice(0, maxQuotes);
   const top = best[0]?.score ?? 0;
   const quoted = lines.filter((line) => best.includes(line) && line.score >= top - maxScoreGap);
-  const needed = message !== undefined && isNeeded(message, focus);
   const actions = [
-    ...(message !== undefined && (needed || isIrregular(message, focus)) ? [describeArrival(message)] : []),
+    ...(message !== undefined && (arrivalScore > 0 || isIrregular(message, focus)) ? [describeArrival(message)] : []),
     ...(role === undefined ? [] : [describeRole(role, 'becomes')]),
   ];
   if (actions.length + quoted.length === 0) return null;
@@ -209,17 +209,12 @@ function toEvent(step: Step, lines: readonly ScoredLine[], focus: Focus): StoryE
   return {
     at,
     ...(message === undefined ? {} : { from: message.sentAt, messages: [message.id] }),
-    score: Math.max(top, roleScore, needed ? scores.disturbance : 0),
+    score: Math.max(top, roleScore, arrivalScore),
     subject: node,
     ...(actions.length === 0 ? {} : { action: actions.join(', ') }),
     quotes: quoted.map(({ text }) => shorten(text, maxQuoteLength)),
     actors: [node],
   };
-}
-
-function describeArrival(message: TracedMessage): string {
-  const age = formatElapsed((message.receivedAt ?? message.sentAt) - message.sentAt);
-  return `receives ${message.fate === 'duplicate' ? 'another copy of ' : ''}${describeMessage(message)} ${age} after it was sent`;
 }
 
 const describeRole = ({ role, term }: RoleChange, verb: string): string =>

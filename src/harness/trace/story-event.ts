@@ -25,8 +25,11 @@ export const scores = {
   disturbance: 92,
   neededFault: 90,
   fault: 72,
-  leader: 66,
+  leader: 76,
   repeatedError: 80,
+  staleMessage: 74,
+  lateError: 78,
+  oneOfManyDisturbances: 48,
   healing: 58,
   droppedWithKey: 56,
   ongoingTraffic: 55,
@@ -40,6 +43,8 @@ export const lineScores = {
   base: 20,
   /** The line names a key of the failure, or a transaction on such a key. */
   key: 18,
+  /** Subtracted if the line concerns only other keys. */
+  otherKey: 16,
   /** The line names a key together with a value that the evidence wrote or read. */
   value: 17,
   /** The run has few lines like it. */
@@ -47,6 +52,10 @@ export const lineScores = {
   /** The node that logged it returned the wrong result, diverged, crashed or stalled. */
   node: 9,
   restart: 22,
+  /** The last line of a kind that nodes still log late in a stall. */
+  persistent: 40,
+  /** Subtracted if the line precedes every operation and fault. */
+  setup: 20,
   /** The line led to the response of an operation in the evidence. */
   response: 16,
   /** The node was handling a late or duplicated message. */

@@ -26,6 +26,9 @@ const maxCandidates = 60;
 /** Events share a sentence only if it stays within this many characters. */
 const maxSharedLength = 210;
 
+/** Events share a sentence only if they are at most this many nanoseconds apart, or belong to one fault. */
+const maxSharedGap = 1e9;
+
 /** Once the story has no room for an event, it accepts only events that score at most this much less. */
 const maxScoreGap = 12;
 
@@ -59,11 +62,16 @@ export function tellStory(sources: StorySources): readonly StorySentence[] {
 const isSameFault = (one: StoryEvent | undefined, other: StoryEvent): boolean =>
   other.faults !== undefined && one?.faults?.[0] === other.faults[0];
 
+function continues(sentence: Sentence, event: StoryEvent): boolean {
+  const previous = sentence.at(-1) ?? sentence[0];
+  return previous.subject === event.subject && (event.at - previous.at <= maxSharedGap || isSameFault(previous, event));
+}
+
 function toSentences(events: readonly StoryEvent[]): readonly Sentence[] {
   const sentences: Sentence[] = [];
   for (const event of events) {
     const last = sentences.at(-1);
-    const joined: Sentence | null = last?.[0].subject === event.subject ? [...last, event] : null;
+    const joined: Sentence | null = last !== undefined && continues(last, event) ? [...last, event] : null;
     if (joined !== null && formatSentence(joined).length <= maxSharedLength) sentences[sentences.length - 1] = joined;
     else sentences.push([event]);
   }

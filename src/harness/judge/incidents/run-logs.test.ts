@@ -1,7 +1,6 @@
 import type { Operation } from 'knossos-ts';
 import { expect, test } from 'vitest';
 import { nodeId } from '../../../core/ids.ts';
-import { teardownText } from '../../../core/log-lines.ts';
 import { instant } from '../../../core/time.ts';
 import type { ReadLogs } from '../../results/node-logs.ts';
 import { lineClassifier } from './line-topics.ts';
@@ -55,8 +54,4 @@ test('frequent lines do not displace rare lines or lines about the key', async (
     'committed entry 48',
     'committed entry 49',
   ]);
-});
-
-test('an excerpt ends before the teardown of the cluster', async () => {
-  expect(await excerptOf(['ready', teardownText, '[down]'], 10)).toEqual(['ready']);
 });

@@ -24,6 +24,7 @@ export const crashFocus = (more: Partial<Focus> = {}): Focus => ({
   isShrunk: true,
   window,
   keys: ['k1'],
+  firstInvocation: 0,
   evidence: [],
   faults: [],
   disturbances: [],
