@@ -20,11 +20,11 @@ interface Wording {
   readonly shortEnd?: string;
 }
 
-/** Each further fault scores this much less, so that many faults do not crowd out their effects. */
+/** Beyond the last few faults, each earlier one scores this much less, so that many faults do not crowd out their effects. */
 const decay = 6;
 
 export function faultEvents(sources: StepSources): readonly StoryEvent[] {
-  const { faults, disturbances, isShrunk } = sources.focus;
+  const { faults, disturbances, incident } = sources.focus;
   const offsets = disturbances
     .filter((one) => one.kind === 'clock-offset')
     .map(({ node, by }) => ({
@@ -34,8 +34,9 @@ export function faultEvents(sources: StepSources): readonly StoryEvent[] {
       action: `is ${formatElapsed(Math.abs(by))} ${by < 0 ? 'behind' : 'ahead'}`,
       actors: [node],
     }));
-  const score = (index: number): number =>
-    (isShrunk ? scores.neededFault : scores.fault) - decay * Math.max(0, faults.length - index - 4);
+  const isNeeded = incident.faults.some(({ needed }) => needed === true);
+  const [top, undecayed] = isNeeded ? [scores.neededFault, 4] : [scores.fault, 2];
+  const score = (index: number): number => top - decay * Math.max(0, faults.length - index - undecayed);
   return [...offsets, ...faults.flatMap((fault, index) => startAndEnd(fault, score(index), sources))];
 }
 

@@ -32,7 +32,7 @@ export function messageEvents(
   ];
 }
 
-const isNeeded = (message: TracedMessage, { disturbances }: Focus): boolean =>
+export const isNeeded = (message: TracedMessage, { disturbances }: Focus): boolean =>
   disturbances.some((one) => isDisturbed(message, one));
 
 /** A few needed disturbances are all told. Many would fill the story, so they compete with the other events. */
@@ -63,7 +63,7 @@ export function scoreArrivals(focus: Focus, messages: readonly TracedMessage[]):
       ({ to, receivedAt }) => to === node && (receivedAt ?? 0) > invokedAt && (receivedAt ?? 0) < completedAt,
     );
     const stale = during.filter(
-      (one) => one.fate === 'duplicate' || (one.sentAt < invokedAt && isIrregular(one, focus)),
+      (one) => (focus.isShrunk && one.fate === 'duplicate') || (one.sentAt < invokedAt && isIrregular(one, focus)),
     );
     for (const [rank, message] of stale.slice(-3).toReversed().entries())
       found.set(message, Math.max(found.get(message) ?? 0, scores.staleMessage - 8 * (index + rank)));

@@ -12,7 +12,7 @@ import { joinNames } from '../judge/incidents/circumstances.ts';
 import { type Classify, templateOf, wordsOf } from '../judge/incidents/line-topics.ts';
 import { seenBy, writtenBy, valueId } from '../judge/observed.ts';
 import type { Focus } from './focus.ts';
-import { describeArrival, isIrregular, scoreArrivals } from './message-events.ts';
+import { describeArrival, isIrregular, isNeeded, scoreArrivals } from './message-events.ts';
 import { type StoryEvent, lineScores, scores, shorten } from './story-event.ts';
 
 interface Step {
@@ -88,7 +88,7 @@ function collectSteps(
   // A resumed node handles many messages at one instant, so its lines cannot be attributed to one of them.
   const arrivals = groupBy(messages, ({ to, receivedAt }) => (receivedAt === null ? '' : stepId(to, receivedAt)));
   for (const [id, arrived] of arrivals) {
-    const message = arrived.length === 1 ? arrived[0] : arrived.find((one) => notable.has(one));
+    const message = arrived.length === 1 ? arrived[0] : arrived.find((one) => isNeeded(one, focus));
     if (message === undefined || message.receivedAt === null) continue;
     const arrivalScore = notable.get(message);
     if (arrivalScore !== undefined) getStep(message.to, message.receivedAt).arrivalScore = arrivalScore;
@@ -141,7 +141,8 @@ function scoreLines(
   const { from, to } = incident.window;
   for (const similar of groupBy(ordered, ({ text }) => templateOf(text)).values()) {
     const last = similar.at(-1) ?? similar[0];
-    if (incident.evidence.kind === 'progress' && last.step.at > (from + to) / 2) last.score += lineScores.persistent;
+    if (incident.evidence.kind === 'progress' && last.step.at > from)
+      last.score += last.step.at > (from + to) / 2 ? lineScores.persistent : lineScores.lastOfStall;
     adjustForFrequency(similar);
   }
   return lines;
@@ -202,7 +203,9 @@ function toEvent(step: Step, lines: readonly ScoredLine[], focus: Focus): StoryE
   const quoted = lines.filter((line) => best.includes(line) && line.score >= top - maxScoreGap);
   const actions = [
     ...(message !== undefined && (arrivalScore > 0 || isIrregular(message, focus)) ? [describeArrival(message)] : []),
-    ...(role === undefined ? [] : [describeRole(role, 'becomes')]),
+    ...(role === undefined
+      ? []
+      : [role.leads ? describeRole(role, 'becomes') : `stops leading (${describeRole(role, 'now')})`]),
   ];
   if (actions.length + quoted.length === 0) return null;
   const roleScore = role === undefined ? 0 : role.leads ? scores.leader : scores.formerLeader;

@@ -54,6 +54,8 @@ export const lineScores = {
   restart: 22,
   /** The last line of a kind that nodes still log late in a stall. */
   persistent: 40,
+  /** The last line of any other kind during a stall. */
+  lastOfStall: 18,
   /** Subtracted if the line precedes every operation and fault. */
   setup: 20,
   /** The line led to the response of an operation in the evidence. */
