@@ -254,16 +254,15 @@ function locateIncident(incident: Incident, run: RunReport): string {
   const at = incidentTime(incident);
   const when = at < window.to ? `stalled since ${formatTime(at)}` : `at ${formatTime(at)}`;
   const where = nodes.length === 0 ? '' : ` on ${nodes.slice(0, 9).join(' ')}`;
-  const faults = getIncidentFaults(incident, run)
-    .filter((fault) => !isNeeded(incident, fault))
-    .map((fault) => {
-      const gap = endedBefore(incident, fault);
-      return gap === null
-        ? `, during ${faultName(fault)}`
-        : `; ${faultName(fault)} ended ${formatDuration(gap)} earlier`;
-    });
+  const faults = getIncidentFaults(incident, run).filter((fault) => !isNeeded(incident, fault));
+  const active = faults.flatMap((fault) =>
+    endedBefore(incident, fault) === null ? `, during ${faultName(fault)}` : [],
+  );
+  const ended = faults.flatMap((fault) => {
+    const gap = endedBefore(incident, fault);
+    return gap === null ? [] : `; ${faultName(fault)} ended ${formatDuration(gap)} earlier`;
+  });
   // Overlapping faults may have the same name.
-  const distinct = [...new Set(faults)].slice(0, 2);
-  const isEnded = (text: string): number => Number(text.startsWith(';'));
-  return sanitize([when, where, ...distinct.toSorted((one, other) => isEnded(one) - isEnded(other))].join(''));
+  const distinct = [...new Set([...active, ...ended])].slice(0, 2);
+  return sanitize([when, where, ...distinct].join(''));
 }

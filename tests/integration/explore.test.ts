@@ -8,10 +8,10 @@ const mask = (output: string): string =>
     .replaceAll(/\d{8}T\d{6}\.\d{3}Z/g, 'TIME')
     .replace(/\S*harness replay/, 'harness replay')
     .replace(/Seed \d+/, 'Seed N')
-    .replace(/(?<=cause +)\S.*/, 'CAUSE')
+    .replace(/(?<=incident +)\S.*/, 'SENTENCE')
     .replace(/Ran \d+ of 60 seeds in .*1 violated/, 'Ran N of 60 seeds in DURATION: 1 violated');
 
-it('prints the verdict once, then the cause and a replay command that reproduces the failure', async () => {
+it('prints the verdict once, then the incident and a replay command that reproduces the failure', async () => {
   using project = new TempProject();
   const words =
     'explore --system raft --bug stale-read --nemesis partition --seeds 60 --seed 1 --no-shrink --reporter console';
@@ -20,7 +20,7 @@ it('prints the verdict once, then the cause and a replay command that reproduces
     "Exploring raft in simulation: 60 seeds, starting at 1.
 
     ✗ Seed N: Raft with the bug stale-read violated linearizability: stale read.
-      incident    CAUSE
+      incident    SENTENCE
       replay      harness replay store/raft-register-partition/TIME
       report      store/raft-register-partition/TIME/index.html
 

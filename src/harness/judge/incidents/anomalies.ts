@@ -90,11 +90,12 @@ function nameUnfoundedRead(offending: Operation, attempts: readonly Operation[])
   return attempts.some(({ called }) => called < offending.returned) ? 'aborted read' : 'read of a future write';
 }
 
+const isWrite = ({ f }: Operation): boolean => f === 'add' || f === 'append';
+
 const elementsOf = (value: Value): readonly string[] =>
   Array.isArray(value) ? (value as readonly Value[]).map(valueId) : [];
 
 function nameCollectionAnomaly(offending: Operation, { operations, finalValues }: KeyHistory): string | undefined {
-  const isWrite = ({ f }: Operation): boolean => f === 'add' || f === 'append';
   if (isWrite(offending)) return undefined;
   const seen = elementsOf(offending.output);
   const writes = operations.filter(isWrite);

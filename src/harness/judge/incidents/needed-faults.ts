@@ -87,10 +87,11 @@ function faultNeed(fault: Fault): Need {
     case 'disk':
       return { noun: diskProblems[fault.trouble.type], detail: `on ${joinNames(fault.nodes)}` };
     case 'membership':
-      return fault.leads === true
-        ? { noun: 'leadership transfer', detail: `to ${fault.node}` }
-        : { noun: 'membership change', detail: `(${fault.adds === true ? 'adding' : 'removing'} ${fault.node})` };
+      break;
   }
+  return fault.leads === true
+    ? { noun: 'leadership transfer', detail: `to ${fault.node}` }
+    : { noun: 'membership change', detail: `(${fault.adds === true ? 'adding' : 'removing'} ${fault.node})` };
 }
 
 const packetEffects: { readonly [type in PacketInterference['type']]: string } = {

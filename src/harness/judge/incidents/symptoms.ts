@@ -243,9 +243,9 @@ export function stallSymptoms(
   const stalls = new Map<number, { readonly window: Interval; readonly texts: string[] }>();
   for (const { at, text } of findings.filter(isStall)) {
     const phase = { from: phaseStartBefore(marks, at), to: at };
-    const { lastSuccess, onset } = findStall(operations, phase) ?? { lastSuccess: phase.from, onset: at };
+    const { lastSuccess: from, onset } = findStall(operations, phase) ?? { lastSuccess: phase.from, onset: at };
     const known = stalls.get(onset);
-    if (known === undefined) stalls.set(onset, { window: { from: lastSuccess, to: at }, texts: [text] });
+    if (known === undefined) stalls.set(onset, { window: { from, to: at }, texts: [text] });
     else known.texts.push(text);
   }
   return Array.from(stalls, ([onset, { window, texts }]) => ({
