@@ -85,26 +85,8 @@ export async function analyze(
   );
   const findings = extractFindings(marks);
   const injected = { nemeses: faultNemesisNames(test), operations, faults, marks, schedule: plan.schedule };
-  const coverage =
-    plan.script !== undefined
-      ? checkScriptCoverage(plan.script, operations, faults, isComplete)
-      : checkCoverage({
-          ...injected,
-          primaryTargets:
-            test.system.kind === 'service' && test.system.leadership === undefined ? primaryTargets(test) : [],
-          clients: plan,
-          functions: test.workload.functions(plan.workloadOptions),
-          ended: end !== undefined,
-          interrupted: end?.interrupted === true,
-          missedDeadlines: missedDeadlines(marks),
-          finalFrom,
-          churnEnd: plan.shifts === undefined ? undefined : (mainPhase(marks)?.to ?? Infinity),
-        });
+  const coverage = findCoverage(test, injected, end, finalFrom);
   const notes = collectNotes(recording, injected, finalFrom);
-  const decidable = anyConsistencyModels.filter(
-    (model) => findDecider(test.workload, model) !== undefined || (model === 'eventual' && replicas !== null),
-  );
-  const unclaimed = unclaimedFunctions(test);
   const found = { models, findings, faults, operations, marks, nodes: plan.nodes, peeks: replicas?.divergent ?? [] };
   const shrunk = findShrinkage(plan, end?.trace?.hash);
   const { incidents, roles } = await findIncidents({
@@ -123,17 +105,7 @@ export async function analyze(
     versions: recording.versions,
     plan: summarizePlan(plan, bugDefaults(test)),
     ...describeRepeat(recording),
-    outcome: judge({
-      ...describeSubject(test),
-      models,
-      anomaly,
-      findings,
-      coverage,
-      notes,
-      decidable,
-      unclaimed,
-      isScript: plan.script !== undefined,
-    }),
+    outcome: judge({ ...describeTest(test, replicas !== null), models, anomaly, findings, coverage, notes }),
     incidents,
     roles,
     ...(shrunk === undefined ? {} : { shrunk }),
@@ -152,6 +124,29 @@ export async function analyze(
     trace: end?.trace ?? null,
     files: [],
   };
+}
+
+function findCoverage(
+  test: Test,
+  injected: FaultCoverageInput,
+  end: MarkOf<'phase'> | undefined,
+  finalFrom: number,
+): RunReport['coverage'] {
+  const { plan, system, workload } = test;
+  const { operations, faults, marks } = injected;
+  const [ended, interrupted] = [end !== undefined, end?.interrupted === true];
+  if (plan.script !== undefined) return checkScriptCoverage(plan.script, operations, faults, ended && !interrupted);
+  return checkCoverage({
+    ...injected,
+    primaryTargets: system.kind === 'service' && system.leadership === undefined ? primaryTargets(test) : [],
+    clients: plan,
+    functions: workload.functions(plan.workloadOptions),
+    ended,
+    interrupted,
+    missedDeadlines: missedDeadlines(marks),
+    finalFrom,
+    churnEnd: plan.shifts === undefined ? undefined : (mainPhase(marks)?.to ?? Infinity),
+  });
 }
 
 const measureDurations = ({ setup, events }: Recording, checkStart: number): RunReport['durations'] => ({
@@ -287,10 +282,23 @@ const isEnd = (mark: MarkEvent['mark']): boolean => mark.mark === 'phase' && mar
 
 const systemTitle = ({ name, title }: Test['system']): string => title ?? capitalize(name);
 
-const describeSubject = ({ system, plan: { bug } }: Test): Pick<OutcomeInput, 'subject' | 'bug'> => {
-  const title = systemTitle(system);
-  return { subject: bug === null ? title : `${title} with the bug ${bug}`, bug };
-};
+/** Returns what the outcome needs to know about the test. `hasReplicas` means that the nodes' final values were read. */
+function describeTest(
+  test: Test,
+  hasReplicas: boolean,
+): Pick<OutcomeInput, 'subject' | 'bug' | 'decidable' | 'unclaimed' | 'isScript'> {
+  const { bug, script } = test.plan;
+  const title = systemTitle(test.system);
+  return {
+    subject: bug === null ? title : `${title} with the bug ${bug}`,
+    bug,
+    decidable: anyConsistencyModels.filter(
+      (model) => findDecider(test.workload, model) !== undefined || (model === 'eventual' && hasReplicas),
+    ),
+    unclaimed: unclaimedFunctions(test),
+    isScript: script !== undefined,
+  };
+}
 
 const extractFindings = (marks: readonly MarkEvent[]): readonly FindingReport[] =>
   marks.flatMap(({ mark }) => {
