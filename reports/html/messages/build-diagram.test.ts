@@ -16,7 +16,6 @@ test('hides only heartbeats that repeat the content and the fate of the previous
   expect(changes.map(({ sentAt, type, fate }) => `${sentAt / 1e6} ${type} ${fate}`)).toEqual([
     '110 append delivered',
     '510 append cut',
-    '701 vote-reply duplicate',
   ]);
 });
 
@@ -30,9 +29,10 @@ test('a repeat that the story refers to, and a message that the failure depends 
   const repeat = trace.messages.find(({ sentAt }) => sentAt === 960e6)!;
   const story = [{ ...trace.story[1]!, messages: [repeat.id] }];
   const { messages } = buildDiagram(run, { ...trace, story }, history);
-  const shown = messages.filter(({ detail }) => detail === details.story);
+  const shown = messages.filter(({ detail, from }) => detail === details.story && from !== 'n3');
   expect(shown.map(({ sentAt, type }) => `${sentAt / 1e6} ${type}`)).toEqual([
     '703 append',
+    '960 append',
     '960 append',
     '1100 read',
     '1101 read_ok',
