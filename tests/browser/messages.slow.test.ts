@@ -55,9 +55,9 @@ describe.skipIf(executable === null)('the message diagram', () => {
       'vote from n2 at 0.7000 s · to n1: cut by a partition · to n3: delivered after 1.00 ms\n{"type":"vote","term":2}',
     );
     await page.locator('[data-sentence="2"]').click();
-    expect(await page.locator('.chosen').count()).toBe(0);
+    expect(await page.locator('[data-canvas] .chosen').count()).toBe(0);
     await row.click({ position: { x: 700, y: 5 } });
-    expect(await page.locator('.story [aria-pressed="true"]').innerText()).toContain('n2 is elected');
+    expect(await page.locator('.story [aria-current="true"]').innerText()).toContain('n2 is elected');
     await page.keyboard.press('ArrowDown');
     expect(await content(page)).toBe('0.7010 s\nn3 is follower, term 2');
     await page.close();

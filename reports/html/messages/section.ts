@@ -135,9 +135,9 @@ const story = (trace: MessageTrace): Content =>
     ${trace.story.map(
       ({ text }, index) =>
         html`<li>
-          <button type="button" data-sentence="${index}" aria-pressed="false">
-            <span class="number">${index + 1}</span><span>${text}</span>
-          </button>
+          <a href="#messages" data-sentence="${index}" draggable="false">
+            <span class="number">${index + 1}</span><span>${text}</span></a
+          >
         </li>`,
     )}
   </ol>`;

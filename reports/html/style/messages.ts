@@ -138,24 +138,19 @@ const frame = css`
     font-size: 12.5px;
     line-height: 1.42;
   }
-  .story button {
+  .story a {
     display: grid;
     grid-template-columns: 18px minmax(0, 1fr);
     gap: 8px;
-    width: 100%;
     padding: 5px 8px;
-    border: 0;
     border-radius: 7px;
-    background: none;
-    text-align: left;
-    cursor: pointer;
-    user-select: text;
+    text-decoration: none;
     outline-offset: -2px;
   }
-  .story button:is(:hover, .pointed) {
+  .story a:is(:hover, .pointed) {
     background: var(--sunk);
   }
-  .story button[aria-pressed='true'] {
+  .story a[aria-current='true'] {
     background: color-mix(in srgb, var(--focus) 10%, transparent);
   }
   .messages .number {
@@ -169,7 +164,7 @@ const frame = css`
     text-align: center;
     white-space: nowrap;
   }
-  .story [aria-pressed='true'] .number {
+  .story [aria-current='true'] .number {
     border-color: var(--focus);
     background: var(--focus);
     color: var(--card);

@@ -62,7 +62,10 @@ class MessagesView {
   #listenToButtons(): void {
     const onClick = (name: string, then: (value: string, button: PageElement) => void): void => {
       for (const button of this.#root.querySelectorAll(`[data-${name}]`)) {
-        button.addEventListener('click', () => then(button.dataset[name] ?? '', button));
+        button.addEventListener('click', (event) => {
+          event.preventDefault();
+          then(button.dataset[name] ?? '', button);
+        });
       }
     };
     onClick('detail', (level) => this.#setFilter({ detail: Number(level) as Detail }));
@@ -197,7 +200,9 @@ class MessagesView {
     press('detail', (level) => Number(level) === detail);
     press('type', (type) => !hiddenTypes.has(type));
     press('logs', () => showsLogs);
-    press('sentence', (index) => Number(index) === this.#selected);
+    for (const link of this.#root.querySelectorAll('[data-sentence]')) {
+      link.setAttribute('aria-current', String(Number(link.dataset['sentence']) === this.#selected));
+    }
     this.#find('[data-show-types]').textContent =
       hiddenTypes.size === 0 ? 'Types' : `Types (${hiddenTypes.size} hidden)`;
   }
