@@ -101,31 +101,33 @@ function toolbar({ messages, events }: Diagram): Markup {
   </div>`;
 }
 
+const arrowSample = (fate: MessageFate): Markup =>
+  html`<li>
+    <svg viewBox="-26 -7 32 14" aria-hidden="true">
+      <g class="message fate-${fate}">
+        <path class="shaft" d="M-26 0H0" />
+        <path class="tip" d="${fates[fate].tip}" />
+      </g>
+    </svg>
+    ${fates[fate].name}
+  </li>`;
+
+const boxSample = (name: string, look: string, height: number): Markup =>
+  html`<li>
+    <svg viewBox="0 0 10 14" aria-hidden="true">
+      <rect class="${look}" x="1" y="${7 - height / 2}" width="7" height="${height}" />
+    </svg>
+    ${name}
+  </li>`;
+
 function legend({ messages, periods, events }: Diagram): Markup {
   const occurring = (Object.keys(fates) as MessageFate[]).filter((fate) => messages.some((one) => one.fate === fate));
-  const arrow = (fate: MessageFate): Markup =>
-    html`<li>
-      <svg viewBox="-26 -7 32 14" aria-hidden="true">
-        <g class="message fate-${fate}">
-          <path class="shaft" d="M-26 0H0" />
-          <path class="tip" d="${fates[fate].tip}" />
-        </g>
-      </svg>
-      ${fates[fate].name}
-    </li>`;
-  const box = (name: string, look: string, height: number): Markup =>
-    html`<li>
-      <svg viewBox="0 0 10 14" aria-hidden="true">
-        <rect class="${look}" x="1" y="${7 - height / 2}" width="7" height="${height}" />
-      </svg>
-      ${name}
-    </li>`;
   const has = (kind: Period['kind']): boolean => periods.some((period) => period.kind === kind);
   return html`<ul class="key" aria-label="Legend">
-    ${occurring.map(arrow)} ${has('operation') && box('operation', 'period t-read', 14)}
-    ${has('leads') && box('leader', 'period is-leads', 14)}
-    ${has('fault') && box('node under a fault', 'outage target k-partition chosen', 14)}
-    ${events.some(({ kind }) => kind === 'log') && box('log line', 'log-mark', 7)}
+    ${occurring.map(arrowSample)} ${has('operation') && boxSample('operation', 'period t-read', 14)}
+    ${has('leads') && boxSample('leader', 'period is-leads', 14)}
+    ${has('fault') && boxSample('node under a fault', 'outage target k-partition chosen', 14)}
+    ${events.some(({ kind }) => kind === 'log') && boxSample('log line', 'log-mark', 7)}
   </ul>`;
 }
 

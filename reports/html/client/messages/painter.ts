@@ -25,6 +25,8 @@ interface Course {
 
 const degrees = (x: number, y: number): number => (Math.atan2(y, x) * 180) / Math.PI;
 
+const slope = ({ x1, y1, x2, y2 }: Course): number => degrees(Math.abs(x2 - x1), y2 - y1);
+
 const maxLabelAngle = 32;
 const barWidth = 8;
 const labelCharWidth = 6.03;
@@ -190,7 +192,6 @@ export class Painter {
   /** Writes the type along the flattest arrow of a row. It is horizontal if all arrows are steep or too near an edge. */
   #typeLabel(arrows: Rows['arrows']): readonly PageElement[] {
     const { left, right } = this.#picture.columns;
-    const slope = ({ x1, y1, x2, y2 }: Course): number => degrees(Math.abs(x2 - x1), y2 - y1);
     const [course] = arrows.map((arrow) => this.#course(arrow)).toSorted((one, other) => slope(one) - slope(other));
     const type = arrows[0]?.message.type;
     if (course === undefined || type === undefined) return [];
