@@ -44,7 +44,6 @@ export const historyStyle: string = css`
     user-select: none;
     /* A vertical swipe scrolls the page, and a horizontal swipe pans the view. */
     touch-action: pan-y;
-    outline-offset: -2px;
   }
   .timeline-lanes.clickable {
     cursor: pointer;

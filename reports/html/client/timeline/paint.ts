@@ -102,7 +102,7 @@ function paintTitles(brush: Brush, frame: Frame): void {
     const first = Math.min(lowerBound(starts, from), last);
     const [one, other] = [first, last].map((at) => run.operations.process[operations[at] as number]);
     const [top, height] = barExtent(geometry, lane);
-    title(one === other ? [`process ${one}`, `p ${one}`] : [`${one} … ${other}`, `${one} …`], top + height / 2);
+    title(one === other ? [`process ${one}`, `p ${one}`] : [`p ${one} … ${other}`, `p ${one} …`], top + height / 2);
   });
   if (placed !== null)
     title([`${keyPrefix(frame, placed.operations[0])}state`, 'state'], (statesTop + axisTop) / 2 + 1);
