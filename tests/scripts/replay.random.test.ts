@@ -26,7 +26,7 @@ function drawTest(seed: number): Test {
   const base = { system: system.name, workload, nemesis: 'all', liveness: true, seed };
   const request = drawSwarm(base, planTest({ ...base, nodeCount: maxNodes }), seed);
   const { shifts, strikes, nemesisInterval = 1 } = request;
-  if (shifts !== undefined) return planTest({ ...request, shifts: Math.min(shifts, 10) });
+  if (shifts !== undefined) return planTest({ ...request, shifts: Math.min(shifts, 15) });
   return planTest({ ...request, timeLimit: strikes === undefined ? 1 + 2 * nemesisInterval : 8 * strikes });
 }
 
@@ -49,7 +49,7 @@ async function expectRepeats(test: Test, { recorder, steps, operations }: Observ
   expectSame(again.operations, operations);
 }
 
-const seeds = Array.from({ length: sampleSize(1, 4, 200) }, (_, index) => index + 1);
+const seeds = Array.from({ length: sampleSize(1, 4, 200) }, (_, index) => index);
 
 it.each(seeds)('seed %i is repeated by its script, and an edited script by its own recording', async (seed) => {
   const test = drawTest(seed);
