@@ -384,6 +384,10 @@ const drawing = css`
     stroke: var(--m);
     stroke-width: 1.25;
   }
+  .messages .hairline {
+    fill: none;
+    stroke: color-mix(in srgb, var(--m) 14%, transparent);
+  }
   .messages .message.minor .shaft {
     stroke-width: 1;
   }

@@ -27,8 +27,11 @@ const degrees = (x: number, y: number): number => (Math.atan2(y, x) * 180) / Mat
 
 const slope = ({ x1, y1, x2, y2 }: Course): number => degrees(Math.abs(x2 - x1), y2 - y1);
 
+/** Below this zoom, messages outside the story are faint lines without heads. */
+const minArrowZoom = 0.1;
 const maxLabelAngle = 32;
 const barWidth = 8;
+const badgeSpacing = 18;
 const labelCharWidth = 6.03;
 
 export class Painter {
@@ -163,6 +166,9 @@ export class Painter {
     const { x1, y1, x2, y2 } = this.#course(arrow);
     const isLoop = message.lanes[0] === message.lanes[1];
     const d = isLoop ? `M${x1} ${y1}C${x1 + 28} ${y1} ${x1 + 28} ${y2} ${x2} ${y2}` : `M${x1} ${y1}L${x2} ${y2}`;
+    if (detail !== details.story && this.#picture.zoom < minArrowZoom) {
+      return this.#element('path', { class: `hairline message fate-${fate}`, d });
+    }
     const angle = isLoop ? 180 : degrees(x2 - x1, y2 - y1);
     return this.#element(
       'g',
@@ -220,13 +226,14 @@ export class Painter {
     );
   }
 
-  /** Draws the number of each sentence in the left margin. A number moves down if the previous one is in its way. */
+  /** Draws the number of each sentence in the left margin. Numbers move apart where they would overlap. */
   #badges(): readonly PageElement[] {
     let y = -Infinity;
     return [...this.#picture.sentenceRows.entries()]
       .toSorted(([, one], [, other]) => one - other)
-      .map(([sentence, row]) => {
-        y = Math.max(this.#y(row, 0), y + 18);
+      .map(([sentence, row], index, all) => {
+        const lowest = this.#picture.height - (all.length - index - 0.5) * badgeSpacing;
+        y = Math.max(Math.min(this.#y(row, 0), lowest), y + badgeSpacing);
         return this.#element(
           'g',
           { class: `step ${this.#emphasis({ sentences: [sentence] })}`, 'data-badge': sentence },
