@@ -53,7 +53,8 @@ export function summarizeShrunkRun(run: RunReport, folder: string): ShrunkSummar
 /** A script is a plan of its own, so that its result is not compared with runs of the same options. */
 function identifyReport({ plan, command, planCommand }: RunReport): Identity {
   const identity = identifyRun({ ...plan, nemesis: plan.nemeses.join(',') }, planCommand ?? command);
-  return planCommand === undefined ? identity : { ...identity, plan: `replay ${identity.plan}`, repeat: command };
+  if (planCommand === undefined) return identity;
+  return { ...identity, title: `${identity.title}, script`, plan: `replay ${identity.plan}`, repeat: command };
 }
 
 export type Identity = Pick<

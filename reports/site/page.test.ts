@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { CommandRecord, RunSummary } from '../../src/report/run-summary.ts';
-import { night, recordOf, rowOf } from '../../src/report/testing/rows.ts';
+import { night, recordOf, rowOf, shrunkOf } from '../../src/report/testing/rows.ts';
 import { attacks } from '../testing/hostile.ts';
 import { type StrictElement, byClass, elements, parseStrictly, textOf } from '../testing/strict-html.ts';
 import { buildListing } from './listing.ts';
@@ -193,4 +193,13 @@ test('notes when older results are omitted', () => {
   const isTruncated = (root: StrictElement): boolean => textOf(root).includes('Older results are not shown');
   expect([isTruncated(read(records)), isTruncated(read(records, true, 2))]).toEqual([false, true]);
   expect(byClass(read(records, true, 2), 'section', 'day')).toHaveLength(2);
+});
+
+test('a row links to its shrunk run first, and to the original run', () => {
+  const [folder, small] = ['raft/20270101T020000.000Z', 'raft/20270101T020005.000Z'];
+  const records = [recordOf(1, [{ ...broken, folder, shrunk: shrunkOf(small) }])];
+  const pages = links(read(records)).filter((link) => link.startsWith('raft/'));
+  expect([...new Set(pages)]).toEqual([`${small}/index.html`, `${folder}/index.html`]);
+  expect(textOf(read(records))).toContain('The failure needs a kill of n1.');
+  expect(links(read(records, false)).filter((link) => link.startsWith('raft/'))).toEqual([]);
 });

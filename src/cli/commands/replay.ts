@@ -11,6 +11,7 @@ import { quote } from '../../harness/plan/command.ts';
 import type { RunPlan } from '../../harness/plan/plan.ts';
 import { writeAtomically } from '../../harness/results/atomic-write.ts';
 import { formatScriptFile } from '../../harness/results/stored-plan.ts';
+import { run } from '../../harness/run.ts';
 import { ScriptRecorder } from '../../harness/script/recorder.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { scriptedPlan } from '../../shrink/search.ts';
@@ -19,7 +20,7 @@ import { programName, harnessVersion } from '../program.ts';
 import { requireFile } from '../results/writable.ts';
 import { type Terminal, interruptible } from '../terminal.ts';
 import { savingSettings, showRun } from '../execution/run-test.ts';
-import { type SavedRun, findOriginal, openSavedRun, resolveSimulated, runSimulated } from './saved-run.ts';
+import { type SavedRun, findOriginal, openSavedRun, resolveSimulated } from './saved-run.ts';
 
 export async function replayCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
   const count = readCount(flags, 'test-count', 1);
@@ -57,8 +58,7 @@ async function replaySimulation(
   const test = resolveSimulated(saved);
   const recorder = file === undefined ? undefined : new ScriptRecorder(test.plan);
   return interruptible(terminal.note, async (signal) => {
-    const settings = { ...savingSettings(saved), test, environment: simulation(), recorder, signal };
-    const finished = await runSimulated(saved, settings);
+    const finished = await run({ ...savingSettings(saved), test, environment: simulation(), recorder, signal });
     const { report } = finished;
     await showRun({ terminal, reports: saved.reports, json }, finished);
     if (signal.aborted) return report.outcome.exitCode;
@@ -88,7 +88,7 @@ function compareSteps({ plan, report, versions }: SavedRun, { plan: { bug }, tra
   const before = report?.trace ?? null;
   const hash = before?.hash ?? plan.shrunk?.trace;
   if (now === null || hash === undefined)
-    return `not compared: ${plan.script === undefined ? 'the original run has no readable results.json' : 'the script has no trace hash'}`;
+    return `not compared: ${plan.script === undefined ? 'the original run has no readable results.json' : 'the script does not store the steps of an earlier run'}`;
   if (hash === now.hash) return `the same ${formatCount(now.events)} events as before`;
   if (bug !== plan.bug) return `different from the original run, which had the planted bug ${plan.bug}`;
   const isSameVersion = versions.harness === harnessVersion();

@@ -1,13 +1,10 @@
 /** Opens a saved run or a script file for the commands that run it again: `replay` and `shrink`. */
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { HistoryError } from 'knossos-ts';
 import * as v from 'valibot';
-import { UsageError } from '../../core/errors.ts';
 import { simulation } from '../../environments/simulation/simulation.ts';
 import { resolveToRun } from '../../harness/plan/expand.ts';
 import { resolveScript } from '../../harness/plan/script-plan.ts';
-import { type FinishedRun, type RunSettings, run } from '../../harness/run.ts';
 import type { Test } from '../../harness/plan/plan.ts';
 import type { Catalogue } from '../../harness/plan/catalogue.ts';
 import { latestRun } from '../../harness/results/run-folders.ts';
@@ -66,23 +63,11 @@ export async function openSavedRun(flags: FlagValues): Promise<SavedRun> {
 const isScriptFile = (path: string): boolean =>
   existsSync(path) ? !statSync(path).isDirectory() : path.endsWith('.json');
 
-const scriptPath = (path: string): string => (isScriptFile(path) ? path : join(path, scriptFile));
-
 /** Returns the test that repeats a simulated run. Throws a UsageError if its script does not fit the system. */
 export function resolveSimulated({ plan, catalogue, path }: SavedRun): Test {
   if (plan.script === undefined)
     return resolveToRun(plan, { ...simulation(), reason: plan.environmentReason }, catalogue);
-  return resolveScript(plan, plan.script, catalogue, scriptPath(path));
-}
-
-/** Like `run`, but throws a UsageError if the checker rejects the calls of a script, such as a repeated append. */
-export async function runSimulated({ plan, path }: SavedRun, settings: RunSettings): Promise<FinishedRun> {
-  try {
-    return await run(settings);
-  } catch (error) {
-    if (plan.script === undefined || !(error instanceof HistoryError)) throw error;
-    throw new UsageError(`${scriptPath(path)} is not a valid script. Its calls cannot be checked: ${error.message}.`);
-  }
+  return resolveScript(plan, plan.script, catalogue, isScriptFile(path) ? path : join(path, scriptFile));
 }
 
 /** Returns the name of the run if it is in the results folder for new runs, and null otherwise. */

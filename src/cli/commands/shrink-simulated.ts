@@ -6,7 +6,7 @@ import { seconds } from '../../core/time.ts';
 import { simulation } from '../../environments/simulation/simulation.ts';
 import { quote } from '../../harness/plan/command.ts';
 import { scriptFile } from '../../harness/results/stored-plan.ts';
-import type { FinishedRun } from '../../harness/run.ts';
+import { type FinishedRun, run } from '../../harness/run.ts';
 import { type Failure, describeFailure, findFailure } from '../../shrink/failure.ts';
 import { savingSettings, showRun } from '../execution/run-test.ts';
 import { SeedPool } from '../execution/seed-pool.ts';
@@ -16,7 +16,7 @@ import { linkShrunkRun } from '../results/update-verdict.ts';
 import { programName } from '../program.ts';
 import { type Terminal, interruptible } from '../terminal.ts';
 import { displayPath, formatRunCommand } from './real-runs.ts';
-import { type SavedRun, findOriginal, nameInStore, resolveSimulated, runSimulated } from './saved-run.ts';
+import { type SavedRun, findOriginal, nameInStore, resolveSimulated } from './saved-run.ts';
 
 /** In seconds. */
 const defaultTimeLimit = 60;
@@ -49,7 +49,7 @@ export async function shrinkSimulatedRun(
   const interrupted = 'Interrupted before the run had been repeated, so nothing was saved.';
   const work = async (signal: AbortSignal): Promise<number> => {
     const unsaved = { ...savingSettings(saved), resultsFolder: null, test, environment: simulation(), signal };
-    const failure = known ?? findFailure((await runSimulated(saved, unsaved)).report);
+    const failure = known ?? findFailure((await run(unsaved)).report);
     if (signal.aborted) return giveUp(interrupted);
     if (failure === null) return giveUp(`${path} does not fail, so there is nothing to shrink. ${replay}`);
     const limit = formatDuration(seconds(timeLimit));
@@ -79,7 +79,7 @@ export async function shrinkSimulatedRun(
 
 function describeRegressionTest({ folder, report }: FinishedRun): readonly string[] {
   if (folder === null) return [];
-  const fix = report.plan.bug === null ? 'once it is fixed' : 'with --bug none';
+  const fix = report.plan.bug === null ? 'after the fix' : 'if you add --bug none';
   return [
     '',
     `To keep it as a regression test, commit the script. Its replay exits with 1 while the bug exists, and with 0 ${fix}:`,

@@ -4,6 +4,7 @@ import { batchReport } from '../../harness/batch.ts';
 import type { SeedResult } from '../../harness/seed-result.ts';
 import { addUp } from '../../harness/testing/add-up.ts';
 import { fakeSeedResult } from '../../harness/testing/seed-results.ts';
+import { shrunkOf } from '../../report/testing/rows.ts';
 import {
   type ExplorationDetails,
   formatBatch,
@@ -61,6 +62,24 @@ describe('the output of explore', () => {
         report      store/raft/run/index.html
 
       Ran 2 of 1,000 seeds in 2.50 s: 1 valid, 1 violated. Add --verbose for statistics."
+    `);
+  });
+
+  it('leads with the shrunk run, and links to the original', () => {
+    const shrunk = { ...shrunkOf('raft/small'), path: 'store/raft/small' };
+    const saved = new Map([[2, { path: 'store/raft/run', cause: 'Process 0 read a stale value from n1.', shrunk }]]);
+    expect(output([passed, violated], { saved })).toMatchInlineSnapshot(`
+      "
+      ✗ Seed 2: Raft violated linearizability.
+        incident    Process 1 read null from key k1.
+        cause       The failure needs a kill of n1.
+        shrunk      from 70 faults, 270 operations, 9 clients, 5 nodes, 20.0 s
+                    to   1 fault, 2 operations, 2 clients, 3 nodes, 1.50 s
+        replay      harness replay store/raft/small
+        report      store/raft/small/index.html
+        original    store/raft/run/index.html
+
+      Ran 2 seeds in 2.50 s: 1 valid, 1 violated. Add --verbose for statistics."
     `);
   });
 

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { fakeSeedResult } from '../../harness/testing/seed-results.ts';
 import { type RunSeed, runSeeds } from '../../harness/run-seeds.ts';
 import type { SeedResult } from '../../harness/seed-result.ts';
+import type { TrialRequest } from '../../shrink/trial.ts';
 import { SeedPool, type SeedRunner } from './seed-pool.ts';
 
 /** Fake workers whose traces all differ, so a determinism check fails whenever it uses two of them. */
@@ -64,4 +65,14 @@ describe('SeedPool', () => {
     }
     expect(closed).toEqual([0]);
   });
+});
+
+it('an abort ends a trial that hangs, and later seeds get a new thread', async () => {
+  const { start, closed } = divergentWorkers();
+  await using pool = new SeedPool('', 1, start);
+  const controller = new AbortController();
+  const trials = pool.trialRunners(controller.signal).map((runTrial) => runTrial({} as TrialRequest));
+  controller.abort();
+  expect([await Promise.all(trials), closed]).toEqual([[{ steps: 0, failed: null }], [0]]);
+  expect((await runAll(pool.runners(requestFor), 1))[0]?.trace?.hash).toBe('thread 1');
 });

@@ -94,3 +94,17 @@ test('deleting a run repairs the latest links and does not follow symlinks', () 
   removeRun(resultsFolder, all[0]!);
   expect(readdirSync(resultsFolder)).toEqual(['outside.txt']);
 });
+
+test('a run and its shrunk run are kept or deleted together', () => {
+  const shrink = (from: string, date: number): string =>
+    createRunFolder(
+      resultsFolder,
+      'b',
+      day(date),
+      JSON.stringify({ schema: 1, plan: { system: 'a', shrunk: { from } } }),
+    ).name;
+  const [first, second, newest] = [keep('a', 1), keep('a', 3), keep('a', 5)];
+  const [ofFirst, , ofNewest] = [shrink(first, 2), shrink(second, 11), shrink(newest, 6)];
+  expect(old()).toEqual([first, ofFirst]);
+  expect(old({ includeNewest: true })).toEqual([first, ofFirst, newest, ofNewest]);
+});

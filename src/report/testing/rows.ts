@@ -1,5 +1,5 @@
 /** Builds rows and records for tests. */
-import type { CommandRecord, RunSummary } from '../run-summary.ts';
+import type { CommandRecord, RunSummary, ShrunkSummary } from '../run-summary.ts';
 
 /** Returns the time of a nightly run on the given day of January. */
 export const night = (day: number): string => new Date(Date.UTC(2027, 0, day, 2)).toISOString();
@@ -27,6 +27,17 @@ export const rowOf = (row: Partial<RunSummary> = {}): RunSummary => ({
   holds: ['linearizable'],
   figures: { operations: 2000, ok: 1900, worked: 20, served: { ok: 900, all: 1000 }, recovery: 6e8 },
   ...row,
+});
+
+/** The summary of a shrunk run, for `RunSummary.shrunk`. */
+export const shrunkOf = (folder: string): ShrunkSummary => ({
+  folder,
+  sentence: 'Process 1 read null from key k1.',
+  cause: 'The failure needs a kill of n1.',
+  during: null,
+  before: { faults: 70, disturbances: 0, operations: 270, clients: 9, nodes: 5, seconds: 20 },
+  after: { faults: 1, disturbances: 0, operations: 2, clients: 2, nodes: 3, seconds: 1.5 },
+  isComplete: true,
 });
 
 /** Returns the record of a nightly run. Its rows start at the same time unless they set `startedAt`. */
