@@ -344,19 +344,32 @@ export const coarsePasses: readonly Pass[] = [
   removeUnrelatedCalls,
   compactKeys,
   (search) => removeChunks(search, disturbances, 1),
-  (search) => removeChunks(search, faults, 4),
-  (search) => shortenGaps(search, 2),
-  trimEnd,
 ];
 
+/**
+ * Removes ever smaller chunks of all kinds of parts in turn. Each success makes all later trials shorter, so no list is
+ * searched in detail while another still has large chunks to give.
+ */
+async function removeParts(search: Search): Promise<void> {
+  const removeAt = async <Part>(parts: Parts<Part>, chunks: number, maxChunks: number): Promise<void> => {
+    const count = parts.list(search.best).length;
+    if (chunks < 2 * count && chunks <= maxChunks) await removeEach(search, parts, Math.ceil(count / chunks));
+  };
+  for (let chunks = 1; chunks <= 64; chunks *= 2) {
+    const { version } = search;
+    await removeAt(faults, chunks, 64);
+    await removeAt(periods, chunks, 8);
+    await removeAt(calls, chunks, 64);
+    await removeAt(disturbances, chunks, 32);
+    if (search.version !== version && search.result.visibleAt !== null) await trimEnd(search);
+  }
+}
+
 export const finePasses: readonly Pass[] = [
-  (search) => removeChunks(search, periods, 8),
-  (search) => removeChunks(search, faults),
-  trimEnd,
   removeUnrelatedCalls,
+  removeParts,
+  trimEnd,
   (search) => shortenGaps(search, 2),
-  (search) => removeChunks(search, calls, 32),
-  (search) => removeChunks(search, disturbances, 16),
   mergeFaults,
   removeNodes,
   simplifyCalls,

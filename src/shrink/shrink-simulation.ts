@@ -30,9 +30,15 @@ export interface ShrinkOptions {
 /** A result of this size is small enough to stop looking for other runs. */
 const goal = { faults: 3, operations: 10 };
 /** A run with more faults is reduced finely only if no shorter run is found. */
-const maxFineFaults = 8;
-/** The search for shorter runs ends after this many simulated steps in total, or at this fraction of the time limit. */
-const searchLimits = { steps: 600_000, time: 0.55 };
+const maxFineFaults = 16;
+/**
+ * The search for shorter runs has two rounds, before and after the original run is reduced finely. Each ends after a
+ * number of simulated steps, or at a fraction of the time limit.
+ */
+const searchRounds = [
+  { steps: 150_000, time: 0.25 },
+  { steps: 450_000, time: 0.7 },
+] as const;
 /** The rest of the time limit is reserved for testing which faults are needed. */
 const reduceTime = 0.85;
 
@@ -53,8 +59,6 @@ export async function shrinkSimulation(options: ShrinkOptions): Promise<RunPlan 
   const first = original && (await startSearch(problem, original.failed));
   if (original === null || first === null) return null;
   const best = await findSmallest(first);
-  trials.timeLimit = reduceTime;
-  await reduceFinely(best);
   await runPasses(best, finalPasses);
   const isComplete = !trials.isOver;
   trials.timeLimit = 1;
@@ -82,42 +86,51 @@ async function startSearch(problem: Problem, { script, flatScript }: FailedTrial
 async function findSmallest(first: Search): Promise<Search> {
   const { problem } = first;
   const { trials } = problem;
-  const requests = shortRuns(problem);
+  let seed = 1;
   let best = first;
-  trials.timeLimit = searchLimits.time;
-  for (let next: Search | null = first; ;) {
-    if (next !== null) {
-      await runPasses(next, coarsePasses);
-      if (measure(next.best).faults <= maxFineFaults) await reduceFinely(next);
-      if (cost(next.best) < cost(best.best)) best = next;
+  const reduce = async (search: Search): Promise<void> => {
+    trials.timeLimit = reduceTime;
+    await runPasses(search, coarsePasses);
+    if (measure(search.best).faults <= maxFineFaults) await reduceFinely(search);
+    if (cost(search.best) < cost(best.best)) best = search;
+  };
+  await reduce(first);
+  for (const { steps, time } of searchRounds) {
+    const maxSteps = trials.steps + steps;
+    trials.timeLimit = time;
+    while (hasSeed(problem.plan) && !isSmall(best.best) && trials.steps < maxSteps && !trials.isOver) {
+      const batch = Array.from({ length: seedsPerBatch }, (_, index) => shortRun(problem, seed + index));
+      const found = await trials.findFirst(batch);
+      seed = found === null ? seed + seedsPerBatch : found.request.plan.seed + 1;
+      const search = found && (await startSearch(problem, found.failed));
+      if (search !== null) await reduce(search);
+      trials.timeLimit = time;
     }
-    const { faults, operations } = measure(best.best);
-    if (faults <= goal.faults && operations <= goal.operations) return best;
-    const found = await trials.findFirst(requests.untried());
-    if (found === null) return best;
-    requests.next = found.request.plan.seed + 1;
-    next = await startSearch(problem, found.failed);
+    trials.timeLimit = reduceTime;
+    await reduceFinely(best);
   }
+  return best;
 }
 
-/** The most seeds to try. The limit on steps usually applies first. */
-const maxSeeds = 1000;
+function isSmall(candidate: Candidate): boolean {
+  const { faults, operations } = measure(candidate);
+  return faults <= goal.faults && operations <= goal.operations;
+}
 
-/** Lists plans that are like the original one but short. `next` is the seed of the next one. */
-function shortRuns({ plan, failure, trials }: Problem): { next: number; untried(): Iterable<TrialRequest> } {
+/** The limit on steps is checked between batches, so that the result does not depend on the number of cores. */
+const seedsPerBatch = 16;
+
+/** Whether another seed gives the run other faults. */
+const hasSeed = ({ script, schedule }: RunPlan): boolean => script === undefined && schedule === undefined;
+
+/** Returns a trial that is like the original run, but has only a few faults. */
+function shortRun({ plan, failure }: Problem, seed: number): TrialRequest {
   const pace = plan.strikes ?? plan.nemesisInterval;
   const shorter =
     plan.shifts === undefined
       ? { timeLimit: nanoseconds(Math.min(plan.timeLimit, 5 * pace)) }
       : { shifts: Math.min(plan.shifts, 6) };
-  const liveness = plan.liveness && failure.kind === 'stall';
-  return {
-    next: plan.script === undefined && plan.schedule === undefined ? 1 : Infinity,
-    *untried() {
-      for (let seed = this.next; seed <= maxSeeds && trials.steps < searchLimits.steps; seed++)
-        yield { plan: { ...plan, ...shorter, seed, liveness }, failure };
-    },
-  };
+  return { plan: { ...plan, ...shorter, seed, liveness: plan.liveness && failure.kind === 'stall' }, failure };
 }
 
 async function runPasses(search: Search, passes: readonly Pass[]): Promise<void> {
