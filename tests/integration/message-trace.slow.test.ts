@@ -18,7 +18,7 @@ it('a simulated failure saves its messages and its story, and analyze keeps them
   const linked = new Set(story.flatMap((sentence) => sentence.messages));
   expect(story.map(({ text }) => text)).toMatchInlineSnapshot(`
     [
-      "n5 is leader in term 1 and logs “committed entry 11 of term 1: open-session; counted copies on n5 n1 n4”, then “follower n2 rejected the append after entry 16; next index is 16, with 0 appends in flight”.",
+      "n5 is leader in term 1 and logs “follower n2 rejected the append after entry 16; next index is 16, with 0 appends in flight”.",
       "n5 logs “committed entry 16 of term 1: write 3 to k1, session 11, sequence 4; counted copies on n5 n1 n3”.",
       "Process 6 completes a write of k1 = 3 at n5.",
       "n5 logs “committed entry 17 of term 1: cas k1 from 3 to 4, session 11, sequence 5; counted copies on n5 n3 n4”.",

@@ -11,7 +11,7 @@ export interface Focus {
   readonly isShrunk: boolean;
   readonly window: Interval;
   readonly keys: readonly string[];
-  /** When the first operation of the run was invoked. */
+  /** When the first operation that matters was invoked. In a shrunk run, every operation matters. */
   readonly firstInvocation: number;
   /** The operations that prove the failure, sorted by invocation. */
   readonly evidence: readonly Operation[];
@@ -45,7 +45,7 @@ export function findFocus(
     isShrunk: shrunk !== undefined,
     window: { from: shrunk === undefined ? Math.max(0, start - leadTime) : 0, to },
     keys: findKeys(incident).filter((key) => typeof key === 'string'),
-    firstInvocation: operations[0]?.invokedAt ?? 0,
+    firstInvocation: ((shrunk === undefined ? evidence[0] : undefined) ?? operations[0])?.invokedAt ?? 0,
     evidence,
     faults,
     disturbances: shrunk?.neededDisturbances ?? [],

@@ -130,7 +130,7 @@ function scoreLines(
         (isRelated && namesValue(text, keys, values) ? lineScores.value : 0) +
         (incident.nodes.includes(step.node) ? lineScores.node : 0) +
         (step.isRestart ? lineScores.restart : 0) -
-        (step.at < firstAction ? lineScores.setup : 0) +
+        (step.at < firstAction ? lineScores.early : 0) +
         (deciding.has(step) ? lineScores.response : 0) +
         (isIrregular(step.message, focus) ? lineScores.irregular : 0);
       return { step, text, score };

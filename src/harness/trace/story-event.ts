@@ -56,8 +56,8 @@ export const lineScores = {
   persistent: 40,
   /** The last line of any other kind during a stall. */
   lastOfStall: 18,
-  /** Subtracted if the line precedes every operation and fault. */
-  setup: 20,
+  /** Subtracted if the line precedes every operation and fault that matters. */
+  early: 55,
   /** The line led to the response of an operation in the evidence. */
   response: 16,
   /** The node was handling a late or duplicated message. */
