@@ -2,11 +2,10 @@
 import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type Search, drawSwarm, isSearch, maxNodes, searches } from '../../explore/swarm.ts';
-import type { PlanRequest } from '../../harness/plan/expand.ts';
+import { type PlanRequest, expand } from '../../harness/plan/expand.ts';
 import { catalogue } from '../catalogue.ts';
 import type { ChosenEnvironment } from './environments.ts';
 import { type FlagValues, readString } from '../flag-values.ts';
-import { planTest } from './run-test.ts';
 
 /** Reads `--search`. Throws a UsageError for an unknown name. */
 export function parseSearch(flags: FlagValues): Search {
@@ -23,10 +22,8 @@ export function createSwarm(
 ): (seed: number) => PlanRequest {
   if (search === 'classic' && request.strikes !== undefined)
     throw new UsageError('--search classic does not use fault bursts. Remove either --search or --fault-bursts.');
-  const widest = planTest(
-    { request: { ...request, nodeCount: request.nodeCount ?? maxNodes }, chosen, catalogue },
-    request.seed,
-  );
+  const choice = { ...chosen.environment, reason: chosen.reason };
+  const widest = expand({ ...request, nodeCount: request.nodeCount ?? maxNodes }, choice, catalogue);
   const nodeCount = request.nodeCount ?? widest.bug?.nodeCount;
   const nemesisInterval = request.nemesisInterval ?? widest.bug?.nemesisInterval;
   return (seed) => drawSwarm({ ...request, nodeCount, nemesisInterval }, widest, seed, search);
