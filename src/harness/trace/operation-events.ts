@@ -20,7 +20,7 @@ const slow = 5e7;
 const laterOutcomes = { ok: '', fail: ' that later fails', info: ' whose outcome stays unknown' } as const;
 
 /** An error response that takes longer than this many nanoseconds is not an immediate refusal. */
-const minErrorLatency = 1e5;
+const minErrorLatency = 1e6;
 
 /** Returns events for the evidence and, in a shrunk run, for the other operations. */
 export function operationEvents(

@@ -65,7 +65,7 @@ export const lineScores = {
   /** Subtracted for each similar line with a higher score. */
   repetition: 8,
   /** Subtracted if the node logged the very same line with a higher score. */
-  duplicate: 25,
+  duplicate: 55,
 } as const;
 
 export const shorten = (text: string, limit: number): string =>
