@@ -101,6 +101,10 @@ export function cutTime(candidate: Candidate, from: number, to: number): Candida
   });
 }
 
+/** Makes everything after `from` happen `length` later, by cutting a period of negative length. */
+export const insertTime = (candidate: Candidate, from: number, length: number): Candidate =>
+  cutTime(candidate, from, from - length);
+
 /** Returns when each fault is healed, by id. Faults that last until the end of the main phase are missing. */
 export const healingTimes = ({ actions }: Script): ReadonlyMap<number, Instant> =>
   new Map(actions.flatMap((action) => (action.type === 'heal' ? [[action.id, action.at]] : [])));

@@ -12,6 +12,7 @@ import {
   cutEnd,
   cutTime,
   healingTimes,
+  insertTime,
   removeCalls,
   removeDisturbances,
   removeFaults,
@@ -89,7 +90,12 @@ async function trimEnd(search: Search): Promise<void> {
     return;
   }
   const start = best.script.actions[0]?.at ?? 0;
-  for (let length = (best.script.end.at - start) / 2; length > paceOf(search); length /= 2)
+  // A trial that fails waits for a deadline and is expensive, so start with the shortest runs, which tend to pass.
+  const lengths = [32, 16, 8, 4]
+    .map((parts) => (best.script.end.at - start) / parts)
+    .filter((one) => one > paceOf(search));
+  await search.tryInOrder(lazily(lengths, (length) => cutEnd(best, Math.round(start + length))));
+  for (let length = (search.best.script.end.at - start) / 2; length > paceOf(search); length /= 2)
     await search.attempt(cutEnd(search.best, Math.round(search.best.script.end.at - length)));
 }
 
@@ -212,6 +218,42 @@ function mergePair(best: Candidate, first: InjectAction, second: InjectAction, k
     if (action.type === 'heal') return action.id === lastId ? [{ ...action, id: first.id }] : [];
     return action === first ? [{ ...kept, id: first.id, at: first.at, order: first.order }] : [];
   });
+}
+
+/** Retrying each removal in many variations is affordable only with this many faults and disturbances. */
+const maxIncidentalParts = 12;
+
+/**
+ * Removes the faults and disturbances that matter only by accident: because they decide which node has a role, or
+ * because they make the other faults last long enough. Each removal is retried with the nodes permuted, and with the
+ * last fault lasting longer.
+ */
+export async function removeIncidentalCauses(search: Search): Promise<void> {
+  for (let isSmaller = true; isSmaller;) {
+    const { best } = search;
+    const [allFaults, allDisturbances] = [faults.list(best), disturbances.list(best)];
+    if (allFaults.length + allDisturbances.length > maxIncidentalParts) return;
+    const smaller = [
+      ...allFaults.map((one) => removeFaults(best, [one])),
+      ...(allDisturbances.length === 0 ? [] : [removeDisturbances(best, allDisturbances)]),
+    ];
+    isSmaller = (await search.tryInOrder(vary(smaller, paceOf(search)))) >= 0;
+  }
+}
+
+/** The longest variation of a fault, as a multiple of the system's longest timeout. */
+const longFault = 4;
+
+function* vary(candidates: readonly Candidate[], pace: number): Iterable<Candidate> {
+  for (const candidate of candidates) {
+    const { actions } = candidate.script;
+    const last = faultsIn(candidate.script).at(-1);
+    const variations = last === undefined ? [candidate] : [candidate, insertTime(candidate, last.at, longFault * pace)];
+    for (const one of variations) {
+      yield one;
+      for (const order of reorderings(one.nodes.length)) yield permuteNodes(one, order, actions[0]?.at ?? 0);
+    }
+  }
 }
 
 /** Removes single nodes from the faults that affect several. */

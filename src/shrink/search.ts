@@ -129,13 +129,13 @@ export class Search {
   }
 
   *#requests(candidates: Iterable<Candidate | null>): Iterable<TrialRequest & { candidate: Candidate; index: number }> {
-    const { plan, failure, allows } = this.problem;
+    const { failure, allows } = this.problem;
     const isStorm = failure.kind === 'crash' && failure.finding === 'storm';
     const stormLimit = isStorm ? undefined : Math.max(minStormLimit, stormFactor * this.#steps);
     let index = 0;
     for (const candidate of candidates) {
       if (candidate !== null && allows(candidate))
-        yield { plan: scriptedPlan(plan, candidate), failure, stormLimit, candidate, index };
+        yield { plan: candidatePlan(this.problem, candidate), failure, stormLimit, candidate, index };
       index++;
     }
   }
@@ -147,3 +147,9 @@ export function scriptedPlan(plan: RunPlan, candidate: Candidate): RunPlan {
   const { end, ending } = candidate.script;
   return { ...rest, ...candidate, timeLimit: nanoseconds(end.at), liveness: ending.kind === 'liveness' };
 }
+
+/** Like `scriptedPlan`, but the run skips the final reads once it has the stall that is being shrunk. */
+export const candidatePlan = ({ plan, failure }: Pick<Problem, 'plan' | 'failure'>, candidate: Candidate): RunPlan => ({
+  ...scriptedPlan(plan, candidate),
+  ...(failure.kind === 'stall' ? { stopsEarly: true } : {}),
+});

@@ -10,8 +10,15 @@ import { callsIn, faultsIn } from '../harness/script/script.ts';
 import type { RunSize, Shrinkage } from '../report/shrinkage.ts';
 import { type Candidate, filterDraws } from './edits.ts';
 import type { Failure } from './failure.ts';
-import { coarsePasses, finePasses, finalPasses, type Pass, removeSingleCauses } from './passes.ts';
-import { type Problem, Search, Trials, scriptedPlan } from './search.ts';
+import {
+  coarsePasses,
+  finePasses,
+  finalPasses,
+  type Pass,
+  removeIncidentalCauses,
+  removeSingleCauses,
+} from './passes.ts';
+import { type Problem, Search, Trials, candidatePlan } from './search.ts';
 import type { FailedTrial, RunTrial, TrialRequest } from './trial.ts';
 
 export interface ShrinkOptions {
@@ -59,6 +66,8 @@ export async function shrinkSimulation(options: ShrinkOptions): Promise<RunPlan 
   const first = original && (await startSearch(problem, original.failed));
   if (original === null || first === null) return null;
   const best = await findSmallest(first);
+  await best.apply(removeIncidentalCauses);
+  await reduceFinely(best);
   await runPasses(best, finalPasses);
   const isComplete = !trials.isOver;
   trials.timeLimit = 1;
@@ -77,7 +86,7 @@ async function startSearch(problem: Problem, { script, flatScript }: FailedTrial
     script: one,
   }));
   const found = await trials.findFirst(
-    candidates.map((candidate) => ({ plan: scriptedPlan(plan, candidate), failure, candidate })),
+    candidates.map((candidate) => ({ plan: candidatePlan({ plan, failure }, candidate), failure, candidate })),
   );
   return found && new Search(problem, found.request.candidate, found);
 }
@@ -180,7 +189,7 @@ async function toPlan(
     best,
   ];
   const found = await trials.findFirst(
-    lean.map((candidate) => ({ plan: scriptedPlan(plan, candidate), failure, candidate })),
+    lean.map((candidate) => ({ plan: candidatePlan({ plan, failure }, candidate), failure, candidate })),
     ({ unconfirmed }) => unconfirmed.length <= result.unconfirmed.length,
   );
   const candidate = found?.request.candidate ?? verified;
@@ -194,7 +203,7 @@ async function toPlan(
     neededFaults: areNeeded ? faultsIn(script).map((_, index) => index + 1) : [],
     neededDisturbances: areNeeded ? script.disturbances : [],
   };
-  return { ...scriptedPlan(plan, candidate), nemeses: nemeses.length === 0 ? ['none'] : nemeses, shrunk };
+  return { ...candidatePlan({ plan, failure }, candidate), nemeses: nemeses.length === 0 ? ['none'] : nemeses, shrunk };
 }
 
 function measure({ nodes, script }: Candidate): RunSize {

@@ -99,6 +99,7 @@ class Driver {
   #ticks = 0;
   #interrupted = false;
   #mustRecover = false;
+  #hasStalled = false;
   #final: FinalPhase | null = null;
   /** Timers must be canceled, or they keep a real process alive. */
   #cancelLimit: Cancel = () => {};
@@ -208,6 +209,7 @@ class Driver {
 
   #mark(mark: Mark): Instant {
     const now = this.#world.now();
+    this.#hasStalled ||= mark.mark === 'finding' && mark.kind === 'liveness';
     this.#append(markEvent(now, mark));
     return now;
   }
@@ -355,6 +357,8 @@ class Driver {
   }
 
   #startFinalReads(): void {
+    // The final reads of a stalled cluster take long, and would add nothing to a shrunk run.
+    if (this.#hasStalled && this.#player !== null && this.#test.plan.stopsEarly === true) return this.#end();
     const [test, cluster, world, operations] = [this.#test, this.#cluster, this.#world, this.#operations];
     const requirement = serviceRequirement(test, cluster, this.#injector);
     this.#final = new FinalPhase({ test, cluster, world, operations, requirement, done: () => this.#converge() });

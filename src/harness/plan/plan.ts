@@ -72,7 +72,7 @@ export interface RunPlan {
   readonly nodeLimits: { readonly memory: number | null; readonly cpus: number | null };
   /** Whether a liveness phase follows the main phase (see drive/liveness.ts). */
   readonly liveness: boolean;
-  /** Whether the run ends at the first violation. */
+  /** Whether the run ends at the first violation. A script also skips the final reads after a stall. */
   readonly stopsEarly?: boolean | undefined;
   /** `--claim`: if set, the history is checked against this model instead of the system's claims. */
   readonly promise?: AnyConsistencyModel | undefined;
