@@ -3,7 +3,7 @@ import { copyFileSync, readFileSync, realpathSync, writeFileSync } from 'node:fs
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { RunReport } from '../../src/report/run-report.ts';
 import type { CommandRecord, RunSummary } from '../../src/report/run-summary.ts';
-import { TempProject } from './temp-project.ts';
+import { type CommandResult, TempProject } from './temp-project.ts';
 
 const flags =
   '--system raft --bug stale-read --node-count 3 --concurrency 1n --rate 15 --time-limit 5 --nemesis-interval 2';
@@ -24,12 +24,17 @@ const listRows = async (store: string): Promise<readonly RunSummary[]> =>
 describe('a shrunk run', () => {
   let original: RunReport;
   let shrunk: RunReport;
+  let output: CommandResult;
   beforeAll(async () => {
     original = JSON.parse((await harness(`test ${failing} --json`)).out) as RunReport;
-    const { code, out } = await harness('shrink --time-limit 1h');
-    expect([code, out]).toEqual([1, expect.stringMatching(/cause +The failure needs a partition.*cp store\S+script/s)]);
+    output = await harness('shrink --time-limit 1h');
     shrunk = results('store/latest');
     copyFileSync(project.path('store/latest/script.json'), project.path('bug.json'));
+  });
+
+  it('is printed with its cause, and with advice on how to keep it', () => {
+    expect(output.out).toMatch(/cause +The failure needs a partition.*cp store\S+script/s);
+    expect(output.code).toBe(1);
   });
 
   it('belongs to the row of the original run', async () => {

@@ -131,6 +131,7 @@ const formatShrunkRun = (shrunk: SavedShrunkRun, program: string): readonly stri
   ...(shrunk.sentence === null ? [] : [field('incident', printable(shrunk.sentence))]),
   ...(shrunk.cause === undefined ? [] : [field('cause', printable(shrunk.cause))]),
   field('shrunk', shrinkageLines(shrunk).join('\n')),
+  ...(shrunk.isComplete ? [] : [field('continue', `${program} shrink ${quote(shrunk.path)}`)]),
   ...formatLinks(shrunk.path, program),
 ];
 

@@ -1,4 +1,5 @@
 /** A pool of worker threads that run simulated seeds or shrinking trials, at most one per processor at a time. */
+import { once, setMaxListeners } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import { HarnessError } from '../../core/errors.ts';
@@ -43,32 +44,33 @@ export class SeedPool implements AsyncDisposable {
    * it had not failed, and the thread of an unfinished trial is terminated.
    */
   trialRunners(signal: AbortSignal): readonly RunTrial[] {
-    const abandoned: TrialResult = { steps: 0, failed: null };
-    return Array.from({ length: this.#size }, (_, index): RunTrial => async (request) => {
-      if (signal.aborted) return abandoned;
-      const worker = this.#worker(2 * index);
-      let abandon = (): void => {};
-      try {
-        return await new Promise((resolve, reject) => {
-          abandon = () => {
-            this.#workers.delete(2 * index);
-            worker.close().then(() => resolve(abandoned), reject);
-          };
-          signal.addEventListener('abort', abandon);
-          worker.trial(request).then(resolve, reject);
-        });
-      } catch (error) {
-        // The thread may have crashed, and later seeds must not wait for it.
-        abandon();
-        throw error;
-      } finally {
-        signal.removeEventListener('abort', abandon);
-      }
-    });
+    // Each running trial listens to the signal.
+    setMaxListeners(0, signal);
+    return Array.from({ length: this.#size }, (_, index) => (request) => this.#runTrial(2 * index, request, signal));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all([...this.#workers.values()].map((worker) => worker.close()));
+  }
+
+  async #runTrial(index: number, request: TrialRequest, signal: AbortSignal): Promise<TrialResult> {
+    const abandoned: TrialResult = { steps: 0, failed: null };
+    if (signal.aborted) return abandoned;
+    const worker = this.#worker(index);
+    const listening = new AbortController();
+    const aborted = once(signal, 'abort', { signal: listening.signal }).then(() => null);
+    let result: TrialResult | null = null;
+    try {
+      result = await Promise.race([worker.trial(request), aborted]);
+      return result ?? abandoned;
+    } finally {
+      listening.abort();
+      // The thread is still busy, or it may have crashed. Later seeds must not wait for it.
+      if (result === null) {
+        this.#workers.delete(index);
+        await worker.close();
+      }
+    }
   }
 
   #worker(index: number): SeedRunner {
