@@ -311,21 +311,23 @@ async function compactKeys(search: Search): Promise<void> {
 /** Periods without an action are shortened only if they are longer than this. */
 const minGap = milliseconds(20);
 
+/** Lists the periods between the actions of the main phase. */
+const listGaps = ({ script }: Candidate): readonly { readonly from: number; readonly length: number }[] =>
+  [...script.actions.filter(({ at }) => at <= script.end.at), script.end].map(({ at }, index, all) => {
+    const from = all[index - 1]?.at ?? 0;
+    return { from, length: at - from };
+  });
+
 /** Shortens the longest periods in which the script does nothing. */
 async function shortenGaps(search: Search, maxGaps: number): Promise<void> {
-  const gaps = ({ script }: Candidate): readonly { readonly from: number; readonly length: number }[] =>
-    [...script.actions.filter(({ at }) => at <= script.end.at), script.end].map(({ at }, index, all) => {
-      const from = all[index - 1]?.at ?? 0;
-      return { from, length: at - from };
-    });
   const shortest = Math.max(minGap, paceOf(search) / 4);
-  const longest = gaps(search.best)
+  const longest = listGaps(search.best)
     .map(({ length }, index) => ({ length, index }))
     .filter(({ length }) => length > shortest)
     .toSorted((one, other) => other.length - one.length);
   for (const { index } of longest.slice(0, maxGaps)) {
     const { best } = search;
-    const { from = 0, length = 0 } = gaps(best)[index] ?? {};
+    const { from = 0, length = 0 } = listGaps(best)[index] ?? {};
     const kept = [shortest / 4, 3 * paceOf(search), length / 2].filter((one) => one < 0.6 * length);
     const cut = (one: number): Candidate =>
       cutTime(best, Math.round(from + one / 2), Math.round(from + length - one / 2));

@@ -84,7 +84,7 @@ function modelsSection({ analysis }: CheckedHistory): Markup | null {
     </div>
     <ul class="card list">
       ${[...(levels ?? isolation), ...models].map(([model, verdict]) => {
-        const [tone] = verdicts[`${verdict.valid}`];
+        const tone = verdict.valid === 'unknown' ? 'open' : verdict.valid ? 'ok' : 'bad';
         const word = verdict.valid === 'unknown' ? 'unknown' : verdict.valid ? 'holds' : 'violated';
         const why = 'detail' in verdict && html`<span class="why">${verdict.detail}</span>`;
         return html`<li>
