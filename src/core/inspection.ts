@@ -7,6 +7,8 @@ export interface Inspection {
   readonly term?: number;
   /** Whether the node considers itself the primary. Default: true if its role is `leader`. */
   readonly leads?: boolean;
+  /** False while the configuration of the node's term has not taken effect, so that no node leads it. */
+  readonly active?: boolean;
   /** Counters since the node last started. They never decrease within an incarnation. */
   readonly counters?: { readonly [name: string]: number };
   readonly [more: string]: Json | undefined;

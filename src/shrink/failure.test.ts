@@ -5,13 +5,13 @@ const violating = (model: string, judged = true): Verdicts => ({
   models: [{ model, judged, valid: false }],
   findings: [],
 });
-const finding = (kind: string, text = ''): Verdicts => ({ models: [], findings: [{ kind, at: 1, text }] });
+const finding = (kind: string, text = ''): Verdicts => ({ models: [], findings: [{ kind, node: '', at: 1, text }] });
 const crash = (text: string): Verdicts => finding('crash', text);
 
 test('a violated claim comes before the findings, and the earliest finding before the others', () => {
   const findings = [
-    { kind: 'divergence', at: 9, text: '' },
-    { kind: 'liveness', at: 3, text: '' },
+    { kind: 'divergence', node: '', at: 9, text: '' },
+    { kind: 'liveness', node: '', at: 3, text: '' },
   ];
   expect(findFailure({ ...violating('sequential'), findings })).toEqual({ kind: 'violation', model: 'sequential' });
   expect(findFailure({ ...violating('sequential', false), findings })).toEqual({ kind: 'stall' });
@@ -29,6 +29,7 @@ test.each([
   ['other numbers', crash('n1 has 1,200 entries (a.ts:1:2)'), crash('n3 has 7 entries (b.ts:3:4)'), true],
   ['another location and message', crash('no vote (a.ts:1:2)'), crash('no log (a.ts:9:2)'), false],
   ['another message without locations', crash('no vote'), crash('no log'), false],
+  ['another exit code', finding('exit', 'exited with code 1'), finding('exit', 'exited with code 2'), false],
   ['an exit for a crash', crash('x'), finding('exit', 'x'), false],
 ])('%s', (_name, original, other, isSame) => {
   expect(showsFailure(other, findFailure(original) as Failure)).toBe(isSame);

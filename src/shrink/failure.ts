@@ -2,6 +2,7 @@
  * Identifies the failure of a run, so that other runs can be tested for the same kind of failure. Keys, nodes, values
  * and times are ignored, because they change when a run is repeated or made smaller.
  */
+import { type CrashIdentity, identifyCrash, isSameCrash } from '../harness/judge/findings.ts';
 import { modelNoun } from '../report/labels.ts';
 import type { FindingReport, ModelReport } from '../report/run-report.ts';
 
@@ -12,20 +13,12 @@ export type Failure =
   | { readonly kind: 'divergence' }
   | { readonly kind: 'stall' }
   /** Any other finding: an exception, an exit, a message storm or a failed client. */
-  | {
-      readonly kind: 'crash';
-      /** `FindingReport.kind`. */
-      readonly finding: string;
-      /** The position in the system's source, such as `systems/raft/node.ts:120:7`. Null if unknown. */
-      readonly location: string | null;
-      /** The first line of the finding, without its location and with `N` for each number. */
-      readonly message: string;
-    };
+  | ({ readonly kind: 'crash' } & CrashIdentity);
 
 /** The parts of a `RunReport` that determine its failures. */
 export interface Verdicts {
   readonly models: readonly Pick<ModelReport, 'model' | 'judged' | 'valid'>[];
-  readonly findings: readonly Pick<FindingReport, 'kind' | 'at' | 'text'>[];
+  readonly findings: readonly Pick<FindingReport, 'kind' | 'node' | 'at' | 'text'>[];
 }
 
 /** Returns the strongest violated claim, or else the earliest finding. Returns null if the run did not fail. */
@@ -56,24 +49,13 @@ const listFailures = ({ models, findings }: Verdicts): readonly Failure[] => [
   ...findings.toSorted((one, other) => one.at - other.at).map(classifyFinding),
 ];
 
-/** Matches the source position at the end of a crash summary (see `crashSummary`). */
-const trailingLocation = / \(([^()]+:\d+:\d+)\)$/;
-
-function classifyFinding({ kind, text }: Verdicts['findings'][number]): Failure {
-  if (kind === 'divergence') return { kind };
-  if (kind === 'liveness') return { kind: 'stall' };
-  const summary = text.split('\n', 1)[0] ?? '';
-  return {
-    kind: 'crash',
-    finding: kind,
-    location: trailingLocation.exec(summary)?.[1] ?? null,
-    message: summary.replace(trailingLocation, '').replaceAll(/\d+(?:[.,]\d+)*/g, 'N'),
-  };
+function classifyFinding(finding: Verdicts['findings'][number]): Failure {
+  if (finding.kind === 'divergence') return { kind: 'divergence' };
+  return finding.kind === 'liveness' ? { kind: 'stall' } : { kind: 'crash', ...identifyCrash(finding) };
 }
 
 function isSameFailure(one: Failure, other: Failure): boolean {
   if (one.kind === 'violation' && other.kind === 'violation') return one.model === other.model;
   if (one.kind !== 'crash' || other.kind !== 'crash') return one.kind === other.kind;
-  const isSameLocation = one.location !== null && one.location === other.location;
-  return one.finding === other.finding && (isSameLocation || one.message === other.message);
+  return isSameCrash(one, other);
 }

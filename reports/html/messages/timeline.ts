@@ -128,7 +128,7 @@ export class Timeline {
   }
 
   /** Marks a failure that is not an operation: crashes, the final values of diverged replicas, or a stall. */
-  addFailure({ evidence, nodes, window }: Incident, findings: readonly FindingReport[]): void {
+  addFailure({ evidence, nodes, window, onset = window.to }: Incident, findings: readonly FindingReport[]): void {
     const failure = { kind: 'failure', color: 'bad' } as const;
     if (evidence.kind === 'crash') {
       const found = findings.filter(({ node }) => nodes.includes(node));
@@ -148,7 +148,9 @@ export class Timeline {
         this.#addAt(node, { ...look, at, label: `holds ${formatValue(value, 16)}`, text }, true);
       }
     } else if (evidence.kind === 'progress') {
-      this.#addAt(null, { ...failure, at: window.to, label: 'stalled', text: plain(evidence.text) }, true);
+      const isCutShort = this.#trace.window.to < window.to && onset <= this.#trace.window.to;
+      const text = isCutShort ? 'start of the stall' : plain(evidence.text);
+      this.#addAt(null, { ...failure, at: isCutShort ? onset : window.to, label: 'stalled', text }, true);
     }
   }
 

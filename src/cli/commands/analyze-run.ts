@@ -12,11 +12,11 @@ import { catalogue as own } from '../catalogue.ts';
 import { configureForSavedRun } from '../configuration.ts';
 import { historyFileFlags } from './analyze-flags.ts';
 import { readRunSource } from '../../harness/results/stored-plan.ts';
-import { type FlagValues, readString } from '../flag-values.ts';
+import { type FlagValues, defaultResultsFolder, readString } from '../flag-values.ts';
 import { updateVerdict } from '../results/update-verdict.ts';
 import { programName } from '../program.ts';
 import type { Terminal } from '../terminal.ts';
-import { showRun } from '../execution/run-test.ts';
+import { customResultsFolder, showRun } from '../execution/run-test.ts';
 
 export async function analyzeRun(path: string, flags: FlagValues, terminal: Terminal): Promise<number> {
   if (flags['html'] !== undefined && existsSync(path))
@@ -36,7 +36,8 @@ export async function analyzeRun(path: string, flags: FlagValues, terminal: Term
   const { recording, folder } = readRecording(path, catalogue, programName(), source);
   if (recording.torn) terminal.note('Warning: the last line of the history is incomplete and was ignored.');
   try {
-    const finished = await finish(recording, defaultCheckLimits, folder);
+    const store = customResultsFolder({ store: readString(flags, 'store') ?? defaultResultsFolder });
+    const finished = await finish({ ...recording, customResultsFolder: store }, defaultCheckLimits, folder);
     await showRun({ terminal, reports, json: flags['json'] === true }, finished);
     updateResultsIndex(folder, finished.report, terminal.note);
     return finished.report.outcome.exitCode;

@@ -27,6 +27,14 @@ describe('cluster readiness', () => {
     expect(watching(leader(2), follower(2)).watch.ready()).toEqual({ ready: true });
   });
 
+  it('names the roles if the configuration of the term is not active', () => {
+    const inactive = (role: string): Inspection => ({ role, term: 2, leads: false, active: false });
+    expect(watching(inactive('head'), inactive('tail')).watch.ready()).toEqual({
+      ready: false,
+      why: 'the configuration of term 2 is not active (n1 is head, n2 is tail)',
+    });
+  });
+
   it('is not reached while a node is behind, unresponsive or ahead', () => {
     const why = (...inspections: readonly (Inspection | null)[]) => watching(...inspections).watch.ready();
     expect(why(leader(2), follower(1))).toMatchInlineSnapshot(`

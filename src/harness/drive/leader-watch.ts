@@ -92,10 +92,20 @@ export class LeaderWatch {
     }
     const highest = Math.max(...terms);
     if (![...this.#inspections.values()].some((one) => isLeading(one) && one.term === highest))
-      return { ready: false, why: `term ${highest} has no leader` };
+      return { ready: false, why: this.#explainNoLeader(highest) };
     if (terms.some((term) => term !== highest))
       return { ready: false, why: `not all nodes have reached term ${highest}` };
     return { ready: true };
+  }
+
+  #explainNoLeader(term: number): string {
+    const current = this.#nodes.flatMap((node) => {
+      const inspection = this.#inspections.get(node);
+      return inspection?.term === term ? [{ node, inspection }] : [];
+    });
+    if (current.some(({ inspection }) => inspection.active !== false)) return `term ${term} has no leader`;
+    const roles = current.map(({ node, inspection }) => `${node} is ${inspection.role}`);
+    return `the configuration of term ${term} is not active (${roles.join(', ')})`;
   }
 
   #observe(node: NodeId, inspection: Inspection): void {

@@ -1,25 +1,50 @@
-/** Groups the findings of a run, so that repeats of the same crash are reported once. */
+/** Decides which findings are the same crash, within a run and across runs. */
 import type { FindingReport } from '../../report/run-report.ts';
 
 /** The repeats of one finding, sorted by time. */
 export type Repeats = readonly [FindingReport, ...FindingReport[]];
 
-/** Groups the findings that differ only in their node, their time and the numbers in their message. */
-export function groupFindings(findings: readonly FindingReport[]): readonly Repeats[] {
-  const groups = new Map<string, [FindingReport, ...FindingReport[]]>();
-  for (const finding of findings.toSorted((one, other) => one.at - other.at)) {
-    const group = groups.get(signature(finding));
-    if (group === undefined) groups.set(signature(finding), [finding]);
-    else group.push(finding);
-  }
-  return [...groups.values()];
+/** A finding without its node and its time. */
+export interface CrashIdentity {
+  /** `FindingReport.kind`. */
+  readonly finding: string;
+  /** The position in the system's source, such as `systems/raft/node.ts:120:7`. Null if unknown. */
+  readonly location: string | null;
+  /** The first line of the finding, without its node and location, and with `N` for each number but an exit code. */
+  readonly message: string;
 }
 
-function signature({ kind, node, text }: FindingReport): string {
-  const message = node === '' ? firstLine(text) : firstLine(text).replaceAll(node, '');
-  if (kind === 'crash') return `${kind} ${findSourceLocation(text) ?? message.replaceAll(/\d+/g, 'N')}`;
-  // Exit codes and signals distinguish exits, so their numbers are kept.
-  return `${kind} ${findSourceLocation(text) ?? ''} ${message}`;
+/** Matches the source position at the end of a crash summary (see `crashSummary`). */
+const trailingLocation = / \(([^()]+:\d+:\d+)\)$/;
+
+export function identifyCrash({ kind, node, text }: Pick<FindingReport, 'kind' | 'node' | 'text'>): CrashIdentity {
+  const summary = firstLine(text);
+  const message = summary.replace(trailingLocation, '');
+  const anonymous = node === '' ? message : message.replaceAll(node, 'nN');
+  return {
+    finding: kind,
+    location: trailingLocation.exec(summary)?.[1] ?? findSourceLocation(text),
+    message: anonymous.replaceAll(/(code )?\d+(?:[.,]\d+)*/g, (match, code) =>
+      kind === 'exit' && code !== undefined ? match : 'N',
+    ),
+  };
+}
+
+/** Either the location or the message may differ, because edits move the one and values change the other. */
+export const isSameCrash = (one: CrashIdentity, other: CrashIdentity): boolean =>
+  one.finding === other.finding &&
+  (one.message === other.message || (one.location !== null && one.location === other.location));
+
+/** Groups the repeats of each crash, so that it is reported once. */
+export function groupFindings(findings: readonly FindingReport[]): readonly Repeats[] {
+  const groups: { readonly identity: CrashIdentity; readonly repeats: [FindingReport, ...FindingReport[]] }[] = [];
+  for (const finding of findings.toSorted((one, other) => one.at - other.at)) {
+    const identity = identifyCrash(finding);
+    const group = groups.find((known) => isSameCrash(known.identity, identity));
+    if (group === undefined) groups.push({ identity, repeats: [finding] });
+    else group.repeats.push(finding);
+  }
+  return groups.map(({ repeats }) => repeats);
 }
 
 /** Returns the nodes on which a finding occurred, in order of first occurrence. */

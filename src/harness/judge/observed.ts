@@ -73,6 +73,8 @@ const successFields: ReadonlyMap<string, string> = new Map([
 export function isRefused({ f, type, output }: Pick<OperationData, 'f' | 'type' | 'output'>): boolean {
   if (type !== 'ok') return false;
   if (f === 'acquire' || f === 'release') return output === false;
+  // The operations of a counterexample hold the result of a committed transaction as a plain list of parts.
+  if (f === 'txn' && Array.isArray(output)) return false;
   const result = successFields.get(f);
   return result !== undefined && fieldOf(output, result) !== true;
 }

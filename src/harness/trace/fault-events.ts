@@ -31,7 +31,7 @@ export function faultEvents(sources: StepSources): readonly StoryEvent[] {
       at: 0,
       score: scores.disturbance,
       subject: `The clock of ${node}`,
-      action: `is ${formatElapsed(Math.abs(by))} ${by < 0 ? 'behind' : 'ahead'}`,
+      action: `was ${formatElapsed(Math.abs(by))} ${by < 0 ? 'behind' : 'ahead'}`,
       actors: [node],
     }));
   const isNeeded = incident.faults.some(({ needed }) => needed === true);
@@ -87,45 +87,72 @@ function findEnd({ begin, active, endedAt }: LoggedFault, { log, roles, messages
 
 function describe(fault: Fault, nodes: readonly string[], isConfirmed: boolean): Wording {
   const names = joinNames(nodes);
-  const [is, s] = nodes.length === 1 ? ['is', 's'] : ['are', ''];
+  const [was, each] = nodes.length === 1 ? ['was', 'The'] : ['were', 'Each'];
   switch (fault.kind) {
     case 'kill':
-      return { subject: names, start: fault.power === true ? `lose${s} power` : `${is} killed`, end: `restart${s}` };
+      return { subject: names, start: fault.power === true ? 'lost power' : `${was} killed`, end: 'restarted' };
     case 'pause':
-      return { subject: names, start: `${is} paused`, end: `resume${s}` };
-    case 'partition': {
-      const links = describeLinks(fault.cut);
-      return { subject: 'The network', start: `cuts ${links}`, end: `restores ${links}`, shortEnd: 'heals' };
-    }
+      return { subject: names, start: `${was} paused`, end: 'resumed' };
+    case 'partition':
+      return { subject: 'The network', ...describePartition(fault.cut), shortEnd: 'healed' };
     case 'packets': {
       const [links, verb] = [describeLinks(fault.links), describeInterference(fault.weather)];
-      const end = `stops disturbing ${links}`;
-      return { subject: 'The network', start: `${verb} on ${links}`, end, shortEnd: 'stops' };
+      const end = `stopped disturbing ${links}`;
+      return { subject: 'The network', start: `${verb} on ${links}`, end, shortEnd: 'stopped' };
     }
     case 'clock':
       return {
-        subject: `${s === '' ? 'Each' : 'The'} clock of ${names}`,
+        subject: `${each} clock of ${names}`,
         start: describeSkew(fault.skew),
-        end: 'is corrected',
+        end: 'was corrected',
       };
     case 'disk':
       return {
-        subject: `${s === '' ? 'Each' : 'The'} disk of ${names}`,
+        subject: `${each} disk of ${names}`,
         start: describeProblem(fault.trouble),
-        end: 'works again',
+        end: 'worked again',
       };
     case 'membership':
       break;
   }
   const subject = 'An operator';
-  if (fault.leads === true) return { subject, start: `asks to make ${fault.node} the leader`, end: null };
-  if (fault.adds === true) return { subject, start: `asks to add ${fault.node}`, end: null };
-  const end = isConfirmed && fault.hasty !== true ? `asks to add ${fault.node} again` : null;
-  return { subject, start: `asks to remove ${fault.node}`, end };
+  if (fault.leads === true) return { subject, start: `asked to make ${fault.node} the leader`, end: null };
+  if (fault.adds === true) return { subject, start: `asked to add ${fault.node}`, end: null };
+  const end = isConfirmed && fault.hasty !== true ? `asked to add ${fault.node} again` : null;
+  return { subject, start: `asked to remove ${fault.node}`, end };
 }
 
-/** Describes directed links as `the links between n1 and {n2, n3}` or `the link from n1 to n2`. */
-function describeLinks(links: readonly (readonly [string, string])[]): string {
+type Links = readonly (readonly [string, string])[];
+
+/** More groups of links than this are counted instead of listed. */
+const maxGroups = 2;
+
+function describePartition(cut: Links): Pick<Wording, 'start' | 'end'> {
+  const { groups, isSymmetric } = groupLinks(cut);
+  if (!isSymmetric || groups.length > maxGroups)
+    return { start: `cut ${describeLinks(cut)}`, end: `restored ${describeLinks(cut)}` };
+  return {
+    start: `cut ${groups.map(({ from, to }) => `${from} off from ${to}`).join(', and ')}`,
+    end: `reconnected ${groups.map(({ from, to }) => `${from} to ${to}`).join(', and ')}`,
+  };
+}
+
+/** Describes directed links as `the links from n1 to n2 and n3` or `the link from n1 to n2 (both ways)`. */
+function describeLinks(links: Links): string {
+  const { groups, isSymmetric, count } = groupLinks(links);
+  if (groups.length > maxGroups) return `${count} links`;
+  const parts = groups.map(({ from, to }) => `from ${from} to ${to}`);
+  return `the ${count === 1 ? 'link' : 'links'} ${parts.join(', and ')}${isSymmetric ? ' (both ways)' : ''}`;
+}
+
+interface LinkGroups {
+  /** Each group links all of its sources to all of its targets. Symmetric links appear in one direction only. */
+  readonly groups: readonly { readonly from: string; readonly to: string }[];
+  readonly isSymmetric: boolean;
+  readonly count: number;
+}
+
+function groupLinks(links: Links): LinkGroups {
   const all = new Set(links.map(([from, to]) => `${from} ${to}`));
   const isSymmetric = links.every(([from, to]) => all.has(`${to} ${from}`));
   const targetsOf = (node: string): readonly string[] => links.flatMap(([from, to]) => (from === node ? [to] : []));
@@ -140,46 +167,45 @@ function describeLinks(links: readonly (readonly [string, string])[]): string {
     const name = formatGroup(targets);
     if (targets.length > 0) groups.set(name, [...(groups.get(name) ?? []), source]);
   }
-  const parts = [...groups].map(([targets, from]) =>
-    isSymmetric ? `between ${formatGroup(from)} and ${targets}` : `from ${formatGroup(from)} to ${targets}`,
-  );
-  if (parts.length > 3) return `${isSymmetric ? all.size / 2 : all.size} links`;
-  return `the ${all.size === (isSymmetric ? 2 : 1) ? 'link' : 'links'} ${parts.join(', and ')}`;
+  return {
+    groups: Array.from(groups, ([to, from]) => ({ from: formatGroup(from), to })),
+    isSymmetric,
+    count: isSymmetric ? all.size / 2 : all.size,
+  };
 }
 
-const formatGroup = (nodes: readonly string[]): string =>
-  nodes.length === 1 ? nodes.join('') : `{${nodes.toSorted().join(', ')}}`;
+const formatGroup = (nodes: readonly string[]): string => joinNames(nodes.toSorted());
 
 function describeInterference(interference: PacketInterference): string {
   const messages = 'only' in interference && interference.only !== undefined ? 'some messages' : 'messages';
   switch (interference.type) {
     case 'delay':
-      return `delays ${messages} by about ${formatElapsed(interference.delay)}`;
+      return `delayed ${messages} by about ${formatElapsed(interference.delay)}`;
     case 'hold':
-      return `holds back ${messages}`;
+      return `held back ${messages}`;
     case 'loss':
-      return `loses ${Math.round(100 * interference.share)}% of the messages`;
+      return `lost ${Math.round(100 * interference.share)}% of the messages`;
     case 'duplicate':
-      return 'duplicates messages';
+      return 'duplicated messages';
     case 'reorder':
-      return 'reorders messages';
+      return 'reordered messages';
     case 'rate':
       break;
   }
-  return 'limits the bandwidth';
+  return 'limited the bandwidth';
 }
 
 function describeSkew(skew: ClockSkew): string {
   if (skew.type === 'drift')
-    return `starts to run ${Number(Math.abs(100 * skew.rate).toPrecision(3))}% ${skew.rate < 0 ? 'slow' : 'fast'}`;
+    return `started to run ${Number(Math.abs(100 * skew.rate).toPrecision(3))}% ${skew.rate < 0 ? 'slow' : 'fast'}`;
   const by = formatElapsed(Math.abs(skew.by));
-  if (skew.type === 'bump') return `jumps ${skew.by < 0 ? 'back' : 'ahead'} by ${by}`;
-  return `starts to jump ${skew.type === 'strobe' ? 'back and forth' : 'back repeatedly'} by ${by}`;
+  if (skew.type === 'bump') return `jumped ${skew.by < 0 ? 'back' : 'ahead'} by ${by}`;
+  return `started to jump ${skew.type === 'strobe' ? 'back and forth' : 'back repeatedly'} by ${by}`;
 }
 
 function describeProblem(problem: DiskProblem): string {
-  if (problem.type === 'slow') return `starts to take ${formatElapsed(problem.sync)} per sync`;
-  return { torn: 'is set to tear the next write', 'sync-error': 'is set to fail the next write', full: 'is full' }[
+  if (problem.type === 'slow') return `started to take ${formatElapsed(problem.sync)} per sync`;
+  return { torn: 'was set to tear the next write', 'sync-error': 'was set to fail the next write', full: 'was full' }[
     problem.type
   ];
 }

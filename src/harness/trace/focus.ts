@@ -32,9 +32,10 @@ export function findFocus(
   operations: readonly Operation[],
   allFaults: readonly LoggedFault[],
 ): Focus {
-  const { to } = incident.window;
   const ids = new Set([...incident.faults.map(({ id }) => id), ...(shrunk?.neededFaults ?? [])]);
-  const faults = allFaults.filter(({ begin, begunAt }) => ids.has(begin.id) && begunAt <= to);
+  const faults = allFaults.filter(({ begin, begunAt }) => ids.has(begin.id) && begunAt <= incident.window.to);
+  const disturbances = shrunk?.neededDisturbances ?? [];
+  const to = findEnd(incident, faults, disturbances, allFaults);
   const evidence = findEvidence(incident, operations).filter(({ invokedAt }) => invokedAt <= to);
   const start = [...evidence.map(({ invokedAt }) => invokedAt), ...faults.map(({ begunAt }) => begunAt)].reduce(
     (earliest, at) => Math.min(earliest, at),
@@ -48,8 +49,20 @@ export function findFocus(
     firstInvocation: ((shrunk === undefined ? evidence[0] : undefined) ?? operations[0])?.invokedAt ?? 0,
     evidence,
     faults,
-    disturbances: shrunk?.neededDisturbances ?? [],
+    disturbances,
   };
+}
+
+/** A stall is detected long after its onset. Its trace ends before the first later fault, which did not start it. */
+function findEnd(
+  { evidence, window, onset = window.to }: Incident,
+  own: readonly LoggedFault[],
+  disturbances: readonly Disturbance[],
+  all: readonly LoggedFault[],
+): number {
+  if (evidence.kind !== 'progress' || disturbances.some(({ kind }) => kind !== 'clock-offset')) return window.to;
+  const last = Math.max(onset, ...own.map(({ begunAt }) => begunAt));
+  return all.reduce((end, { begunAt }) => (begunAt > last ? Math.min(end, begunAt - 1) : end), window.to);
 }
 
 /** Returns the key of the counterexample, or the keys that the operations of a cycle share. */

@@ -8,11 +8,15 @@ import { type StoryEvent, scores, shorten } from './story-event.ts';
 
 type Group = readonly [TracedMessage, ...TracedMessage[]];
 
-/** `nodes` are the names of the nodes. The arrival of late and duplicated messages is described by `stepEvents`. */
+/**
+ * `nodes` are the names of the nodes. Delivered messages are described only if no log line names the key. The arrival of
+ * late and duplicated messages is described by `stepEvents`.
+ */
 export function messageEvents(
   focus: Focus,
   messages: readonly TracedMessage[],
   nodes: readonly string[],
+  isKeyLogged: boolean,
 ): readonly StoryEvent[] {
   const lost = messages.filter((one) => one.fate === 'lost' && isNeeded(one, focus));
   const between = messages.filter(({ from, to }) => nodes.includes(from) && nodes.includes(to));
@@ -24,9 +28,9 @@ export function messageEvents(
       at: one.sentAt,
       score: disturbanceScore(focus),
       subject: 'The network',
-      action: `loses ${describeMessage(one)} to ${one.to}`,
+      action: `lost ${describeMessage(one)} to ${one.to}`,
     })),
-    ...keyedEvents(keyed, focus),
+    ...keyedEvents(isKeyLogged ? keyed.filter(({ fate }) => fate !== 'delivered') : keyed, focus),
     ...(kind === 'progress' ? errorEvents(messages, focus) : []),
     ...(kind === 'progress' || kind === 'replicas' ? ongoingEvents(between, focus) : []),
   ];
@@ -73,7 +77,7 @@ export function scoreArrivals(focus: Focus, messages: readonly TracedMessage[]):
 
 export function describeArrival(message: TracedMessage): string {
   const age = formatElapsed((message.receivedAt ?? message.sentAt) - message.sentAt);
-  return `receives ${message.fate === 'duplicate' ? 'another copy of ' : ''}${describeMessage(message)} ${age} after it was sent`;
+  return `received ${message.fate === 'duplicate' ? 'another copy of ' : ''}${describeMessage(message)} ${age} after it was sent`;
 }
 
 /** Returns a noun phrase such as `n2's vote-reply {term: 1, granted: true}`. */
@@ -107,8 +111,8 @@ const groups = (messages: readonly TracedMessage[], key: (message: TracedMessage
 ];
 
 const dropReasons: { readonly [fate: string]: string } = {
-  cut: 'the partition drops it',
-  lost: 'the network loses it',
+  cut: 'dropped by the partition',
+  lost: 'lost by the network',
   down: 'not running',
 };
 
@@ -126,7 +130,7 @@ function keyedEvents(keyed: readonly TracedMessage[], focus: Focus): readonly St
       at: sentAt,
       score: (reason === undefined ? scores.sentWithKey : scores.droppedWithKey) - 2 * index,
       subject: from,
-      action: `sends ${type} for ${findKeyIn(body, focus)} to ${recipients}${reason === undefined ? '' : ` (${reason})`}`,
+      action: `sent ${type} for ${findKeyIn(body, focus)} to ${recipients}${reason === undefined ? '' : ` (${reason})`}`,
     };
   });
 }
@@ -146,7 +150,7 @@ function errorEvents(messages: readonly TracedMessage[], { incident }: Focus): r
         from: group[0].sentAt,
         score: scores.repeatedError - 25 * index,
         subject: last.from,
-        action: `answers clients repeatedly with ${errorText(last)}`,
+        action: `answered clients repeatedly with ${errorText(last)}`,
       };
     });
 }
@@ -170,7 +174,7 @@ function ongoingEvents(between: readonly TracedMessage[], { incident }: Focus): 
       from: group[0].sentAt,
       score: scores.ongoingTraffic - 3 * index - (involved ? 0 : 6),
       subject: last.from,
-      action: `keeps sending ${last.to} the same ${last.type}${formatFields(last.body)}`,
+      action: `kept sending ${last.to} the same ${last.type}${formatFields(last.body)}`,
     };
   });
 }

@@ -17,7 +17,7 @@ const maxOthers = 20;
 /** The duration of an operation is stated if it exceeds this many nanoseconds. */
 const slow = 5e7;
 
-const laterOutcomes = { ok: '', fail: ' that later fails', info: ' whose outcome stays unknown' } as const;
+const laterOutcomes = { ok: '', fail: ' that later failed', info: ' whose outcome stayed unknown' } as const;
 
 /** An error response that takes longer than this many nanoseconds is not an immediate refusal. */
 const minErrorLatency = 1e6;
@@ -61,8 +61,8 @@ function toEvent(operation: Operation, score: number, until: number, all: readon
   const error = errorText(messages.findLast((one) => one.to === clientId(process)));
   const reason = error === null ? '' : ` with ${error}`;
   const call = describeCall(operation);
-  let action = `starts a ${call}${laterOutcomes[type]}`;
-  if (isKnown && type === 'fail') action = `has its ${call} rejected${where}${took}${reason}`;
+  let action = `started a ${call}${laterOutcomes[type]}`;
+  if (isKnown && type === 'fail') action = `had its ${call} rejected${where}${took}${reason}`;
   else if (isKnown) action = `${describeResult(operation)}${where}${took}`;
   return {
     at: isKnown ? completedAt : invokedAt,
@@ -101,7 +101,7 @@ function lateErrorEvents(operation: Operation, all: readonly TracedMessage[]): r
       from: request.sentAt,
       score: scores.lateError,
       subject: response.from,
-      action: `answers process ${operation.process}'s ${request.type} after ${formatElapsed(latency)} with ${text}`,
+      action: `answered process ${operation.process}'s ${request.type} after ${formatElapsed(latency)} with ${text}`,
       actors: [response.from, response.to],
       messages: [request.id, response.id],
       operations: [operation.id],
@@ -122,14 +122,15 @@ function describeCall(operation: Operation): string {
   return `call ${f}(${[...(key === null ? [] : [showKey(key)]), ...(input === null ? [] : [show(input)])].join(', ')})`;
 }
 
-/** Returns a verb phrase for a successful operation, such as `reads k3 = 7`. */
+/** Returns a verb phrase for a successful operation, such as `read k3 = 7`. */
 function describeResult(operation: Operation): string {
-  const { f, key, output } = operation;
-  if (f === 'read') return `reads ${key === null ? '' : `${showKey(key)} = `}${show(output, 80)}`;
+  const { f, key, input, output } = operation;
+  if (f === 'write') return `wrote ${key === null ? '' : `${showKey(key)} = `}${show(input)}`;
+  if (f === 'read') return `read ${key === null ? '' : `${showKey(key)} = `}${show(output, 80)}`;
   const call = describeCall(operation);
-  if (wasRefused(operation)) return `has its ${call} refused with ${show(output, 80)}`;
+  if (isRefused(operation)) return `had its ${call} refused with ${show(output, 80)}`;
   const hasResult = f !== 'txn' && writtenBy(operation).length === 0 && output !== null;
-  return `completes a ${call}${hasResult ? ` with ${show(output, 80)}` : ''}`;
+  return `completed a ${call}${hasResult ? ` with ${show(output, 80)}` : ''}`;
 }
 
 /** Lists the parts of a transaction: `read k1 = [1,2], append 3 to k2`. */
@@ -138,10 +139,7 @@ function describeParts(operation: Operation): string {
     if (f === 'append') return `append ${show(value)} to ${showKey(key)}`;
     if (f === 'c') return `if ${showKey(key)} has version ${show(value)}`;
     if (f !== 'r' && f !== 'read') return `${f === 'w' ? 'write' : showKey(f)} ${showKey(key)} = ${show(value)}`;
-    return `read ${showKey(key)}${operation.type === 'ok' && !wasRefused(operation) ? ` = ${show(value)}` : ''}`;
+    return `read ${showKey(key)}${operation.type === 'ok' && !isRefused(operation) ? ` = ${show(value)}` : ''}`;
   });
   return shorten(parts.join(', '), 160);
 }
-
-/** A transaction that returns its parts as a list has committed. */
-const wasRefused = (operation: Operation): boolean => !Array.isArray(operation.output) && isRefused(operation);

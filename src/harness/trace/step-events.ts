@@ -1,8 +1,9 @@
 /**
  * Describes the steps of nodes as story events. A step consists of the lines that a node logged at one instant, the
- * message that it was handling, and any change of its role. The lines are quoted and never interpreted, so the story
- * works for any protocol.
+ * message that it was handling, and any change of its role. Lines are chosen by their form and never interpreted, so the
+ * story works for any protocol.
  */
+import type { Operation } from 'knossos-ts';
 import { groupBy } from '../../core/group-by.ts';
 import { isLifecycleLine } from '../../core/log-lines.ts';
 import { clientId } from '../../protocol/wire.ts';
@@ -13,7 +14,8 @@ import { type Classify, templateOf, wordsOf } from '../judge/incidents/line-topi
 import { seenBy, writtenBy, valueId } from '../judge/observed.ts';
 import type { Focus } from './focus.ts';
 import { describeArrival, isIrregular, isNeeded, scoreArrivals } from './message-events.ts';
-import { type StoryEvent, lineScores, scores, shorten } from './story-event.ts';
+import { findRoutineLines } from './routine-lines.ts';
+import { type StoryEvent, lineScores, scores } from './story-event.ts';
 
 interface Step {
   readonly node: string;
@@ -33,10 +35,9 @@ interface ScoredLine {
   score: number;
 }
 
-const maxQuotes = 2;
-const maxQuoteLength = 160;
+const maxLinesPerStep = 2;
 
-/** A line is not quoted if another line of the same step scores this much higher. */
+/** A line is not told if another line of the same step scores this much higher. */
 const maxScoreGap = 22;
 
 /** Nodes that log the same lines within this many nanoseconds share an event. */
@@ -47,6 +48,7 @@ const stepId = (node: string, at: number): string => `${node} ${(at / 1e9).toFix
 
 export interface StepSources {
   readonly focus: Focus;
+  readonly operations: readonly Operation[];
   readonly messages: readonly TracedMessage[];
   /** The log lines in the window, sorted by time. */
   readonly log: readonly LogLine[];
@@ -54,11 +56,37 @@ export interface StepSources {
   readonly roles: readonly RoleChange[];
 }
 
-export function stepEvents({ focus, messages, log, classify, roles }: StepSources): readonly StoryEvent[] {
+export function stepEvents(sources: StepSources): readonly StoryEvent[] {
+  const { focus, messages, log, roles } = sources;
   const steps = collectSteps(focus, log, roles, messages);
-  const lines = groupBy(scoreLines(focus, steps, messages, classify), ({ step }) => step);
-  const events = steps.flatMap((step) => toEvent(step, lines.get(step) ?? [], focus) ?? []);
+  const startUpEnd = findStartUpEnd(sources);
+  const lines = groupBy(scoreLines(steps, sources, startUpEnd), ({ step }) => step);
+  const events = steps.flatMap((step) => toEvent(step, lines.get(step) ?? [], focus, step.at < startUpEnd) ?? []);
   return [...initialLeaders(roles, focus), ...mergeAcrossNodes(events)];
+}
+
+/** Returns the time of the first fault, disturbed message or successful operation. */
+function findStartUpEnd({ focus, operations, messages }: StepSources): number {
+  const times = [
+    ...focus.faults.map(({ begunAt }) => begunAt),
+    messages.find((one) => isNeeded(one, focus))?.sentAt ?? Infinity,
+    operations.find(({ type }) => type === 'ok')?.completedAt ?? focus.firstInvocation,
+  ];
+  return Math.min(...times);
+}
+
+/** Returns the changes in which a node starts or stops leading, unless the last leader merely keeps its role. */
+function leaderChanges(roles: readonly RoleChange[]): readonly RoleChange[] {
+  const latest = new Map<string, RoleChange>();
+  let leader: string | undefined;
+  return roles.filter((change) => {
+    const { node, role, leads } = change;
+    const previous = latest.get(node);
+    const keepsRole = previous?.role === role && (!leads || leader === node);
+    latest.set(node, change);
+    if (leads) leader = node;
+    return role !== '' && leads !== (previous?.leads ?? false) && !keepsRole;
+  });
 }
 
 function collectSteps(
@@ -77,13 +105,8 @@ function collectSteps(
     if (!isLifecycleLine(text)) getStep(node, at).lines.push(text);
     else if (text === 'ready' && at > 0) getStep(node, at).isRestart = true;
   }
-  const latest = new Map<string, RoleChange>();
-  for (const change of roles) {
-    const { node, at, role, leads } = change;
-    const isInWindow = at >= focus.window.from && at <= focus.window.to;
-    if (isInWindow && role !== '' && leads !== (latest.get(node)?.leads ?? false)) getStep(node, at).role = change;
-    latest.set(node, change);
-  }
+  for (const change of leaderChanges(roles))
+    if (change.at >= focus.window.from && change.at <= focus.window.to) getStep(change.node, change.at).role = change;
   const notable = scoreArrivals(focus, messages);
   // A resumed node handles many messages at one instant, so its lines cannot be attributed to one of them.
   const arrivals = groupBy(messages, ({ to, receivedAt }) => (receivedAt === null ? '' : stepId(to, receivedAt)));
@@ -105,12 +128,8 @@ const isUnderFault = (node: string, at: number, { faults }: Focus): boolean =>
     ({ begin, begunAt, endedAt }) => begin.nodes.includes(node) && at >= begunAt && at <= (endedAt ?? Infinity) + 1e3,
   );
 
-function scoreLines(
-  focus: Focus,
-  steps: readonly Step[],
-  messages: readonly TracedMessage[],
-  classify: Classify,
-): readonly ScoredLine[] {
+function scoreLines(steps: readonly Step[], sources: StepSources, startUpEnd: number): readonly ScoredLine[] {
+  const { focus, messages, roles, classify } = sources;
   const { incident, evidence, keys } = focus;
   const values = new Set(
     evidence
@@ -119,9 +138,18 @@ function scoreLines(
   );
   const deciding = findDecidingSteps(focus, steps, messages);
   const firstAction = Math.min(focus.firstInvocation, ...focus.faults.map(({ begunAt }) => begunAt));
-  const lines = steps.flatMap((step) =>
-    step.lines.map((text): ScoredLine => {
-      const topic = classify(text);
+  const all = steps.flatMap((step) => {
+    const term = roles.findLast(({ node, at }) => node === step.node && at <= step.at + 1e3)?.term ?? null;
+    return step.lines.map((text) => ({ step, at: step.at, text, term, topic: classify(text) }));
+  });
+  const routine = findRoutineLines(all, startUpEnd);
+  const isUnusual = ({ at, isRestart, message }: Step): boolean =>
+    isRestart ||
+    (message !== undefined && isNeeded(message, focus)) ||
+    (incident.evidence.kind === 'progress' && at > (incident.window.from + incident.window.to) / 2);
+  const lines = all
+    .filter((line) => !routine.has(line) || isUnusual(line.step))
+    .map(({ step, text, topic }): ScoredLine => {
       const isRelated = topic === 'related';
       const score =
         lineScores.base +
@@ -134,8 +162,7 @@ function scoreLines(
         (deciding.has(step) ? lineScores.response : 0) +
         (isIrregular(step.message, focus) ? lineScores.irregular : 0);
       return { step, text, score };
-    }),
-  );
+    });
   // A stall is explained by its first lines, and other failures by their last.
   const ordered = incident.evidence.kind === 'progress' ? lines : lines.toReversed();
   const { from, to } = incident.window;
@@ -196,26 +223,29 @@ function findDecidingSteps(
   return new Set(found);
 }
 
-function toEvent(step: Step, lines: readonly ScoredLine[], focus: Focus): StoryEvent | null {
+function toEvent(step: Step, scored: readonly ScoredLine[], focus: Focus, isStartUp: boolean): StoryEvent | null {
   const { node, at, message, role, arrivalScore = 0 } = step;
-  const best = lines.toSorted((one, other) => other.score - one.score).slice(0, maxQuotes);
+  const change = role === undefined ? undefined : role.leads ? describeRole(role, 'became') : 'stopped leading';
+  // The node's own account of its new role may say more, such as who voted for it.
+  const account = isStartUp || change === undefined ? undefined : step.lines.find((text) => text.startsWith(change));
+  const best = scored
+    .filter(({ text, score }) => text !== account && score > lineScores.threshold)
+    .toSorted((one, other) => other.score - one.score)
+    .slice(0, maxLinesPerStep);
   const top = best[0]?.score ?? 0;
-  const quoted = lines.filter((line) => best.includes(line) && line.score >= top - maxScoreGap);
-  const actions = [
-    ...(message !== undefined && (arrivalScore > 0 || isIrregular(message, focus)) ? [describeArrival(message)] : []),
-    ...(role === undefined
-      ? []
-      : [role.leads ? describeRole(role, 'becomes') : `stops leading (${describeRole(role, 'now')})`]),
-  ];
-  if (actions.length + quoted.length === 0) return null;
+  const told = best.filter(({ score }) => score >= top - maxScoreGap).map(({ text }) => text);
+  const lines = [...new Set(step.lines)].filter((text) => text === account || told.includes(text));
+  if (lines.length === 0 && change === undefined && arrivalScore === 0) return null;
+  const isArrivalTold = message !== undefined && (arrivalScore > 0 || isIrregular(message, focus));
   const roleScore = role === undefined ? 0 : role.leads ? scores.leader : scores.formerLeader;
   return {
     at,
     ...(message === undefined ? {} : { from: message.sentAt, messages: [message.id] }),
     score: Math.max(top, roleScore, arrivalScore),
     subject: node,
-    ...(actions.length === 0 ? {} : { action: actions.join(', ') }),
-    quotes: quoted.map(({ text }) => shorten(text, maxQuoteLength)),
+    ...(isArrivalTold ? { action: describeArrival(message) } : {}),
+    lines,
+    ...(change === undefined || account !== undefined ? {} : { result: change }),
     actors: [node],
   };
 }
@@ -232,7 +262,7 @@ function initialLeaders(roles: readonly RoleChange[], { window }: Focus): readon
       at: window.from,
       score: scores.leader,
       subject: change.node,
-      action: describeRole(change, 'is'),
+      action: describeRole(change, 'was'),
       actors: [change.node],
     }));
 }
@@ -242,7 +272,7 @@ function mergeAcrossNodes(events: readonly StoryEvent[]): readonly StoryEvent[] 
   const merged: StoryEvent[] = [];
   const latest = new Map<string, number>();
   for (const event of events) {
-    const text = event.action === undefined ? JSON.stringify(event.quotes) : null;
+    const text = (event.action ?? event.result) === undefined ? JSON.stringify(event.lines) : null;
     const index = (text === null ? undefined : latest.get(text)) ?? merged.length;
     const first = merged[index];
     if (first === undefined || event.at - first.at > mergeWindow || first.actors?.includes(event.subject) === true) {

@@ -1,7 +1,7 @@
 /** The events from which the sentences of a story are chosen. */
 import type { StorySentence } from '../../report/message-trace.ts';
 
-/** An event reads as `subject action and logs quotes`. It has an action, quotes, or both. */
+/** An event reads as its subject, followed by its action, its lines and its result. All are in the past tense. */
 export interface StoryEvent extends Partial<Omit<StorySentence, 'text' | 'during'>> {
   /** The time by which events are ordered, in nanoseconds. */
   readonly at: number;
@@ -14,7 +14,9 @@ export interface StoryEvent extends Partial<Omit<StorySentence, 'text' | 'during
   /** Replaces `action` if the sentence has just described the start of the same fault. */
   readonly sequel?: string;
   /** Lines that the subject logged. */
-  readonly quotes?: readonly string[];
+  readonly lines?: readonly string[];
+  /** The change of role that ended the step. */
+  readonly result?: string;
   /** Whether the subject is several nodes. */
   readonly isPlural?: boolean;
 }
@@ -40,6 +42,8 @@ export const scores = {
 } as const;
 
 export const lineScores = {
+  /** A line is told only if it scores more than this. */
+  threshold: 30,
   base: 20,
   /** The line names a key of the failure, or a transaction on such a key. */
   key: 18,

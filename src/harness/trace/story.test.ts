@@ -64,9 +64,9 @@ test('a story links a needed duplicate to the step that it caused, and ends with
   });
   expect(story.map(({ text }) => text)).toMatchInlineSnapshot(`
     [
-      "The clock of n3 is 12 ms behind.",
-      "n1 receives another copy of n2's vote-reply {term: 1, granted: true} 300 ms after it was sent, becomes leader in term 2 and logs “counted the vote of n2”.",
-      "n2 and n3 log “stored k1 = 1”.",
+      "The clock of n3 was 12 ms behind.",
+      "n1 received another copy of n2's vote-reply {term: 1, granted: true} 300 ms after it was sent, then counted the vote of n2, then became leader in term 2.",
+      "n2 and n3 stored k1 = 1.",
       "n1 crashed: two leaders in term 2",
     ]
   `);
@@ -86,8 +86,38 @@ test('a story dates a restart by the log, and omits restarts after faults that a
   });
   expect(story.map(({ text, faults: ids }) => `${text} ${ids.join()}`.trim())).toMatchInlineSnapshot(`
     [
-      "The network cuts the links between n1 and {n2, n3} and heals about 100 ms later. 1",
-      "n2 is killed, restarts 125 ms later and logs “recovered n2”. 2",
+      "The network cut n1 off from n2 and n3, then healed about 100 ms later. 1",
+      "n2 was killed, restarted 125 ms later and recovered n2. 2",
+      "n1 crashed: two leaders in term 2",
+    ]
+  `);
+});
+
+test('a story omits an ordinary election and the copies of a write, and keeps an old vote', () => {
+  const story = tell({
+    log: [
+      line(100, n1, 'no leader for 700 ms, starting pre-vote for term 2'),
+      line(101, n2, 'voted for n1 in term 2 (log ends with entry 9)'),
+      line(102, n1, 'counted the vote that n3 granted in term 1'),
+      line(102, n1, 'became leader in term 2 with votes from n1 n3'),
+      line(103, n1, 'committed entry 1: no-op'),
+      line(104, n2, 'truncated entry 2'),
+      line(105, n1, 'committed entry 2: write 7 to k1; copies on n1 n2'),
+      line(106, n2, 'applied entry 2: write 7 to k1'),
+      line(107, n3, 'disk is full'),
+    ],
+    roles: [
+      { at: 0, node: n1, role: 'follower', term: 1, leads: false },
+      { at: 0, node: n2, role: 'follower', term: 1, leads: false },
+      { at: 102 * ms, node: n1, role: 'leader', term: 2, leads: true },
+    ],
+  });
+  expect(story.map(({ text }) => text)).toMatchInlineSnapshot(`
+    [
+      "n1 counted the vote that n3 granted in term 1 and became leader in term 2 with votes from n1 and n3.",
+      "n2 truncated entry 2.",
+      "n1 committed entry 2: write 7 to k1 (copies on n1 and n2).",
+      "n3 logged “disk is full”.",
       "n1 crashed: two leaders in term 2",
     ]
   `);
@@ -99,7 +129,7 @@ test('a long story has 15 sentences in time order, and keeps an early rare line'
   );
   const kinds = Array.from({ length: 26 }, (_, index) => String.fromCodePoint(97 + index));
   const others = kinds.flatMap((kind, index) =>
-    Array.from({ length: 9 }, (_, count) =>
+    Array.from({ length: 2 }, (_, count) =>
       line(400 + 10 * index + count, `n${2 + (index % 2)}`, `event ${kind} ${count}`),
     ),
   );
@@ -107,5 +137,5 @@ test('a long story has 15 sentences in time order, and keeps an early rare line'
   const times = story.map(({ during }) => during.to);
   expect(story).toHaveLength(15);
   expect(times).toEqual(times.toSorted((one, other) => one - other));
-  expect(story[0]?.text).toMatch(/^n1 logs “compacted the log”/);
+  expect(story[0]?.text).toMatch(/^n1 compacted the log/);
 });

@@ -2,12 +2,12 @@
  * Tells the story of a failure: the events with the highest scores, in time order, followed by the failure itself.
  * Consecutive events with the same subject share a sentence.
  */
-import type { Operation } from 'knossos-ts';
 import { clientId } from '../../protocol/wire.ts';
 import type { StorySentence, TracedMessage } from '../../report/message-trace.ts';
 import { joinNames } from '../judge/incidents/circumstances.ts';
 import { faultEvents } from './fault-events.ts';
 import type { Focus } from './focus.ts';
+import { toPredicate } from './line-prose.ts';
 import { messageEvents } from './message-events.ts';
 import { messagesOf, operationEvents } from './operation-events.ts';
 import { type StepSources, stepEvents } from './step-events.ts';
@@ -15,7 +15,6 @@ import type { StoryEvent } from './story-event.ts';
 
 export interface StorySources extends StepSources {
   readonly nodes: readonly string[];
-  readonly operations: readonly Operation[];
 }
 
 const maxSentences = 15;
@@ -24,7 +23,7 @@ const maxSentences = 15;
 const maxCandidates = 60;
 
 /** Events share a sentence only if it stays within this many characters. */
-const maxSharedLength = 210;
+const maxSharedLength = 180;
 
 /** Events share a sentence only if they are at most this many nanoseconds apart, or belong to one fault. */
 const maxSharedGap = 1e9;
@@ -35,11 +34,12 @@ const maxScoreGap = 12;
 type Sentence = readonly [StoryEvent, ...StoryEvent[]];
 
 export function tellStory(sources: StorySources): readonly StorySentence[] {
-  const { focus, nodes, operations, messages } = sources;
+  const { focus, nodes, operations, messages, log, classify } = sources;
+  const isKeyLogged = log.some(({ text }) => classify(text) === 'related');
   const events = [
     ...faultEvents(sources),
     ...stepEvents(sources),
-    ...messageEvents(focus, messages, nodes),
+    ...messageEvents(focus, messages, nodes, isKeyLogged),
     ...operationEvents(focus, operations, messages),
   ].toSorted((one, other) => one.at - other.at);
   const candidates = new Set(events.toSorted((one, other) => other.score - one.score).slice(0, maxCandidates));
@@ -81,17 +81,19 @@ function toSentences(events: readonly StoryEvent[]): readonly Sentence[] {
 function formatSentence(events: Sentence): string {
   const [{ subject, isPlural = false }] = events;
   const predicates: string[] = [];
-  let isQuoting = false;
   for (const [index, event] of events.entries()) {
     const action = event.sequel !== undefined && isSameFault(events[index - 1], event) ? event.sequel : event.action;
     if (action !== undefined) predicates.push(action);
-    isQuoting &&= action === undefined;
-    for (const quote of event.quotes ?? []) {
-      predicates.push(isQuoting ? `${predicates.pop()}, then “${quote}”` : `${isPlural ? 'log' : 'logs'} “${quote}”`);
-      isQuoting = true;
+    for (const line of event.lines ?? []) {
+      const predicate = toPredicate(line, isPlural);
+      // A node that logs its restart completes the end of the kill.
+      const isRestart = /^restarted(?: .* later)?$/.test(predicates.at(-1) ?? '') && predicate.startsWith('restarted ');
+      predicates.push(isRestart ? `${predicates.pop()}${predicate.slice('restarted'.length)}` : predicate);
     }
+    if (event.result !== undefined) predicates.push(event.result);
   }
-  return `${subject} ${joinNames(predicates)}.`;
+  const isSimple = predicates.slice(0, -1).every((predicate) => !/[,:]| and /.test(predicate));
+  return `${subject} ${isSimple ? joinNames(predicates) : predicates.join(', then ')}.`;
 }
 
 function toStorySentence(events: Sentence): StorySentence {
