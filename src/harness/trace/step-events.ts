@@ -85,6 +85,7 @@ function leaderChanges(roles: readonly RoleChange[]): readonly RoleChange[] {
     const keepsRole = previous?.role === role && (!leads || leader === node);
     latest.set(node, change);
     if (leads) leader = node;
+    else if (leader === node && !keepsRole) leader = undefined;
     return role !== '' && leads !== (previous?.leads ?? false) && !keepsRole;
   });
 }
