@@ -1,0 +1,16 @@
+import { expect, test } from 'vitest';
+import type { Incident } from '../../report/incident.ts';
+import type { LoggedFault } from '../judge/fault-log.ts';
+import { findFocus } from './focus.ts';
+import { crashFocus } from './testing/focus.ts';
+
+const fault = (id: number, begunAt: number): LoggedFault => ({ begin: { id }, begunAt }) as LoggedFault;
+
+test('the trace of a stall ends before the first fault after its onset', () => {
+  const crash: Incident = { ...crashFocus().incident, onset: 3e8, faults: [{ id: 1, state: 'active' }] };
+  const stall = { ...crash, evidence: { kind: 'progress' } } as Incident;
+  const faults = [fault(1, 2e8), fault(2, 5e8), fault(3, 7e8)];
+  expect(findFocus(stall, {}, [], faults).window.to).toBe(5e8 - 1);
+  expect(findFocus(stall, {}, [], faults.slice(0, 1)).window.to).toBe(1e9);
+  expect(findFocus(crash, {}, [], faults).window.to).toBe(1e9);
+});
