@@ -292,6 +292,23 @@ async function mergeClients(search: Search): Promise<void> {
   if (compact.concurrency < search.best.concurrency) await search.attempt(compact);
 }
 
+/**
+ * Delays each call that is made at the instant at which another operation completes. A checker that has only the times
+ * of the history would have to treat the two as concurrent.
+ */
+async function separateCalls(search: Search): Promise<void> {
+  const { best } = search;
+  const tied = new Set<Action>(calls.list(best).filter(({ order = 0 }) => order > 0));
+  if (tied.size === 0) return;
+  const later = replaceActions(best, (one) => [
+    tied.has(one) ? { ...one, at: instant(one.at + 1_000), order: 0 } : one,
+  ]);
+  const last = calls.list(best).at(-1)?.at ?? 0;
+  await search.attempt(
+    withScript(later, { end: { ...best.script.end, at: instant(Math.max(best.script.end.at, last + 1_001)) } }),
+  );
+}
+
 /** Renames the keys to `k1`, `k2` and so on. The final reads cover all keys up to the highest one. */
 async function compactKeys(search: Search): Promise<void> {
   const { best } = search;
@@ -425,6 +442,7 @@ export const finalPasses: readonly Pass[] = [
   (search) => shortenGaps(search, 8),
   mergeClients,
   compactKeys,
+  separateCalls,
   trimEnd,
 ];
 

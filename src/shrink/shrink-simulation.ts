@@ -63,9 +63,15 @@ export async function shrinkSimulation(options: ShrinkOptions): Promise<RunPlan 
   const problem: Problem = { plan, failure, allows: claimsChecker(test), trials, onChange };
   // The first recording is not subject to the time limit, so that there is always a result.
   const original = await trials.findFirst([{ plan, failure }]);
-  const first = original && (await startSearch(problem, original.failed));
-  if (original === null || first === null) return null;
-  const best = await findSmallest(first);
+  if (original === null) return null;
+  const replayed = await startSearch(problem, original.failed);
+  const others = new OtherRuns(problem);
+  // A stall may rest on too few failed calls to count in a script. Another run then has to show it.
+  const first = replayed ?? (await others.find(Infinity, searchRounds[1].time));
+  if (first === null) return null;
+  const before = plan.shrunk?.before ?? measure(replayed?.best ?? { ...plan, script: original.failed.script });
+  onChange(first);
+  const best = await findSmallest(first, others);
   await best.apply(removeIncidentalCauses);
   await reduceFinely(best);
   await runPasses(best, finalPasses);
@@ -73,7 +79,6 @@ export async function shrinkSimulation(options: ShrinkOptions): Promise<RunPlan 
   trials.timeLimit = 1;
   const areNeeded = await removeSingleCauses(best);
   trials.timeLimit = Infinity;
-  const before = plan.shrunk?.before ?? measure({ ...plan, script: original.failed.script });
   return await toPlan(best, { from: options.from, before, isComplete: isComplete && areNeeded }, areNeeded);
 }
 
@@ -92,10 +97,8 @@ async function startSearch(problem: Problem, { script, flatScript }: FailedTrial
 }
 
 /** Reduces the original run and, while the result is large, other runs with the same failure. */
-async function findSmallest(first: Search): Promise<Search> {
-  const { problem } = first;
-  const { trials } = problem;
-  let seed = 1;
+async function findSmallest(first: Search, others: OtherRuns): Promise<Search> {
+  const { trials } = first.problem;
   let best = first;
   const reduce = async (search: Search): Promise<void> => {
     trials.timeLimit = reduceTime;
@@ -106,14 +109,10 @@ async function findSmallest(first: Search): Promise<Search> {
   await reduce(first);
   for (const { steps, time } of searchRounds) {
     const maxSteps = trials.steps + steps;
-    trials.timeLimit = time;
-    while (hasSeed(problem.plan) && !isSmall(best.best) && trials.steps < maxSteps && !trials.isOver) {
-      const batch = Array.from({ length: seedsPerBatch }, (_, index) => shortRun(problem, seed + index));
-      const found = await trials.findFirst(batch);
-      seed = found === null ? seed + seedsPerBatch : found.request.plan.seed + 1;
-      const search = found && (await startSearch(problem, found.failed));
-      if (search !== null) await reduce(search);
-      trials.timeLimit = time;
+    while (!isSmall(best.best)) {
+      const search = await others.find(maxSteps, time);
+      if (search === null) break;
+      await reduce(search);
     }
     trials.timeLimit = reduceTime;
     await reduceFinely(best);
@@ -128,9 +127,34 @@ function isSmall(candidate: Candidate): boolean {
 
 /** The limit on steps is checked between batches, so that the result does not depend on the number of cores. */
 const seedsPerBatch = 16;
+const maxSeeds = 2_000;
 
-/** Whether another seed gives the run other faults. */
-const hasSeed = ({ script, schedule }: RunPlan): boolean => script === undefined && schedule === undefined;
+/** Searches short runs with new seeds for the same failure. */
+class OtherRuns {
+  readonly #problem: Problem;
+  #seed = 1;
+
+  constructor(problem: Problem) {
+    this.#problem = problem;
+  }
+
+  /** Returns null once all trials have taken `maxSteps`, or at the fraction `timeLimit` of the time. */
+  async find(maxSteps: number, timeLimit: number): Promise<Search | null> {
+    const problem = this.#problem;
+    const { plan, trials } = problem;
+    // With fixed faults, another seed gives no shorter run.
+    if (plan.script !== undefined || plan.schedule !== undefined) return null;
+    trials.timeLimit = timeLimit;
+    while (trials.steps < maxSteps && this.#seed <= maxSeeds && !trials.isOver) {
+      const batch = Array.from({ length: seedsPerBatch }, (_, index) => shortRun(problem, this.#seed + index));
+      const found = await trials.findFirst(batch);
+      this.#seed = found === null ? this.#seed + seedsPerBatch : found.request.plan.seed + 1;
+      const search = found && (await startSearch(problem, found.failed));
+      if (search !== null) return search;
+    }
+    return null;
+  }
+}
 
 /** Returns a trial that is like the original run, but has only a few faults. */
 function shortRun({ plan, failure }: Problem, seed: number): TrialRequest {
@@ -193,7 +217,7 @@ async function toPlan(
     ({ unconfirmed }) => unconfirmed.length <= result.unconfirmed.length,
   );
   const candidate = found?.request.candidate ?? verified;
-  const { script } = candidate;
+  const script = failure.kind === 'violation' ? { ...candidate.script, needsSuccess: true as const } : candidate.script;
   const nemeses = [...new Set(faultsIn(script).map(({ nemesis }) => nemesis))];
   const shrunk: Shrinkage = {
     ...known,
@@ -203,7 +227,11 @@ async function toPlan(
     neededFaults: areNeeded ? faultsIn(script).map((_, index) => index + 1) : [],
     neededDisturbances: areNeeded ? script.disturbances : [],
   };
-  return { ...candidatePlan({ plan, failure }, candidate), nemeses: nemeses.length === 0 ? ['none'] : nemeses, shrunk };
+  return {
+    ...candidatePlan({ plan, failure }, { ...candidate, script }),
+    nemeses: nemeses.length === 0 ? ['none'] : nemeses,
+    shrunk,
+  };
 }
 
 function measure({ nodes, script }: Candidate): RunSize {

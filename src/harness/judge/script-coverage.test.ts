@@ -27,3 +27,14 @@ it('a script is not covered if a call was not made, a fault had no effect, or th
     'false: The run ended before the script did. Run it again.',
   ]);
 });
+
+it('a script that tests consistency is not covered if none of its calls succeeds', () => {
+  const covers = (...types: string[]) =>
+    checkScriptCoverage(
+      { ...script, needsSuccess: true },
+      types.map((type) => ({ type }) as Operation),
+      [],
+      true,
+    )[0]?.met;
+  expect([covers('fail', 'info'), covers('fail', 'ok')]).toEqual([false, true]);
+});

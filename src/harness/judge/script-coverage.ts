@@ -23,6 +23,8 @@ export function checkScriptCoverage(
   const calls = callsIn(script).filter(({ at }) => at <= script.end.at).length;
   if (operations.length < calls)
     return unmet(`Only ${operations.length} of the script's ${pluralize(calls, 'call')} could be made.`);
+  if (script.needsSuccess === true && !operations.some(({ type }) => type === 'ok'))
+    return unmet('No call of the script succeeded, so consistency was not tested. Check the node logs.');
   const failed = faults.find(({ proof }) => !proof.held);
   if (failed !== undefined) {
     const { fault, targets } = failed.begin;

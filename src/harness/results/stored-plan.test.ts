@@ -49,7 +49,11 @@ describe('a stored plan', () => {
   });
 
   test.each([
-    ['another schema', { ...stored, schema: 2 }, 'schema: Invalid type: Expected 1 but received 2'],
+    [
+      'another schema',
+      { ...stored, schema: 2 },
+      'schema: expected 1; a newer version of harness may have written this file',
+    ],
     ['no nodes', { ...stored, plan: { ...plan, nodes: [] } }, 'plan.nodes: Invalid length'],
     [
       'a fractional concurrency',

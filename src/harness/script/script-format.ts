@@ -52,6 +52,7 @@ const isStream = (entries: number[]): boolean =>
 export const scriptSchema: v.GenericSchema<unknown, Script> = v.strictObject({
   seed: count,
   quickChecks: v.boolean(),
+  needsSuccess: v.optional(v.literal(true)),
   actions: v.array(
     v.variant('type', [
       v.strictObject({
@@ -97,6 +98,7 @@ export function formatScript(script: Script): string {
   const fields = [
     `"seed": ${seed}`,
     `"quickChecks": ${quickChecks}`,
+    ...(script.needsSuccess === true ? ['"needsSuccess": true'] : []),
     `"actions": ${list(actions)}`,
     `"end": ${JSON.stringify(end)}`,
     `"ending": ${JSON.stringify(ending)}`,

@@ -16,6 +16,8 @@ export interface Script {
   readonly seed: number;
   /** Whether faults are confirmed with brief checks. It affects when they end. See `Deployment.quickChecks`. */
   readonly quickChecks: boolean;
+  /** Set if the script tests consistency. It is then inconclusive unless some operation succeeds. */
+  readonly needsSuccess?: true | undefined;
   /** Sorted by time. Only calls may come after `end`, and only in a liveness phase. */
   readonly actions: readonly Action[];
   /** The end of the main phase. Faults that are still active are then healed. */
