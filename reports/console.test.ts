@@ -185,3 +185,17 @@ test('the reporter prints the summary and writes no files', async () => {
   });
   expect(printed).toEqual([summaryText(run, plain)]);
 });
+
+test('a fault that ended while the offending operation was pending is not listed as "during"', () => {
+  const { run } = withIncident(violated(), { onset: 18e9 });
+  const faults = run.faults.map((fault) => ({ ...fault, endedAt: 18.5e9 }));
+  expect(summaryText({ ...run, faults }, plain)).toMatch(
+    /at 18.94 s on n1, after partition .* \(ended 436 ms earlier\)/,
+  );
+});
+
+test('stale reads of no measurable age are described by their missed writes only', () => {
+  const { run } = weakerClaim();
+  const staleness = { ...run.staleness!, age: { p50: 0, p99: 0, max: 0, histogram: [] } };
+  expect(summaryText({ ...run, staleness }, plain)).toContain('were stale, by up to 9 writes\n');
+});

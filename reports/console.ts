@@ -143,7 +143,9 @@ function modelLine(report: ModelReport, run: RunReport, width: number, paint: Pa
 function stalenessLines({ staleness }: RunReport): readonly string[] {
   if (staleness === undefined || staleness.stale === 0) return [];
   const { reads, stale, writes, age, delta } = staleness;
-  const lag = (at: 'p50' | 'p99' | 'max'): string => `${pluralize(writes[at], 'write')} and ${formatDuration(age[at])}`;
+  // The age is a lower bound. It is 0 for a read that starts at the instant at which a newer write is acknowledged.
+  const lag = (at: 'p50' | 'p99' | 'max'): string =>
+    `${pluralize(writes[at], 'write')}${writes[at] > 0 && age[at] === 0 ? '' : ` and ${formatDuration(age[at])}`}`;
   return [
     `${formatCount(stale)} of ${pluralize(reads, 'read')} ${stale === 1 ? 'was' : 'were'} stale, by up to ${lag('max')}`,
     ...(writes.p99 === 0 && age.p99 === 0 ? [] : [`lag of all reads: p50 ${lag('p50')}, p99 ${lag('p99')}`]),
@@ -228,14 +230,15 @@ function coverageLines(run: RunReport, paint: Paint): readonly string[] {
 function incidentLines(run: RunReport): readonly string[] {
   const [first, ...others] = getIncidents(run);
   if (first === undefined) return [];
-  const { sentence, keyCount, models, count } = first;
+  const { sentence, keyCount, models, count, evidence } = first;
   const weakest = run.models.find(({ model, valid }) => model === models[0] && valid === false)?.impliedBy;
   return [
     sanitize(sentence),
     locateIncident(first, run),
     ...(count === undefined ? [] : [`the same error occurred ${pluralize(count, 'time')}`]),
     ...(weakest === undefined ? [] : [`this also violates a weaker model: ${sanitize(modelNoun(weakest))}`]),
-    ...(keyCount > 1 ? [`also affects ${pluralize(keyCount - 1, 'other key')}`] : []),
+    // The keys of a cycle belong to one violation.
+    ...(keyCount > 1 && evidence.kind !== 'cycle' ? [`also affects ${pluralize(keyCount - 1, 'other key')}`] : []),
     ...(others.length > 0 ? [`and ${pluralize(others.length, 'more incident')}, see index.html`] : []),
   ];
 }
@@ -246,8 +249,8 @@ function hintLines(run: RunReport): readonly string[] {
 }
 
 /**
- * Returns a line such as `at 18.94 s on n1, during partition n1 | n2 n3; kill n2 ended 494 ms earlier`. Needed faults
- * are left to the line that states the cause.
+ * Returns a line such as `at 18.94 s on n1, during partition n1 | n2 n3, after kill n2 (ended 494 ms earlier)`. Needed
+ * faults are left to the line that states the cause.
  */
 function locateIncident(incident: Incident, run: RunReport): string {
   const { nodes, window } = incident;
@@ -260,7 +263,7 @@ function locateIncident(incident: Incident, run: RunReport): string {
   );
   const ended = faults.flatMap((fault) => {
     const gap = endedBefore(incident, fault);
-    return gap === null ? [] : `; ${faultName(fault)} ended ${formatDuration(gap)} earlier`;
+    return gap === null ? [] : `, after ${faultName(fault)} (ended ${formatDuration(gap)} earlier)`;
   });
   // Overlapping faults may have the same name.
   const distinct = [...new Set([...active, ...ended])].slice(0, 2);

@@ -20,9 +20,9 @@ export const isNeeded = ({ faults }: Incident, { id }: FaultReport): boolean =>
 export const incidentTime = ({ evidence, onset, window }: Incident): number =>
   evidence.kind === 'progress' ? (onset ?? window.to) : window.to;
 
-/** Returns how many nanoseconds before the onset of an incident a fault ended, or null if it was still active. */
-export function endedBefore({ onset, window }: Incident, { endedAt }: FaultReport): number | null {
-  const at = onset ?? window.to;
+/** Returns how many nanoseconds before the time of an incident a fault ended, or null if it was still active. */
+export function endedBefore(incident: Incident, { endedAt }: FaultReport): number | null {
+  const at = incidentTime(incident);
   return endedAt === null || endedAt >= at ? null : at - endedAt;
 }
 

@@ -90,10 +90,14 @@ function numbers({ staleness, convergence }: RunReport): readonly Numbers[] {
   if (staleness !== undefined) {
     const { reads, stale, undecided, writes, age, delta } = staleness;
     const unclear = undecided === 0 ? '' : ` Staleness is unknown for ${pluralize(undecided, 'more read')}.`;
+    const ages =
+      age.max === 0
+        ? ''
+        : `Age: p50 ${formatDuration(age.p50)}, p99 ${formatDuration(age.p99)}, max ${formatDuration(age.max)}. `;
     all.push([
       `Staleness: ${formatCount(stale)} of ${pluralize(reads, 'read')} ${stale === 1 ? 'was' : 'were'} stale`,
       `Writes missed: p50 ${formatCount(writes.p50)}, p99 ${formatCount(writes.p99)}, max ${formatCount(writes.max)}. ` +
-        `Age: p50 ${formatDuration(age.p50)}, p99 ${formatDuration(age.p99)}, max ${formatDuration(age.max)}. ${describeDelta(delta)}${unclear}`,
+        `${ages}${describeDelta(delta)}${unclear}`,
       stale === 0
         ? null
         : [

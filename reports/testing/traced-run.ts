@@ -79,6 +79,7 @@ const toMessage = ([at, from, to, body, outcome = 1, fate = 'delivered']: Sent, 
 
 const sentence = (text: string, from: number, to: number, refers: Partial<StorySentence>): StorySentence => ({
   text,
+  at: nanoseconds(from),
   during: { from: nanoseconds(from), to: nanoseconds(to) },
   actors: [],
   messages: [],

@@ -32,7 +32,8 @@ export interface Incident {
   readonly window: Interval;
   /**
    * The earliest time at which the state may have been wrong, in nanoseconds: the invocation of the offending
-   * operation, the start of a stall, the last write to a diverged key, or the time of a crash. Missing in older reports.
+   * operation, the start of a stall, the last write to a diverged key, or the time of a crash. A stall
+   * whose start is unknown has the time of its detection. Missing in older reports.
    */
   readonly onset?: number;
   /** The idle intervals of the window, which drawings skip. */

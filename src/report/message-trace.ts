@@ -44,6 +44,8 @@ export type MessageFate = 'delivered' | 'late' | 'duplicate' | 'cut' | 'lost' | 
 
 export interface StorySentence {
   readonly text: string;
+  /** The instant by which the story is ordered, and at which the diagram marks the sentence. */
+  readonly at: number;
   /** The period that the sentence describes. */
   readonly during: Interval;
   /** The nodes and clients that the sentence is about. */

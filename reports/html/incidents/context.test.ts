@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import type { Incident } from '../../../src/report/incident.ts';
 import { reportsLostRecords, describeLastChange } from './context.ts';
 
-const incident = (log: Incident['log']): Incident =>
-  ({ window: { from: 0, to: 9e9 }, nodes: ['n3'], log, evidence: { kind: 'key' } }) as unknown as Incident;
+const incident = (log: Incident['log'], keys: Incident['keys'] = []): Incident =>
+  ({ window: { from: 0, to: 9e9 }, nodes: ['n3'], keys, log, evidence: { kind: 'key' } }) as unknown as Incident;
 
 it('prefers records lost by the offending node to role changes', () => {
   const log = [
@@ -19,4 +19,10 @@ it('prefers records lost by the offending node to role changes', () => {
 
 it('reports no loss if all records survived or the total is unknown', () => {
   expect(['33 of 33 records survived', '0 records survived'].map(reportsLostRecords)).toEqual([false, false]);
+});
+
+it('quotes a line about the key, or none', () => {
+  const log = ['stored k23 = 4', 'stored k12 = 1'].map((text) => ({ at: 3e9, node: 'n3', text }));
+  const quoted = ['k23', 'k2'].map((key) => describeLastChange(incident(log, [key]), []));
+  expect(quoted).toEqual(['n3 at 3.00 s: stored k23 = 4', null]);
 });

@@ -1,6 +1,7 @@
 /** Summarizes the context of an incident: the nodes involved, the faults at the time, and the store's hint. */
 import { printable } from 'knossos-ts';
 import { pluralize } from '../../../src/core/format.ts';
+import { isLifecycleLine } from '../../../src/core/log-lines.ts';
 import type { Evidence, Incident, LogLine, RoleChange } from '../../../src/report/incident.ts';
 import type { FaultReport, RunReport } from '../../../src/report/run-report.ts';
 import { endedBefore, getIncidentFaults, incidentTime, isNeeded } from '../../incidents.ts';
@@ -42,7 +43,7 @@ function faultsTitle(incident: Incident, faults: readonly FaultReport[]): string
   const noun = faults.length === 1 ? 'fault' : 'faults';
   if (faults.length === 0) return 'Faults';
   if (faults.every((fault) => isNeeded(incident, fault))) return `Needed ${noun}`;
-  return faults.some((fault) => endedBefore(incident, fault) === null) ? 'During' : `Earlier ${noun}`;
+  return faults.some((fault) => endedBefore(incident, fault) === null) ? 'During' : 'After';
 }
 
 function describeNoFaults({ evidence }: Incident, { faults }: RunReport): string {
@@ -130,7 +131,7 @@ function formatFaultTime(fault: FaultReport, incident: Incident): string {
 
 /**
  * Describes the last change in the cluster before an incident: lost records, a new leader, or a restarted node. If
- * nothing changed and there is neither a cause nor a hint, it falls back to the last log line of an
+ * nothing changed and there is neither a cause nor a hint, it falls back to the last relevant log line of an
  * offending node.
  */
 export function describeLastChange(incident: Incident, roles: readonly RoleChange[]): string | null {
@@ -154,9 +155,15 @@ export function describeLastChange(incident: Incident, roles: readonly RoleChang
   if (change !== undefined)
     return `${clip(printable(change.node), 40)}: ${formatRole(change)}, since ${formatTime(change.at)}`;
   if (likelyCause !== undefined || incident.cause !== undefined) return null;
-  const earlier = log.filter(({ at }) => at <= onset);
+  const earlier = log.filter(({ at, text }) => at <= onset && isAbout(incident, text));
   const line = earlier.findLast(({ node }) => nodes.includes(node)) ?? earlier.at(-1);
   return line === undefined ? null : formatLogLine(line);
+}
+
+/** Whether a log line names the first key of an incident, or a change of the node's state. True if it has no key. */
+function isAbout({ keys: [key] }: Incident, text: string): boolean {
+  if (key === undefined || isLifecycleLine(text)) return true;
+  return typeof key === 'string' && text.split(/[^\w-]+/).includes(key);
 }
 
 const formatLogLine = ({ node, at, text }: LogLine): string =>

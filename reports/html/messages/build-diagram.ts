@@ -80,7 +80,7 @@ export function buildDiagram(run: RunReport, trace: MessageTrace, history: reado
     messages,
     events: timeline.events,
     periods: timeline.periods,
-    sentenceTimes: trace.story.map(({ during }) => during.from),
+    sentenceTimes: trace.story.map(({ at }) => at),
     detail: isSmall || storyMessages.length === 0 ? details.changes : details.story,
   };
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Incident } from '../../report/incident.ts';
 import type { LoggedFault } from '../judge/fault-log.ts';
-import { findFocus } from './focus.ts';
+import { findFocus, fitFocus } from './focus.ts';
 import { crashFocus } from './testing/focus.ts';
 
 const fault = (id: number, begunAt: number): LoggedFault => ({ begin: { id }, begunAt }) as LoggedFault;
@@ -13,4 +13,11 @@ test('the trace of a stall ends before the first fault after its onset', () => {
   expect(findFocus(stall, {}, [], faults).window.to).toBe(5e8 - 1);
   expect(findFocus(stall, {}, [], faults.slice(0, 1)).window.to).toBe(1e9);
   expect(findFocus(crash, {}, [], faults).window.to).toBe(1e9);
+});
+
+test('messages that were captured for another window are used if they cover the onset', () => {
+  const focus = crashFocus({ incident: { ...crashFocus().incident, onset: 3e8 } });
+  const ends = [2e9, 5e8, 2e8].map((to) => fitFocus(focus, { from: 0, to })?.window.to);
+  expect(ends).toEqual([1e9, 5e8, undefined]);
+  expect(fitFocus(focus, { from: 4e8, to: 2e9 })).toBeNull();
 });

@@ -4,7 +4,7 @@ import type { Incident, Interval } from '../../report/incident.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { Disturbance } from '../../report/shrinkage.ts';
 import type { LoggedFault } from '../judge/fault-log.ts';
-import { operationKeys, seenBy, writtenBy } from '../judge/observed.ts';
+import { seenBy, writtenBy } from '../judge/observed.ts';
 
 export interface Focus {
   readonly incident: Incident;
@@ -65,13 +65,24 @@ function findEnd(
   return all.reduce((end, { begunAt }) => (begunAt > last ? Math.min(end, begunAt - 1) : end), window.to);
 }
 
-/** Returns the key of the counterexample, or the keys that the operations of a cycle share. */
-function findKeys({ evidence, keys }: Incident): readonly Value[] {
-  if (evidence.kind !== 'cycle') return keys.slice(0, 1);
-  const all = evidence.operations.flatMap(operationKeys);
-  const shared = new Set(all.filter((key, index) => all.indexOf(key) < index));
-  return shared.size > 0 ? [...shared] : keys;
+/**
+ * Adapts a focus to messages that were captured for another window, such as by an earlier analysis. Returns null if
+ * they do not cover the onset of the incident.
+ */
+export function fitFocus(focus: Focus, captured: Interval): Focus | null {
+  const { window, onset = window.to } = focus.incident;
+  if (captured.from > onset || captured.to < Math.min(onset, focus.window.to)) return null;
+  const to = Math.min(captured.to, window.to);
+  return {
+    ...focus,
+    window: { from: Math.max(focus.window.from, captured.from), to },
+    faults: focus.faults.filter(({ begunAt }) => begunAt <= to),
+  };
 }
+
+/** Returns the key of the counterexample, or all keys of a cycle. */
+const findKeys = ({ evidence, keys }: Incident): readonly Value[] =>
+  evidence.kind === 'cycle' ? keys : keys.slice(0, 1);
 
 /**
  * Returns the operations of the counterexample, together with any failed write whose value they observed. For diverged

@@ -12,7 +12,7 @@ import { readExcerpts } from '../judge/incidents/run-logs.ts';
 import { withoutTeardown } from '../judge/incidents/teardown.ts';
 import { marksOf } from '../results/marks.ts';
 import type { ReadLogs } from '../results/node-logs.ts';
-import { type Focus, findFocus } from './focus.ts';
+import { type Focus, findFocus, fitFocus } from './focus.ts';
 import type { CapturedMessages } from './message-sample.ts';
 import { tellStory } from './story.ts';
 
@@ -36,16 +36,16 @@ export async function buildMessageTrace(
   if (plan.environment !== 'sim' || outcome.exitCode !== 1 || incident === undefined) return null;
   const operations = operationsIn(events);
   const marks = marksOf(events);
-  const focus = findFocus(incident, report, operations, faultLog(marks));
-  const captured = await source(focus, roles);
-  // Stored messages are of no use if a new analysis finds a failure at another time.
-  if (captured?.window.to !== focus.window.to) return null;
+  const wanted = findFocus(incident, report, operations, faultLog(marks));
+  const captured = await source(wanted, roles);
+  const focus = captured && fitFocus(wanted, captured.window);
+  if (captured === null || focus === null) return null;
   const { window, isShrunk, keys } = focus;
   const classifierFor = lineClassifier(operations);
   const request = { window, classify: classifierFor(keys), keepsUnrelated: isShrunk };
   const [excerpt] = await readExcerpts(withoutTeardown(readLogs, marks), [request], maxLines);
   const [log, classify] = [excerpt?.lines ?? [], classifierFor(keys)];
-  const { messages } = captured;
+  const messages = captured.messages.filter(({ sentAt }) => sentAt <= window.to);
   return { ...captured, story: tellStory({ focus, nodes: plan.nodes, operations, messages, log, classify, roles }) };
 }
 

@@ -3,6 +3,7 @@ import type { Operation, Value } from 'knossos-ts';
 import { formatElapsed } from '../../environments/faults.ts';
 import { clientId } from '../../protocol/wire.ts';
 import type { TracedMessage } from '../../report/message-trace.ts';
+import { joinNames } from '../judge/incidents/circumstances.ts';
 import { isRefused, operationKeys, transactionParts, writtenBy, valueId } from '../judge/observed.ts';
 import { type Focus, findKeyIn } from './focus.ts';
 import { errorText } from './message-events.ts';
@@ -31,15 +32,16 @@ export function operationEvents(
   // The sentence of a key's counterexample already describes the offending operation.
   const described = incident.evidence.kind === 'key' ? incident.evidence.impossible : null;
   const ids = new Set(evidence.map(({ id }) => id));
-  const others = isShrunk ? operations.filter(({ id, invokedAt }) => !ids.has(id) && invokedAt <= window.to) : [];
+  const all = isShrunk ? operations.filter(({ id, invokedAt }) => !ids.has(id) && invokedAt <= window.to) : [];
+  const others = all.length > maxOthers ? [] : all;
+  const told = [...evidence, ...others];
+  const describe = (one: Operation, own: number): StoryEvent => toEvent(one, own, window.to, messages, told);
   const score = (index: number): number =>
     index >= evidence.length - maxEvidence ? scores.evidence : scores.furtherEvidence;
   return [
-    ...evidence.flatMap((one, index) => (one.id === described ? [] : toEvent(one, score(index), window.to, messages))),
+    ...evidence.flatMap((one, index) => (one.id === described ? [] : describe(one, score(index)))),
     ...evidence.slice(-maxEvidence).flatMap((one) => lateErrorEvents(one, messages)),
-    ...(others.length > maxOthers ? [] : others).map((one, index) =>
-      toEvent(one, scores.operation - index, window.to, messages),
-    ),
+    ...others.map((one, index) => describe(one, scores.operation - index)),
   ];
 }
 
@@ -52,7 +54,13 @@ export function messagesOf(operation: Operation, messages: readonly TracedMessag
   );
 }
 
-function toEvent(operation: Operation, score: number, until: number, all: readonly TracedMessage[]): StoryEvent {
+function toEvent(
+  operation: Operation,
+  score: number,
+  until: number,
+  all: readonly TracedMessage[],
+  told: readonly Operation[],
+): StoryEvent {
   const { id, process, type, node, invokedAt, completedAt } = operation;
   const messages = messagesOf(operation, all);
   const isKnown = type !== 'info' && completedAt <= until;
@@ -69,11 +77,25 @@ function toEvent(operation: Operation, score: number, until: number, all: readon
     from: invokedAt,
     score,
     subject: `Process ${process}`,
-    action,
+    action: isKnown ? `${action}${describeOverlap(operation, told)}` : action,
     actors: [clientId(process), ...(node === undefined ? [] : [node])],
     messages: messages.map((one) => one.id),
     operations: [id],
   };
+}
+
+/** With more concurrent processes than this, a sentence only counts them. */
+const maxNamedProcesses = 3;
+
+/** A story tells an operation at its completion, so operations that overlap would otherwise read as serial. */
+function describeOverlap({ process, invokedAt, completedAt }: Operation, told: readonly Operation[]): string {
+  const overlapping = told.filter(
+    (other) => other.process !== process && other.invokedAt < completedAt && invokedAt < other.completedAt,
+  );
+  const names = [...new Set(overlapping.map((other) => String(other.process)))];
+  if (names.length === 0) return '';
+  if (names.length > maxNamedProcesses) return `, concurrently with ${names.length} other processes`;
+  return `, concurrently with ${names.length === 1 ? 'process' : 'processes'} ${joinNames(names)}`;
 }
 
 /**

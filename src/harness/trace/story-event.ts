@@ -2,7 +2,7 @@
 import type { StorySentence } from '../../report/message-trace.ts';
 
 /** An event reads as its subject, followed by its action, its lines and its result. All are in the past tense. */
-export interface StoryEvent extends Partial<Omit<StorySentence, 'text' | 'during'>> {
+export interface StoryEvent extends Partial<Omit<StorySentence, 'text' | 'at' | 'during'>> {
   /** The time by which events are ordered, in nanoseconds. */
   readonly at: number;
   /** When the event started, if that was before `at`. */

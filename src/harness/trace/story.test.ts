@@ -1,3 +1,4 @@
+import type { Operation } from 'knossos-ts';
 import { expect, test } from 'vitest';
 import { nodeId } from '../../core/ids.ts';
 import type { Fault } from '../../environments/faults.ts';
@@ -138,4 +139,27 @@ test('a long story has 15 sentences in time order, and keeps an early rare line'
   expect(story).toHaveLength(15);
   expect(times).toEqual(times.toSorted((one, other) => one - other));
   expect(story[0]?.text).toMatch(/^n1 compacted the log/);
+});
+
+const write = (id: number, from: number, to: number): Operation => ({
+  id,
+  process: id,
+  f: 'write',
+  key: 'k1',
+  input: id,
+  output: null,
+  type: 'ok',
+  called: from,
+  returned: to,
+  invokedAt: from * ms,
+  completedAt: to * ms,
+});
+
+test('a story says which operations overlap, and dates each by its completion', () => {
+  const story = tell({ operations: [write(1, 10, 40), write(2, 20, 30), write(3, 40, 50)] });
+  expect(story.slice(0, -1).map(({ at, text }) => `${at / ms} ${text}`)).toEqual([
+    '30 Process 2 wrote k1 = 2, concurrently with process 1.',
+    '40 Process 1 wrote k1 = 1, concurrently with process 2.',
+    '50 Process 3 wrote k1 = 3.',
+  ]);
 });

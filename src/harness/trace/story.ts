@@ -102,6 +102,7 @@ function toStorySentence(events: Sentence): StorySentence {
   ];
   return {
     text: formatSentence(events),
+    at: events[0].at,
     during: {
       from: Math.min(...events.map(({ at, from = at }) => from)),
       to: Math.max(...events.map(({ at }) => at)),
@@ -120,6 +121,7 @@ function conclusion({ incident, window }: Focus, messages: readonly TracedMessag
   const from = evidence.kind === 'progress' ? incident.window.from : (offending[0]?.invokedAt ?? window.to);
   return {
     text: evidence.kind === 'key' ? evidence.counterexample.sentence : sentence,
+    at: window.to,
     during: { from, to: window.to },
     actors: [...offending.map(({ process }) => clientId(process)), ...nodes],
     messages: offending.flatMap((operation) => messagesOf(operation, messages)).map(({ id }) => id),

@@ -100,3 +100,11 @@ test('wraps after spaces, splits long words, and marks omitted text', () => {
   expect(wrap('term=2 commit=10 round=3', 12, 3)).toEqual(['term=2 commi', 't=10 round=3']);
   expect(wrap('commit=10 term=2 round=3', 12, 2)).toEqual(['commit=10 ', 'term=2 roun…']);
 });
+
+test('a sentence is marked at its own instant, and never above the previous sentence', () => {
+  const sentenceTimes = [104e6, 500e6, 702e6, 904e6, 1102e6];
+  const { rows, sentenceRows } = arrangeRows({ ...diagram, sentenceTimes }, story);
+  expect(sentenceRows.map((row) => Math.round(rows[row]!.at / 1e6) * 1e6)).toEqual(sentenceTimes);
+  const reversed = arrangeRows({ ...diagram, sentenceTimes: sentenceTimes.toReversed() }, story).sentenceRows;
+  expect(reversed).toEqual(reversed.toSorted((one, other) => one - other));
+});

@@ -128,18 +128,22 @@ function gapBetween(from: number, to: number, hiddenTimes: readonly number[]): R
   return { kind: 'gap', at: from, sentences: [], text };
 }
 
-/** Anchors each sentence at its first row, or at a later one if that keeps the numbers in order. */
+/** Log times are rounded, so a row this many nanoseconds from a sentence counts as simultaneous. */
+const timeTolerance = 1.5e3;
+
+/**
+ * Anchors each sentence at the row closest to its time, but never above the previous sentence. Among simultaneous rows,
+ * it prefers the first that the sentence refers to.
+ */
 function anchorSentences(rows: readonly Row[], times: readonly number[]): readonly number[] {
-  let previous = -1;
+  let previous = 0;
   return times.map((time, sentence) => {
-    const candidates = [
-      rows.findIndex(
-        ({ at, sentences }, index) => index > previous && logTime(at) >= logTime(time) && sentences.includes(sentence),
-      ),
-      rows.findLastIndex(({ sentences }) => sentences.includes(sentence)),
-      rows.findIndex(({ at, kind }) => logTime(at) >= logTime(time) && kind !== 'gap'),
-    ];
-    previous = candidates.find((index) => index !== -1) ?? rows.length - 1;
+    const distances = rows.map(({ at, kind }, index) =>
+      index < previous || kind === 'gap' ? Infinity : Math.max(timeTolerance, Math.abs(at - time)),
+    );
+    const least = distances.reduce((min, distance) => Math.min(min, distance), Infinity);
+    const own = rows.findIndex(({ sentences }, index) => distances[index] === least && sentences.includes(sentence));
+    previous = own === -1 ? distances.indexOf(least) : own;
     return previous;
   });
 }

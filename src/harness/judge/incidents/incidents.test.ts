@@ -335,6 +335,31 @@ it('dates a stall from the first operation that did not succeed, and lists no la
   ]);
 });
 
+it('does not date a stall before a fault that it needs', async () => {
+  const size = { faults: 1, disturbances: 0, operations: 1, clients: 1, nodes: 3, seconds: 4 };
+  const shrunk = { from: null, before: size, after: size, isComplete: true, neededFaults: [1], neededDisturbances: [] };
+  const others: Operation[] = [{ ...operation('a', 'write', 1, 2, 5, 'n1'), type: 'info' }];
+  const findings = [{ kind: 'liveness', node: '', at: 20 * second, text: 'No leader.' }];
+  const found = failures([], faultMarks(1, kill, 'n1', 3, 4), { findings, others });
+  expect((await findIncidents({ ...found, shrunk })).incidents).toMatchObject([
+    { sentence: 'No leader. No write has succeeded since 2.00 s.', onset: 20 * second },
+  ]);
+});
+
+it('counts every key that the operations of a cycle share', async () => {
+  const operations = [
+    operation('a', 'write', 1, 1, 2, 'n1'),
+    operation('c', 'write', 1, 2, 3, 'n1'),
+    operation('b', 'write', 1, 3, 4, 'n1'),
+    operation('b', 'read', 1, 5, 6, 'n2'),
+    operation('a', 'read', 0, 7, 8, 'n2'),
+  ];
+  const refutation = { sentence: 'A cycle.', operations, cycle: [], verified: true };
+  const models = [{ ...violated([]), model: 'causal', refutation }];
+  const { incidents } = await findIncidents({ ...failures([], [], { others: operations }), models });
+  expect(incidents).toMatchObject([{ keys: ['a', 'b'], keyCount: 2 }]);
+});
+
 it('reports diverged replicas that no claim forbids, after the violated claims', async () => {
   const peeks = [1, 2].map((value) => ({ replica: `n${value}`, key: 'a', value, time: 19 * second }));
   const { incidents } = await findIncidents({

@@ -33,6 +33,7 @@ import {
   stallSymptoms,
   type Symptom,
   symptomTime,
+  withKnownOnset,
 } from './symptoms.ts';
 import { withoutTeardown } from './teardown.ts';
 
@@ -263,11 +264,14 @@ function buildIncident(
   context: RunContext,
   shrunk: Shrinkage | undefined,
 ): Omit<Incident, 'log' | 'logLeftOut'> {
-  const [first] = group;
+  const needed = context.faults.filter(({ begin }) => shrunk?.neededFaults.includes(begin.id));
+  const first = withKnownOnset(group[0], [
+    ...needed.map(({ begunAt }) => begunAt),
+    ...(shrunk?.neededDisturbances ?? []).flatMap((one) => (one.kind === 'clock-offset' ? [] : [one.at])),
+  ]);
   const { onset, count } = first;
   const keys = [...new Map([...group, ...later].flatMap((one) => one.keys).map((key) => [valueId(key), key])).values()];
   const { window, nearby } = findFaultsBefore(onset, commonWindow(group), first.nodes, deposed, context.faults);
-  const needed = context.faults.filter(({ begin }) => shrunk?.neededFaults.includes(begin.id));
   const faults = [...new Set([...needed, ...nearby])];
   const from = Math.min(window.from, ...faults.map(({ begunAt }) => begunAt));
   const failover = deposed !== undefined || hasTakeover({ from, to: window.to }, context.leaders);

@@ -4,6 +4,8 @@ import type { Interval } from '../../../report/incident.ts';
 import { valueId } from '../observed.ts';
 
 export interface Stall {
+  /** Names the stalled operations: `write`, or `read on key k1`. */
+  readonly name: string;
   /** When the stalled operations last succeeded, in nanoseconds. */
   readonly lastSuccess: number;
   /** When the first of the stalled operations was overdue: it had taken longer than a typical success. */
@@ -25,14 +27,17 @@ export function findStall(all: readonly Operation[], phase: Interval): Stall | n
   const tried = groupBy(operations, ({ f, key }) => `${f} ${valueId(key)}`).filter(
     (group) => (group.at(-1)?.invokedAt ?? 0) >= phase.from,
   );
-  const stalls = [...groupBy(operations, ({ f }) => f), ...tried].flatMap((group): Stall[] => {
+  const byFunction = groupBy(operations, ({ f }) => f);
+  const stalls = [...byFunction, ...tried].flatMap((group, index): Stall[] => {
     const successes = group.filter(({ type, completedAt }) => type === 'ok' && completedAt <= phase.to);
     const lastSuccess = successes.reduce((last, { completedAt }) => Math.max(last, completedAt), -Infinity);
     const lastInvoked = successes.at(-1)?.invokedAt ?? -Infinity;
     const first = group.find(({ invokedAt }) => invokedAt > lastInvoked);
     if (first === undefined || lastSuccess >= phase.from) return [];
     const onset = Math.min(phase.to, Math.max(lastSuccess, first.invokedAt + typical));
-    return [{ lastSuccess: successes.length === 0 ? first.invokedAt : lastSuccess, onset }];
+    const { f, key } = first;
+    const name = index < byFunction.length ? f : `${f} on key ${typeof key === 'string' ? key : valueId(key)}`;
+    return [{ name, lastSuccess: successes.length === 0 ? first.invokedAt : lastSuccess, onset }];
   });
   return stalls.reduce<Stall | null>((best, one) => (best === null || one.onset < best.onset ? one : best), null);
 }

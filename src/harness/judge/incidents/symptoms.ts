@@ -3,7 +3,8 @@
  * Symptoms with a common cause are later grouped into an incident.
  */
 import type { Operation, Counterexample, Value, Peek } from 'knossos-ts';
-import { type Incident, type Interval, keyEvidence } from '../../../report/incident.ts';
+import { groupBy } from '../../../core/group-by.ts';
+import { type Incident, keyEvidence } from '../../../report/incident.ts';
 import type { ModelReport, Refutation, FindingReport } from '../../../report/run-report.ts';
 import type { MarkEvent } from '../../results/marks.ts';
 import { type Repeats, failedNodes, findSourceLocation, firstLine, groupFindings } from '../findings.ts';
@@ -19,6 +20,8 @@ export interface Symptom extends Pick<
   readonly anomaly: string | undefined;
   /** See `Incident.onset`. */
   readonly onset: number;
+  /** For a stall, the operations that no longer succeed, such as `write` or `read on key k1`. */
+  readonly stalled?: string | undefined;
   /** The operation that revealed the failure, or the time of the failure in nanoseconds. */
   readonly at: Operation | number;
 }
@@ -92,8 +95,7 @@ export function cycleSymptom(
   const at = refutation === undefined ? undefined : findOffendingOperation(refutation);
   if (refutation === undefined || at === undefined) return null;
   const { operations, verified, sentence, anomaly } = refutation;
-  const keys = operationKeys(at);
-  const names = new Set(keys.map(valueId));
+  const names = new Set(operationKeys(at).map(valueId));
   return {
     sentence,
     anomaly:
@@ -102,7 +104,7 @@ export function cycleSymptom(
     models: [model],
     promised,
     window: { from: lastSuccess(at, names, all), to: at.completedAt },
-    keys,
+    keys: findCycleKeys(at, operations),
     nodes: at.node === undefined ? [] : [at.node],
     evidence: {
       kind: 'cycle',
@@ -114,6 +116,17 @@ export function cycleSymptom(
     },
     at,
   };
+}
+
+/** Returns the keys that several operations of a cycle share, starting with those of the offending operation. */
+function findCycleKeys(offending: Operation, operations: readonly Operation[]): readonly Value[] {
+  const uses = [offending, ...operations.filter(({ id }) => id !== offending.id)].flatMap((one) =>
+    operationKeys(one).map((key) => ({ key, id: one.id })),
+  );
+  const shared = [...groupBy(uses, ({ key }) => valueId(key)).values()].flatMap(([first, ...others]) =>
+    others.some(({ id }) => id !== first.id) ? [first.key] : [],
+  );
+  return shared.length > 0 ? shared : operationKeys(offending);
 }
 
 /**
@@ -240,17 +253,18 @@ export function stallSymptoms(
   operations: readonly Operation[],
   nodes: readonly string[],
 ): readonly Symptom[] {
-  const stalls = new Map<number, { readonly window: Interval; readonly texts: string[] }>();
+  const stalls = new Map<number, Pick<Symptom, 'window' | 'stalled'> & { readonly texts: string[] }>();
   for (const { at, text } of findings.filter(isStall)) {
     const phase = { from: phaseStartBefore(marks, at), to: at };
-    const { lastSuccess: from, onset } = findStall(operations, phase) ?? { lastSuccess: phase.from, onset: at };
+    const { lastSuccess: from = phase.from, onset = at, name } = findStall(operations, phase) ?? {};
     const known = stalls.get(onset);
-    if (known === undefined) stalls.set(onset, { window: { from, to: at }, texts: [text] });
+    if (known === undefined) stalls.set(onset, { window: { from, to: at }, stalled: name, texts: [text] });
     else known.texts.push(text);
   }
-  return Array.from(stalls, ([onset, { window, texts }]) => ({
+  return Array.from(stalls, ([onset, { window, stalled, texts }]) => ({
     sentence: texts.map(firstLine).join(' '),
     anomaly: 'stalled',
+    stalled,
     onset,
     models: [],
     promised: true,
@@ -260,6 +274,17 @@ export function stallSymptoms(
     evidence: { kind: 'progress', text: texts.join(' ') },
     at: window.to,
   }));
+}
+
+/**
+ * A stall cannot have started before a fault that it needs. If the estimated onset is that early, the stall is dated by
+ * its detection, and its sentence states the last success. `causes` are the times of the needed faults and disturbances.
+ */
+export function withKnownOnset(symptom: Symptom, causes: readonly number[]): Symptom {
+  const { stalled, onset, window, sentence } = symptom;
+  if (stalled === undefined || causes.every((at) => at <= onset)) return symptom;
+  const since = `${(window.from / 1e9).toFixed(2)} s`;
+  return { ...symptom, onset: window.to, sentence: `${sentence} No ${stalled} has succeeded since ${since}.` };
 }
 
 /** Returns the nodes that a liveness error names, except those that it only lists as healthy or quotes in an error. */
