@@ -5,16 +5,20 @@ import type { RunOutcome, RunReport } from '../src/report/run-report.ts';
 export interface Judged {
   readonly outcome: Pick<RunOutcome, 'kind'>;
   readonly plan: Pick<RunReport['plan'], 'bug'>;
+  /** Set only for the run of a script. */
+  readonly planCommand?: string | undefined;
 }
 
 /**
  * With a planted bug, a failure is the expected result (`found`), and a pass means that the harness `missed` the bug.
+ * A script does not search for the bug, so its pass is `valid`.
  */
 export type Verdict = RunOutcome['kind'] | 'found' | 'missed';
 
-export function getVerdict({ outcome: { kind }, plan }: Judged): Verdict {
+export function getVerdict({ outcome: { kind }, plan, planCommand }: Judged): Verdict {
   if (plan.bug === null || kind === 'unknown' || kind === 'inconclusive') return kind;
-  return kind === 'valid' ? 'missed' : 'found';
+  if (kind !== 'valid') return 'found';
+  return planCommand === undefined ? 'missed' : 'valid';
 }
 
 /** Returns the outcome's reasons, except those that repeat a finding. Findings are shown as incidents. */

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { CommandRecord } from '../../src/report/run-summary.ts';
+import { shrunkOf } from '../../src/report/testing/rows.ts';
 import { violated } from '../testing/runs.ts';
 import { jsonReporter } from './index.ts';
 import { summarizeRun } from './summary.ts';
@@ -13,6 +14,7 @@ test('docs/ci.md names every field of the record', () => {
     [...text.matchAll(/^\| (`.*?) +\|/gm)]
       .flatMap(([, names = '']) => names.replaceAll('`', '').split(', '))
       .toSorted();
+  const optional = { version: '1.0', cause: 'The failure needs no fault.', others: ['a/2'], shrunk: shrunkOf('a/3') };
   const written: CommandRecord = {
     schema: 1,
     id: '20261120T134502.123Z-0001',
@@ -20,7 +22,7 @@ test('docs/ci.md names every field of the record', () => {
     startedAt: '2026-11-20T13:45:02.123Z',
     seconds: 61.5,
     exitCode: 1,
-    rows: [summarizeRun(violated().run)],
+    rows: [{ ...summarizeRun(violated().run), ...optional }],
     skipped: [],
     gaps: [],
   };

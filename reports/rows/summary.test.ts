@@ -129,3 +129,12 @@ test('the flags that a planted bug implies appear only in the repeat command of 
     repeat: command,
   });
 });
+
+test('a script that passes with its planted bug has the exit code of its replay', () => {
+  const { run } = missed();
+  expect(summarizeRun({ ...run, planCommand: run.command })).toMatchObject({
+    exitCode: 0,
+    brief: 'linearizability holds',
+    sentence: 'The planted bug stale-read was not found.',
+  });
+});

@@ -30,7 +30,7 @@ export function summarizeRun(run: RunReport, folder: string | null = run.name): 
     // A report does not record the wall-clock time of the simulation itself. A command that ran it replaces this value.
     seconds: durations.setup + (plan.environment === 'sim' ? 0 : durations.run) + durations.check,
     kind: outcome.kind,
-    exitCode: rowExitCode(outcome, plan.bug),
+    exitCode: getVerdict(run) === 'valid' ? outcome.exitCode : rowExitCode(outcome, plan.bug),
     brief: first === undefined ? labelOutcome(run) : labelIncident(first),
     sentence: first?.sentence ?? describeOutcome(run),
     ...(first?.cause === undefined ? {} : { cause: first.cause }),
@@ -54,8 +54,12 @@ export function summarizeShrunkRun(run: RunReport, folder: string): ShrunkSummar
 function identifyReport({ plan, command, planCommand }: RunReport): Identity {
   const identity = identifyRun({ ...plan, nemesis: plan.nemeses.join(',') }, planCommand ?? command);
   if (planCommand === undefined) return identity;
-  return { ...identity, title: `${identity.title}, script`, plan: `replay ${identity.plan}`, repeat: command };
+  return { ...identity, title: `${identity.title}, script`, plan: `${scriptPrefix}${identity.plan}`, repeat: command };
 }
+
+const scriptPrefix = 'replay ';
+
+export const isScriptRow = ({ plan }: Pick<RunSummary, 'plan'>): boolean => plan.startsWith(scriptPrefix);
 
 export type Identity = Pick<
   RunSummary,

@@ -4,6 +4,7 @@ import type { CommandRecord, RunSummary } from '../../src/report/run-summary.ts'
 import { verdictTone, verdictLabel } from '../html/verdict-section.ts';
 import type { Tone } from '../html/marks.ts';
 import { listNotRun } from '../rows/gaps.ts';
+import { isScriptRow } from '../rows/summary.ts';
 
 export interface ListedRow {
   readonly row: RunSummary;
@@ -59,7 +60,7 @@ export function buildListing(
 }
 
 function listedRow(row: RunSummary, change: Change, hasPage: (folder: string) => boolean): ListedRow {
-  const judged = { outcome: row, plan: row };
+  const judged = { outcome: row, plan: row, planCommand: isScriptRow(row) ? row.plan : undefined };
   const pageUrl = (folder: string): readonly string[] =>
     isRun(folder) && hasPage(folder) ? [`${folder}/index.html`] : [];
   const [original = null] = row.folder === null ? [] : pageUrl(row.folder);

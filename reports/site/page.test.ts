@@ -203,3 +203,27 @@ test('a row links to its shrunk run first, and to the original run', () => {
   expect(textOf(read(records))).toContain('The failure needs a kill of n1.');
   expect(links(read(records, false)).filter((link) => link.startsWith('raft/'))).toEqual([]);
 });
+
+test('a row with a shrunk run shows the context of that run only', () => {
+  const context = (during: string | null): readonly string[] => {
+    const row = { ...broken, during: 'kill n5', shrunk: { ...shrunkOf('raft/small'), during } };
+    return texts(read([recordOf(1, [row])]), 'p', 'sub').filter((text) => text.startsWith('Context'));
+  };
+  expect([context(null), context('n1 is the leader')]).toEqual([[], ['Context: n1 is the leader']]);
+});
+
+test('the headline counts the plans that fail with a planted bug', () => {
+  const missed = { ...cells[1], bug: 'no-fsync', exitCode: 2, kind: 'valid' } as const;
+  expect(headline(read([recordOf(1, [broken, missed])]))).toBe(
+    '1 plan fails with a planted bug, and 1 plan did not find the planted bug.',
+  );
+  const matrix = { asked: {}, cells: ['raft × partition', 'raft × kill'], rows: [0], skipped: [], left: [1] };
+  expect(headline(read([{ ...recordOf(1, [broken], 'matrix'), matrix }]))).toBe(
+    '1 plan fails with a planted bug, and 1 cell of the last matrix did not run.',
+  );
+});
+
+test('a script that passes with its planted bug counts as a pass', () => {
+  const script = { plan: 'replay --system raft --bug stale-read', bug: 'stale-read' };
+  expect(headline(read([recordOf(1, [script])]))).toBe('Everything passes.');
+});

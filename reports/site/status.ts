@@ -109,10 +109,13 @@ function buildHeadline(
           : `${fresh.length} of them new`;
     return { tone: 'bad', headline: `${failing.length} plans fail, ${isNew}.` };
   }
+  const found = latest.filter(({ tone }) => tone === 'found').length;
+  const failures = found === 0 ? 'Nothing fails' : `${pluralize(found, 'plan fails', 'plans fail')} with a planted bug`;
+  const lead = `${failures}, ${found === 0 ? 'but' : 'and'}`;
   if (open.length > 0) {
     const isMissed = open.every(({ row }) => row.kind === 'valid');
     const problem = isMissed ? 'did not find the planted bug' : `${open.length === 1 ? 'is' : 'are'} inconclusive`;
-    return { tone: 'open', headline: `Nothing fails, but ${pluralize(open.length, 'plan')} ${problem}.` };
+    return { tone: 'open', headline: `${lead} ${pluralize(open.length, 'plan')} ${problem}.` };
   }
   const [last] = commands;
   const left = last === undefined ? 0 : listNotRun(last.record).length;
@@ -120,12 +123,11 @@ function buildHeadline(
     const cells = `${pluralize(left, 'cell')} of the last matrix`;
     const headline =
       last?.record.isOpen === true
-        ? `Nothing fails so far, with ${cells} still to run.`
-        : `Nothing fails, but ${cells} did not run.`;
+        ? `${failures} so far, with ${cells} still to run.`
+        : `${lead} ${cells} did not run.`;
     return { tone: 'open', headline };
   }
   if (latest.length === 0) return { tone: 'quiet', headline: 'No runs have finished yet.' };
-  const found = latest.filter(({ tone }) => tone === 'found').length;
   if (found > 0) {
     const bugs = found === 1 ? 'The planted bug was found' : 'The planted bugs were found';
     return { tone: 'found', headline: found === latest.length ? `${bugs}.` : `${bugs}, and everything else passes.` };
@@ -151,6 +153,7 @@ function lastFailure({ change }: ListedRow, { commands }: Listing): ListedRow | 
  */
 function notableItem(one: ListedRow, before: ListedRow | undefined, hasSameTitle: boolean): Markup {
   const { row, tone, page } = one;
+  const { during } = row.shrunk ?? row;
   return html`<li class="${tone}">
     ${mark(tone)}
     <div>
@@ -159,7 +162,7 @@ function notableItem(one: ListedRow, before: ListedRow | undefined, hasSameTitle
         <span class="word">${row.brief}</span> ${changeBadge(one.change)}
       </p>
       ${row.sentence !== null && html`<p>${formatSentence(row)}</p>`}
-      ${row.during !== null && html`<p class="sub">Context: ${row.during}</p>`}
+      ${during !== null && html`<p class="sub">Context: ${during}</p>`}
       ${
         before !== undefined &&
         html`<p class="sub">

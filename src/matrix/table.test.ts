@@ -1,10 +1,13 @@
 import { expect, it } from 'vitest';
+import { shrunkOf } from '../report/testing/rows.ts';
 import { formatMatrix } from './table.ts';
 import { fakeRow } from './testing/rows.ts';
 
 const sentence =
   'While n1 (primary) was cut off from n2, n3, n4 and n5, process 0 read 6 from key k2 at node n1, 108 ms after ' +
   'process 9 had its write of 7 acknowledged.';
+
+const replay = (folder: string): string => `harness replay store/${folder}`;
 
 const rows = [
   fakeRow('raft × kill'),
@@ -37,7 +40,7 @@ it('shows every cell, each failure with its command, and the cells that did not 
     repeat: 'harness matrix --resume',
   } as const;
   const gaps = ['craq × kill', 'craq × clock'].map((title) => ({ title, ...why }));
-  const text = formatMatrix({ rows, skipped, gaps: [...gaps, { ...gaps[0]!, brief: 'not kept' }] });
+  const text = formatMatrix({ rows, skipped, gaps: [...gaps, { ...gaps[0]!, brief: 'not kept' }] }, replay);
   expect(text).toMatchInlineSnapshot(`
     "
       cell                                       held                during faults  recovery  operations
@@ -72,7 +75,7 @@ it('shows every cell, each failure with its command, and the cells that did not 
 });
 
 it('has no table if no cell ran', () => {
-  expect(formatMatrix({ rows: [], skipped })).toMatchInlineSnapshot(`
+  expect(formatMatrix({ rows: [], skipped }, replay)).toMatchInlineSnapshot(`
     "
     Skipped
       raft × disk; craq × disk:
@@ -82,4 +85,17 @@ it('has no table if no cell ran', () => {
 
     2 cells: 0 passed, 0 failed, 0 undecided, 2 skipped."
   `);
+});
+
+it('shows the commands of the shrunk run and of the original run', () => {
+  const row = fakeRow('raft × kill', { exitCode: 1, sentence, shrunk: shrunkOf('raft/small') });
+  expect(
+    formatMatrix({ rows: [row], skipped: [] }, replay)
+      .split('\n')
+      .slice(-5, -2),
+  ).toEqual([
+    '  Process 1 read null from key k1. (20 seeds run) The failure needs a kill of n1.',
+    '  shrunk:   harness replay store/raft/small',
+    '  original: harness test --plan raft × kill --seed 1',
+  ]);
 });

@@ -12,15 +12,21 @@ import type { CommandRecord, Gap, RunSummary } from '../report/run-summary.ts';
 const widths = { title: 42, held: 19, served: 13, recovery: 9, operations: 11 } as const;
 const width = 100;
 
+/** Returns the command that replays a run, given its path in the results folder. */
+type ReplayCommand = (folder: string) => string;
+
 /** Files that could not be saved are omitted, because they are logged when the error occurs. */
-export function formatMatrix(record: Pick<CommandRecord, 'rows' | 'skipped' | 'gaps' | 'matrix'>): string {
+export function formatMatrix(
+  record: Pick<CommandRecord, 'rows' | 'skipped' | 'gaps' | 'matrix'>,
+  replayCommand: ReplayCommand,
+): string {
   const { rows, skipped } = record;
   const left = listNotRun(record);
   const failures = rows.filter(({ exitCode }) => exitCode !== 0);
   return [
     ...(rows.length === 0 ? [] : ['', header, ...rows.flatMap(formatRow)]),
     ...testedLines(rows).flatMap((line) => ['', ...wrap(line, '')]),
-    ...failures.flatMap((row) => ['', ...formatFailure(row)]),
+    ...failures.flatMap((row) => ['', ...formatFailure(row, replayCommand)]),
     ...formatReasons('Skipped', skipped),
     ...formatNotRun(left),
     ...listGaps(record).flatMap(({ brief, sentence }) => (brief === 'not allowed' ? ['', ...wrap(sentence, '')] : [])),
@@ -65,10 +71,12 @@ function formatHeld(holds: readonly string[]): string {
   return all.length <= widths.held && all !== '' ? all : others.length === 0 ? first : `${first} +${others.length}`;
 }
 
-const formatFailure = (row: RunSummary): readonly string[] => [
+const formatFailure = (row: RunSummary, replayCommand: ReplayCommand): readonly string[] => [
   briefLine(row),
   ...(row.sentence === null ? [] : wrap(formatSentence(row), '  ')),
-  `  ${printable(row.repeat)}`,
+  ...(row.shrunk === undefined
+    ? [`  ${printable(row.repeat)}`]
+    : [`  shrunk:   ${printable(replayCommand(row.shrunk.folder))}`, `  original: ${printable(row.repeat)}`]),
 ];
 
 /** Groups the cells by reason. */

@@ -81,6 +81,15 @@ describe('a shrunk run', () => {
     expect([code, (JSON.parse(out) as RunReport).counts]).toEqual([1, original.counts]);
   });
 
+  it('is never replaced by another recording', async () => {
+    const record = (file: string) => harness(`replay ${original.name} --record ${file}`);
+    expect((await record('again.json')).code).toBe(1);
+    const files = [read('again.json'), read('bug.json')];
+    const [same, other] = [await record('again.json'), await record('bug.json')];
+    expect([same.code, other.code, other.err]).toEqual([1, 254, expect.stringMatching(/^bug\.json already exists/)]);
+    expect([read('again.json'), read('bug.json')]).toEqual(files);
+  });
+
   it('is not made from a run that no longer fails', async () => {
     const plan = `store/${original.name}/test.json`;
     writeFileSync(project.path(plan), read(plan).replace('"bug": "stale-read"', '"bug": null'));

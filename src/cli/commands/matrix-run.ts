@@ -1,5 +1,6 @@
 /** Runs the cells of a matrix, saves its record after each cell, and prints the table. */
 import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
 import pLimit from 'p-limit';
 import { formatTitle } from '../../../reports/index.ts';
 import { UsageError, UnsupportedError, messageOf } from '../../core/errors.ts';
@@ -23,7 +24,13 @@ import { programName } from '../program.ts';
 import { SeedPool } from '../execution/seed-pool.ts';
 import { shrinkFailure } from '../execution/shrink-failure.ts';
 import type { Terminal } from '../terminal.ts';
-import { type RunCommand, customResultsFolder, identifyTest, planTest } from '../execution/run-test.ts';
+import {
+  type RunCommand,
+  customResultsFolder,
+  formatRunCommand,
+  identifyTest,
+  planTest,
+} from '../execution/run-test.ts';
 import { unlessAborted } from './test.ts';
 
 export interface Matrix {
@@ -87,10 +94,13 @@ export async function runMatrix(matrix: Matrix): Promise<number> {
 }
 
 /** Prints the table or, with `json`, the record. */
-export const showMatrix = (
+export function showMatrix(
   record: CommandRecord,
-  { terminal, json }: { readonly terminal: Pick<Terminal, 'print'>; readonly json: boolean },
-): void => terminal.print(json ? JSON.stringify(record, null, 2) : formatMatrix(record));
+  { terminal, json, store }: Pick<RunCommand, 'json' | 'store'> & { readonly terminal: Pick<Terminal, 'print'> },
+): void {
+  const replayCommand = (folder: string): string => formatRunCommand('replay', join(store, folder), { store });
+  terminal.print(json ? JSON.stringify(record, null, 2) : formatMatrix(record, replayCommand));
+}
 
 /** Returns the command that runs the remaining cells. */
 export const resumeCommand = (store: string): string => {

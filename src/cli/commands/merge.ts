@@ -173,7 +173,7 @@ async function judgeShards(
     cells: first.record.matrix?.cells ?? [],
     whyLeft: (cell) => ({ sentence: whyLeft(cell, group), repeat }),
   });
-  showMatrix(record, { terminal, json });
+  showMatrix(record, { terminal, json, store: target });
   return record.exitCode;
 }
 

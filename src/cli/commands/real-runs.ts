@@ -29,12 +29,6 @@ export function displayPath({ folder }: SavedRun): string {
 
 export const scheduleFile = (saved: SavedRun): string => join(displayPath(saved), 'schedule.json');
 
-/** Returns a command line that applies `command` to a run folder. */
-export function formatRunCommand(command: string, path: string, saved: SavedRun): string {
-  const store = customResultsFolder(saved);
-  return `${programName()} ${command} ${quote(path)}${store === undefined ? '' : ` --store ${quote(store)}`}`;
-}
-
 /** Reads the faults that the run injected. Throws a UsageError if they were not saved or do not fit its plan. */
 export function readFaultSchedule(saved: SavedRun): FaultSchedule {
   const { path, plan } = saved;

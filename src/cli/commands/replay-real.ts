@@ -4,18 +4,10 @@ import type { FinishedRun } from '../../harness/run.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
 import { type Failure, describeFailure, findFailure, showsFailure } from '../../shrink/failure.ts';
 import { withSchedule } from '../../shrink/fault-schedule.ts';
-import { showRun } from '../execution/run-test.ts';
+import { formatRunCommand, showRun } from '../execution/run-test.ts';
 import type { FlagValues } from '../flag-values.ts';
 import { type Terminal, interruptible } from '../terminal.ts';
-import {
-  describeTargets,
-  displayPath,
-  formatRunCommand,
-  openEnvironment,
-  readFaultSchedule,
-  rerun,
-  scheduleFile,
-} from './real-runs.ts';
+import { describeTargets, displayPath, openEnvironment, readFaultSchedule, rerun, scheduleFile } from './real-runs.ts';
 import type { SavedRun } from './saved-run.ts';
 
 export interface ReplayedRun {

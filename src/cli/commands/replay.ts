@@ -2,7 +2,9 @@
  * `harness replay`: runs a saved run or a script again. A simulated run repeats step for step, and the two traces are
  * compared.
  */
+import { existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '../../core/errors.ts';
 import { formatCount } from '../../core/format.ts';
 import { machineError } from '../../core/machine-error.ts';
@@ -71,16 +73,37 @@ async function replaySimulation(
   });
 }
 
+/** Throws a UsageError instead of replacing a file. A file with the same script is left unchanged. */
 function writeScript(file: string, recorded: RunPlan, recorder: ScriptRecorder, report: RunReport): void {
   const { nodes, concurrency } = recorded;
   const { startedAt, versions } = report;
   const script = recorder.script();
   const plan = scriptedPlan(recorded, { nodes, concurrency, script });
   const command = `${programName()} replay ${quote(file)}`;
+  const text = formatScriptFile({ schema: 1, startedAt, versions, command, plan }, script, dirname(file));
+  if (existsSync(file)) {
+    if (hasSameScript(file, text)) return;
+    throw new UsageError(
+      `${file} already exists and has other content, so the script was not written. Delete the file, or choose another one with --record.`,
+    );
+  }
   try {
-    writeAtomically(file, formatScriptFile({ schema: 1, startedAt, versions, command, plan }, script, dirname(file)));
+    writeAtomically(file, text);
   } catch (error) {
     throw machineError(error, { path: file, alternative: 'choose another file with --record' }) ?? error;
+  }
+}
+
+/** Compares the plans and the steps, and ignores how and when they were recorded. */
+function hasSameScript(file: string, text: string): boolean {
+  const parse = (content: string): unknown => {
+    const { plan, script } = JSON.parse(content) as { readonly plan?: object; readonly script?: unknown };
+    return { plan: { ...plan, shrunk: undefined }, script };
+  };
+  try {
+    return isDeepStrictEqual(parse(readFileSync(file, 'utf8')), parse(text));
+  } catch {
+    return false;
   }
 }
 

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import * as v from 'valibot';
+import { UsageError } from '../../core/errors.ts';
 import { simulation } from '../../environments/simulation/simulation.ts';
 import { resolveToRun } from '../../harness/plan/expand.ts';
 import { resolveScript } from '../../harness/plan/script-plan.ts';
@@ -19,7 +20,7 @@ import { requireFolder } from '../results/writable.ts';
 
 /** The plan refers to the configuration file where it was found. */
 export interface SavedRun extends StoredPlan {
-  /** The path as the user gave it, for messages. It may be the `latest` link, which the next run replaces. */
+  /** The path for messages, without resolving links. It may be the `latest` link, which the next run replaces. */
   readonly path: string;
   /** The absolute path of the run's folder or of the script file, without links. */
   readonly folder: string;
@@ -42,7 +43,7 @@ export interface FailedRun extends SavedRun {
 /** Opens the run named on the command line, or the latest run. Throws a UsageError if it cannot be run again. */
 export async function openSavedRun(flags: FlagValues): Promise<SavedRun> {
   const store = readString(flags, 'store') ?? defaultResultsFolder;
-  const path = readString(flags, 'path') ?? latestRun(store);
+  const path = locateRun(readString(flags, 'path'), store);
   const { plan, ...stored } = isScriptFile(path) ? readScriptFile(path) : readStoredPlan(path);
   requireFolder(store, '--store');
   const folder = realpathSync(path);
@@ -58,6 +59,24 @@ export async function openSavedRun(flags: FlagValues): Promise<SavedRun> {
     reports,
     store,
   };
+}
+
+/**
+ * Returns the path of a run or of a script file. `given` is a path or else a name in the results folder, such as
+ * `latest`. Throws a UsageError if there is no such run.
+ */
+export function locateRun(given: string | undefined, store: string): string {
+  const inStore = given === undefined || given === 'latest' ? latestRun(store) : join(store, given);
+  const path = given !== undefined && (existsSync(given) || !existsSync(inStore)) ? given : inStore;
+  if (isScriptFile(path) || existsSync(join(path, 'test.json'))) return path;
+  const problem = existsSync(path)
+    ? `${path} is not a run folder: it has no test.json.`
+    : `There is no run at ${path}.`;
+  const latest = latestRun(store);
+  const advice = existsSync(latest)
+    ? `Pass a run folder, for example ${latest}.`
+    : `The results folder ${store} has no runs. Pass a run folder, or choose another results folder with --store.`;
+  throw new UsageError(`${problem} ${advice}`);
 }
 
 const isScriptFile = (path: string): boolean =>

@@ -15,13 +15,14 @@ import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
 import { describeFailure } from '../../shrink/failure.ts';
 import { findFailureTime, measureRealRun } from '../../shrink/real-trial.ts';
 import { type ShrunkSchedule, shrinkSchedule } from '../../shrink/schedule-search.ts';
-import { customResultsFolder, showRun } from '../execution/run-test.ts';
+import { customResultsFolder, formatRunCommand, showRun } from '../execution/run-test.ts';
 import type { FlagValues } from '../flag-values.ts';
 import { linkShrunkRun } from '../results/update-verdict.ts';
 import { programName } from '../program.ts';
 import { type Terminal, interruptible } from '../terminal.ts';
-import { describeTargets, displayPath, formatRunCommand, openEnvironment, readFaultSchedule } from './real-runs.ts';
+import { describeTargets, displayPath, openEnvironment, readFaultSchedule } from './real-runs.ts';
 import { type FailedRun, nameInStore } from './saved-run.ts';
+import { describeNextSteps } from './shrink-advice.ts';
 import { Trials, estimateOverhead } from './shrink-trials.ts';
 
 /** The default time limit is this many seconds, or the time for this many runs like the original if that is longer. */
@@ -63,7 +64,12 @@ export async function shrinkOnRealNodes(
     await showRun({ terminal, reports: original.reports, json }, saved);
     linkShrunkRun(original.store, saved, note);
     const replay = `${formatRunCommand('replay', saved.folder?.path ?? '', original)} --test-count 10`;
-    const lines = ['', ...describeEvidence(shrunk), `To measure how often the shrunk run fails: ${replay}`];
+    const lines = [
+      ...describeNextSteps(saved, original.store),
+      '',
+      ...describeEvidence(shrunk),
+      `To measure how often the shrunk run fails: ${replay}`,
+    ];
     (json ? note : terminal.print)(lines.join('\n'));
     return saved.report.outcome.exitCode;
   };

@@ -1,22 +1,19 @@
 /** `harness shrink` for a simulated run or a script file. */
 import { availableParallelism } from 'node:os';
-import { join } from 'node:path';
 import { formatDuration } from '../../../reports/index.ts';
 import { seconds } from '../../core/time.ts';
 import { simulation } from '../../environments/simulation/simulation.ts';
-import { quote } from '../../harness/plan/command.ts';
-import { scriptFile } from '../../harness/results/stored-plan.ts';
-import { type FinishedRun, run } from '../../harness/run.ts';
+import { run } from '../../harness/run.ts';
 import { type Failure, describeFailure, findFailure } from '../../shrink/failure.ts';
-import { savingSettings, showRun } from '../execution/run-test.ts';
+import { formatRunCommand, savingSettings, showRun } from '../execution/run-test.ts';
 import { SeedPool } from '../execution/seed-pool.ts';
 import { shrinkRun } from '../execution/shrink-run.ts';
 import type { FlagValues } from '../flag-values.ts';
 import { linkShrunkRun } from '../results/update-verdict.ts';
-import { programName } from '../program.ts';
 import { type Terminal, interruptible } from '../terminal.ts';
-import { displayPath, formatRunCommand } from './real-runs.ts';
+import { displayPath } from './real-runs.ts';
 import { type SavedRun, findOriginal, nameInStore, resolveSimulated } from './saved-run.ts';
+import { describeNextSteps } from './shrink-advice.ts';
 
 /** In seconds. */
 const defaultTimeLimit = 60;
@@ -71,19 +68,8 @@ export async function shrinkSimulatedRun(
     await showRun({ terminal, reports, json }, result.run);
     linkShrunkRun(store, result.run, terminal.note);
     if (result.run.saveError !== null) terminal.note(`The shrunk run could not be saved: ${result.run.saveError}`);
-    for (const line of describeRegressionTest(result.run)) (json ? terminal.note : terminal.print)(line);
+    for (const line of describeNextSteps(result.run, store)) (json ? terminal.note : terminal.print)(line);
     return result.run.report.outcome.exitCode;
   };
   return await interruptible(terminal.note, work, 'Interrupted: saving the smallest failing run so far.');
-}
-
-function describeRegressionTest({ folder, report }: FinishedRun): readonly string[] {
-  if (folder === null) return [];
-  const fix = report.plan.bug === null ? 'after the fix' : 'if you add --bug none';
-  return [
-    '',
-    `To keep it as a regression test, commit the script. Its replay exits with 1 while the bug exists, and with 0 ${fix}:`,
-    `  cp ${quote(join(folder.path, scriptFile))} regression.json`,
-    `  ${programName()} replay regression.json`,
-  ];
 }

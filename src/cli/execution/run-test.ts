@@ -4,7 +4,7 @@ import { inSeconds } from '../../core/time.ts';
 import type { Progress } from '../../harness/drive/phases.ts';
 import { defaultCheckLimits } from '../../harness/judge/model-reports.ts';
 import type { Catalogue } from '../../harness/plan/catalogue.ts';
-import { bugDefaults, repeatCommand } from '../../harness/plan/command.ts';
+import { bugDefaults, quote, repeatCommand } from '../../harness/plan/command.ts';
 import { expand, type PlanRequest } from '../../harness/plan/expand.ts';
 import type { Test } from '../../harness/plan/plan.ts';
 import { writeReports, type FinishedRun, type RunSettings, run } from '../../harness/run.ts';
@@ -50,6 +50,12 @@ export const bugRemarks = (test: Test): readonly string[] =>
 /** Returns the results folder if a printed command has to name it, and undefined for the default folder. */
 export const customResultsFolder = ({ store }: Pick<RunCommand, 'store'>): string | undefined =>
   store === defaultResultsFolder ? undefined : store;
+
+/** Returns a command line that applies `command` to a run folder. */
+export function formatRunCommand(command: string, path: string, results: Pick<RunCommand, 'store'>): string {
+  const store = customResultsFolder(results);
+  return `${programName()} ${command} ${quote(path)}${store === undefined ? '' : ` --store ${quote(store)}`}`;
+}
 
 /** Runs a test and saves it in the results folder. Publishes its progress for `harness serve`. */
 export async function runTest(

@@ -33,7 +33,7 @@ test('cells that did not run appear in the log, annotations, job summary, result
   const read = (name: string): string => readFileSync(join(store, name), 'utf8');
 
   expect(record.exitCode).toBe(2);
-  expect(formatMatrix(record)).toContain(
+  expect(formatMatrix(record, String)).toContain(
     'Not run\n  raft × kill; raft × <b>pause</b>:\n    The matrix was interrupted.\n',
   );
   expect(parseWorkflowCommands(lines.join('\n')).filter(({ command }) => command === 'warning')).toMatchInlineSnapshot(`

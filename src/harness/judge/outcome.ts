@@ -73,7 +73,9 @@ export function judge({
       ? `${subject} passed the script without a crash or a stall. Consistency was not checked.`
       : `${subject} passed${isScript ? ' the script' : ''}: the history ${describePass(judged)}.`;
   if (bug === null) return { kind: 'valid', exitCode: 0, headline: passed, reasons: notes };
-  return { kind: 'valid', exitCode: 0, headline: `The planted bug ${bug} was not found.`, reasons: [passed, ...notes] };
+  const missed = `The planted bug ${bug} was not found.`;
+  const [headline, reason] = isScript ? [passed, missed] : [missed, passed];
+  return { kind: 'valid', exitCode: 0, headline, reasons: [reason, ...notes] };
 }
 
 /** Returns a reason such as `crash on n1, n2 (12 times): an entry is missing`. */

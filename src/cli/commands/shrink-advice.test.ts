@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest';
+import type { Shrinkage } from '../../report/shrinkage.ts';
+import { shrunkOf } from '../../report/testing/rows.ts';
+import { describeNextSteps } from './shrink-advice.ts';
+
+const { before, after } = shrunkOf('');
+
+function advise(changes: Partial<Shrinkage>, environment = 'sim'): string {
+  const shrunk = { from: null, before, after, isComplete: true, neededFaults: [], neededDisturbances: [], ...changes };
+  const report = { shrunk, plan: { bug: null, environment } };
+  return describeNextSteps({ folder: { path: 'out/raft/1' }, report }, 'out').join('\n');
+}
+
+test('an incomplete shrink shows how to continue', () => {
+  expect(advise({ isComplete: false })).toMatch(/^ {2}continue .* shrink out\/raft\/1 --store out\n\nTo keep it/);
+  expect(advise({})).toMatch(/^\nTo keep it/);
+});
+
+test('committing is advised only for a script that became smaller', () => {
+  expect([advise({ after: before }), advise({}, 'local')]).toEqual(['', '']);
+});

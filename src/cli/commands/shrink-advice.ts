@@ -1,0 +1,33 @@
+/** Advises what to do with the result of `harness shrink`. */
+import { join } from 'node:path';
+import { quote } from '../../harness/plan/command.ts';
+import { scriptFile } from '../../harness/results/stored-plan.ts';
+import type { RunReport } from '../../report/run-report.ts';
+import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
+import { formatRunCommand } from '../execution/run-test.ts';
+import { programName } from '../program.ts';
+
+interface ShrunkRun {
+  /** Null if the run could not be saved. */
+  readonly folder: { readonly path: string } | null;
+  readonly report: Pick<RunReport, 'shrunk'> & { readonly plan: Pick<RunReport['plan'], 'bug' | 'environment'> };
+}
+
+/** Returns the lines that follow the summary: how to continue shrinking, and how to keep a simulated run as a test. */
+export function describeNextSteps({ folder, report: { plan, shrunk } }: ShrunkRun, store: string): readonly string[] {
+  if (folder === null || shrunk === undefined) return [];
+  const next = shrunk.isComplete ? [] : [`  continue    ${formatRunCommand('shrink', folder.path, { store })}`];
+  if (plan.environment !== 'sim' || !isSmaller(shrunk)) return next;
+  const fix = plan.bug === null ? 'after the fix' : 'if you add --bug none';
+  return [
+    ...next,
+    '',
+    `To keep it as a regression test, commit the script. Its replay exits with 1 while the bug exists, and with 0 ${fix}:`,
+    `  cp ${quote(join(folder.path, scriptFile))} regression.json`,
+    `  ${programName()} replay regression.json`,
+  ];
+}
+
+const measures: readonly (keyof RunSize)[] = ['faults', 'disturbances', 'operations', 'clients', 'nodes', 'seconds'];
+
+const isSmaller = ({ before, after }: Shrinkage): boolean => measures.some((name) => after[name] < before[name]);
