@@ -96,15 +96,16 @@ function writeScript(file: string, recorded: RunPlan, recorder: ScriptRecorder, 
 
 /** Compares the plans and the steps, and ignores how and when they were recorded. */
 function hasSameScript(file: string, text: string): boolean {
-  const parse = (content: string): unknown => {
-    const { plan, script } = JSON.parse(content) as { readonly plan?: object; readonly script?: unknown };
-    return { plan: { ...plan, shrunk: undefined }, script };
-  };
   try {
-    return isDeepStrictEqual(parse(readFileSync(file, 'utf8')), parse(text));
+    return isDeepStrictEqual(parsePlanAndScript(readFileSync(file, 'utf8')), parsePlanAndScript(text));
   } catch {
     return false;
   }
+}
+
+function parsePlanAndScript(content: string): unknown {
+  const { plan, script } = JSON.parse(content) as { readonly plan?: object; readonly script?: unknown };
+  return { plan: { ...plan, shrunk: undefined }, script };
 }
 
 function compareSteps({ plan, report, versions }: SavedRun, { plan: { bug }, trace: now }: RunReport): string {
