@@ -88,8 +88,8 @@ describe('harness explore', () => {
     const { out } = await explore(words);
     const { failures } = JSON.parse(out) as { readonly failures: readonly Failure[] };
     expect(failures.length).toBeGreaterThan(0);
-    // The command leaves out options that the bug sets.
-    for (const { command } of failures) expect(command).not.toContain('snapshotEvery');
+    // The command spells out the options that the bug sets.
+    for (const { command } of failures) expect(command).toContain('--set snapshotEvery=20 ');
   });
 
   it('lists every failure with --keep-going, each with a command', async () => {
