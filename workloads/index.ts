@@ -1,10 +1,11 @@
 /** The registry of workloads, keyed by the names that `--workload` accepts. */
-import type { Workload } from '../src/generators/workload.ts';
+import type { ProgramWorkload, Workload } from '../src/generators/workload.ts';
 import { append } from './append.ts';
 import { converge } from './converge.ts';
 import { counter } from './counter.ts';
 import { insert } from './insert.ts';
 import { lock } from './lock.ts';
+import { linKv } from './maelstrom/lin-kv.ts';
 import { queue } from './queue.ts';
 import { register } from './register.ts';
 import { set } from './set.ts';
@@ -33,4 +34,9 @@ export const workloads: {
   counter,
   queue,
   lock,
+};
+
+/** The workloads of node programs (`--bin`). The first one is the default. */
+export const programWorkloads: { readonly [name: string]: ProgramWorkload } = {
+  'lin-kv': linKv,
 };

@@ -1,6 +1,7 @@
 /** A workload defines the operations to generate and the consistency models that can be checked on its histories. */
 import type { Operation } from 'knossos-ts';
 import type { Call } from '../protocol/client.ts';
+import type { ProgramApi } from '../protocol/maelstrom/api.ts';
 import type { AnyConsistencyModel, OptionDefinition } from '../protocol/system.ts';
 import type { Generator } from './generator.ts';
 import type { Duration } from '../core/time.ts';
@@ -43,6 +44,11 @@ export interface Workload {
    * events of the main phase before it starts.
    */
   final(plan: WorkloadPlan): Generator;
+}
+
+/** A workload for node programs (`--bin`). It has the name and the messages of one of Maelstrom's workloads. */
+export interface ProgramWorkload extends Workload {
+  readonly api: ProgramApi;
 }
 
 /** Whether every acknowledged update eventually reached all nodes. */

@@ -1,0 +1,48 @@
+/** The interface between a node and the operating-system processes that run its program. */
+import type { Instant, Now } from '../../core/time.ts';
+
+/** Describes one incarnation of a node program. */
+export interface ProgramLaunch {
+  /** The absolute path of the executable. */
+  readonly path: string;
+  readonly args: readonly string[];
+  /** The working directory. It is empty at first, and keeps its files when the node restarts. */
+  readonly directory: string;
+}
+
+/** A running program with all its child processes. Either the supervisor runs it on virtual time, or it runs freely. */
+export interface ProgramProcess {
+  /**
+   * Writes `input` to the program's standard input, and returns its output since the previous call. On virtual time, the
+   * call sets the program's clocks and blocks until all its threads are waiting.
+   */
+  step(now: Now, input: string): ProgramOutput;
+  /** Kills the program and its child processes. May be called more than once. */
+  stop(): void;
+}
+
+export interface ProgramOutput {
+  /** Decoded as UTF-8. May end in the middle of a line. */
+  readonly stdout: string;
+  readonly stderr: string;
+  /** The time on the monotonic clock at which `step` must be called again, or null if only input can wake the program. */
+  readonly next: Instant | null;
+  /** Null while the program is running. */
+  readonly end: ProgramEnd | null;
+}
+
+export type ProgramEnd =
+  /** The main process has ended, with an exit code or by a signal such as `SIGSEGV`. */
+  | { readonly kind: 'exit'; readonly code: number | null; readonly signal: string | null }
+  /** The program could not be executed. `code` is an error name such as `ENOENT`. */
+  | { readonly kind: 'exec'; readonly code: string }
+  /** The program wrote more than `maxOutputBytes` without waiting, and was stopped. */
+  | { readonly kind: 'flood' }
+  /**
+   * The supervisor cannot run the program, which is not the program's fault. `reason` completes the sentence "The
+   * simulation cannot run the program, because ...".
+   */
+  | { readonly kind: 'unsupported'; readonly reason: string };
+
+/** The most output that a program may write within one second, on standard output and standard error together. */
+export const maxOutputBytes: number = 64 * 2 ** 20;
