@@ -48,6 +48,7 @@ export function summaryText(run: RunReport, { folder, colour }: Pick<ReportFiles
     ['models', modelLines(run, paint)],
     ['staleness', stalenessLines(run)],
     ['replicas', replicaLines(run)],
+    ['figures', (run.workloadFigures?.lines ?? []).map((line) => sanitize(line))],
     ['operations', operationLines(run)],
     ['errors', errorLines(run)],
     ['counters', (run.figures ?? []).map((figure) => sanitize(figure))],

@@ -45,6 +45,7 @@ export const counter: Workload = {
   options,
   functions: () => functions,
   accepts: callsWith({ increment: (amount) => integerInput(amount) && Number(amount) > 0, count: noInput }),
+  updates: ['increment'],
   decides: [
     { model: 'linearizable', dataModel: 'counter', operations: functions },
     { model: 'eventual', dataModel: 'counter', operations: functions },

@@ -5,7 +5,9 @@ import { converge } from './converge.ts';
 import { counter } from './counter.ts';
 import { insert } from './insert.ts';
 import { lock } from './lock.ts';
+import { echo } from './maelstrom/echo.ts';
 import { linKv } from './maelstrom/lin-kv.ts';
+import { uniqueIds } from './maelstrom/unique-ids.ts';
 import { queue } from './queue.ts';
 import { register } from './register.ts';
 import { set } from './set.ts';
@@ -39,4 +41,6 @@ export const workloads: {
 /** The workloads of node programs (`--bin`). The first one is the default. */
 export const programWorkloads: { readonly [name: string]: ProgramWorkload } = {
   'lin-kv': linKv,
+  echo,
+  'unique-ids': uniqueIds,
 };

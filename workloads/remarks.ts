@@ -12,6 +12,10 @@ export const formatValue = (value: Value): string =>
 export const formatRatio = (part: number, total: number, noun: string): string =>
   `${formatCount(part)} of ${pluralize(total, noun)}`;
 
+/** Formats where and when an operation completed, such as `on n1 at 2.50 s`. Some histories do not name the node. */
+export const locate = ({ node, process, completedAt }: Operation): string =>
+  `${node === undefined ? `of process ${process}` : `on ${node}`} at ${(completedAt / 1e9).toFixed(2)} s`;
+
 export function groupByKey(operations: readonly Operation[]): ReadonlyMap<Value, readonly Operation[]> {
   const byKey = new Map<Value, Operation[]>();
   for (const operation of operations) {

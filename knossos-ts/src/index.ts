@@ -24,6 +24,7 @@ export { formatHistory } from './formats/catalogue.ts';
 export { formatEdn, formatEdnLines } from './formats/edn.ts';
 export { HistoryError } from './history/history-error.ts';
 export { printable, printableLines } from './history/printable.ts';
+export { showValue, valueKey } from './history/value.ts';
 export { formatJsonLine, parseJsonLines, type ParsedLines } from './formats/json-lines.ts';
 export { readRecordedFile, type RecordedFile } from './formats/recorded-file.ts';
 export type { CasResult, EventType, HistoryEvent, Operation, Value } from './history/operation.ts';

@@ -24,6 +24,13 @@ export function facts(run: RunReport): Markup {
     ${fact('Coverage', `${met} of ${coverage.length} met`, 'requirements for a conclusive run')}
     ${fact('Leader changes', leaderChanges === null ? '–' : formatCount(leaderChanges), trace === null ? '' : `trace ${trace.hash.slice(0, 12)} of ${pluralize(trace.events, 'event')}`)}
     ${
+      run.workloadFigures !== undefined &&
+      html`<div class="wide">
+        <dt>Figures of the ${plan.workload} workload</dt>
+        ${run.workloadFigures.lines.map((line) => html`<dd>${line}</dd>`)}
+      </div>`
+    }
+    ${
       plan.bugDefaults !== undefined &&
       html`<div class="wide">
         <dt>Defaults changed by the bug ${plan.bug}</dt>

@@ -25,6 +25,12 @@ export const partsInput =
       return typeof key === 'string' && accepts(inputs, f, input);
     });
 
+/** Returns a `Workload.accepts` function for a workload without keys. */
+export const keylessCallsWith =
+  (inputs: Inputs) =>
+  ({ f, key, value }: Call): boolean =>
+    key === noKey && accepts(inputs, f, value);
+
 /** Returns a `Workload.accepts` function. Only a transaction has no key. */
 export const callsWith =
   (inputs: Inputs) =>

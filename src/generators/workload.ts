@@ -1,8 +1,9 @@
 /** A workload defines the operations to generate and the consistency models that can be checked on its histories. */
 import type { Operation } from 'knossos-ts';
+import type { Json } from '../core/json.ts';
 import type { Call } from '../protocol/client.ts';
 import type { ProgramApi } from '../protocol/maelstrom/api.ts';
-import type { AnyConsistencyModel, OptionDefinition } from '../protocol/system.ts';
+import type { AnyConsistencyModel, Guarantee, OptionDefinition } from '../protocol/system.ts';
 import type { Generator } from './generator.ts';
 import type { Duration } from '../core/time.ts';
 
@@ -16,6 +17,8 @@ export interface Workload {
   functions(values: OptionValues): readonly string[];
   /** Whether the key and the input of a call have the form that the workload generates. Validates script files. */
   accepts?(call: Call): boolean;
+  /** The functions that change the state without writing a value, such as `increment`. They are not reads. */
+  readonly updates?: readonly string[];
   /** The consistency models that can be checked on its histories, each with the knossos-ts data type to use. */
   readonly decides: readonly {
     readonly model: AnyConsistencyModel;
@@ -32,6 +35,8 @@ export interface Workload {
    * workloads without `peeks`. `finalFrom` is the history index at which the final reads started.
    */
   settlement?(operations: readonly Operation[], finalFrom: number): Settlement;
+  /** The guarantee that the workload checks itself, without a data type of knossos-ts. */
+  readonly property?: Property;
   /** Returns remarks about the history, in full sentences, to show next to the verdict. */
   remarks?(operations: readonly Operation[], values: OptionValues, finalFrom?: number): readonly string[];
   /**
@@ -56,6 +61,41 @@ export interface Settlement {
   readonly valid: boolean | 'unknown';
   /** One or more sentences, without a final period. */
   readonly summary: string;
+}
+
+export interface Property {
+  readonly name: Guarantee;
+  /**
+   * `operations` are sorted by invocation. The final phase consists of those with `called > finalFrom`. `finalFrom` is
+   * null if the run was interrupted or had no final phase.
+   */
+  check(operations: readonly Operation[], finalFrom: number | null): PropertyResult;
+}
+
+export type PropertyResult = {
+  /** A clause such as `all 512 ids are distinct`. */
+  readonly summary: string;
+  /** Measurements: `values` for results.json, and the same as lines of text for people. */
+  readonly figures?: { readonly values: { readonly [name: string]: Json }; readonly lines: readonly string[] };
+} & (
+  | {
+      /** `unknown` if the history has too little to test the property. The run is then inconclusive. */
+      readonly valid: true | 'unknown';
+    }
+  | { readonly valid: false; readonly violation: PropertyViolation }
+);
+
+export interface PropertyViolation {
+  /** The usual name of the anomaly, such as `duplicate id`. */
+  readonly name: string;
+  /** One sentence that names the operations, their nodes and their times. */
+  readonly sentence: string;
+  /** The operation that reveals the violation. */
+  readonly offending: Operation;
+  /** The few operations that it contradicts. */
+  readonly others: readonly Operation[];
+  /** Set if only the final phase can show this anomaly, so that shrinking must keep that phase. */
+  readonly needsFinalPhase?: true;
 }
 
 export type OptionValues = { readonly [name: string]: string | number | boolean };

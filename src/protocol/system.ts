@@ -51,8 +51,14 @@ export const anyConsistencyModels: readonly AnyConsistencyModel[] = [
   'eventual',
 ];
 
-export const isAnyTransactionModel = (model: AnyConsistencyModel): model is AnyTransactionModel =>
-  (anyTransactionModels as readonly AnyConsistencyModel[]).includes(model);
+/** The properties that a single workload defines and checks (`Workload.property`). They are not consistency models. */
+type WorkloadProperty = 'echo-integrity' | 'uniqueness' | 'log-integrity';
+
+/** A guarantee that a system can claim. */
+export type Guarantee = AnyConsistencyModel | WorkloadProperty;
+
+export const isAnyTransactionModel = (model: Guarantee): model is AnyTransactionModel =>
+  (anyTransactionModels as readonly Guarantee[]).includes(model);
 
 /**
  * The round-trip time when both the request and the reply have the longest normal delay. A system with shorter timeouts
@@ -61,7 +67,7 @@ export const isAnyTransactionModel = (model: AnyConsistencyModel): model is AnyT
 export const slowRoundTrip: Duration = milliseconds(100);
 
 export interface Claim {
-  readonly model: AnyConsistencyModel;
+  readonly model: Guarantee;
   /** The functions that the claim covers. */
   readonly operations: readonly string[];
   /** The subset of `operations` that clients build from other functions. Tables of claims omit them. Default: none. */

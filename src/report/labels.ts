@@ -8,6 +8,8 @@ const modelNouns: ReadonlyMap<string, string> = new Map([
   ['causal-memory', 'causal memory'],
   ['causal-convergence', 'causal convergence'],
   ['snapshot-isolation', 'snapshot isolation'],
+  ['echo-integrity', 'echo integrity'],
+  ['log-integrity', 'log integrity'],
 ]);
 
 /** Returns the name of a consistency model as a noun: `linearizability`, `sequential consistency`, `read-committed`. */

@@ -3,6 +3,7 @@
  * the history. `schema` is incremented when the meaning of a field changes.
  */
 import type { Anomaly, Counterexample, DataTypeName, Edge, Operation, TransactionEdge } from 'knossos-ts';
+import type { Json } from '../core/json.ts';
 import type { Incident, RoleChange } from './incident.ts';
 import type { MessageTrace } from './message-trace.ts';
 import type { Shrinkage } from './shrinkage.ts';
@@ -46,7 +47,7 @@ export interface RunReport {
    * and in older reports.
    */
   readonly dataType?: DataTypeName;
-  /** Missing if only the claims were checked. */
+  /** Missing if only the claims were checked, or if the workload has only a property of its own. */
   readonly consistency?: ConsistencyReport;
   /** Missing if only the claims were checked, or if reads cannot be traced to the writes they observed. */
   readonly staleness?: StalenessReport;
@@ -56,6 +57,8 @@ export interface RunReport {
   readonly counters?: { readonly [name: string]: number };
   /** Sentences from the system that interpret its counters. */
   readonly figures?: readonly string[];
+  /** The workload's own measurements, such as stable latencies, as data and as lines of text. Missing if it has none. */
+  readonly workloadFigures?: { readonly values: { readonly [name: string]: Json }; readonly lines: readonly string[] };
   readonly counts: Counts;
   readonly functions: readonly FunctionReport[];
   /** The errors of failed and indeterminate operations, most frequent first. Missing in older reports. */
@@ -131,6 +134,10 @@ export interface Refutation {
   readonly sentence: string;
   /** The checker's name for a transaction anomaly. Missing for other models, and in older reports. */
   readonly anomaly?: Anomaly;
+  /** The name of the anomaly, such as `duplicate id`. Set only for a property that the workload checks itself. */
+  readonly name?: string;
+  /** Set if only the final phase of a run can show this anomaly. */
+  readonly needsFinalPhase?: true;
   /** Sorted by invocation. */
   readonly operations: readonly Operation[];
   /** The edges of the cycle, in order. Empty if the violation is not explained by a cycle. */

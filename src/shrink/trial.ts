@@ -1,6 +1,7 @@
 /** A trial runs one candidate in simulation, and reports whether it still has the failure. */
 import { type Operation, operationsIn } from 'knossos-ts';
 import type { Environment } from '../environments/environment.ts';
+import type { Workload } from '../generators/workload.ts';
 import { defaultCheckLimits } from '../harness/judge/model-reports.ts';
 import { isRefused, isWrite } from '../harness/judge/observed.ts';
 import type { Catalogue } from '../harness/plan/catalogue.ts';
@@ -73,14 +74,16 @@ export async function runTrial(
     flatScript: plan.script === undefined ? recorder.flatScript(evidence.at === null ? 'recover' : 'stop') : null,
     trace: report.trace?.hash ?? '',
     visibleAt: evidence.at,
-    calls: operationsIn(history).map((operation) => (offending.has(operation.id) ? 'evidence' : roleOf(operation))),
+    calls: operationsIn(history).map((operation) =>
+      offending.has(operation.id) ? 'evidence' : roleOf(operation, test.workload),
+    ),
     unconfirmed: report.faults.flatMap(({ proof }, index) => (proof.held ? [] : [index])),
   };
   return { steps, failed };
 }
 
-const roleOf = (operation: Operation): CallRole =>
-  operation.type === 'fail' || isRefused(operation) || (operation.f !== 'increment' && !isWrite(operation))
+const roleOf = (operation: Operation, { updates = [] }: Workload): CallRole =>
+  operation.type === 'fail' || isRefused(operation) || (!updates.includes(operation.f) && !isWrite(operation))
     ? 'inert'
     : 'effect';
 
@@ -94,8 +97,9 @@ function findEvidence(
     return { operations: [], at: Math.min(...times) };
   }
   const violated = models.find(({ model }) => failure.kind === 'violation' && model === failure.model);
-  if (violated === undefined || violated.model === 'eventual') return { operations: [], at: null };
+  if (violated === undefined) return { operations: [], at: null };
   const { operations = [] } = violated.counterexamples[0] ?? violated.refutation ?? {};
+  if (violated.model === 'eventual' || violated.refutation?.needsFinalPhase === true) return { operations, at: null };
   const completed = operations.filter(({ type }) => type !== 'info').map(({ completedAt }) => completedAt);
   return { operations, at: completed.length === 0 ? Infinity : Math.max(...completed) };
 }

@@ -76,10 +76,10 @@ function buildListing({ catalogue: { systems, workloads, nemeses }, reports }: A
         workload: bug.workload,
       })),
     })),
-    workloads: Object.values(workloads).map(({ name, summary, options, decides }) => ({
+    workloads: Object.values(workloads).map(({ name, summary, options, decides, property }) => ({
       name,
       summary,
-      decides: decides.map(({ model }) => model),
+      decides: [...decides.map(({ model }) => model), ...(property === undefined ? [] : [property.name])],
       options,
     })),
     nemeses: Object.values(nemeses).map(({ name, summary, variants }) => ({

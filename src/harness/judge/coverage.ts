@@ -16,6 +16,8 @@ export interface CoverageInput extends FaultCoverageInput {
   readonly clients: Pick<RunPlan, 'nodes' | 'concurrency'>;
   /** The functions that the workload generates. */
   readonly functions: readonly string[];
+  /** Whether the workload checks a property of its own. That check decides whether the results tested enough. */
+  readonly hasProperty?: boolean;
   /** Whether the history has its end mark. */
   readonly ended: boolean;
   readonly interrupted: boolean;
@@ -41,15 +43,23 @@ export function checkCoverage(input: CoverageInput): readonly CoverageItem[] {
     phasesOnTime(input),
     runCompleted(input),
     ...functions.map((f) => succeededOutsideFaults(f, tallyFor(f), input)),
+    ...(input.hasProperty === true ? [] : checkResults(input, tallyFor)),
+    finalReadsServed(operations, finalFrom, input.clients),
+    ...checkFaultCoverage(input),
+    ...(input.churnEnd === undefined ? [] : [wroteDuringChurn(input, input.churnEnd)]),
+  ];
+}
+
+/** Requires the results without which a consistency model would hold trivially. */
+function checkResults(input: CoverageInput, tallyFor: (f: string) => FunctionTally): readonly CoverageItem[] {
+  const { functions, operations } = input;
+  return [
     ...(functions.includes('cas') ? [casSwapped(tallyFor('cas'))] : []),
     ...(functions.includes('insert') ? [insertsConflicted(tallyFor('insert'))] : []),
     ...(functions.includes('txn') ? [transactionsCommitted(operations)] : []),
     ...(functions.some((f) => ['read', 'elements', 'dequeue'].includes(f)) ? [readsObservedWrites(input)] : []),
     ...(functions.includes('count') ? [incrementsObserved(tallyFor('count'))] : []),
     ...(functions.includes('acquire') ? [locksChanged(tallyFor('acquire'), tallyFor('release'))] : []),
-    finalReadsServed(operations, finalFrom, input.clients),
-    ...checkFaultCoverage(input),
-    ...(input.churnEnd === undefined ? [] : [wroteDuringChurn(input, input.churnEnd)]),
   ];
 }
 
@@ -68,10 +78,12 @@ function phasesOnTime({ missedDeadlines: shortcomings }: CoverageInput): Coverag
   return { name, met: true, text: 'Setup, recovery and final reads finished in time.' };
 }
 
-function succeededOutsideFaults(f: string, tally: FunctionTally, { schedule }: CoverageInput): CoverageItem {
+function succeededOutsideFaults(f: string, tally: FunctionTally, { schedule, faults }: CoverageInput): CoverageItem {
   const { outside, okOutside: ok, ok: total } = tally;
   const name = `${f} ok`;
-  if (ok > 0 && ok >= minOkFraction * outside)
+  // An echo needs no other node, so only a fault excuses a missing reply.
+  const required = f === 'echo' && faults.length === 0 ? outside : minOkFraction * outside;
+  if (ok > 0 && ok >= required)
     return { name, met: true, text: `${f} succeeded ${times(ok)} while no fault was active.` };
   if (tally.invoked === 0) return { name, met: false, text: `${f} was never invoked. Run longer, or raise --rate.` };
   if (ok > 0) {

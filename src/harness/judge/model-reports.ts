@@ -4,7 +4,7 @@
  */
 import type { HistoryEvent, Value } from 'knossos-ts';
 import { inSeconds } from '../../core/time.ts';
-import { type AnyConsistencyModel, type Claim, anyConsistencyModels } from '../../protocol/system.ts';
+import { type Claim, type Guarantee, anyConsistencyModels } from '../../protocol/system.ts';
 import type { ModelReport } from '../../report/run-report.ts';
 import { findExceededAssumption } from './assumptions.ts';
 import { convergesWithin, mustAgreeWithin } from '../drive/recovery.ts';
@@ -31,23 +31,30 @@ export interface ModelInput {
   readonly limits: CheckLimits;
   /** The convergence result. Undefined if the final values of the nodes were not read. */
   readonly eventual?: ModelResult;
+  /** The result for `Workload.property`. Undefined if the workload has none. */
+  readonly property?: ModelResult | undefined;
 }
 
-export async function modelReports({ test, events, faults, limits, eventual }: ModelInput): Promise<ModelReport[]> {
+export async function modelReports(input: ModelInput): Promise<ModelReport[]> {
+  const { test, events, faults, limits, eventual, property } = input;
   const { workload } = test;
   const claims = claimsOf(test).filter((claim) => applies(claim, test));
   const shown = [...claims, ...(limits.onlyClaims === true ? [] : workload.decides)].map(({ model }) => model);
-  const models = anyConsistencyModels.filter((model) => shown.includes(model));
+  const own = workload.property?.name;
+  const standard = anyConsistencyModels.filter((model) => shown.includes(model) && model !== own);
+  const models = own === undefined ? standard : [...standard, own];
   // A history without a successful operation satisfies every model vacuously.
   if (!events.some(({ type, process }) => type === 'ok' && process !== 'nemesis'))
     return models.map((model) => {
       const claimed = claims.some((claim) => claim.model === model);
       return { model, claimed, judged: false, ...undecided('no operation succeeded') };
     });
-  const decided = await checkModels(models, workload, events, limits);
+  const decided = new Map<Guarantee, ModelResult>(await checkModels(standard, workload, events, limits));
+  decided.set('eventual', eventual ?? noPeeks(test));
+  if (own !== undefined && property !== undefined) decided.set(own, property);
   return models.map((model) => {
     const claim = claims.find((candidate) => candidate.model === model);
-    const found = model === 'eventual' ? (eventual ?? noPeeks(test)) : (decided.get(model) ?? undecided('not checked'));
+    const found = decided.get(model) ?? undecided('not checked');
     const exemption =
       claim === undefined ? null : (whyNotEnforced(claim, test, faults) ?? whyStoppedWaiting(claim, found, events));
     const summary = exemption === null ? found.summary : `${found.summary}; not enforced, because ${exemption}`;
@@ -84,7 +91,8 @@ export const unclaimedFunctions = (test: Test): readonly string[] =>
  * Whether the test can check the model. Register values are compared across nodes after every run, so `eventual` needs
  * no other support from the workload.
  */
-const isDecidable = ({ workload, system }: Test, model: AnyConsistencyModel): boolean =>
+const isDecidable = ({ workload, system }: Test, model: Guarantee): boolean =>
+  model === workload.property?.name ||
   findDecider(workload, model) !== undefined ||
   (model === 'eventual' && canPeek(system) && hasTraceableReads(keyType(workload) ?? ''));
 

@@ -21,6 +21,7 @@ export function attemptedWrites({ f, key, input }: OperationData): readonly Keye
     case 'write':
     case 'insert':
     case 'add':
+    case 'broadcast':
     case 'enqueue':
       return [{ key, value: input }];
     case 'cas':

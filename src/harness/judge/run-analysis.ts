@@ -23,9 +23,9 @@ import { type LoggedFault, faultLog, withinAnyFault } from './fault-log.ts';
 import { faultReports } from './fault-reports.ts';
 import { findIncidents } from './incidents/incidents.ts';
 import { type CheckLimits, modelReports, unclaimedFunctions } from './model-reports.ts';
-import { type ModelResult, noKeys, undecided } from './model-result.ts';
 import { operationErrors } from './operation-errors.ts';
 import { type OutcomeInput, judge } from './outcome.ts';
+import { checkProperty, checkSettlement } from './property.ts';
 import { checkConvergence, stalenessReport } from './replicas.ts';
 import { checkScriptCoverage, scriptRemarks } from './script-coverage.ts';
 import { findDecider } from './transactions.ts';
@@ -79,8 +79,9 @@ export async function analyze(
     replicas === null
       ? checkSettlement(test.workload, operations, isComplete, finalFrom)
       : { eventual: replicas.found };
+  const { property, ...figures } = checkProperty(test.workload, operations, isComplete ? finite(finalFrom) : null);
   // A script that stops after its last call gives the replicas no time to converge.
-  const models = (await modelReports({ test, events, faults, limits, ...eventual })).filter(
+  const models = (await modelReports({ test, events, faults, limits, property, ...eventual })).filter(
     ({ model }) => model !== 'eventual' || plan.script?.ending.kind !== 'stop',
   );
   const findings = extractFindings(marks);
@@ -114,6 +115,7 @@ export async function analyze(
     ...(limits.onlyClaims === true ? {} : measureConsistency(recording, models, operations, limits)),
     ...(replicas === null ? {} : { convergence: replicas.report }),
     ...readCounters(test, marks),
+    ...figures,
     ...countOperations(operations, faults),
     operationErrors: operationErrors(events, plan.nodes),
     coverage,
@@ -125,6 +127,8 @@ export async function analyze(
     files: [],
   };
 }
+
+const finite = (index: number): number | null => (index === Infinity ? null : index);
 
 function findCoverage(
   test: Test,
@@ -141,6 +145,7 @@ function findCoverage(
     primaryTargets: system.kind === 'service' && system.leadership === undefined ? primaryTargets(test) : [],
     clients: plan,
     functions: workload.functions(plan.workloadOptions),
+    hasProperty: workload.property !== undefined,
     ended,
     interrupted,
     missedDeadlines: missedDeadlines(marks),
@@ -170,21 +175,6 @@ function describeRepeat({
   return { command: replayCommand(name, program, customResultsFolder), planCommand: command };
 }
 
-/** Checks convergence from the final reads, for workloads that do not read the nodes' values directly. */
-function checkSettlement(
-  workload: Test['workload'],
-  operations: readonly Operation[],
-  isComplete: boolean,
-  finalFrom: number,
-): { readonly eventual?: ModelResult } {
-  if (workload.settlement === undefined) return {};
-  if (!isComplete) return { eventual: undecided('the run ended before the final reads finished') };
-  const { valid, summary } = workload.settlement(operations, finalFrom);
-  if (valid !== false) return { eventual: { valid, summary, keys: noKeys, counterexamples: [] } };
-  const refutation = { sentence: `${summary}.`, operations: [], cycle: [], verified: false };
-  return { eventual: { valid, summary, keys: noKeys, counterexamples: [], refutation } };
-}
-
 function readCounters({ system }: Test, marks: readonly MarkEvent[]): Pick<RunReport, 'counters' | 'figures'> {
   const last = marks.findLast(({ mark }) => mark.mark === 'counters')?.mark as MarkOf<'counters'> | undefined;
   if (last === undefined) return {};
@@ -201,6 +191,7 @@ function measureConsistency(
   operations: readonly Operation[],
   { milliseconds, bytes }: CheckLimits,
 ): Pick<RunReport, 'consistency' | 'staleness'> {
+  if (test.workload.decides.length === 0 && test.workload.property !== undefined) return {};
   const isOfRegisters = test.workload.decides.some(({ dataModel }) => hasTraceableReads(dataModel));
   const isLinearizable = models.some(({ model, valid }) => model === 'linearizable' && valid === true);
   const budget = { isLinearizable, milliseconds: milliseconds / deltaDivisor, bytes };

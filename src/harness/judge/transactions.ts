@@ -15,7 +15,12 @@ import {
 import { messageOf } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import type { Workload } from '../../generators/workload.ts';
-import { type AnyConsistencyModel, isAnyTransactionModel, type AnyTransactionModel } from '../../protocol/system.ts';
+import {
+  type AnyConsistencyModel,
+  type Guarantee,
+  isAnyTransactionModel,
+  type AnyTransactionModel,
+} from '../../protocol/system.ts';
 import { checkMemory, type ModelResult, noKeys, undecided } from './model-result.ts';
 
 /** The data types whose transactions can be checked against every isolation level. */
@@ -26,7 +31,7 @@ const transactional: ReadonlySet<string> = new Set(['versioned-registers', ...is
 
 /** Returns the verdict for each transactional model that the workload can check. Throws only `HistoryError`. */
 export function checkTransactionModels(
-  models: readonly AnyConsistencyModel[],
+  models: readonly Guarantee[],
   { decides }: Pick<Workload, 'decides'>,
   events: readonly HistoryEvent[],
   milliseconds: number,
@@ -99,7 +104,7 @@ const implies = (one: AnyTransactionModel, other: AnyTransactionModel): boolean 
 /** Returns the entry of `workload.decides` that allows checking the model, if there is one. */
 export const findDecider = (
   { decides }: Pick<Workload, 'decides'>,
-  model: AnyConsistencyModel,
+  model: Guarantee,
 ): Workload['decides'][number] | undefined =>
   decides.find((one) => one.model === model) ??
   (isAnyTransactionModel(model) && !isTransactionModel(model)

@@ -286,7 +286,7 @@ function validate(test: Test, environment: EnvironmentChoice): void {
     throw new UsageError('--network works only in simulation. Add --env sim, or remove --network.');
   if (plan.promise !== undefined && !areClaimsDecidable(test))
     throw new UsageError(
-      `The workload ${workload.name} cannot check ${plan.promise}. Choose another --workload, or pass one of these to --claim: ${workload.decides.map(({ model }) => model).join(', ')}.`,
+      `The workload ${workload.name} cannot check ${plan.promise}. Choose another --workload, or ${workload.decides.length === 0 ? 'remove --claim' : `pass one of these to --claim: ${workload.decides.map(({ model }) => model).join(', ')}`}.`,
     );
   validateFaultBursts(test);
   validateSchedule(test);

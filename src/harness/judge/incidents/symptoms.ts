@@ -94,17 +94,20 @@ export function cycleSymptom(
 ): Symptom | null {
   const at = refutation === undefined ? undefined : findOffendingOperation(refutation);
   if (refutation === undefined || at === undefined) return null;
-  const { operations, verified, sentence, anomaly } = refutation;
+  const { operations, verified, sentence, anomaly, name } = refutation;
   const names = new Set(operationKeys(at).map(valueId));
+  // For a workload's own property, other successful operations do not show that the state was still correct.
+  const from = name === undefined ? lastSuccess(at, names, all) : (operations[0] ?? at).invokedAt;
   return {
     sentence,
     anomaly:
-      anomaly === undefined ? nameKeyAnomaly(at, historyOf(at.key)) : nameTransactionAnomaly(anomaly, refutation),
+      name ??
+      (anomaly === undefined ? nameKeyAnomaly(at, historyOf(at.key)) : nameTransactionAnomaly(anomaly, refutation)),
     onset: at.invokedAt,
     models: [model],
     promised,
-    window: { from: lastSuccess(at, names, all), to: at.completedAt },
-    keys: findCycleKeys(at, operations),
+    window: { from, to: at.completedAt },
+    keys: findCycleKeys(at, operations).filter((key) => key !== null),
     nodes: at.node === undefined ? [] : [at.node],
     evidence: {
       kind: 'cycle',

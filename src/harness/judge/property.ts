@@ -1,0 +1,43 @@
+/** Checks the guarantees that a workload judges itself: its own property, and convergence of its final reads. */
+import type { Operation } from 'knossos-ts';
+import type { PropertyResult, Workload } from '../../generators/workload.ts';
+import type { RunReport } from '../../report/run-report.ts';
+import { type ModelResult, noKeys, undecided } from './model-result.ts';
+
+/** `finalFrom` is the history index at which the final reads started, or null if they did not start or finish. */
+export function checkProperty(
+  { property }: Pick<Workload, 'property'>,
+  operations: readonly Operation[],
+  finalFrom: number | null,
+): { readonly property?: ModelResult } & Pick<RunReport, 'workloadFigures'> {
+  if (property === undefined) return {};
+  const result = property.check(operations, finalFrom);
+  const { figures } = result;
+  return { property: toModelResult(result), ...(figures === undefined ? {} : { workloadFigures: figures }) };
+}
+
+function toModelResult(result: PropertyResult): ModelResult {
+  const verdict = { valid: result.valid, summary: result.summary, keys: noKeys, counterexamples: [] };
+  if (result.valid !== false) return verdict;
+  const { offending, others, ...description } = result.violation;
+  const operations = [...new Set([offending, ...others])].toSorted((one, other) => one.called - other.called);
+  return {
+    ...verdict,
+    refutation: { ...description, operations, impossible: offending.id, cycle: [], verified: false },
+  };
+}
+
+/** Checks convergence from the final reads, for workloads that do not read the nodes' values directly. */
+export function checkSettlement(
+  workload: Workload,
+  operations: readonly Operation[],
+  isComplete: boolean,
+  finalFrom: number,
+): { readonly eventual?: ModelResult } {
+  if (workload.settlement === undefined) return {};
+  if (!isComplete) return { eventual: undecided('the run ended before the final reads finished') };
+  const { valid, summary } = workload.settlement(operations, finalFrom);
+  if (valid !== false) return { eventual: { valid, summary, keys: noKeys, counterexamples: [] } };
+  const refutation = { sentence: `${summary}.`, operations: [], cycle: [], verified: false };
+  return { eventual: { valid, summary, keys: noKeys, counterexamples: [], refutation } };
+}
