@@ -5,8 +5,10 @@ import { converge } from './converge.ts';
 import { counter } from './counter.ts';
 import { insert } from './insert.ts';
 import { lock } from './lock.ts';
+import { gCounter, pnCounter } from './maelstrom/counters.ts';
 import { echo } from './maelstrom/echo.ts';
 import { linKv } from './maelstrom/lin-kv.ts';
+import { broadcast, gSet } from './maelstrom/sets.ts';
 import { uniqueIds } from './maelstrom/unique-ids.ts';
 import { queue } from './queue.ts';
 import { register } from './register.ts';
@@ -43,4 +45,8 @@ export const programWorkloads: { readonly [name: string]: ProgramWorkload } = {
   'lin-kv': linKv,
   echo,
   'unique-ids': uniqueIds,
+  broadcast,
+  'g-set': gSet,
+  'g-counter': gCounter,
+  'pn-counter': pnCounter,
 };

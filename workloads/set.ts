@@ -13,6 +13,7 @@ import type { Workload, Settlement } from '../src/generators/workload.ts';
 import type { OptionDefinition } from '../src/protocol/system.ts';
 import { countReaders } from './register.ts';
 import { formatRatio, groupByKey, formatValue } from './remarks.ts';
+import { type ElementHistory, splitReads, traceElements } from './set-elements.ts';
 
 const options: readonly OptionDefinition[] = [
   { name: 'keys', summary: 'Number of sets in use at a time.', fallback: 5, range: [1, 1000] },
@@ -90,13 +91,6 @@ interface Element {
   readonly status: ElementStatus;
 }
 
-interface Read {
-  readonly called: number;
-  readonly returned: number;
-  readonly node: string;
-  readonly present: ReadonlySet<Value>;
-}
-
 /** Classifies every known element. `finalFrom` is the history index at which the final reads started. */
 function classifyElements(history: readonly Operation[], finalFrom: number): readonly Element[] {
   const byKey = groupByKey(history);
@@ -109,40 +103,22 @@ function classifySet(
   operations: readonly Operation[],
   finalFrom: number,
 ): readonly (readonly [Value, ElementStatus])[] {
-  const reads = operations.filter(({ f, type }) => f === 'elements' && type === 'ok').map(toRead);
-  const added = new Set<Value>();
-  /** The history index at which each element became known. */
-  const known = new Map<Value, number>();
-  for (const { f, type, input, returned } of operations) {
-    if (f !== 'add' || type === 'fail') continue;
-    added.add(input);
-    if (type === 'ok') known.set(input, returned);
-  }
-  for (const { present, returned } of reads)
-    for (const value of present) known.set(value, Math.min(returned, known.get(value) ?? Infinity));
-  return [...known].map(([value, since]) => {
-    const status = added.has(value) ? classify(value, since, reads, finalFrom) : 'invented';
-    return [value, status];
-  });
-}
-
-const toRead = ({ called, returned, process, node, output }: Operation): Read => ({
-  called,
-  returned,
-  node: node ?? `process ${process}`,
-  present: new Set(output as readonly Value[]),
-});
-
-/** `reads` must be ordered by their start. */
-function classify(value: Value, since: number, reads: readonly Read[], finalFrom: number): ElementStatus {
-  const later = reads.filter(({ called }) => called > since);
-  const lacking = later.filter(({ present }) => !present.has(value));
-  if (lacking.length === 0) return later.length === 0 ? 'unread' : 'present';
-  const final = later.filter(({ called }) => called > finalFrom);
-  const last = [...new Map(final.map((read) => [read.node, read.present.has(value)])).values()];
-  if (last.includes(false)) return last.includes(true) ? 'missing' : 'lost';
-  const shown = reads.find(({ present }) => present.has(value))?.returned ?? Infinity;
-  return lacking.some(({ called }) => called > shown) ? 'reappeared' : 'late';
+  const adds = operations.filter(({ f, type }) => f === 'add' && type !== 'fail');
+  const reads = operations.filter(({ f, type }) => f === 'elements' && type === 'ok');
+  const final = reads.filter(({ called }) => called > finalFrom);
+  const split = splitReads([...new Map(final.map((read) => [read.node ?? read.process, read])).values()]);
+  const classify = (element: ElementHistory, since: number): ElementStatus => {
+    const { add, firstPresent, lastAbsent } = element;
+    if (add === undefined) return 'invented';
+    if (lastAbsent === undefined || lastAbsent.called <= since)
+      return (reads.at(-1)?.called ?? -1) > since ? 'present' : 'unread';
+    const { having, lacking } = split(element);
+    if (lacking.length > 0) return having.length > 0 ? 'missing' : 'lost';
+    return lastAbsent.called > (firstPresent?.returned ?? Infinity) ? 'reappeared' : 'late';
+  };
+  return traceElements(adds, reads).flatMap((element) =>
+    element.known === undefined ? [] : [[element.value, classify(element, element.known.returned)] as const],
+  );
 }
 
 function describeElements(elements: readonly Element[]): readonly string[] {

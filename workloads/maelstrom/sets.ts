@@ -1,0 +1,171 @@
+/**
+ * Maelstrom's broadcast and g-set: one grow-only set of integers. Every element that was acknowledged or read must be
+ * in the final read of every node, and no read may return an element that was not added. The figures are those of
+ * Jepsen's set-full checker.
+ */
+import { type Operation, showValue } from 'knossos-ts';
+import { capitalize, formatCount, pluralize } from '../../src/core/format.ts';
+import { brief } from '../../src/core/json.ts';
+import { integerInput, keylessCallsWith, noInput } from '../../src/generators/inputs.ts';
+import type { ProgramWorkload, PropertyResult } from '../../src/generators/workload.ts';
+import type { ResponseBody } from '../../src/protocol/wire.ts';
+import { formatRatio, locate } from '../remarks.ts';
+import { type ElementHistory, splitReads, traceElements } from '../set-elements.ts';
+import { finalReadsIn, noFinalRead, readAfterConvergence, successfulReads, updatesAndReads } from './eventual.ts';
+
+interface Names {
+  /** The function, and the type of the request, that adds an element. */
+  readonly add: string;
+  /** The field of that request, which is also the word for an element. */
+  readonly element: string;
+  /** The field of a read's reply. */
+  readonly elements: string;
+}
+
+function setWorkload(name: string, summary: string, names: Names, more: { hasTopology?: true } = {}): ProgramWorkload {
+  const operations = [names.add, 'read'];
+  return {
+    name,
+    summary,
+    options: [],
+    functions: () => operations,
+    accepts: keylessCallsWith({ [names.add]: integerInput, read: noInput }),
+    decides: [],
+    property: { name: 'eventual', check: (history, finalFrom) => checkSet(history, finalFrom, names) },
+    generator: () => updatesAndReads({ f: names.add, fraction: 0.5, input: (count) => count }),
+    final: () => readAfterConvergence,
+    api: {
+      ...more,
+      claim: { model: 'eventual', operations, assumes: {}, live: () => [] },
+      request: ({ f, value }) => (f === 'read' ? { type: f } : { type: f, [names.element]: value }),
+      isReadOnly: ({ f }) => f === 'read',
+      checkReply: ({ type }, reply) => (type === 'read' ? checkList(reply, names.elements) : null),
+      result: ({ f, value }, reply) => (f === 'read' ? (reply[names.elements] ?? []) : value),
+    },
+  };
+}
+
+export const broadcast: ProgramWorkload = setWorkload(
+  'broadcast',
+  'Broadcasts messages and reads the messages of a node. Every acknowledged message must reach every node.',
+  { add: 'broadcast', element: 'message', elements: 'messages' },
+  { hasTopology: true },
+);
+
+export const gSet: ProgramWorkload = setWorkload(
+  'g-set',
+  'Adds elements to one set and reads it. Every acknowledged element must reach every node.',
+  { add: 'add', element: 'element', elements: 'value' },
+);
+
+/** Accepts null, as Maelstrom does: Go encodes a nil slice that way. */
+function checkList(reply: ResponseBody, field: string): string | null {
+  const list = reply[field];
+  if (list === undefined) return `the field "${field}" is missing`;
+  return list === null || Array.isArray(list) ? null : `the field "${field}" must be an array, but is ${brief(list)}`;
+}
+
+function checkSet(history: readonly Operation[], finalFrom: number | null, names: Names): PropertyResult {
+  const adds = history.filter(({ f }) => f === names.add);
+  const elements = traceElements(adds, successfulReads(history));
+  const finalReads = finalReadsIn(history, finalFrom);
+  const invented = findInvented(elements, names);
+  // Without a final read, the figures would count elements that are still on their way as lost.
+  if (finalReads.length === 0) return invented ?? noFinalRead;
+  return { ...(invented ?? checkFinalReads(elements, finalReads, names)), figures: measure(elements, names) };
+}
+
+/** Finds the elements that a read returned although no add could have inserted them by then. */
+function findInvented(elements: readonly ElementHistory[], names: Names): PropertyResult | undefined {
+  const invented = elements.flatMap(({ value, add, known }) =>
+    known !== undefined && (add === undefined || add.type === 'fail' || known.returned < add.called)
+      ? [{ value, add, read: known }]
+      : [],
+  );
+  const [first] = invented.toSorted((one, other) => one.read.returned - other.read.returned);
+  if (first === undefined) return undefined;
+  const { value, add, read } = first;
+  const failed = add !== undefined && add.called < read.returned ? add : undefined;
+  const reason =
+    failed === undefined ? `no client had sent that ${names.element}` : `its ${names.add} failed ${locate(failed)}`;
+  return {
+    valid: false,
+    summary: `reads returned ${pluralize(invented.length, names.element)} that had not been added`,
+    violation: {
+      name: failed === undefined ? `invented ${names.element}` : 'aborted read',
+      sentence: `The read ${locate(read)} returned ${showValue(value)}, but ${reason}.`,
+      offending: read,
+      others: failed === undefined ? [] : [failed],
+    },
+  };
+}
+
+function checkFinalReads(
+  elements: readonly ElementHistory[],
+  reads: readonly Operation[],
+  names: Names,
+): PropertyResult {
+  const split = splitReads(reads);
+  const due = elements
+    .map((element) => ({ ...element, ...split(element) }))
+    .filter(({ having, lacking }) => having.length + lacking.length > 0);
+  if (due.length === 0) return { valid: 'unknown', summary: `no ${names.add} was acknowledged before the final reads` };
+  const missing = due.filter(({ lacking }) => lacking.length > 0);
+  const { value = null, known, lacking = [] } = missing[0] ?? {};
+  const [offending] = lacking;
+  if (known === undefined || offending === undefined) {
+    const counts = `${pluralize(due.length, names.element)}, ${pluralize(reads.length, 'final read')}`;
+    return { valid: true, summary: `every known ${names.element} is in every final read (${counts})` };
+  }
+  const element = `${capitalize(names.element)} ${showValue(value)}`;
+  const others = lacking.length === 1 ? '' : ` and from ${pluralize(lacking.length - 1, 'other final read')}`;
+  const verb = missing.length === 1 ? 'is' : 'are';
+  return {
+    valid: false,
+    summary: `${formatRatio(missing.length, due.length, names.element)} ${verb} missing from at least one final read`,
+    violation: {
+      name: `${lacking.length === reads.length ? 'lost' : 'missing'} ${names.element}`,
+      sentence: `${element} was ${known.f === 'read' ? 'read' : 'acknowledged'} ${locate(known)}, but is missing from the final read ${locate(offending)}${others}.`,
+      offending,
+      others: [known],
+      needsFinalPhase: true,
+    },
+  };
+}
+
+const quantiles = [0, 0.5, 0.95, 0.99, 1];
+
+/** Whether the last read to start returned the element. */
+const isStable = ({ lastPresent, lastAbsent }: ElementHistory): boolean =>
+  lastPresent !== undefined && lastPresent.called > (lastAbsent?.called ?? -1);
+
+const isLost = (element: ElementHistory): boolean =>
+  !isStable(element) && (element.lastAbsent?.called ?? -1) > (element.known?.returned ?? Infinity);
+
+/** The whole milliseconds from when an element was known until just after the last read without it started. */
+const stableLatency = ({ known, lastAbsent }: ElementHistory): number =>
+  Math.max(0, Math.floor(((lastAbsent?.invokedAt ?? -1) + 1 - (known?.completedAt ?? 0)) / 1e6));
+
+function measure(elements: readonly ElementHistory[], names: Names): NonNullable<PropertyResult['figures']> {
+  const attempted = elements.filter(({ add }) => add !== undefined);
+  const latencies = attempted
+    .filter(isStable)
+    .map(stableLatency)
+    .toSorted((one, other) => one - other);
+  const [stable, lost] = [latencies.length, attempted.filter(isLost).length];
+  const stale = latencies.filter((latency) => latency > 0).length;
+  const neverRead = attempted.length - stable - lost;
+  const stableLatencies = (stable === 0 ? [] : quantiles).map((quantile) => ({
+    quantile,
+    milliseconds: latencies[Math.min(stable - 1, Math.floor(stable * quantile))] ?? 0,
+  }));
+  const labels = ['min', 'median', 'p95', 'p99', 'max'];
+  const shown = stableLatencies.map(({ milliseconds }, index) => `${labels[index]} ${formatCount(milliseconds)} ms`);
+  return {
+    values: { attempted: attempted.length, stable, stale, lost, neverRead, stableLatencies },
+    lines: [
+      `${pluralize(attempted.length, names.element)}: ${formatCount(stable)} stable (${formatCount(stale)} of them stale), ${formatCount(lost)} lost, ${formatCount(neverRead)} never read`,
+      ...(stable === 0 ? [] : [`stable latency: ${shown.join(', ')}`]),
+    ],
+  };
+}

@@ -1,0 +1,76 @@
+/**
+ * Follows each element of a grow-only set through the reads of a history, as Jepsen's set-full checker does. It takes
+ * time proportional to the total length of the reads, and memory proportional to the number of elements.
+ */
+import { type Operation, type Value, valueKey } from 'knossos-ts';
+
+/** "First" and "last" refer to the order of invocation. */
+export interface ElementHistory {
+  readonly value: Value;
+  /** The add of the element. A failed add counts only if there is no other. */
+  readonly add: Operation | undefined;
+  /** The acknowledged add or the read of the element that completed first. Every later read should return it. */
+  readonly known: Operation | undefined;
+  readonly firstPresent: Operation | undefined;
+  readonly lastPresent: Operation | undefined;
+  readonly lastAbsent: Operation | undefined;
+}
+
+type Tracked = { -readonly [field in keyof ElementHistory]: ElementHistory[field] };
+
+/** Returns the elements of a read. A read of null is empty. */
+const elementsOf = ({ output }: Operation): readonly Value[] => (output ?? []) as readonly Value[];
+
+/**
+ * Returns the acknowledged elements, then the others that were read, then the rest. `reads` must be successful, and
+ * both lists must be sorted by invocation.
+ */
+export function traceElements(adds: readonly Operation[], reads: readonly Operation[]): readonly ElementHistory[] {
+  const elements = new Map<string | number, Tracked>();
+  const track = (value: Value): Tracked => {
+    const key = valueKey(value);
+    let element = elements.get(key);
+    if (element === undefined) elements.set(key, (element = untouched(value)));
+    return element;
+  };
+  for (const add of adds) if (add.type === 'ok') track(add.input).known ??= add;
+  let previous: Operation | undefined;
+  for (const read of reads) {
+    for (const value of elementsOf(read)) {
+      const element = track(value);
+      if (element.lastPresent === read) continue;
+      if (element.lastPresent !== previous) element.lastAbsent = previous;
+      if (read.returned < (element.known?.returned ?? Infinity)) element.known = read;
+      element.firstPresent ??= read;
+      element.lastPresent = read;
+    }
+    previous = read;
+  }
+  for (const add of adds) {
+    const element = track(add.input);
+    if (element.add === undefined || element.add.type === 'fail') element.add = add;
+  }
+  for (const element of elements.values()) if (element.lastPresent !== previous) element.lastAbsent = previous;
+  return [...elements.values()];
+}
+
+const untouched = (value: Value): Tracked => ({
+  value,
+  add: undefined,
+  known: undefined,
+  firstPresent: undefined,
+  lastPresent: undefined,
+  lastAbsent: undefined,
+});
+
+/** Returns a function that sorts those of the reads that started after an element was known by whether they have it. */
+export function splitReads(
+  reads: readonly Operation[],
+): (element: ElementHistory) => { readonly having: readonly Operation[]; readonly lacking: readonly Operation[] } {
+  const contents = new Map(reads.map((read) => [read, new Set(elementsOf(read).map(valueKey))]));
+  return ({ value, known }) => {
+    const later = reads.filter(({ called }) => called > (known?.returned ?? Infinity));
+    const has = (read: Operation): boolean => contents.get(read)?.has(valueKey(value)) === true;
+    return { having: later.filter(has), lacking: later.filter((read) => !has(read)) };
+  };
+}
