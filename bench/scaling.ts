@@ -1,5 +1,6 @@
 /** Measures how many seeds per second `harness explore` runs with one thread and with one thread per core. */
 import { availableParallelism } from 'node:os';
+import { catalogue } from '../src/cli/catalogue.ts';
 import { SeedPool } from '../src/cli/execution/seed-pool.ts';
 import { simulated } from '../src/cli/execution/environments.ts';
 import { createSwarm } from '../src/cli/execution/seed-draws.ts';
@@ -16,7 +17,11 @@ export async function scalingFigures(): Promise<readonly Figure[]> {
 
 async function scalingFigure(threads: number): Promise<Figure> {
   const chosen = simulated();
-  const draw = createSwarm({ system: 'raft', nemesis: 'partition,kill,pause', seed: 1, liveness: true }, chosen);
+  const draw = createSwarm(
+    { system: 'raft', nemesis: 'partition,kill,pause', seed: 1, liveness: true },
+    chosen,
+    catalogue,
+  );
   await using pool = new SeedPool(chosen.reason, threads);
   const runners = pool.runners(draw);
   const { signal } = new AbortController();

@@ -43,7 +43,7 @@ export interface CampaignResult {
 
 async function campaign({ request, bug, search, cpuSeconds, shrinkSeconds }: CampaignPlan): Promise<CampaignResult> {
   const environment = simulation();
-  const draw = createSwarm(request, { environment, reason: '' }, search);
+  const draw = createSwarm(request, { environment, reason: '' }, catalogue, search);
   const first = request.seed;
   const spent = startCpuClock();
   let inconclusive = 0;

@@ -189,7 +189,10 @@ export const exploreFlags = ({ systems, workloads, nemeses }: Choices): Flags =>
     set,
     bug,
     claim,
-    config: withValue('FILE', 'configuration file; only its default for --reporter applies here'),
+    config: withValue(
+      'FILE',
+      'configuration with your own protocols, workloads and nemeses; of its defaults, only system, workload and reporter apply',
+    ),
   }),
   ...inGroup('Faults', {
     nemesis: withValue(

@@ -160,6 +160,27 @@ export function affectedNodes(fault: Fault): readonly NodeId[] {
   return fault.kind === 'membership' ? [fault.node] : fault.nodes;
 }
 
+/**
+ * Returns the fault with its nodes renamed. If `rename` returns null, the node and its links are removed. Returns null if
+ * the fault then affects no node.
+ */
+export function renameFault(fault: Fault, rename: (node: NodeId) => NodeId | null): Fault | null {
+  if (fault.kind === 'membership') {
+    const node = rename(fault.node);
+    return node === null ? null : { ...fault, node };
+  }
+  if (fault.kind !== 'partition' && fault.kind !== 'packets') {
+    const nodes = fault.nodes.flatMap((node) => rename(node) ?? []);
+    return nodes.length === 0 ? null : { ...fault, nodes };
+  }
+  const links = (fault.kind === 'partition' ? fault.cut : fault.links).flatMap((link): readonly Link[] => {
+    const [from, to] = [rename(link[0]), rename(link[1])];
+    return from === null || to === null ? [] : [[from, to]];
+  });
+  if (links.length === 0) return null;
+  return fault.kind === 'partition' ? { ...fault, cut: links } : { ...fault, links };
+}
+
 /** Reports whether the fault cuts some link without cutting the opposite direction. */
 export const isOneWay = (fault: Fault): boolean =>
   fault.kind === 'partition' &&

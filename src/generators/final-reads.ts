@@ -44,7 +44,7 @@ export const readAt = (reads: readonly { readonly node: NodeId; readonly call: C
   );
 
 /** Returns the key of a call, or the keys of all parts of a transaction. */
-const keysOfCall = ({ key, value }: Call): readonly string[] =>
+export const keysOfCall = ({ key, value }: Call): readonly string[] =>
   key === noKey && Array.isArray(value) ? value.map((part) => (part as readonly [f: string, key: string])[1]) : [key];
 
 const homeNodes = ({ threads }: GeneratorContext): readonly NodeId[] => [

@@ -6,7 +6,7 @@
  * and together never take down more nodes than they did originally.
  */
 import type { NodeId } from '../core/ids.ts';
-import { type Fault, type Link, affectedNodes } from '../environments/faults.ts';
+import { type Fault, affectedNodes, renameFault } from '../environments/faults.ts';
 import type { NemesisView, PlannedFault } from './nemesis.ts';
 import { primary } from './targets.ts';
 
@@ -40,7 +40,7 @@ export class RoleMapping {
         const name = rename(node as NodeId);
         return name === leader ? `${name} (primary)` : name;
       });
-    return { fault: renameNodes(recorded.fault, rename), targets, nodes };
+    return { fault: renameFault(recorded.fault, rename) ?? recorded.fault, targets, nodes };
   }
 
   #rename(node: NodeId): NodeId {
@@ -54,7 +54,7 @@ export class RoleMapping {
     if (wanted.includes(current) || !nodes.includes(current)) return;
     const swap = wanted
       .map((other) => swapping(current, other))
-      .find((one) => active.every(({ fault }) => targetsOf(renameNodes(fault, one)) === targetsOf(fault)));
+      .find((one) => active.every(({ fault }) => targetsOf(renameFault(fault, one) ?? fault) === targetsOf(fault)));
     if (swap !== undefined) this.#names = new Map(nodes.map((name) => [name, swap(this.#rename(name))]));
   }
 }
@@ -63,14 +63,6 @@ const swapping =
   (one: NodeId, other: NodeId): Rename =>
   (node) =>
     node === one ? other : node === other ? one : node;
-
-function renameNodes(fault: Fault, rename: Rename): Fault {
-  const renameLink = ([from, to]: Link): Link => [rename(from), rename(to)];
-  if (fault.kind === 'partition') return { ...fault, cut: fault.cut.map(renameLink) };
-  if (fault.kind === 'packets') return { ...fault, links: fault.links.map(renameLink) };
-  if (fault.kind === 'membership') return { ...fault, node: rename(fault.node) };
-  return { ...fault, nodes: fault.nodes.map(rename) };
-}
 
 /** Returns the links or nodes of a fault as text that does not depend on their order. */
 function targetsOf(fault: Fault): string {

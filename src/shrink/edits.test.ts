@@ -140,6 +140,11 @@ describe('renaming', () => {
     ]);
   });
 
+  it('keeps the first names of the plan', () => {
+    const nodes = ['n0', 'n1', 'n2'].map(nodeId);
+    expect(removeNode({ ...candidateOf({}), nodes }, 0)?.nodes).toEqual(['n0', 'n1']);
+  });
+
   it('never removes the last node', () => {
     expect(removeNode({ ...candidateOf({}), nodes: nodeNames(1) }, 0)).toBeNull();
   });

@@ -1,8 +1,8 @@
 /** The edits that make a candidate smaller. Each returns a new candidate, or null if it does not apply. */
-import { type NodeId, nodeNames } from '../core/ids.ts';
+import type { NodeId } from '../core/ids.ts';
 import { type Json, sameJson } from '../core/json.ts';
 import { type Instant, instant } from '../core/time.ts';
-import type { Fault, Link } from '../environments/faults.ts';
+import { renameFault } from '../environments/faults.ts';
 import type { RunPlan } from '../harness/plan/plan.ts';
 import type { Action, CallAction, InjectAction, Script, ScriptedDisturbance } from '../harness/script/script.ts';
 
@@ -132,14 +132,13 @@ export const filterDraws = (candidate: Candidate, keeps: (name: string, at: numb
   });
 
 /** Maps the names of nodes and of clients, such as `n1` and `c4`. Null removes a node. */
-type Renaming = (name: string) => string | null;
+type Renaming = <Name extends string>(name: Name) => Name | null;
 
 /** Removes a node. The nodes after it move up, and its clients move to the other nodes. */
 export function removeNode(candidate: Candidate, index: number): Candidate | null {
   const { nodes } = candidate;
   if (nodes.length < 2) return null;
-  const fewer = nodeNames(nodes.length - 1);
-  return relabel(candidate, fewer, (at) => (at === index ? null : at > index ? at - 1 : at));
+  return relabel(candidate, nodes.slice(0, -1), (at) => (at === index ? null : at > index ? at - 1 : at));
 }
 
 /**
@@ -174,12 +173,12 @@ function relabel(candidate: Candidate, nodes: readonly NodeId[], place: (index: 
     clientsPerNode[home] = rank + 1;
     clients.set(action.client, rank * nodes.length + home);
   }
-  const rename: Renaming = (name) => {
+  const rename = (name: string): string | null => {
     if (!/^c\d+$/.test(name)) return names.has(name) ? (names.get(name) ?? null) : name;
     const client = clients.get(Number(name.slice(1)) % concurrency);
     return client === undefined ? null : `c${client}`;
   };
-  const renamed = renameScript(script, rename);
+  const renamed = renameScript(script, rename as Renaming);
   const actions = renamed.actions.map((one) =>
     one.type === 'call' ? { ...one, client: clients.get(one.client) ?? 0 } : one,
   );
@@ -233,28 +232,11 @@ export function renameInjection(action: InjectAction, rename: Renaming): InjectA
   const fault = renameFault(action.fault, rename);
   if (fault === null) return null;
   const targets = action.targets
-    .replaceAll(/\bn\d+\b/g, (node) => rename(node) ?? '')
+    .replaceAll(/\w+/g, (word) => rename(word) ?? '')
     .replaceAll(/ +(?=[ :,])/g, '')
     .trim();
   return { ...action, fault, targets, nodes: renameNodes(action.nodes, rename) };
 }
 
-function renameFault(fault: Fault, rename: Renaming): Fault | null {
-  if (fault.kind === 'membership') {
-    const [node] = renameNodes([fault.node], rename);
-    return node === undefined ? null : { ...fault, node };
-  }
-  if (fault.kind !== 'partition' && fault.kind !== 'packets') {
-    const nodes = renameNodes(fault.nodes, rename);
-    return nodes.length === 0 ? null : { ...fault, nodes };
-  }
-  const links = (fault.kind === 'partition' ? fault.cut : fault.links).flatMap((link): readonly Link[] => {
-    const [from, to] = renameNodes(link, rename);
-    return from === undefined || to === undefined ? [] : [[from, to]];
-  });
-  if (links.length === 0) return null;
-  return fault.kind === 'partition' ? { ...fault, cut: links } : { ...fault, links };
-}
-
 const renameNodes = (nodes: readonly string[], rename: Renaming): readonly NodeId[] =>
-  nodes.flatMap((node) => (rename(node) ?? []) as NodeId | []);
+  nodes.flatMap((node) => rename(node as NodeId) ?? []);

@@ -5,6 +5,7 @@
 import { noKey } from '../core/ids.ts';
 import type { Json } from '../core/json.ts';
 import { instant, milliseconds, seconds } from '../core/time.ts';
+import { keysOfCall } from '../generators/final-reads.ts';
 import { type Action, type CallAction, type InjectAction, callsIn, faultsIn } from '../harness/script/script.ts';
 import {
   type Candidate,
@@ -153,11 +154,6 @@ function keepState(search: Search, from: number, to: number): Candidate {
 const asWrite = (call: CallAction): CallAction =>
   call.f === 'cas' ? { ...call, f: 'write', value: (call.value as readonly Json[])[1] ?? null } : call;
 
-const keysOf = ({ key, value }: CallAction): readonly Json[] =>
-  key === noKey && Array.isArray(value)
-    ? value.map((part: Json) => (Array.isArray(part) ? (part[1] as Json) : null))
-    : [key];
-
 /** Removes whole classes of calls that are unlikely to matter: those on other keys, and those without an effect. */
 async function removeUnrelatedCalls(search: Search): Promise<void> {
   const select = (isRemoved: (call: CallAction, role: string | undefined) => boolean): Candidate | null => {
@@ -166,10 +162,10 @@ async function removeUnrelatedCalls(search: Search): Promise<void> {
     return removed.length === 0 ? null : removeCalls(best, removed);
   };
   const evidence = calls.list(search.best).filter((_, index) => search.result.calls[index] === 'evidence');
-  const keys = new Set(evidence.flatMap(keysOf));
+  const keys = new Set(evidence.flatMap(keysOfCall));
   if (keys.size > 0) {
     if (await search.attempt(select((_, role) => role !== 'evidence'))) return;
-    await search.attempt(select((call) => !keysOf(call).some((key) => keys.has(key))));
+    await search.attempt(select((call) => !keysOfCall(call).some((key) => keys.has(key))));
   } else await removeChunks(search, callsByKey, 8);
   await search.attempt(select((_, role) => role === 'inert'));
 }
@@ -261,7 +257,7 @@ async function narrowFaults(search: Search): Promise<void> {
   await tryEach(search, (best) =>
     faultsIn(best.script).flatMap((action) =>
       ('nodes' in action.fault && action.nodes.length > 1 ? action.nodes : []).map((node) => () => {
-        const narrower = renameInjection(action, (name) => (name === node ? null : name)) ?? action;
+        const narrower = renameInjection(action, (name) => (name === (node as string) ? null : name)) ?? action;
         return replaceActions(best, (one) => [one === action ? narrower : one]);
       }),
     ),
@@ -312,10 +308,10 @@ async function separateCalls(search: Search): Promise<void> {
 /** Renames the keys to `k1`, `k2` and so on. The final reads cover all keys up to the highest one. */
 async function compactKeys(search: Search): Promise<void> {
   const { best } = search;
-  const keys = [...new Set(callsIn(best.script).flatMap(keysOf))];
-  if (!keys.every((key) => typeof key === 'string' && /^k\d+$/.test(key))) return;
-  if (keys.every((key) => Number((key as string).slice(1)) <= keys.length)) return;
-  const rename = (key: Json): string => `k${keys.indexOf(key) + 1}`;
+  const keys = [...new Set(callsIn(best.script).flatMap(keysOfCall))];
+  if (!keys.every((key) => /^k\d+$/.test(key))) return;
+  if (keys.every((key) => Number(key.slice(1)) <= keys.length)) return;
+  const rename = (key: Json): string => `k${keys.indexOf(key as string) + 1}`;
   await search.attempt(
     replaceActions(best, (one) => {
       if (one.type !== 'call') return [one];

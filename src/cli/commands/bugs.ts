@@ -47,6 +47,7 @@ import {
   readSeconds,
   readString,
 } from '../flag-values.ts';
+import { stores } from '../../../stores/index.ts';
 import { requireSimulatable } from '../execution/simulation-only.ts';
 import { type PlantedBugRequest, type BugFilter, createTarget, plantedBugs } from './planted-bugs.ts';
 import { programName } from '../program.ts';
@@ -61,7 +62,8 @@ import { requireFile, requireFolder } from '../results/writable.ts';
 const trackRecordPath = join('docs', 'generated', 'track-record.md');
 
 export async function bugsCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
-  await requireSimulatable(flags);
+  // Only built-in systems have planted bugs, so the configuration is not loaded.
+  requireSimulatable(flags, readString(flags, 'system'), stores);
   const wanted: BugFilter = {
     system: readString(flags, 'system'),
     bug: readString(flags, 'bug'),

@@ -5,6 +5,7 @@ import { UsageError, messageOf } from '../../core/errors.ts';
 import { type Exploration, judgeExploration } from '../../explore/exploration.ts';
 import { type ShardResult, writeShardResult } from '../../explore/shard-result.ts';
 import { representativeSeed } from '../../harness/batch.ts';
+import type { Catalogue } from '../../harness/plan/catalogue.ts';
 import { repeatCommand } from '../../harness/plan/command.ts';
 import type { PlanRequest } from '../../harness/plan/expand.ts';
 import { faultNemesisNames, randomPrimaryRemarks } from '../../harness/plan/plan.ts';
@@ -21,8 +22,8 @@ import {
   locateShrunkRun,
   type SavedShrunkRun,
 } from '../execution/campaign-text.ts';
-import { catalogue } from '../catalogue.ts';
-import { configure } from '../configuration.ts';
+import { catalogue as own } from '../catalogue.ts';
+import { type Configured, configure } from '../configuration.ts';
 import { simulated } from '../execution/environments.ts';
 import { type FlagValues, readCount, defaultResultsFolder, readString } from '../flag-values.ts';
 import { requireSimulatable } from '../execution/simulation-only.ts';
@@ -41,7 +42,7 @@ import {
   singleSeedCommand,
 } from '../execution/work-flags.ts';
 import { type Terminal, interruptible } from '../terminal.ts';
-import { type TestCommand, bugRemarks, identifyTest, planTest } from '../execution/run-test.ts';
+import { type TestCommand, bugRemarks, formatRunCommand, identifyTest, planTest } from '../execution/run-test.ts';
 import { requireFolder } from '../results/writable.ts';
 
 /** The maximum number of failed runs that are saved to the results folder. */
@@ -50,15 +51,14 @@ const maxSavedRuns = 3;
 const shrinkTimeLimit = 15;
 
 export async function exploreCommand(given: FlagValues, terminal: Terminal): Promise<number> {
-  await requireSimulatable(given);
-  const flags: FlagValues = { ...given, env: undefined, reporter: await readReporter(given) };
+  const { catalogue, reports, source, flags } = await configureExploration(given);
   const chosen = simulated();
-  const asked = readRequest(flags, Object.keys(catalogue.systems));
-  const request = { ...asked, nemesis: asked.nemesis ?? 'all', liveness: flags['liveness'] !== false };
+  const asked = readRequest(flags, simulatedSystems(catalogue));
+  const request = { ...asked, source, nemesis: asked.nemesis ?? 'all', liveness: flags['liveness'] !== false };
   const json = flags['json'] === true;
   const store = readString(flags, 'store') ?? defaultResultsFolder;
   const rows = createCommandRows('explore', flags, terminal);
-  const command = { request, chosen, catalogue, store, json, terminal, rows };
+  const command = { request, chosen, catalogue, reports, store, json, terminal, rows };
   requireFolder(command.store, '--store');
   const wanted = readCount(flags, 'seeds', 1000, undefined, maxSeeds);
   const twice = readCount(flags, 'check-determinism', 0);
@@ -67,7 +67,7 @@ export async function exploreCommand(given: FlagValues, terminal: Terminal): Pro
   const shard = parseShardFlag(flags);
   const { skipped, count } = shard === null ? { skipped: 0, count: wanted } : seedRange(shard, wanted);
   const first = request.seed + skipped;
-  const draw = createSwarm(request, chosen, parseSearch(flags));
+  const draw = createSwarm(request, chosen, catalogue, parseSearch(flags));
   const announce = json ? terminal.note : (text: string) => rows.print(text);
   announce(
     `Exploring ${request.system} in simulation: ${pluralize(count, 'seed')}, starting at ${first}${shard === null ? '' : ` (shard ${formatShard(shard)})`}.`,
@@ -82,7 +82,8 @@ export async function exploreCommand(given: FlagValues, terminal: Terminal): Pro
     shard,
     determinismSeeds: twice,
     draw,
-    workFlags: selectWorkFlags(flags),
+    // A file that `--system` names has to stay in the printed commands.
+    workFlags: selectWorkFlags({ ...given, env: undefined }),
     shrinks: flags['shrink'] !== false,
     verbose: flags['verbose'] === true || rows.isQuiet,
   };
@@ -93,12 +94,19 @@ export async function exploreCommand(given: FlagValues, terminal: Terminal): Pro
   );
 }
 
-/**
- * Reads the reporter from the configuration. `explore` ignores the other settings, because user-defined stores cannot
- * be simulated.
- */
-const readReporter = async (given: FlagValues): Promise<unknown> =>
-  given['reporter'] ?? (await configure({ config: given['config'] }, catalogue)).flags['reporter'];
+/** The other defaults of the configuration are meant for `test`. They would pin the options that each seed draws. */
+const configurableFlags = ['system', 'workload', 'reporter'];
+
+async function configureExploration(given: FlagValues): Promise<Configured> {
+  const configured = await configure(given, own);
+  const { catalogue, flags } = configured;
+  requireSimulatable(given, readString(flags, 'system'), catalogue.systems);
+  const defaults = Object.fromEntries(configurableFlags.map((flag) => [flag, flags[flag]]));
+  return { ...configured, flags: { ...given, ...defaults, env: undefined } };
+}
+
+const simulatedSystems = ({ systems }: Catalogue): readonly string[] =>
+  Object.keys(systems).filter((name) => systems[name]?.kind !== 'service');
 
 interface ExploreOptions {
   /** The seeds that this machine runs. */
@@ -150,7 +158,7 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
   if (json) for (const [seed, { path }] of saved) terminal.note(`Saved seed ${seed} in ${path}`);
   else {
     const commands = {
-      program: programName(),
+      runCommand: (name: string, path: string) => formatRunCommand(name, path, command),
       fullCommand,
       shortCommand: (seed: number) => singleSeedCommand(workFlags, seed),
     };

@@ -39,7 +39,7 @@ import {
 import type { CommandRows } from '../results/command-rows.ts';
 import { type FlagValues, defaultResultsFolder, readString } from '../flag-values.ts';
 import { resumeCommand, showMatrix } from './matrix-run.ts';
-import { programName } from '../program.ts';
+import { formatRunCommand } from '../execution/run-test.ts';
 import { createCommandRows } from '../results/row-reporters.ts';
 import type { Terminal } from '../terminal.ts';
 import { formatCommand, singleSeedCommand } from '../execution/work-flags.ts';
@@ -237,9 +237,10 @@ async function judgeExplorationShards(
     if (explored.failing !== null && kept?.folder != null)
       saved.set(explored.failing.seed, { path: `${store}/${kept.folder}`, cause: kept.sentence, shrunk });
     const shortCommand = (seed: number): string => singleSeedCommand(part.asked, seed);
+    const runCommand = (name: string, path: string): string => formatRunCommand(name, path, { store });
     const details = { exploration: explored, requested: wanted, seconds, checksDeterminism, verbose, saved };
     rows.print(formatVerdict(explored));
-    rows.print(formatDetails({ ...details, summary: '', program: programName(), shortCommand, fullCommand }));
+    rows.print(formatDetails({ ...details, summary: '', runCommand, shortCommand, fullCommand }));
   } else json(formatJson(explored, seconds, fullCommand, shrunk));
   const left = remainingShards(group, part, totals.count);
   const { startedAt } = timing;

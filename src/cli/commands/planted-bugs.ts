@@ -70,7 +70,7 @@ export function drawRequests(
   { bug, request }: PlantedBugRequest,
   chosen: ChosenEnvironment,
 ): Readonly<Record<'buggy' | 'correct', (seed: number) => PlanRequest>> {
-  const correct = createSwarm(request, chosen);
+  const correct = createSwarm(request, chosen, catalogue);
   return { buggy: (seed) => ({ ...correct(seed), bug }), correct };
 }
 

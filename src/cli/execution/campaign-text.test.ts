@@ -23,7 +23,7 @@ function output(results: readonly SeedResult[], overrides: Partial<ExplorationDe
     checksDeterminism: false,
     verbose: false,
     summary: '',
-    program: 'harness',
+    runCommand: (command, path) => `harness ${command} ${path}`,
     saved: new Map([[2, { path: 'store/raft/run', cause: 'Process 0 read a stale value from n1.' }]]),
     shortCommand: (seed) => `harness explore --system raft --seed ${seed} --seeds 1`,
     fullCommand: (seed) => `harness test --system raft --rate 180 --env sim --seed ${seed}`,

@@ -5,7 +5,6 @@ import { formatDuration, statusMark, formatVersion, shrinkageLines } from '../..
 import { formatCount, formatPercentFloor, pluralize } from '../../core/format.ts';
 import type { Exploration } from '../../explore/exploration.ts';
 import type { BatchReport } from '../../harness/batch.ts';
-import { quote } from '../../harness/plan/command.ts';
 import type { FinishedRun } from '../../harness/run.ts';
 import type { SeedResult } from '../../harness/seed-result.ts';
 import type { ShrunkSummary } from '../../report/run-summary.ts';
@@ -60,6 +59,8 @@ export interface SavedShrunkRun extends ShrunkSummary {
 export const locateShrunkRun = (store: string, shrunk: ShrunkSummary | undefined): SavedShrunkRun | undefined =>
   shrunk && { ...shrunk, path: join(store, shrunk.folder) };
 
+type RunCommandFormat = (command: string, path: string) => string;
+
 export interface ExplorationDetails {
   readonly exploration: Exploration;
   /** The number of seeds that were requested. */
@@ -70,8 +71,8 @@ export interface ExplorationDetails {
   readonly verbose: boolean;
   /** The console summary of the first failed run, which includes its full command, or of its shrunk run. Empty if there is none. */
   readonly summary: string;
-  /** The command with which the user invoked the harness. */
-  readonly program: string;
+  /** Returns the command line that applies a command, such as `replay`, to a run folder. */
+  readonly runCommand: RunCommandFormat;
   /** The saved runs, by seed. */
   readonly saved: ReadonlyMap<number, SavedFailure>;
   /** Returns the `explore` command that runs only this seed. */
@@ -108,11 +109,11 @@ function formatFailure(
   details: ExplorationDetails,
   hasSummary: boolean,
 ): readonly string[] {
-  const { verbose, program, shortCommand, fullCommand } = details;
+  const { verbose, runCommand, shortCommand, fullCommand } = details;
   const saved = details.saved.get(seed);
   if (saved?.shrunk !== undefined)
     return [
-      ...formatShrunkRun(saved.shrunk, program),
+      ...formatShrunkRun(saved.shrunk, runCommand),
       field('original', `${saved.path}/index.html`),
       ...(verbose ? [field('repeat', fullCommand(seed))] : []),
     ];
@@ -121,22 +122,22 @@ function formatFailure(
   const causes = [...new Set([...violation, ...reasons])].slice(0, verbose ? maxReasons : 2);
   return [
     ...(causes.length === 0 ? [] : [field('incident', causes.join('\n'))]),
-    ...(saved === undefined ? [] : formatLinks(saved.path, program)),
+    ...(saved === undefined ? [] : formatLinks(saved.path, runCommand)),
     ...(verbose && !hasSummary ? [field('repeat', fullCommand(seed))] : []),
     ...(!verbose && saved === undefined ? [field('repeat', shortCommand(seed))] : []),
   ];
 }
 
-const formatShrunkRun = (shrunk: SavedShrunkRun, program: string): readonly string[] => [
+const formatShrunkRun = (shrunk: SavedShrunkRun, runCommand: RunCommandFormat): readonly string[] => [
   ...(shrunk.sentence === null ? [] : [field('incident', printable(shrunk.sentence))]),
   ...(shrunk.cause === undefined ? [] : [field('cause', printable(shrunk.cause))]),
   field('shrunk', shrinkageLines(shrunk).join('\n')),
-  ...(shrunk.isComplete ? [] : [field('continue', `${program} shrink ${quote(shrunk.path)}`)]),
-  ...formatLinks(shrunk.path, program),
+  ...(shrunk.isComplete ? [] : [field('continue', runCommand('shrink', shrunk.path))]),
+  ...formatLinks(shrunk.path, runCommand),
 ];
 
-const formatLinks = (path: string, program: string): readonly string[] => [
-  field('replay', `${program} replay ${quote(path)}`),
+const formatLinks = (path: string, runCommand: RunCommandFormat): readonly string[] => [
+  field('replay', runCommand('replay', path)),
   field('report', `${path}/index.html`),
 ];
 

@@ -2,8 +2,8 @@
 import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type Search, drawSwarm, isSearch, maxNodes, searches } from '../../explore/swarm.ts';
+import type { Catalogue } from '../../harness/plan/catalogue.ts';
 import { type PlanRequest, expand } from '../../harness/plan/expand.ts';
-import { catalogue } from '../catalogue.ts';
 import type { ChosenEnvironment } from './environments.ts';
 import { type FlagValues, readString } from '../flag-values.ts';
 
@@ -18,6 +18,7 @@ export function parseSearch(flags: FlagValues): Search {
 export function createSwarm(
   request: PlanRequest,
   chosen: ChosenEnvironment,
+  catalogue: Catalogue,
   search: Search = 'mixed',
 ): (seed: number) => PlanRequest {
   if (search === 'classic' && request.strikes !== undefined)

@@ -3,13 +3,11 @@ import { formatDuration, summarizeShrunkRun } from '../../../reports/index.ts';
 import { messageOf } from '../../core/errors.ts';
 import { seconds } from '../../core/time.ts';
 import { isNondeterministic } from '../../explore/determinism.ts';
-import { quote } from '../../harness/plan/command.ts';
 import type { FinishedRun } from '../../harness/run.ts';
 import type { SeedResult } from '../../harness/seed-result.ts';
 import type { ShrunkSummary } from '../../report/run-summary.ts';
 import { findFailure } from '../../shrink/failure.ts';
-import { programName } from '../program.ts';
-import { type RunCommand, showRun } from './run-test.ts';
+import { type RunCommand, formatRunCommand, showRun } from './run-test.ts';
 import { type ShrinkSettings, shrinkRun } from './shrink-run.ts';
 
 export interface FoundFailure extends Pick<ShrinkSettings, 'plan' | 'pool' | 'timeLimit' | 'progressEvery'> {
@@ -47,7 +45,7 @@ export async function shrinkFailure(
     const shrunk = await shrinkRun({ ...settings, failure, from: folder.name, catalogue, store }, signal);
     if (shrunk.kind === 'gone') return giveUp('Its failure did not recur when it was replayed as a script.');
     if (shrunk.kind === 'unfinished')
-      return giveUp(`There was not enough time. To try again: ${programName()} shrink ${quote(folder.path)}`);
+      return giveUp(`There was not enough time. To try again: ${formatRunCommand('shrink', folder.path, command)}`);
     const { run } = shrunk;
     const summary = run.folder === null ? undefined : summarizeShrunkRun(run.report, run.folder.name);
     if (summary === undefined) return giveUp(run.saveError ?? 'The shrunk run could not be saved.');

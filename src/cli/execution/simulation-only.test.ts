@@ -1,24 +1,16 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { stores } from '../../../stores/index.ts';
+import { catalogue } from '../catalogue.ts';
 import { requireSimulatable } from './simulation-only.ts';
 
-test("a user's store cannot be simulated, and the error shows the command that tests it", async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'harness-own-'));
-  const config = join(folder, 'mine.mjs');
-  writeFileSync(
-    config,
-    `import { defineConfig, defineStore } from 'harness-ts';
-     const mykv = defineStore({ name: 'mykv', ports: { client: 1 }, command: () => ['x'], client: () => ({}), promise: 'linearizable' });
-     export default defineConfig({ systems: [mykv] });`,
+const systems = { ...catalogue.systems, ...stores };
+
+test('a store cannot be simulated, and the error shows the command that tests it', () => {
+  expect(() => requireSimulatable({ system: './etcd.mjs', config: 'mine.mjs' }, 'etcd', systems)).toThrow(
+    /^etcd is a store, which cannot be simulated\. Test it with: .* test --system \.\/etcd\.mjs --config mine\.mjs$/,
   );
-  const refused = 'mykv is a separate program and cannot be simulated. Test it with: ';
-  await expect(requireSimulatable({ system: 'mykv', config })).rejects.toThrow(refused);
-  await expect(requireSimulatable({ system: 'mykv', config })).rejects.toThrow(
-    ` test --system mykv --config ${config}`,
-  );
-  await expect(requireSimulatable({ system: config })).rejects.toThrow(refused);
-  for (const system of ['raft', 'rfat', undefined]) await requireSimulatable({ system, config });
-  rmSync(folder, { recursive: true });
+});
+
+test.each(['raft', 'rfat', undefined])('the system %s is left to the command', (system) => {
+  expect(() => requireSimulatable({ system }, system, systems)).not.toThrow();
 });

@@ -1,27 +1,26 @@
 /** Rejects the flags that need real nodes, for the commands that only run in simulation. */
 import { UsageError } from '../../core/errors.ts';
+import { unknownName } from '../../core/suggest.ts';
+import type { Catalogue } from '../../harness/plan/catalogue.ts';
 import { quote } from '../../harness/plan/command.ts';
-import { catalogue } from '../catalogue.ts';
-import { configure } from '../configuration.ts';
 import { type FlagValues, readString } from '../flag-values.ts';
 import { programName } from '../program.ts';
-import { unknownName } from '../../core/suggest.ts';
 import { environmentNames } from './environments.ts';
 
-/** @throws UsageError if `--env` asks for real nodes, or if `--system` names a store or its file. */
-export async function requireSimulatable({ system, config, env }: FlagValues): Promise<void> {
-  const environment = readString({ env }, 'env') ?? 'sim';
+/**
+ * `given` holds the flags as the user typed them, and `name` is the system that they select.
+ * @throws UsageError if `--env` asks for real nodes, or if the system is a store.
+ */
+export function requireSimulatable(given: FlagValues, name: string | undefined, systems: Catalogue['systems']): void {
+  const environment = readString(given, 'env') ?? 'sim';
   if (!environmentNames.some((known) => known === environment)) throw unknownName('environment', environment, ['sim']);
   if (environment !== 'sim')
     throw new UsageError(
       `This command runs only in simulation. Remove --env, or test real nodes with: ${programName()} test --env ${environment}`,
     );
-  const name = readString({ system }, 'system');
-  if (name === undefined || Object.hasOwn(catalogue.systems, name)) return;
-  const { catalogue: all, flags } = await configure({ system, config }, catalogue);
-  const store = readString(flags, 'system') ?? name;
-  if (!Object.hasOwn(all.systems, store)) return;
-  const file = readString({ config }, 'config');
-  const command = `${programName()} test --system ${quote(name)}${file === undefined ? '' : ` --config ${quote(file)}`}`;
-  throw new UsageError(`${store} is a separate program and cannot be simulated. Test it with: ${command}`);
+  if (name === undefined || systems[name]?.kind !== 'service') return;
+  const file = readString(given, 'config');
+  const system = quote(readString(given, 'system') ?? name);
+  const command = `${programName()} test --system ${system}${file === undefined ? '' : ` --config ${quote(file)}`}`;
+  throw new UsageError(`${name} is a store, which cannot be simulated. Test it with: ${command}`);
 }

@@ -175,7 +175,7 @@ it('an ending, a disturbance or a plan that does not fit is named', () => {
       "script.ending.faults.0 names the node n9, which is not in plan.nodes",
       "script.disturbances.0 names the node n9, which is not in plan.nodes",
       "script.disturbances.0 concerns a request, which can only be delayed",
-      "plan.nodes must be n1, n2 and so on, up to n99",
+      "plan.nodes must be at most 99 distinct node names, such as n1 and n2",
       "plan.concurrency must be at most 10000",
       "plan.attemptTimeout and plan.operationTimeout must be from 0.01 s to 3600 s in nanoseconds, and in that order",
       "plan.environment is not sim",

@@ -2,7 +2,7 @@
  * Finds the mistakes in a well-formed script that an edit by hand can introduce. Each message names the place in the
  * script file. Without these checks, an absurd call or fault would be reported as a failure of the system.
  */
-import { type NodeId, nodeNames } from '../../core/ids.ts';
+import type { NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
 import { milliseconds, seconds } from '../../core/time.ts';
 import { type Fault, affectedNodes } from '../../environments/faults.ts';
@@ -48,9 +48,12 @@ function findIn<Item>(
   return null;
 }
 
+/** A node's name is part of file names and of the names of draws. Names such as `c1` belong to clients. */
+const isNodeName = (name: string): boolean => /^(?!c\d)[a-z]\w{0,31}$/i.test(name);
+
 function findPlanProblem({ nodes, concurrency, attemptTimeout, operationTimeout }: Plan): string | null {
-  if (nodes.length > maxNodes || nodes.join() !== nodeNames(nodes.length).join())
-    return `plan.nodes must be n1, n2 and so on, up to n${maxNodes}`;
+  if (nodes.length > maxNodes || new Set(nodes).size < nodes.length || !nodes.every(isNodeName))
+    return `plan.nodes must be at most ${maxNodes} distinct node names, such as n1 and n2`;
   if (concurrency > maxClients) return `plan.concurrency must be at most ${maxClients}`;
   const [[min], [, max]] = [durationLimits['attempt-timeout'], durationLimits['operation-timeout']];
   if (seconds(min) <= attemptTimeout && attemptTimeout <= operationTimeout && operationTimeout <= seconds(max))

@@ -1,0 +1,26 @@
+/** `explore`, `replay`, `shrink` and `matrix` for a protocol, a workload and a nemesis from the user's configuration. */
+import { copyFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { TempProject } from './temp-project.ts';
+
+const fixture = new URL('../fixtures/own-protocol.mjs.txt', import.meta.url);
+const small =
+  '--nemesis first --node-count 2 --time-limit 3 --nemesis-interval 1 --seed 1 --store runs --reporter console';
+
+it('explore finds and shrinks a failure, and its printed command and its script repeat it', async () => {
+  using project = new TempProject();
+  copyFileSync(fixture, project.path('mine.mjs'));
+  const { code, out } = await project.inProcess('explore', '--config', 'mine.mjs', ...small.split(' '));
+  expect([code, out]).toEqual([1, expect.stringMatching(/to +0 faults, .* 2 operations/)]);
+  const [, folder = ''] = /replay +\S+ replay (runs\/lonely-one-key-none\/\S+) --store runs$/m.exec(out) ?? [];
+  copyFileSync(project.path(folder, 'script.json'), project.path('regression.json'));
+  const replayed = await project.inProcess('replay', 'regression.json');
+  expect([replayed.code, replayed.out]).toEqual([1, expect.stringMatching(/the same \d+ events/)]);
+});
+
+it('matrix shrinks the failure of a cell', async () => {
+  using project = new TempProject();
+  copyFileSync(fixture, project.path('harness.config.mjs'));
+  const { code, out } = await project.inProcess('matrix', '--env', 'sim', '--seeds', '1', ...small.split(' '));
+  expect([code, out]).toEqual([1, expect.stringMatching(/shrunk: +\S+ replay runs\/\S+ --store runs$/m)]);
+});
