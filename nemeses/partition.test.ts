@@ -26,6 +26,7 @@ test('has the expected variants', () => {
     'ring 3',
     'bridge 3',
     'one-way 2',
+    'jepsen 2',
   ]);
 });
 
@@ -74,6 +75,12 @@ test('minority-third cuts off fewer than a third', () => {
   const sizes = [4, 5, 6, 7].map((count) => new Set(plans('minority-third', count).map(({ nodes }) => nodes.length)));
 
   expect(sizes).toEqual([new Set([1]), new Set([1]), new Set([1]), new Set([2])]);
+});
+
+test('jepsen picks among the shapes that the cluster is large enough for', () => {
+  const sizes = [2, 5, 9].map((count) => new Set(plans('jepsen', count).map(({ nodes }) => nodes.length)));
+
+  expect(sizes).toEqual([new Set([1]), new Set([1, 2, 5]), new Set([1, 2, 4, 9])]);
 });
 
 test('one-way cuts either the outgoing or the incoming links of a side', () => {

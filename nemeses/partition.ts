@@ -94,6 +94,18 @@ const oneDirection: NemesisVariant = {
   },
 };
 
+const jepsen: NemesisVariant = {
+  name: 'jepsen',
+  summary:
+    'Picks one, halves, minority-third or ring at random, as Jepsen and Maelstrom do. Used only if selected by name.',
+  minimumNodes: 2,
+  byNameOnly: true,
+  plan(view) {
+    const shapes = [one, half, minorityThird, ring].filter(({ minimumNodes }) => minimumNodes <= view.nodes.length);
+    return view.random.pick(shapes).plan(view);
+  },
+};
+
 const ofRole = (role: string): NemesisVariant => ({
   name: role,
   summary: `Isolates the ${role}.`,
@@ -146,7 +158,7 @@ export const partition: Nemesis = {
   name: 'partition',
   summary: 'Cuts links between nodes.',
   needs: ['partition'],
-  variants: [one, primary, half, minorityThird, ring, twoHalvesAndBridge, oneDirection],
+  variants: [one, primary, half, minorityThird, ring, twoHalvesAndBridge, oneDirection, jepsen],
   ofRole,
   strike,
   shifts: { sideline },

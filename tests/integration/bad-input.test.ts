@@ -57,7 +57,7 @@ describe('bad arguments', () => {
     ],
     [
       test('--system raft --nemesis partition:rign'),
-      'Unknown variant of partition "rign". Did you mean ring? Known: bridge, halves, minority-third, one, one-way, primary, ring.',
+      'Unknown variant of partition "rign". Did you mean ring? Known: bridge, halves, jepsen, minority-third, one, one-way, primary, ring.',
     ],
     [
       test('--system raft --bug stale-raed'),
