@@ -9,6 +9,8 @@ import { htmlReport } from './html/report.ts';
 import { jsonReport } from './json.ts';
 import { plotsReport } from './plots/report.ts';
 
+export { summaryText } from './console.ts';
+export { resultsText } from './json.ts';
 export { filePage } from './html/file/page.ts';
 export { briefLine, briefText, statusMark, formatSentence } from './rows/brief.ts';
 export { describeChanges } from './rows/describe-changes.ts';

@@ -24,5 +24,5 @@ function withStoryMessages(run: RunReport): RunReport {
 }
 
 /** Serializes a report. `schema` is the first field, so readers can check it before parsing the rest. */
-export const resultsText = (run: RunReport): string =>
+export const resultsText = (run: Partial<RunReport>): string =>
   `${JSON.stringify(run, (_, part: unknown) => (typeof part === 'bigint' ? { bigint: String(part) } : part), 2)}\n`;

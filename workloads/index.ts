@@ -9,6 +9,7 @@ import { gCounter, pnCounter } from './maelstrom/counters.ts';
 import { echo } from './maelstrom/echo.ts';
 import { linKv } from './maelstrom/lin-kv.ts';
 import { broadcast, gSet } from './maelstrom/sets.ts';
+import { txnListAppend, txnRwRegister } from './maelstrom/transactions.ts';
 import { uniqueIds } from './maelstrom/unique-ids.ts';
 import { queue } from './queue.ts';
 import { register } from './register.ts';
@@ -43,6 +44,8 @@ export const workloads: {
 /** The workloads of node programs (`--bin`). The first one is the default. */
 export const programWorkloads: { readonly [name: string]: ProgramWorkload } = {
   'lin-kv': linKv,
+  'txn-list-append': txnListAppend,
+  'txn-rw-register': txnRwRegister,
   echo,
   'unique-ids': uniqueIds,
   broadcast,

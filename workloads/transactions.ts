@@ -21,21 +21,30 @@ interface Kind {
   readonly change: 'append' | 'write';
   /** The knossos-ts data type. */
   readonly dataModel: string;
+  /** The option that limits the use of a key. Default: `operations-per-key`. */
+  readonly limit?: 'max-writes-per-key';
 }
 
-const makeOptions = ({ noun, change }: Kind): readonly OptionDefinition[] => [
+const makeOptions = ({ noun, change, limit }: Kind): readonly OptionDefinition[] => [
   {
     name: 'keys',
     summary: `Number of ${noun}s in use at a time.`,
     fallback: 5,
     range: [1, 1000],
   },
-  {
-    name: 'operations-per-key',
-    summary: `Number of reads and ${change}s of a ${noun} before it is replaced. Larger values make checking slower.`,
-    fallback: 60,
-    range: [2, 1000],
-  },
+  limit === undefined
+    ? {
+        name: 'operations-per-key',
+        summary: `Number of reads and ${change}s of a ${noun} before it is replaced. Larger values make checking slower.`,
+        fallback: 60,
+        range: [2, 1000],
+      }
+    : {
+        name: limit,
+        summary: `Number of ${change}s to a ${noun} before it is replaced. Larger values make checking slower.`,
+        fallback: 16,
+        range: [1, 100_000],
+      },
   {
     name: 'max-txn-length',
     summary: `Maximum number of reads and ${change}s in one transaction.`,
@@ -55,6 +64,8 @@ interface Settings {
   readonly change: Kind['change'];
   readonly maxParts: number;
   readonly readFraction: number;
+  /** Whether reads count toward the limit of a key. */
+  readonly countsReads: boolean;
 }
 
 class Transactions implements Generator {
@@ -86,8 +97,9 @@ class Transactions implements Generator {
 
   #draw(keys: KeyRotation<number>, random: Random): readonly [Json, KeyRotation<number>] {
     const { key, state } = keys.draw(random, 0);
-    if (random.chance(this.#settings.readFraction)) return [['read', key, null], keys.use(key, state)];
-    return [[this.#settings.change, key, state + 1], keys.use(key, state + 1)];
+    const { change, readFraction, countsReads } = this.#settings;
+    if (random.chance(readFraction)) return [['read', key, null], countsReads ? keys.use(key, state) : keys];
+    return [[change, key, state + 1], keys.use(key, state + 1)];
   }
 }
 
@@ -98,8 +110,13 @@ export const transactionsOver = (kind: Kind): Omit<Workload, 'name' | 'summary'>
   decides: transactionModels.map((model) => ({ model, dataModel: kind.dataModel, operations: ['read', 'txn'] })),
   generator({ values }) {
     const number = (name: string): number => Number(values[name]);
-    const settings = { change: kind.change, maxParts: number('max-txn-length'), readFraction: number('read-fraction') };
-    return new Transactions(settings, KeyRotation.of(number('keys'), number('operations-per-key'), 0));
+    const settings = {
+      change: kind.change,
+      maxParts: number('max-txn-length'),
+      readFraction: number('read-fraction'),
+      countsReads: kind.limit === undefined,
+    };
+    return new Transactions(settings, KeyRotation.of(number('keys'), number(kind.limit ?? 'operations-per-key'), 0));
   },
   final({ values }) {
     const keys = Number(values['keys']);

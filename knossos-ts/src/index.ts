@@ -14,6 +14,7 @@ export {
   type ModelsFileOptions,
 } from './file/check-models-file.ts';
 export type { CheckFileOptions, Detection, FileAnalysis, FileOptions } from './file/file-options.ts';
+export { readEdnFile, type EdnEvent, type EdnFile } from './file/edn-file.ts';
 export { fileModels, type FileModel } from './invariants/catalogue.ts';
 export { TemporaryFileError } from './file/temporary-file-error.ts';
 export { parseEdn } from './formats/edn.ts';

@@ -4,7 +4,7 @@
  */
 import { nemeses } from '../../nemeses/index.ts';
 import { systems } from '../../systems/index.ts';
-import { workloads } from '../../workloads/index.ts';
+import { programWorkloads, workloads } from '../../workloads/index.ts';
 import type { Catalogue } from '../harness/plan/catalogue.ts';
 import type { System } from '../protocol/system.ts';
 
@@ -27,3 +27,6 @@ export const catalogue: Catalogue = {
   workloads,
   nemeses,
 };
+
+/** The workloads of node programs, by their names in Maelstrom. */
+export const maelstromWorkloads: typeof programWorkloads = programWorkloads;

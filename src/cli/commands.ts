@@ -100,12 +100,16 @@ const results: Commands = {
       description:
         'run folder, history file, folder with a history file, or - for standard input (default: the latest run)',
     },
-    flags: async () => ({ ...savedRunFlags, ...(await import('./commands/analyze-flags.ts')).historyFileFlags }),
+    flags: async () => {
+      const { historyFileFlags, maelstromFlags } = await import('./commands/analyze-flags.ts');
+      return { ...savedRunFlags, ...historyFileFlags, ...maelstromFlags };
+    },
     examples: [
       ['analyze', 'The latest run'],
       ['analyze history.edn', 'A Jepsen history; its data type is detected'],
       ['analyze history.edn --html history.html', 'The same, and a page that shows the history'],
       ['analyze history.edn --model cas-register --init 0', 'The same, with a data type and an initial value'],
+      ['analyze history.edn --workload broadcast', 'A history that Maelstrom recorded'],
     ],
     run: async (flags, terminal) => (await import('./commands/analyze.ts')).analyzeCommand(flags, terminal),
   },

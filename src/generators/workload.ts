@@ -54,6 +54,30 @@ export interface Workload {
 /** A workload for node programs (`--bin`). It has the name and the messages of one of Maelstrom's workloads. */
 export interface ProgramWorkload extends Workload {
   readonly api: ProgramApi;
+  /** How `harness check` reads the histories that Maelstrom records for this workload. */
+  readonly recorded?: {
+    /** Whether Maelstrom ends the run with final reads. */
+    readonly hasFinalPhase?: true;
+    /** Returns a converter for one history. It receives the events in order, and may keep state. */
+    converter(): RecordedConverter;
+  };
+}
+
+export interface RecordedConverter {
+  /** Returns the call of an invocation, `skip` to ignore the operation, or null if the workload has no such operation. */
+  call(invocation: RecordedEvent): Call | 'skip' | null;
+  /** Returns the fields of the reply from which Maelstrom made an `ok` completion. */
+  reply(completion: RecordedEvent, call: Call): { readonly [field: string]: Json };
+}
+
+/** A client's event in Maelstrom's history.edn. A keyword in a value is a string with a leading colon. */
+export interface RecordedEvent {
+  readonly process: number;
+  /** Without the colon. */
+  readonly f: string;
+  readonly value: Json;
+  /** All fields of the event, such as `final?`. */
+  readonly fields: { readonly [name: string]: Json };
 }
 
 /** Whether every acknowledged update eventually reached all nodes. */

@@ -1,31 +1,62 @@
-/** Maelstrom's lin-kv: the `register` workload with integer keys. */
-import type { Json } from '../../src/core/json.ts';
-import type { ProgramWorkload } from '../../src/generators/workload.ts';
+/**
+ * Maelstrom's lin-kv: the `register` workload with integer keys. A cas never expects null, because the protocol does not
+ * say whether that matches a missing key.
+ */
+import { type Json, brief } from '../../src/core/json.ts';
+import { keyName, keyNumber } from '../../src/generators/key-rotation.ts';
+import type { ProgramWorkload, RecordedConverter } from '../../src/generators/workload.ts';
+import type { ProgramApi } from '../../src/protocol/maelstrom/api.ts';
 import { register } from '../register.ts';
 
-const operations = ['read', 'write', 'cas'];
+const keyDoesNotExist = 20;
+const preconditionFailed = 22;
+
+const api: ProgramApi = {
+  claim: { model: 'linearizable', operations: ['read', 'write', 'cas'], assumes: {}, live: () => [] },
+  request({ f, key: name, value }) {
+    const key = keyNumber(name);
+    if (f === 'read') return { type: f, key };
+    if (f === 'write') return { type: f, key, value };
+    const [from, to] = value as readonly [Json, Json];
+    return { type: f, key, from, to };
+  },
+  isReadOnly: ({ f }) => f === 'read',
+  checkReply({ type }, { value }) {
+    // Null stands for a missing key, like the error 20.
+    if (type !== 'read' || value === null || Number.isInteger(value)) return null;
+    if (value === undefined) return 'the field "value" is missing';
+    return `the field "value" must be an integer, as it was written, but is ${brief(value)}`;
+  },
+  result: ({ f, value }, reply) => (f === 'read' ? (reply['value'] ?? null) : f === 'cas' ? { swapped: true } : value),
+  // Only the errors that Maelstrom's workload defines for a function reveal the state. The others are plain failures.
+  observation({ f }, code) {
+    if (f === 'read') return code === keyDoesNotExist ? null : undefined;
+    if (f !== 'cas') return undefined;
+    if (code === keyDoesNotExist) return { swapped: false, current: null };
+    return code === preconditionFailed ? { swapped: false } : undefined;
+  },
+};
+
+/** Maelstrom records each value as `[key value]`. */
+const splitPair = (pair: Json): readonly Json[] => (Array.isArray(pair) && pair.length === 2 ? pair : []);
+
+const converter: RecordedConverter = {
+  call({ f, value: pair }) {
+    const [key, value = null] = splitPair(pair);
+    if (typeof key !== 'number') return null;
+    const call = { f, key: keyName(key), value };
+    return register.accepts?.(call) === true ? call : null;
+  },
+  reply({ value: pair }) {
+    const [, value] = splitPair(pair);
+    return value === undefined ? {} : { value };
+  },
+};
 
 export const linKv: ProgramWorkload = {
   ...register,
   name: 'lin-kv',
   summary: 'Reads, writes and compare-and-sets of integer keys, which must be linearizable.',
-  api: {
-    claim: { model: 'linearizable', operations, assumes: {}, live: () => [] },
-    request({ f, key: name, value }) {
-      const key = Number(name.slice(1));
-      if (f === 'read') return { type: f, key };
-      if (f === 'write') return { type: f, key, value };
-      const [from, to] = value as readonly [Json, Json];
-      return { type: f, key, from, to };
-    },
-    isReadOnly: ({ f }) => f === 'read',
-    checkReply: ({ type }, reply) => (type === 'read' && !('value' in reply) ? 'the field "value" is missing' : null),
-    result: ({ f, value }, reply) =>
-      f === 'read' ? (reply['value'] ?? null) : f === 'cas' ? { swapped: true } : value,
-    observation({ f }, code) {
-      if (f === 'read') return code === 20 ? null : undefined;
-      if (f !== 'cas' || code === 21) return undefined;
-      return code === 20 ? { swapped: false, current: null } : { swapped: false };
-    },
-  },
+  api,
+  recorded: { converter: () => converter },
 };

@@ -49,6 +49,7 @@ export function parseEdn(text: string, options: FormatOptions = {}): HistoryEven
 class EdnReader implements EventReader, LineReader<JepsenMap> {
   readonly #cutter = new FormCutter({ hasComments: true });
   readonly #events: JepsenEvents;
+  readonly #allFields: boolean;
   /** Text that cannot be parsed yet, because it ends with a discarded form or another prefix of the next form. */
   #pending: Cut | undefined;
   #scanner: EdnLineScanner | undefined;
@@ -57,6 +58,7 @@ class EdnReader implements EventReader, LineReader<JepsenMap> {
 
   constructor(options: ReaderOptions) {
     this.#events = new JepsenEvents(options, keyword);
+    this.#allFields = options.allFields === true;
   }
 
   get order(): LineOrder {
@@ -125,7 +127,7 @@ class EdnReader implements EventReader, LineReader<JepsenMap> {
       if (Array.isArray(inner)) yield* this.#eventsOf(inner as readonly Edn[], cut);
       else if (inner instanceof EdnMap) {
         this.line = inner.line;
-        const event = this.#events.event(toJepsenMap(inner));
+        const event = this.#events.event(toJepsenMap(inner, this.#allFields));
         if (!this.#events.isAsWritten && mayBeIncomplete(cut.text)) rejectUnprinted(event, inner.line);
         yield event;
       } else throw notAMap(inner, cut);
@@ -146,10 +148,10 @@ function notAMap(form: Edn, { text, line }: Cut): HistoryError {
 /** Jepsen tags its operations: `#jepsen.history.Op{...}`. */
 const withoutTag = (form: Edn): Edn => (form instanceof Tagged ? withoutTag(form.form) : form);
 
-function toJepsenMap({ entries, line }: EdnMap): JepsenMap {
+function toJepsenMap({ entries, line }: EdnMap, allFields: boolean): JepsenMap {
   const fields: { [name: string]: Value } & JepsenMap = { line };
   for (const [key, form] of entries) {
-    if (!(key instanceof Keyword) || !jepsenFields.has(key.name)) continue;
+    if (!(key instanceof Keyword) || !(allFields ? key.name !== 'line' : jepsenFields.has(key.name))) continue;
     // Keep all digits of a time.
     if (key.name === 'time' && form instanceof Literal) fields.time = form.text;
     else fields[key.name] = ednToValue(form instanceof Tagged && isTuple(form) ? form.form : form);

@@ -38,6 +38,8 @@ export interface ReaderOptions extends FormatOptions {
    * The `value` of each event is its `EventFields`. Default false.
    */
   readonly asWritten?: boolean;
+  /** With `asWritten`, in EDN: also keeps the fields that no format interprets, such as `:final?`. Default false. */
+  readonly allFields?: boolean;
   /** The values of registers are `[version value]`. Default false. */
   readonly versioned?: boolean;
 }

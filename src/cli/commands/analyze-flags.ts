@@ -26,3 +26,11 @@ export const historyFileFlags: Flags = inGroup('History files', {
   'nil-reads-match-anything': toggle('EDN and JSON: let a read of nil match any value, as in the test data of Knossos'),
   'allow-negative-balances': toggle('with --model bank: allow accounts to be overdrawn'),
 });
+
+export const maelstromFlags: Flags = inGroup("Maelstrom's histories", {
+  workload: withValue(
+    'NAME',
+    'check history.edn as a run of this workload of Maelstrom, such as broadcast (default: detected from a folder store/NAME/TIME)',
+  ),
+  claim: withValue('MODEL', "consistency model to check, in place of the workload's own"),
+});

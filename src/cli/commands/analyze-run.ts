@@ -10,7 +10,7 @@ import type { RunFolder } from '../../harness/results/run-folders.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { catalogue as own } from '../catalogue.ts';
 import { configureForSavedRun } from '../configuration.ts';
-import { historyFileFlags } from './analyze-flags.ts';
+import { historyFileFlags, maelstromFlags } from './analyze-flags.ts';
 import { readRunSource } from '../../harness/results/stored-plan.ts';
 import { type FlagValues, defaultResultsFolder, readString } from '../flag-values.ts';
 import { updateVerdict } from '../results/update-verdict.ts';
@@ -23,7 +23,7 @@ export async function analyzeRun(path: string, flags: FlagValues, terminal: Term
     throw new UsageError(
       `--html applies only to a history file. Remove it: ${path} is a run, and its page is index.html.`,
     );
-  const unused = Object.keys(historyFileFlags).find((flag) => flags[flag] !== undefined);
+  const unused = Object.keys({ ...historyFileFlags, ...maelstromFlags }).find((flag) => flags[flag] !== undefined);
   if (unused !== undefined && existsSync(path))
     throw new UsageError(
       `--${unused} applies only to a history file. Remove it: ${path} is a run, and its plan determines how it is checked.`,

@@ -1,12 +1,13 @@
 /**
  * `harness analyze`: rechecks a saved run, or checks a history file. The exit codes are the same as for `harness test`.
  */
-import { existsSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { UsageError } from '../../core/errors.ts';
 import { latestRun } from '../../harness/results/run-folders.ts';
 import { type FlagValues, defaultResultsFolder, readString } from '../flag-values.ts';
 import type { Terminal } from '../terminal.ts';
+import { historyFileFlags, maelstromFlags } from './analyze-flags.ts';
 
 /** Imports the code for runs lazily, because loading it takes longer than checking most history files. */
 export async function analyzeCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
@@ -15,6 +16,9 @@ export async function analyzeCommand(flags: FlagValues, terminal: Terminal): Pro
     return (await import('./analyze-run.ts')).analyzeRun(path, flags, terminal);
   if (flags['config'] !== undefined)
     throw new UsageError(`--config applies only to a run folder. Remove it: ${path} is a history file without a plan.`);
+  const workload = await findMaelstromWorkload(path, flags);
+  if (workload !== undefined)
+    return (await import('./analyze-maelstrom.ts')).analyzeMaelstrom(path, workload, flags, terminal);
   return (await import('./analyze-history.ts')).analyzeHistory(path, flags, terminal);
 }
 
@@ -22,4 +26,26 @@ export async function analyzeCommand(flags: FlagValues, terminal: Terminal): Pro
 function isStandaloneHistory(path: string): boolean {
   const found = statSync(path, { throwIfNoEntry: false });
   return found !== undefined && !(found.isDirectory() && existsSync(join(path, 'test.json')));
+}
+
+/**
+ * Returns the value of `--workload`, or else the name in a folder `WORKLOAD/TIME` that Maelstrom wrote. The flags for
+ * other history files turn the detection off.
+ */
+async function findMaelstromWorkload(path: string, flags: FlagValues): Promise<string | undefined> {
+  const given = Object.keys(maelstromFlags).find((flag) => flags[flag] !== undefined);
+  const other = Object.keys(historyFileFlags).find((flag) => flag !== 'time-limit' && flags[flag] !== undefined);
+  if (given !== undefined && other !== undefined)
+    throw new UsageError(`--${given} and --${other} cannot be used together. Remove one of them.`);
+  const workload = readString(flags, 'workload') ?? (other === undefined ? await detectWorkload(path) : undefined);
+  if (workload === undefined && given !== undefined)
+    throw new UsageError('--claim applies only to a history of Maelstrom. Add --workload, or use --models.');
+  return workload;
+}
+
+async function detectWorkload(path: string): Promise<string | undefined> {
+  // Other tests of Jepsen have the same layout, and may have the same names, but not these folders.
+  if (!['node-logs', 'net-journal'].some((folder) => existsSync(join(path, folder)))) return undefined;
+  const name = basename(dirname(realpathSync(path)));
+  return Object.hasOwn((await import('../catalogue.ts')).maelstromWorkloads, name) ? name : undefined;
 }

@@ -18,6 +18,8 @@ export interface CoverageInput extends FaultCoverageInput {
   readonly functions: readonly string[];
   /** Whether the workload checks a property of its own. That check decides whether the results tested enough. */
   readonly hasProperty?: boolean;
+  /** Set if Maelstrom recorded the history, which shows neither its deadlines nor the node of an operation. */
+  readonly imported?: { readonly hasFinalPhase: boolean } | undefined;
   /** Whether the history has its end mark. */
   readonly ended: boolean;
   readonly interrupted: boolean;
@@ -38,12 +40,17 @@ const minOkFraction = 0.5;
 export function checkCoverage(input: CoverageInput): readonly CoverageItem[] {
   const { functions, operations, faults, finalFrom } = input;
   const tallyFor = tallyOperations(operations, faults, finalFrom);
+  const results = [
+    ...functions.map((f) => succeededOutsideFaults(f, tallyFor(f), input)),
+    ...(input.hasProperty === true ? [] : checkResults(input, tallyFor)),
+  ];
+  if (input.imported !== undefined)
+    return input.imported.hasFinalPhase ? [...results, importedFinalReadsServed(operations, finalFrom)] : results;
   return [
     // These come first, because the first unmet item should explain why a run ended early.
     phasesOnTime(input),
     runCompleted(input),
-    ...functions.map((f) => succeededOutsideFaults(f, tallyFor(f), input)),
-    ...(input.hasProperty === true ? [] : checkResults(input, tallyFor)),
+    ...results,
     finalReadsServed(operations, finalFrom, input.clients),
     ...checkFaultCoverage(input),
     ...(input.churnEnd === undefined ? [] : [wroteDuringChurn(input, input.churnEnd)]),
@@ -329,4 +336,16 @@ function finalReadsServed(operations: readonly Operation[], finalFrom: number, c
   const nodes = [...new Set(failed.map(homeOfOperation))].toSorted().join(', ');
   const text = `Only ${count} final reads succeeded after all faults had healed. The others kept failing on ${nodes}. Check the node logs.`;
   return { name, met: false, text };
+}
+
+/** Checks that each process that took part in Maelstrom's final phase got a result. */
+function importedFinalReadsServed(operations: readonly Operation[], finalFrom: number): CoverageItem {
+  const name = 'served after healing';
+  const served = new Map<number, boolean>();
+  for (const { called, process, type } of operations)
+    if (called > finalFrom) served.set(process, served.get(process) === true || type === 'ok');
+  if (served.size === 0) return { name, met: false, text: 'The history ends before the final reads.' };
+  const ok = [...served.values()].filter(Boolean).length;
+  const text = `The final reads succeeded for ${formatCount(ok)} of ${formatCount(served.size)} clients.`;
+  return { name, met: ok === served.size, text };
 }

@@ -45,6 +45,8 @@ export interface Recording {
   readonly events: readonly HistoryEvent[];
   /** Whether the last line of the history was incomplete and ignored. */
   readonly torn: boolean;
+  /** Set if Maelstrom recorded the history. The plan then describes only the workload and the claim. */
+  readonly imported?: { readonly hasFinalPhase: boolean };
 }
 
 /** The minimum checking time per operation, in milliseconds. This raises the time limit for long runs. */
@@ -86,7 +88,7 @@ export async function analyze(
   );
   const findings = extractFindings(marks);
   const injected = { nemeses: faultNemesisNames(test), operations, faults, marks, schedule: plan.schedule };
-  const coverage = findCoverage(test, injected, end, finalFrom);
+  const coverage = findCoverage(recording, injected, end, finalFrom);
   const notes = collectNotes(recording, injected, finalFrom);
   const found = { models, findings, faults, operations, marks, nodes: plan.nodes, peeks: replicas?.divergent ?? [] };
   const shrunk = findShrinkage(plan, end?.trace?.hash);
@@ -131,7 +133,7 @@ export async function analyze(
 const finite = (index: number): number | null => (index === Infinity ? null : index);
 
 function findCoverage(
-  test: Test,
+  { test, imported }: Recording,
   injected: FaultCoverageInput,
   end: MarkOf<'phase'> | undefined,
   finalFrom: number,
@@ -144,6 +146,7 @@ function findCoverage(
     ...injected,
     primaryTargets: system.kind === 'service' && system.leadership === undefined ? primaryTargets(test) : [],
     clients: plan,
+    imported,
     functions: workload.functions(plan.workloadOptions),
     hasProperty: workload.property !== undefined,
     ended,

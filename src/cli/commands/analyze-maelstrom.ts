@@ -1,0 +1,42 @@
+/** `harness check PATH --workload NAME`: checks a history that Maelstrom recorded, and prints the summary of a run. */
+import { readEdnFile } from 'knossos-ts';
+import { resultsText, summaryText } from '../../../reports/index.ts';
+import { UsageError } from '../../core/errors.ts';
+import { checkImported, importedTest } from '../../harness/imported/check-imported.ts';
+import { find } from '../../harness/plan/catalogue.ts';
+import { quote } from '../../harness/plan/command.ts';
+import { toUsageError } from '../../harness/results/history-errors.ts';
+import { catalogue, maelstromWorkloads } from '../catalogue.ts';
+import { type FlagValues, readSeconds, readString } from '../flag-values.ts';
+import { programName } from '../program.ts';
+import type { Terminal } from '../terminal.ts';
+
+/** Prints the result and returns the exit code. A `path` of `-` means standard input. */
+export async function analyzeMaelstrom(
+  path: string,
+  name: string,
+  flags: FlagValues,
+  terminal: Terminal,
+): Promise<number> {
+  const { recorded, ...rest } = find('workload', name, maelstromWorkloads);
+  if (recorded === undefined) throw new UsageError(`harness cannot check Maelstrom's histories of ${name}.`);
+  const workload = { ...rest, recorded };
+  const claim = readString(flags, 'claim');
+  const timeLimit = readSeconds(flags, 'time-limit');
+  const test = importedTest({ workload, claim, nemeses: catalogue.nemeses });
+  try {
+    const file = await readEdnFile(path === '-' ? process.stdin : path);
+    const found = await checkImported(test, workload, file, timeLimit && timeLimit * 1000);
+    const command = `${programName()} check ${quote(path)} --workload ${name}${claim === undefined ? '' : ` --claim ${claim}`}`;
+    // The history does not tell how the run was planned.
+    const { plan: _plan, name: _name, startedAt: _startedAt, versions: _versions, ...known } = found;
+    terminal.print(
+      flags['json'] === true
+        ? resultsText({ ...known, command }).trimEnd()
+        : summaryText({ ...found, command }, { folder: null, colour: terminal.colour }),
+    );
+    return found.outcome.exitCode;
+  } catch (error) {
+    throw toUsageError(path === '-' ? 'standard input' : path, error);
+  }
+}

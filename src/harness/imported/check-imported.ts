@@ -1,0 +1,77 @@
+/** Checks a history that Maelstrom recorded, with the analysis of a run. */
+import type { EdnFile } from 'knossos-ts';
+import { invariant } from '../../core/errors.ts';
+import { capitalize } from '../../core/format.ts';
+import type { ProgramWorkload } from '../../generators/workload.ts';
+import type { System } from '../../protocol/system.ts';
+import type { RunReport } from '../../report/run-report.ts';
+import { defaultCheckLimits } from '../judge/model-reports.ts';
+import { analyze } from '../judge/run-analysis.ts';
+import type { Catalogue } from '../plan/catalogue.ts';
+import { expand } from '../plan/expand.ts';
+import type { Test } from '../plan/plan.ts';
+import { convertHistory } from './convert-history.ts';
+
+export interface ImportedCheck {
+  readonly workload: Required<Pick<ProgramWorkload, 'recorded'>> & ProgramWorkload;
+  /** The value of `--claim`. */
+  readonly claim: string | undefined;
+  readonly nemeses: Catalogue['nemeses'];
+}
+
+const notRun = (): never => {
+  invariant(false, () => 'The program of an imported history cannot be run');
+};
+
+/**
+ * Returns the test that the analysis needs. Only its workload and its claim describe the recorded run, because the
+ * history names neither the nodes nor the options.
+ * @throws UsageError if the workload cannot check the claim.
+ */
+export function importedTest({ workload, claim, nemeses }: ImportedCheck): Test {
+  const system: System = {
+    kind: 'service',
+    name: 'program',
+    title: 'the program',
+    summary: 'The program that Maelstrom tested.',
+    claims: () => [workload.api.claim],
+    operations: workload.api.claim.operations,
+    options: [],
+    bugs: [],
+    ports: { peers: [], clients: 0 },
+    client: notRun,
+    launch: notRun,
+    connect: notRun,
+    inspect: notRun,
+  };
+  const test = expand(
+    { system: system.name, workload: workload.name, promise: claim, seed: 0 },
+    { name: 'local', reason: '', faults: new Set() },
+    { systems: { [system.name]: system }, workloads: { [workload.name]: workload }, nemeses },
+  );
+  return { ...test, plan: { ...test.plan, nodes: [] } };
+}
+
+/** @throws HistoryError if the history is malformed, or not of this workload. */
+export async function checkImported(
+  test: Test,
+  workload: ImportedCheck['workload'],
+  { events, torn }: EdnFile,
+  milliseconds: number = defaultCheckLimits.milliseconds,
+): Promise<RunReport> {
+  const report = await analyze(
+    {
+      test,
+      events: convertHistory(events, workload),
+      torn,
+      imported: { hasFinalPhase: workload.recorded.hasFinalPhase === true },
+      name: '',
+      startedAt: '',
+      program: '',
+      versions: { harness: '', node: '' },
+      setup: 0,
+    },
+    { ...defaultCheckLimits, milliseconds },
+  );
+  return { ...report, outcome: { ...report.outcome, headline: capitalize(report.outcome.headline) } };
+}

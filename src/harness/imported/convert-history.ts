@@ -1,0 +1,176 @@
+/**
+ * Converts a history that Maelstrom recorded into the events and marks of a run. Each completion is turned back into the
+ * node's reply, so that the workload checks and interprets it as in a run.
+ */
+import { type EdnEvent, HistoryError, type HistoryEvent, type Value } from 'knossos-ts';
+import { type Json, brief } from '../../core/json.ts';
+import { instant, seconds } from '../../core/time.ts';
+import type { ProgramWorkload, RecordedConverter, RecordedEvent } from '../../generators/workload.ts';
+import type { Call } from '../../protocol/client.ts';
+import { type OperationError, type Outcome, classifyCode, codes } from '../../protocol/outcomes.ts';
+import { type Mark, markEvent } from '../results/marks.ts';
+import { nemesisMarks } from './nemesis-marks.ts';
+
+/** An event whose values have been converted to JSON. */
+type Entry = Omit<EdnEvent, 'fields'> & Omit<RecordedEvent, 'process'>;
+
+/** Maelstrom waits this long between the main phase and the final reads. */
+const recoveryTime = seconds(10);
+
+/** @throws HistoryError with the line of the first event that does not belong to the workload or breaks the order. */
+export function convertHistory(
+  recorded: readonly EdnEvent[],
+  workload: Required<Pick<ProgramWorkload, 'name' | 'api' | 'recorded'>>,
+): readonly HistoryEvent[] {
+  const entries = recorded.map(toEntry);
+  const faults = nemesisMarks(entries.filter(({ process }) => process === 'nemesis'));
+  const firstFinal = workload.recorded.hasFinalPhase === true ? findFinalPhase(entries) : undefined;
+  const history = new ConvertedHistory(workload, workload.recorded.converter());
+  history.mark(entries[0]?.time ?? 0, { mark: 'phase', phase: 'main' });
+  for (const entry of entries) {
+    const { time, process } = entry;
+    if (entry === firstFinal) history.mark(time, { mark: 'phase', phase: 'final' });
+    if (process === 'nemesis') for (const mark of faults.get(entry) ?? []) history.mark(time, mark);
+    else if (entry.type === 'invoke') history.invoke({ ...entry, process });
+    else history.complete({ ...entry, process });
+  }
+  history.mark(entries.at(-1)?.time ?? 0, { mark: 'phase', phase: 'end' });
+  return history.events;
+}
+
+/** Returns the first invocation of the final phase. Some workloads do not flag it, but it always follows a pause. */
+function findFinalPhase(entries: readonly Entry[]): Entry | undefined {
+  const ofClients = entries.filter(({ process }) => process !== 'nemesis');
+  return (
+    ofClients.find(({ fields }) => fields['final?'] === true) ??
+    ofClients.findLast(
+      ({ type, time }, at) => type === 'invoke' && time - (ofClients[at - 1]?.time ?? time) >= recoveryTime,
+    )
+  );
+}
+
+type ClientEntry = Entry & RecordedEvent;
+
+class ConvertedHistory {
+  readonly events: HistoryEvent[] = [];
+  readonly #workload: Pick<ProgramWorkload, 'name' | 'api'>;
+  readonly #converter: RecordedConverter;
+  /** The call in progress of each process. */
+  readonly #open = new Map<number, Call | 'skip'>();
+  /** The processes that ended with an indeterminate operation. */
+  readonly #ended = new Set<number>();
+  /**
+   * The processes that got a malformed reply. Maelstrom kept them running, but here their operation is indeterminate,
+   * so each continues under the number in this map.
+   */
+  readonly #renamed = new Map<number, number>();
+  #nextProcess = 1_000_000;
+
+  constructor(workload: Pick<ProgramWorkload, 'name' | 'api'>, converter: RecordedConverter) {
+    this.#workload = workload;
+    this.#converter = converter;
+  }
+
+  mark(time: number, mark: Mark): void {
+    this.events.push({ index: this.events.length, ...markEvent(instant(time), mark) });
+  }
+
+  invoke(entry: ClientEntry): void {
+    const { process, f, value } = entry;
+    if (this.#open.has(process))
+      throw malformed(entry, `process ${process} invokes an operation while another is open`);
+    if (this.#ended.has(process)) throw malformed(entry, `process ${process} invokes an operation after its :info`);
+    const call = this.#converter.call(entry);
+    if (call === null)
+      throw malformed(
+        entry,
+        `the workload ${this.#workload.name} has no operation :${f} with the value ${brief(value)}`,
+      );
+    this.#open.set(process, call);
+    if (call !== 'skip') this.#add(entry, call, { type: 'invoke', value: call.value });
+  }
+
+  complete(entry: ClientEntry): void {
+    const { process, type } = entry;
+    const call = this.#open.get(process);
+    if (call === undefined) throw malformed(entry, `process ${process} completes an operation that it did not invoke`);
+    this.#open.delete(process);
+    if (type === 'info') this.#ended.add(process);
+    if (call === 'skip') return;
+    const outcome = type === 'ok' ? this.#interpretReply(entry, call) : this.#interpretError(entry, call);
+    this.#add(entry, call, { value: null, ...outcome });
+    if (outcome.type === 'info' && type === 'ok') this.#renamed.set(process, this.#nextProcess++);
+  }
+
+  #add({ time, process }: ClientEntry, { f, key }: Call, rest: Pick<HistoryEvent, 'type' | 'value' | 'error'>): void {
+    this.events.push({
+      index: this.events.length,
+      time,
+      process: this.#renamed.get(process) ?? process,
+      f,
+      key,
+      ...rest,
+    });
+  }
+
+  #interpretReply(entry: ClientEntry, call: Call): Outcome {
+    const { api } = this.#workload;
+    const request = api.request(call);
+    const reply = { ...this.#converter.reply(entry, call), type: `${request.type}_ok` };
+    const problem = api.checkReply(request, reply);
+    if (problem === null) return { type: 'ok', value: api.result(call, reply) };
+    const text = `The ${reply.type} in line ${entry.line} is malformed: ${problem}.`;
+    this.mark(entry.time, { mark: 'finding', kind: 'protocol', node: '', at: entry.time, text });
+    return { type: api.isReadOnly(call) ? 'fail' : 'info', error: { code: null, text: 'malformed reply' } };
+  }
+
+  #interpretError({ type, fields }: ClientEntry, call: Call): Outcome {
+    const { api } = this.#workload;
+    const error = parseError(fields['error'] ?? null);
+    const { code } = error;
+    const value = code !== null && classifyCode(code) === 'observation' ? api.observation?.(call, code) : undefined;
+    if (value !== undefined && type === 'fail') return { type: 'ok', value };
+    return { type: type === 'fail' || api.isReadOnly(call) ? 'fail' : 'info', error };
+  }
+}
+
+const malformed = ({ line }: Entry, problem: string): HistoryError =>
+  new HistoryError(`Line ${line}: ${problem}`, { line });
+
+/** The codes of the errors, by the keywords that Maelstrom records in their place. */
+const codesByName: ReadonlyMap<Json | undefined, number> = new Map([
+  [':timeout', codes.timeout],
+  [':node-not-found', codes.nodeNotFound],
+  [':not-supported', codes.notSupported],
+  [':temporarily-unavailable', codes.temporarilyUnavailable],
+  [':malformed-request', codes.malformedRequest],
+  [':crash', codes.crash],
+  [':abort', codes.abort],
+  [':key-does-not-exist', codes.keyDoesNotExist],
+  [':key-already-exists', codes.keyAlreadyExists],
+  [':precondition-failed', codes.preconditionFailed],
+  [':txn-conflict', codes.transactionConflict],
+]);
+
+/** An error is `:net-timeout`, the text of an exception, or `[name text]` for an error reply. */
+function parseError(error: Json): OperationError {
+  const parts = (Array.isArray(error) ? (error as readonly Json[]) : [error]).filter((part) => part !== null);
+  const text = parts.map((part) => (typeof part === 'string' ? part.replace(/^:/, '') : brief(part))).join(': ');
+  return { code: codesByName.get(parts[0]) ?? null, text: text === '' ? 'no reason given' : text };
+}
+
+function toEntry({ fields: written, ...frame }: EdnEvent): Entry {
+  const fields = toJson(written) as Entry['fields'];
+  const { f = null, value = null } = fields;
+  return { ...frame, f: typeof f === 'string' ? f.replace(/^:/, '') : brief(f), value, fields };
+}
+
+/** knossos-ts quotes the string keys of a map to tell them from keywords. In JSON they were the same. */
+function toJson(value: Value): Json {
+  if (typeof value === 'bigint') return `#${value}`;
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) return (value as readonly Value[]).map(toJson);
+  return Object.fromEntries(
+    Object.entries(value).map(([name, field]) => [name.replace(/^"([^"\\]*)"$/, '$1'), toJson(field)]),
+  );
+}
