@@ -9,7 +9,13 @@ import { integerInput, keylessCallsWith, noInput } from '../../src/generators/in
 import type { ProgramWorkload, PropertyResult } from '../../src/generators/workload.ts';
 import type { ResponseBody } from '../../src/protocol/wire.ts';
 import { formatRatio, locate } from '../remarks.ts';
-import { finalReadsIn, noFinalRead, readAfterConvergence, updatesAndReads } from './eventual.ts';
+import {
+  finalReadsIn,
+  noFinalRead,
+  readAfterConvergence,
+  recordedUpdatesAndReads,
+  updatesAndReads,
+} from './eventual.ts';
 
 const operations = ['add', 'read'];
 
@@ -34,6 +40,7 @@ const counterWorkload = (name: string, summary: string, minDelta: number, fracti
       input: (_count, random) => minDelta + random.below(maxDelta - minDelta + 1),
     }),
   final: () => readAfterConvergence,
+  recorded: recordedUpdatesAndReads('add', 'value'),
   api: {
     claim: { model: 'eventual', operations, assumes: {}, live: () => [] },
     request: ({ f, value }) => (f === 'read' ? { type: f } : { type: f, delta: value }),

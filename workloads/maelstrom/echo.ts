@@ -30,6 +30,13 @@ export const echo: ProgramWorkload = {
     checkReply: (_request, reply) => ('echo' in reply ? null : 'the field "echo" is missing'),
     result: (_call, reply) => reply['echo'] ?? null,
   },
+  recorded: {
+    converter: () => ({
+      call: ({ f, value }) => (f === 'echo' && typeof value === 'string' ? { f, key: noKey, value } : null),
+      // Maelstrom records the whole body of the reply.
+      reply: ({ value }) => (typeof value === 'object' && value !== null && 'echo' in value ? value : {}),
+    }),
+  },
 };
 
 function checkReplies(history: readonly Operation[]): PropertyResult {

@@ -6,7 +6,8 @@ import type { Random } from '../../src/core/random.ts';
 import { type Instant, plus, seconds } from '../../src/core/time.ts';
 import { readEverywhere } from '../../src/generators/final-reads.ts';
 import type { Generator } from '../../src/generators/generator.ts';
-import type { PropertyResult } from '../../src/generators/workload.ts';
+import { integerInput } from '../../src/generators/inputs.ts';
+import type { ProgramWorkload, PropertyResult } from '../../src/generators/workload.ts';
 import type { Call } from '../../src/protocol/client.ts';
 
 const read: Call = { f: 'read', key: noKey, value: null };
@@ -43,6 +44,16 @@ export const readAfterConvergence: Generator = {
 const readAt = (time: Instant): Generator => ({
   next: (context) =>
     context.now < time ? { kind: 'wait', until: time, rest: readAt(time) } : readEverywhere([read], 0).next(context),
+});
+
+/** Reads Maelstrom's histories. `update` is the function that updates, and `field` holds the result of a read. */
+export const recordedUpdatesAndReads = (update: string, field: string): NonNullable<ProgramWorkload['recorded']> => ({
+  hasFinalPhase: true,
+  converter: () => ({
+    call: ({ f, value }) =>
+      f === 'read' ? read : f === update && integerInput(value) ? { f, key: noKey, value } : null,
+    reply: ({ f, value }) => (f === 'read' ? { [field]: value } : {}),
+  }),
 });
 
 export const successfulReads = (history: readonly Operation[]): readonly Operation[] =>

@@ -11,7 +11,14 @@ import type { ProgramWorkload, PropertyResult } from '../../src/generators/workl
 import type { ResponseBody } from '../../src/protocol/wire.ts';
 import { formatRatio, locate } from '../remarks.ts';
 import { type ElementHistory, splitReads, traceElements } from '../set-elements.ts';
-import { finalReadsIn, noFinalRead, readAfterConvergence, successfulReads, updatesAndReads } from './eventual.ts';
+import {
+  finalReadsIn,
+  noFinalRead,
+  readAfterConvergence,
+  recordedUpdatesAndReads,
+  successfulReads,
+  updatesAndReads,
+} from './eventual.ts';
 
 interface Names {
   /** The function, and the type of the request, that adds an element. */
@@ -34,6 +41,7 @@ function setWorkload(name: string, summary: string, names: Names, more: { hasTop
     property: { name: 'eventual', check: (history, finalFrom) => checkSet(history, finalFrom, names) },
     generator: () => updatesAndReads({ f: names.add, fraction: 0.5, input: (count) => count }),
     final: () => readAfterConvergence,
+    recorded: recordedUpdatesAndReads(names.add, names.elements),
     api: {
       ...more,
       claim: { model: 'eventual', operations, assumes: {}, live: () => [] },

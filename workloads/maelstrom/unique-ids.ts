@@ -31,6 +31,9 @@ export const uniqueIds: ProgramWorkload = {
     checkReply: (_request, reply) => ('id' in reply ? null : 'the field "id" is missing'),
     result: (_call, reply) => reply['id'] ?? null,
   },
+  recorded: {
+    converter: () => ({ call: ({ f }) => (f === 'generate' ? generate : null), reply: ({ value }) => ({ id: value }) }),
+  },
 };
 
 function checkIds(history: readonly Operation[]): PropertyResult {
