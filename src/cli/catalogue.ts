@@ -6,7 +6,8 @@ import { nemeses } from '../../nemeses/index.ts';
 import { systems } from '../../systems/index.ts';
 import { programWorkloads, workloads } from '../../workloads/index.ts';
 import type { Catalogue } from '../harness/plan/catalogue.ts';
-import type { System } from '../protocol/system.ts';
+import { programSystem } from '../protocol/maelstrom/program-system.ts';
+import type { ProgramSystem, System } from '../protocol/system.ts';
 
 type NemesisName = keyof typeof nemeses;
 type NamedBy<S extends Pick<System, 'bugs'>> = S['bugs'][number]['nemeses'][number];
@@ -30,3 +31,11 @@ export const catalogue: Catalogue = {
 
 /** The workloads of node programs, by their names in Maelstrom. */
 export const maelstromWorkloads: typeof programWorkloads = programWorkloads;
+
+/** Returns the catalogue of a node program: the program as the only system, and Maelstrom's workloads. */
+export function programCatalogue(name: string, command: ProgramSystem['command']): Catalogue {
+  const entries = Object.values(programWorkloads)
+    .slice(0, 1)
+    .map(({ api }) => [name, programSystem(name, command, api)] as const);
+  return { systems: Object.fromEntries(entries), workloads: programWorkloads, nemeses };
+}

@@ -6,11 +6,13 @@ import { stores } from '../../stores/index.ts';
 import { currentFlagName } from '../core/aliases.ts';
 import type { Catalogue } from '../harness/plan/catalogue.ts';
 import type { Source } from '../harness/plan/plan.ts';
-import type { System } from '../protocol/system.ts';
+import type { ProgramSystem, System } from '../protocol/system.ts';
 import type { Reporter } from '../report/reporter.ts';
 import { isolated } from '../runtimes/real/isolation.ts';
 import { type Configuration, type MatrixDefaults, defineConfig } from '../stores/define-config.ts';
+import { programCatalogue } from './catalogue.ts';
 import { type FlagValues, readString } from './flag-values.ts';
+import { locateProgram } from './node-program-file.ts';
 
 const defaultFiles = ['ts', 'mts', 'js', 'mjs'].map((extension) => `harness.config.${extension}`);
 
@@ -26,9 +28,16 @@ export interface Configured {
 
 /**
  * Loads the file given with `--config`, or else the configuration in the current folder. `--system ./FILE` loads a
- * single store, and the returned flags contain that store's name.
+ * single store, and the returned flags contain that store's name. `--bin FILE` selects a node program instead.
  */
 export async function configure(given: FlagValues, own: Catalogue): Promise<Configured> {
+  const bin = readString(given, 'bin');
+  const args = (given['bin-arg'] ?? []) as readonly string[];
+  if (bin === undefined && args.length > 0) throw new UsageError('--bin-arg needs a program. Add --bin FILE.');
+  const conflict = ['system', 'config', 'bug'].find((flag) => given[flag] !== undefined);
+  if (bin !== undefined && conflict !== undefined)
+    throw new UsageError(`--bin selects the program to test. Remove --${conflict}.`);
+  if (bin !== undefined) return configureProgram(given, locateProgram(bin, args));
   const found = readString(given, 'config') ?? defaultFiles.find((name) => existsSync(name));
   const config = found === undefined ? {} : await loadConfiguration(found);
   const flags = withDefaults(given, config);
@@ -52,6 +61,21 @@ export async function configure(given: FlagValues, own: Catalogue): Promise<Conf
   };
 }
 
+/** A program that an interpreter runs is named after its script. */
+function configureProgram(flags: FlagValues, command: ProgramSystem['command']): Configured {
+  const name = basename(
+    command.args.find((arg) => /^\/.*\.(?:py|rb|[cm]?[jt]s|jar|sh|clj|exs)$/.test(arg)) ?? command.path,
+  );
+  const source: Source = { flag: 'bin', ...command, defaults: [] };
+  return {
+    source,
+    catalogue: programCatalogue(name, command),
+    reports: [],
+    matrix: {},
+    flags: { ...flags, system: name },
+  };
+}
+
 /** Whether the value of `--system` is a path rather than a name. */
 export const isFile = (system: string): boolean => /^\.{0,2}\/|\.[cm]?[jt]s$/.test(system);
 
@@ -65,6 +89,8 @@ export async function configureForSavedRun(
 ): Promise<Configured> {
   if (config !== undefined) return await configure({ config }, own);
   if (source === null) return await configure({}, own);
+  // The history of a program can be analyzed without the program.
+  if (source.flag === 'bin') return configureProgram({}, { path: source.path, args: source.args ?? [] });
   if (!existsSync(source.path))
     throw new UsageError(
       `This run needs ${basename(source.path)}, which was not found at ${source.path}. Run the command in your project folder, or give the file with --config.`,

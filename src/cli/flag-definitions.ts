@@ -71,6 +71,17 @@ const config = withValue(
   'FILE',
   'configuration with your own stores and defaults (default harness.config.ts, .mts, .js or .mjs)',
 );
+/** The flags that select a node program. */
+const program: Flags = {
+  bin: withValue(
+    'FILE',
+    "test this executable, which speaks Maelstrom's protocol, instead of a system (docs/node-programs.md)",
+  ),
+  'bin-arg': {
+    ...withValue('ARG', 'with --bin: an argument for the program; write --bin-arg=-x for a flag'),
+    isRepeatable: true,
+  },
+};
 const claim = withValue(
   'MODEL',
   "consistency model to check under every fault, in place of the system's own claim; harness list WORKLOAD shows the models",
@@ -89,8 +100,8 @@ const faultBursts = withValue(
 );
 const network = withValue(
   'PROFILE',
-  'simulated network conditions, as in delay=1-20,loss=0.01. Probabilities: loss, duplicate, slow, late-duplicate, late-request, replay. ' +
-    'Milliseconds: delay, slow-max, late-duplicate-max, late-request-max, replay-max-age (docs/simulation.md)',
+  'simulated network conditions, as in delay=1-20,loss=0.01. Probabilities: loss, duplicate, slow, late, late-duplicate, late-request, replay. ' +
+    'Milliseconds: delay, exponential, slow-max, late-max, late-duplicate-max, late-request-max, replay-max-age (docs/simulation.md)',
 );
 const firstSeed = withValue('N', 'first random seed (default: chosen at random and printed)');
 const shard = withValue(
@@ -153,6 +164,7 @@ const stopEarly = toggle('stop a run at its first violation; does not affect the
 export const testFlags = ({ systems, stores, workloads, nemeses }: Choices): Flags => ({
   ...inGroup('What to test', {
     system: withValue('NAME', `system to test: ${[...systems, ...stores].join(', ')}`),
+    ...program,
     workload: withValue('NAME', `client workload: ${workloads.join(', ')} (default register)`),
     set,
     bug,

@@ -13,9 +13,9 @@ export const nodeId = (name: string): NodeId => name as NodeId;
 
 export const processId = (number: number): ProcessId => number as ProcessId;
 
-/** The names of a cluster of `count` nodes: n1 to n`count`. */
-export const nodeNames = (count: number): readonly NodeId[] =>
-  Array.from({ length: count }, (_, index) => nodeId(`n${index + 1}`));
+/** The names of a cluster of `count` nodes: n1, n2 and so on, or starting from another number. */
+export const nodeNames = (count: number, first: number = 1): readonly NodeId[] =>
+  Array.from({ length: count }, (_, index) => nodeId(`n${index + first}`));
 
 /** The key of a call whose parts have their own keys, such as a transaction. It is recorded as null in a history. */
 export const noKey = '';

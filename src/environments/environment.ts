@@ -53,7 +53,7 @@ export interface Deployment {
   readonly directory: string | null;
   /** Confirms faults with brief checks, which allows very short faults. Simulation only. */
   readonly quickChecks?: boolean;
-  /** Overrides the default network conditions between nodes. Simulation only. */
+  /** Overrides the default network conditions between nodes. Only for the simulation and for node programs. */
   readonly networkProfile?: Partial<NetworkProfile>;
   /** Called once for each copy of each message, when its fate is known. Simulation only. */
   readonly onMessage?: (message: ObservedMessage) => void;
@@ -85,6 +85,11 @@ export interface NetworkProfile {
   /** The probability that a second copy of a frame arrives up to `oldest` later. */
   readonly oldShare: number;
   readonly oldest: Duration;
+  /** The probability that a frame is held back for up to `longestHold`. */
+  readonly heldShare?: number;
+  readonly longestHold?: Duration;
+  /** The mean of an exponentially distributed delay, which is added to the normal one. */
+  readonly exponential?: Duration;
   /** The probability that a client request is delayed by up to `latest`. */
   readonly lateShare: number;
   readonly latest: Duration;
@@ -124,7 +129,7 @@ export interface Cluster extends AsyncDisposable {
    */
   inputs?(): { readonly [pair: string]: number };
   /** Absent outside the simulation. */
-  readonly sequencer?: Sequencer;
+  readonly sequencer?: Sequencer | undefined;
 }
 
 /** Places the actions of a script exactly, even among events that happen at the same instant. */
@@ -143,7 +148,7 @@ export interface StoreVersion {
 }
 
 export interface Finding {
-  readonly kind: 'crash' | 'exit' | 'storm';
+  readonly kind: 'crash' | 'exit' | 'storm' | 'protocol';
   /** Empty if no single node is responsible. */
   readonly node: NodeId | '';
   readonly at: Instant;

@@ -38,6 +38,8 @@ export interface NemesisContext {
      * Whether the system is a store without a `status` function, so that its leader cannot be targeted. Default: false.
      */
     readonly hidesLeader?: boolean;
+    /** The faults that are injected only if the user names them, and so are not part of `all`. Default: none. */
+    readonly onlyByName?: ReadonlySet<FaultKind | FaultVariant> | undefined;
   };
   readonly assumes: Assumptions;
 }
@@ -74,12 +76,14 @@ export function parseSelection(text: string, known: Registry, context: NemesisCo
       checkAnyVariant(variants, context);
     if (reason !== null) throw new UnsupportedError(reason);
   }
-  return requested.map(({ nemesis, variants }) =>
-    restrictToAssumptions(
-      { nemesis, variants: variants.filter((variant) => checkVariants([variant], context) === null) },
-      context,
-    ),
-  );
+  const isWanted = (nemesis: Nemesis, { name, needs }: NemesisVariant): boolean =>
+    needs === undefined || context.system.onlyByName?.has(needs) !== true || names.includes(`${nemesis.name}:${name}`);
+  return requested.map(({ nemesis, variants }) => {
+    const usable = variants.filter(
+      (variant) => isWanted(nemesis, variant) && checkVariants([variant], context) === null,
+    );
+    return restrictToAssumptions({ nemesis, variants: usable }, context);
+  });
 }
 
 /** Like `parseSelection`, but skips the checks of the environment and the system. Used for stored runs. */
@@ -113,6 +117,7 @@ function selectAll(names: readonly string[], known: Registry, context: NemesisCo
   const supported = Object.keys(known).filter((name) => {
     const nemesis = known[name];
     if (nemesis === undefined || checkNemesis(nemesis, context) !== null) return false;
+    if (nemesis.needs.some((kind) => context.system.onlyByName?.has(kind) === true)) return false;
     const eligible = nemesis.variants.filter(
       (variant) => variant.minimumNodes <= context.nodeCount && checkVariants([variant], context) === null,
     );

@@ -169,6 +169,11 @@ export class Host<D extends ProtocolTypes> {
     this.#run(() => this.#step(this.#scopes.request({ kind: 'request', id, client, body: frame.body })));
   }
 
+  /** Fires a timer now, whether or not it is set. */
+  fire(timer: string): void {
+    if (this.#alive) this.#run(() => this.#step(this.#scopes.timer(timer)));
+  }
+
   /** Ends this incarnation, discarding the machine, its timers and all held outputs. */
   stop(): void {
     this.#alive = false;
@@ -244,7 +249,7 @@ export class Host<D extends ProtocolTypes> {
     const cancel = this.#runtime.after(after, () => {
       if (!this.#alive || this.#timers.get(name) !== cancel) return;
       this.#timers.delete(name);
-      this.#run(() => this.#step(this.#scopes.timer(name)));
+      this.fire(name);
     });
     this.#timers.set(name, cancel);
   }

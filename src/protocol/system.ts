@@ -13,6 +13,7 @@ import type { Inspection } from '../core/inspection.ts';
 import type { Json } from '../core/json.ts';
 import { type Duration, milliseconds } from '../core/time.ts';
 import type { ClientContext, ClientMachine } from './client.ts';
+import type { ProgramApi } from './maelstrom/api.ts';
 import type { ProtocolTypes, Protocol, SystemOptions } from './protocol.ts';
 import type {
   ConnectionContext,
@@ -265,11 +266,22 @@ export interface ServiceSystem extends SystemBase {
   };
 }
 
-export type System = AnyProtocolSystem | ServiceSystem;
+/** An executable that speaks Maelstrom's protocol on its standard input and output (`--bin`). */
+export interface ProgramSystem extends SystemBase {
+  readonly kind: 'program';
+  /** `path` is absolute. */
+  readonly command: { readonly path: string; readonly args: readonly string[] };
+  readonly api: ProgramApi;
+  /** Returns the same program with the client and the claim of another workload. */
+  withApi(api: ProgramApi): ProgramSystem;
+  readonly membership?: undefined;
+}
 
-/** Narrows a system to a protocol system. Throws for a service, which the host cannot run. */
+export type System = AnyProtocolSystem | ServiceSystem | ProgramSystem;
+
+/** Narrows a system to a protocol system. Throws for any other kind. */
 export function asProtocol(system: System): AnyProtocolSystem {
-  invariant(system.kind === 'protocol', () => `${system.name} is a store and has no protocol to run`);
+  invariant(system.kind === 'protocol', () => `${system.name} has no protocol to run`);
   return system;
 }
 

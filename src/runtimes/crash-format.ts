@@ -2,6 +2,7 @@
 import { inspect } from 'node:util';
 import { messageOf } from '../core/errors.ts';
 import type { Crash } from '../protocol/host.ts';
+import { ProgramError } from './program/program-error.ts';
 import { mapStackToSources, findSystemPosition } from './source-positions.ts';
 
 /** Returns a one-line summary for the report, including the position in the system's source. */
@@ -14,8 +15,10 @@ export function crashSummary(error: unknown): string {
 export const crashDetails = (error: unknown): string => `${crashSummary(error)}\n${mapStackToSources(inspect(error))}`;
 
 /** Formats a crash for the node's log, including the stack trace. */
-export const formatCrash = ({ finding, error }: Crash): string =>
-  finding ? `${crashPrefix}${crashDetails(error)}` : `the disk failed: ${messageOf(error)}`;
+export function formatCrash({ finding, error }: Crash): string {
+  if (error instanceof ProgramError) return error.message.split('\n', 1)[0] ?? '';
+  return finding ? `${crashPrefix}${crashDetails(error)}` : `the disk failed: ${messageOf(error)}`;
+}
 
 /** Returns the summary of the latest crash in a node's log, or null if there is none. */
 export function findLastCrash(log: string): string | null {

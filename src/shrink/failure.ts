@@ -38,6 +38,7 @@ export function describeFailure(failure: Failure): string {
 
 const findingNouns: ReadonlyMap<string, string> = new Map([
   ['exit', 'an unexpected exit'],
+  ['protocol', 'a protocol violation'],
   ['storm', 'a message storm'],
   ['client', 'a client failure'],
 ]);

@@ -52,9 +52,15 @@ export const layers: readonly Layer[] = [
   { path: real, allowed: ['src/core', 'src/protocol', 'src/runtimes', 'src/environments'], external: true },
   ...implementations.map((path) => ({
     path,
-    allowed: ['src/core', 'src/protocol', 'src/runtimes', 'src/environments', real],
+    allowed: ['src/core', 'src/protocol', 'src/runtimes', 'src/environments', real, `${path}/program-cluster.ts`],
     external: true,
   })),
+  // Node programs on real time use the simulated network.
+  {
+    path: 'src/environments/local/program-cluster.ts',
+    allowed: ['src/runtimes', 'src/environments', real, 'src/environments/local', 'src/environments/simulation'],
+    external: true,
+  },
   { path: 'src/nemesis', allowed: ['src/core', 'src/environments/faults.ts'], external: false },
   { path: 'src/report', allowed: ['src/core', 'knossos-ts'], external: true },
   { path: 'src/harness', allowed: [...engine, ...interfaces], external: true },

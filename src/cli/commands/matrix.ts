@@ -40,7 +40,7 @@ export async function matrixCommand(given: FlagValues, terminal: Terminal): Prom
   const shard = parseShardFlag(flags);
   const { system: _system, ...shared } = readRequest({ ...flags, system: '', bug: undefined }, []);
   const pull = resolvePullPolicy(readString(flags, 'pull'));
-  const choice = await chooseEnvironment(readString(flags, 'env'), readNodeLimits(flags), shared.cluster);
+  const choice = await chooseEnvironment(readString(flags, 'env'), readNodeLimits(flags), shared.cluster, source);
   const seeds = readCount(flags, 'seeds', choice.name === 'sim' ? 20 : 1, undefined, maxSeeds);
   const jobs = flags['jobs'] === undefined ? null : readCount(flags, 'jobs', 1);
   const cells = buildCells({

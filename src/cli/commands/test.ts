@@ -30,7 +30,7 @@ export async function testCommand(given: FlagValues, terminal: Terminal): Promis
   const count = readCount(flags, 'seeds', 1);
   const pull = resolvePullPolicy(readString(flags, 'pull'));
   rejectCustomProtocolOnRealNodes(catalogue.systems[requested.system], readString(flags, 'env'));
-  const choice = await chooseEnvironment(readString(flags, 'env'), readNodeLimits(flags), requested.cluster);
+  const choice = await chooseEnvironment(readString(flags, 'env'), readNodeLimits(flags), requested.cluster, source);
   const request = given['time-limit'] === undefined ? extendForSchedule(requested, choice.name) : requested;
   const json = flags['json'] === true;
   // Validate the arguments before anything slow is built.
@@ -41,7 +41,7 @@ export async function testCommand(given: FlagValues, terminal: Terminal): Promis
   const rows = createCommandRows('test', flags, terminal);
   const announce = json ? terminal.note : (text: string) => rows.print(text);
   announce(`Environment: ${choice.name}, because ${choice.reason}. Seed: ${request.seed}.`);
-  if (request.nemesis?.trim() === 'all') announce(describeSelection(plan.nemeses, catalogue, choice.name));
+  if (request.nemesis?.trim() === 'all') announce(describeSelection(plan, catalogue));
   // A single run prints these remarks in its summary instead.
   if (count > 1) for (const remark of bugRemarks(planned)) announce(remark);
   if (count > 1 && planned.system.leadership === 'leaderless')
@@ -114,7 +114,9 @@ export function checkDefaults(defaults: readonly string[]): void {
 }
 
 /** Describes which nemeses `--nemesis all` has selected and skipped. */
-function describeSelection(selected: readonly string[], { nemeses }: Catalogue, environment: string): string {
+function describeSelection({ nemeses: selected, environment, source }: RunPlan, { nemeses }: Catalogue): string {
+  if (source?.flag === 'bin')
+    return `Faults: ${selected.join(', ')}. A program gets kill, clock and packets:duplicate only if you name them.`;
   const names = Object.keys(nemeses).filter((name) => nemeses[name]?.variants.length !== 0 && !selected.includes(name));
   const rest = names.length === 0 ? '' : ` Skipped: ${names.join(', ')}; run with --nemesis ${names[0]} to see why.`;
   return `Faults in the environment ${environment}: ${selected.join(', ')}.${rest}`;

@@ -6,7 +6,7 @@ import type { Engine } from '../../environments/docker/engine.ts';
 import type { PullPolicy } from '../../environments/docker/images/pull-policy.ts';
 import type { NodeLimits } from '../../environments/docker/parts.ts';
 import type { Environment } from '../../environments/environment.ts';
-import type { RunningCluster } from '../../harness/plan/plan.ts';
+import type { RunningCluster, Source } from '../../harness/plan/plan.ts';
 import { simulation } from '../../environments/simulation/simulation.ts';
 import { isWindows, noNodesOnWindows } from '../program.ts';
 
@@ -34,7 +34,7 @@ export const simulated = (): ChosenEnvironment => ({ environment: simulation(), 
 
 /**
  * Chooses the named environment. The default is docker if an engine responds, and local otherwise. `limits` applies to
- * each node.
+ * each node. Node programs never run in containers.
  *
  * Environments with real nodes are imported only when chosen, because they take longer to load than the simulation.
  */
@@ -42,10 +42,14 @@ export async function chooseEnvironment(
   name: string | undefined,
   limits: Partial<NodeLimits> = {},
   cluster?: RunningCluster,
+  source?: Source,
 ): Promise<EnvironmentChoice> {
   if (cluster !== undefined || name === 'attached') return await chooseAttached(name, limits, cluster);
   if (isWindows() && (name === undefined || name === 'local' || name === 'docker'))
     throw new UsageError(`${noNodesOnWindows.summary} ${noNodesOnWindows.advice}`);
+  if (source?.flag === 'bin' && name === undefined) return await chooseLocal('no --env was given', limits);
+  if (source?.flag === 'bin' && name === 'docker')
+    throw new UsageError('Node programs run as local processes or in simulation. Use --env local or --env sim.');
   if (name === undefined) return await chooseDefault(limits);
   const reason = `--env ${name} was given`;
   if (name === 'sim') return toChoice(simulation(), reason, limits);

@@ -11,6 +11,7 @@ import { whyNoNamespaces } from './namespace-network.ts';
 import { whyNoClockFaults } from './node-clock.ts';
 import { whyNoDiskFaults } from './node-disk.ts';
 import { reapDeadOwners } from './owners.ts';
+import { deployPrograms } from './program-cluster.ts';
 import { ProgramSnapshot, ProtocolPlatform } from './protocol-platform.ts';
 import { ServicePlatform } from './service-platform.ts';
 
@@ -70,9 +71,11 @@ export function local(nodeProgram: URL): Environment {
       return new Map([...reasons].flatMap(([part, why]) => (why === null ? [] : [[part, why] as const])));
     },
     deploy: (deployment, signal) =>
-      startCluster(() => {
-        reapDeadOwners();
-        return new LocalCluster(deployment, program);
-      }, signal),
+      deployment.system.kind === 'program'
+        ? deployPrograms(deployment, signal)
+        : startCluster(() => {
+            reapDeadOwners();
+            return new LocalCluster(deployment, program);
+          }, signal),
   };
 }

@@ -295,7 +295,7 @@ export class RealCluster implements Cluster {
 }
 
 function startTimeout(system: System): Pick<RealNodeOptions, 'timeoutsMs'> {
-  if (system.kind === 'protocol' || system.startWithin === undefined) return {};
+  if (system.kind !== 'service' || system.startWithin === undefined) return {};
   return { timeoutsMs: { ...defaultTimeoutsMs, start: inMilliseconds(system.startWithin) } };
 }
 

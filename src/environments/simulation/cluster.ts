@@ -1,14 +1,25 @@
-import { HarnessError } from '../../core/errors.ts';
+import { chosenStream } from '../../core/choices.ts';
+import { HarnessError, Interruption, UnsupportedError, UsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Random, seeded } from '../../core/random.ts';
 import { type Duration, type Instant, milliseconds } from '../../core/time.ts';
 import type { Crash } from '../../protocol/host.ts';
+import { isClient } from '../../protocol/maelstrom/envelope.ts';
 import { asProtocol } from '../../protocol/system.ts';
-import { decodeFrame, messageType } from '../../protocol/wire.ts';
+import { type ClientId, decodeFrame, messageType } from '../../protocol/wire.ts';
 import { crashDetails } from '../../runtimes/crash-format.ts';
+import { ProgramError } from '../../runtimes/program/program-error.ts';
+import { wakeTimer } from '../../runtimes/program/program-node.ts';
 import { SimulatedClients } from '../../runtimes/simulated/clients.ts';
-import { type TransportHooks, defaultProfile, SimulatedNetwork } from '../../runtimes/simulated/network.ts';
+import type { Transit } from '../../runtimes/simulated/message-observer.ts';
+import {
+  type TransportHooks,
+  defaultProfile,
+  reliableProfile,
+  SimulatedNetwork,
+} from '../../runtimes/simulated/network.ts';
 import { SimulatedNode } from '../../runtimes/simulated/node.ts';
+import { RealTime } from '../../runtimes/simulated/real-time.ts';
 import { type StepObserver, Timeline } from '../../runtimes/simulated/timeline.ts';
 import type { Cluster, Deployment, Finding, NetworkProfile, Sequencer, World } from '../environment.ts';
 import { Membership } from '../membership.ts';
@@ -20,91 +31,94 @@ import { InputWaiter } from './input-waiter.ts';
 import { MessageLog } from './message-log.ts';
 import { NodeLogs } from './node-logs.ts';
 import { type StepWatcher, withWatchers } from './node-step.ts';
+import { type ProgramLauncher, Programs } from './programs.ts';
 import { StormDetector } from './storm.ts';
 
-/** Settings of the event loop. They do not affect the simulated events. */
-export interface LoopOptions {
+/** Settings of the event loop. On virtual time, they do not affect the simulated events. */
+export type LoopOptions = { readonly launcher: ProgramLauncher } & (VirtualLoop | { readonly kind: 'real' });
+
+interface VirtualLoop {
+  readonly kind: 'virtual';
   readonly yieldEvery: number;
   readonly stormLimit: number;
   readonly observe?: StepObserver | undefined;
 }
 
+/** A cluster on the simulated network. Its event loop runs on virtual time or, for node programs, also on real time. */
 export class SimulatedCluster implements Cluster {
   readonly nodes: readonly NodeId[];
   readonly world: World;
   readonly faults: SimulatedFaults;
-  readonly sequencer: Sequencer;
-  readonly #yieldEvery: number;
-  readonly #storm: StormDetector;
+  readonly sequencer: Sequencer | undefined;
+  readonly #loop: RealTime | (VirtualLoop & { readonly storm: StormDetector });
   readonly #timeline: Timeline;
+  readonly #network: SimulatedNetwork;
+  readonly #clients: SimulatedClients;
   readonly #inputs = new InputCount();
   readonly #findings: Finding[] = [];
+  readonly #failures: string[] = [];
   readonly #nodes: ReadonlyMap<NodeId, SimulatedNode>;
+  /** Undefined unless the system is a node program. */
+  readonly #programs: Programs | undefined;
   /** Null if the deployment has no directory. */
   readonly #logs: NodeLogs | null;
   readonly #messages: MessageLog | undefined;
 
-  constructor(deployment: Deployment, { yieldEvery, stormLimit, observe }: LoopOptions) {
-    this.#yieldEvery = yieldEvery;
-    this.#storm = new StormDetector(stormLimit);
-    this.#timeline = new Timeline(observe);
+  /** Starts the nodes. Rejects with a UsageError if a node program does not complete its setup. */
+  static async deploy(deployment: Deployment, options: LoopOptions, signal: AbortSignal): Promise<SimulatedCluster> {
+    const cluster = new SimulatedCluster(deployment, options);
+    try {
+      if (cluster.#programs !== undefined) await cluster.#awaitSetup(cluster.#programs, signal);
+      return cluster;
+    } catch (error) {
+      await cluster[Symbol.asyncDispose]();
+      throw error;
+    }
+  }
+
+  private constructor(deployment: Deployment, options: LoopOptions) {
+    const timeline = new Timeline(options.kind === 'virtual' ? options.observe : null);
+    this.#timeline = timeline;
+    this.#loop =
+      options.kind === 'real' ? new RealTime(timeline) : { ...options, storm: new StormDetector(options.stormLimit) };
+    this.sequencer = options.kind === 'virtual' ? timeline : undefined;
     const random = seeded(deployment.seed);
-    const timeline = this.#timeline;
-    this.sequencer = timeline;
-    const { directory, choices, onMessage } = deployment;
+    const { system, nodes, directory, choices, onMessage } = deployment;
     choices?.useClock(() => timeline.now());
-    const logs = directory === null ? null : new NodeLogs(directory, () => timeline.now());
-    this.#logs = logs;
-    this.nodes = deployment.nodes;
-    const find = (id: NodeId): SimulatedNode | undefined => this.#nodes.get(id);
+    this.#logs = directory === null ? null : new NodeLogs(directory, () => timeline.now());
+    this.nodes = nodes;
     const profile = resolveProfile(deployment);
     this.#messages = onMessage && new MessageLog(() => timeline.now(), onMessage);
     const hooks = { choices, messages: this.#messages };
-    const { network, echoWatchers } = createNetwork({ timeline, random, profile, hooks, find });
+    const receive: NetworkParts['receive'] = (to, frame, transit) => this.#receive(to, frame, transit);
+    const { network, echoWatchers } = createNetwork({ timeline, random, profile, hooks, receive });
+    const clients = new SimulatedClients(timeline, random.fork('clients'), (id) => this.#nodes.get(id), profile, hooks);
+    [this.#network, this.#clients] = [network, clients];
+    if (system.kind === 'program')
+      this.#programs = new Programs({
+        system,
+        launcher: options.launcher,
+        random: chosenStream(choices, 'services', random.fork('services')),
+        wake: (node) => this.#loop instanceof RealTime && this.#loop.post(() => this.#nodes.get(node)?.fire(wakeTimer)),
+        send: (from, to, frame) => this.#send(from, to, frame),
+      });
     const [inputWaiter, triggers] = [new InputWaiter(), new TriggerDetector(random.fork('cues'))];
     const watchers = [this.#inputs, inputWaiter, triggers, ...echoWatchers];
-    const clients = new SimulatedClients(timeline, random.fork('clients'), find, profile, hooks);
-    const onCrash = (self: NodeId, crash: Crash): void => {
-      clients.reset(self);
-      if (crash.finding)
-        this.#findings.push({ kind: 'crash', node: self, at: timeline.now(), text: crashDetails(crash.error) });
-    };
-    this.#nodes = new Map(
-      deployment.nodes.map((self) => [
-        self,
-        new SimulatedNode({
-          self,
-          nodes: deployment.nodes,
-          protocol: withWatchers(asProtocol(deployment.system).protocol, watchers),
-          options: deployment.options,
-          sync: deployment.bug?.sync ?? 'always',
-          timeline,
-          random: random.fork(`node ${self}`),
-          choices,
-          network: {
-            send: (to, frame) => network.send(self, to, frame),
-            answer: (client, frame) => clients.answer(self, client, frame),
-          },
-          log: logs === null ? undefined : (text) => logs.add(self, text),
-          onCrash,
-        }),
-      ]),
-    );
+    this.#nodes = new Map(nodes.map((self) => [self, this.#createNode(self, deployment, random, watchers)]));
     this.world = createWorld(timeline, clients);
-    const { nodes, world } = this;
     // Membership requests are never delayed. A late one could revert a newer change, through no fault of the system.
-    const operators: World = { ...world, connect: (client, receive) => clients.connect(client, receive, true) };
+    const operators: World = { ...this.world, connect: (client, receiver) => clients.connect(client, receiver, true) };
     this.faults = new SimulatedFaults(
       {
         timeline,
         network,
         clients,
         nodes: this.#nodes,
-        inputWaiter: inputWaiter,
-        triggers: triggers,
+        inputWaiter,
+        triggers,
         quickChecks: deployment.quickChecks === true,
       },
-      (faults) => new Membership({ system: deployment.system, nodes, world: operators, faults }),
+      (faults) => new Membership({ system, nodes, world: operators, faults }),
     );
     for (const node of this.#nodes.values()) node.start();
   }
@@ -114,24 +128,19 @@ export class SimulatedCluster implements Cluster {
     start(() => {
       state.finished = true;
     });
-    for (let events = 1; !state.finished; events++) {
-      if (!this.#timeline.advance())
-        throw new HarnessError('The simulation ran out of events before the run was finished.');
-      const storm = this.#storm.check(this.#timeline.now(), this.#timeline.events);
-      if (storm !== null) {
-        this.#findings.push(storm);
-        return;
-      }
-      if (events % this.#yieldEvery === 0) await new Promise((resume) => setImmediate(resume));
-    }
+    await this.#runUntil(() => state.finished);
   }
 
   findings(): readonly Finding[] {
     return this.#findings;
   }
 
-  trace(): { readonly events: number; readonly hash: string } {
-    return { events: this.#timeline.events, hash: this.#timeline.hash() };
+  failures(): readonly string[] {
+    return this.#failures;
+  }
+
+  trace(): { readonly events: number; readonly hash: string } | null {
+    return this.#loop instanceof RealTime ? null : { events: this.#timeline.events, hash: this.#timeline.hash() };
   }
 
   inputs(): { readonly [pair: string]: number } {
@@ -142,6 +151,77 @@ export class SimulatedCluster implements Cluster {
     this.#messages?.close();
     for (const node of this.#nodes.values()) node.close();
     this.#logs?.flush();
+    await this.#programs?.close();
+  }
+
+  async #runUntil(isDone: () => boolean): Promise<void> {
+    const loop = this.#loop;
+    if (loop instanceof RealTime) return await loop.runUntil(isDone);
+    // A step of a program takes about a hundred times as long as a step of a protocol.
+    const yieldEvery = this.#programs === undefined ? loop.yieldEvery : Math.ceil(loop.yieldEvery / 100);
+    for (let events = 1; !isDone(); events++) {
+      if (!this.#timeline.advance())
+        throw new HarnessError('The simulation ran out of events before the run was finished.');
+      const storm = loop.storm.check(this.#timeline.now(), this.#timeline.events);
+      if (storm !== null) {
+        this.#findings.push(storm);
+        return;
+      }
+      if (events % yieldEvery === 0) await new Promise((resume) => setImmediate(resume));
+    }
+  }
+
+  async #awaitSetup(programs: Programs, signal: AbortSignal): Promise<void> {
+    const hasFailed = (): boolean => this.#findings.length + this.#failures.length > 0;
+    await this.#runUntil(() => programs.readyCount === this.nodes.length || hasFailed() || signal.aborted);
+    const [[finding], [failure]] = [this.#findings, this.#failures];
+    if (signal.aborted) throw new Interruption('Interrupted while the nodes were starting.');
+    if (failure !== undefined) throw new UnsupportedError(failure);
+    if (finding !== undefined) throw new UsageError(finding.text);
+  }
+
+  #createNode(self: NodeId, deployment: Deployment, random: Random, watchers: readonly StepWatcher[]): SimulatedNode {
+    const [logs, program] = [this.#logs, this.#programs];
+    return new SimulatedNode({
+      self,
+      nodes: deployment.nodes,
+      protocol: withWatchers(program?.protocol ?? asProtocol(deployment.system).protocol, watchers),
+      options: deployment.options,
+      sync: deployment.bug?.sync ?? 'always',
+      timeline: this.#timeline,
+      random: random.fork(`node ${self}`),
+      choices: deployment.choices,
+      network: {
+        send: (to, frame) => this.#send(self, to, frame),
+        answer: (client, frame) => this.#clients.answer(self, client, frame),
+      },
+      log: logs === null ? undefined : (text) => logs.add(self, text),
+      onCrash: (node, crash) => this.#crashed(node, crash),
+      program,
+    });
+  }
+
+  /** Programs and services address clients like nodes. */
+  #send(from: NodeId, to: NodeId, frame: string): void {
+    if (this.#programs !== undefined && isClient(to)) this.#clients.answer(from, to as string as ClientId, frame, true);
+    else this.#network.send(from, to, frame);
+  }
+
+  #receive(to: NodeId, frame: string, transit: Transit | undefined): void {
+    const node = this.#nodes.get(to);
+    if (node !== undefined || this.#programs === undefined) return node?.receivePeer(frame, transit);
+    transit?.handled();
+    this.#programs.serve(to, frame);
+  }
+
+  #crashed(node: NodeId, { finding, error }: Crash): void {
+    this.#clients.reset(node);
+    const at = this.#timeline.now();
+    if (error instanceof ProgramError) {
+      if (error.kind !== 'unsupported') this.#findings.push({ kind: error.kind, node, at, text: error.message });
+      else if (this.#failures.length === 0) this.#failures.push(error.message);
+    } else if (this.#programs !== undefined) this.#failures.push(`harness could not run ${node}: ${messageOf(error)}`);
+    else if (finding) this.#findings.push({ kind: 'crash', node, at, text: crashDetails(error) });
   }
 }
 
@@ -164,11 +244,11 @@ interface NetworkParts {
   readonly random: Random;
   readonly profile: NetworkProfile;
   readonly hooks: TransportHooks;
-  readonly find: (id: NodeId) => SimulatedNode | undefined;
+  readonly receive: (to: NodeId, frame: string, transit: Transit | undefined) => void;
 }
 
 /** Creates the network between the nodes, with its echoes. */
-function createNetwork({ timeline, random, profile, hooks, find }: NetworkParts): {
+function createNetwork({ timeline, random, profile, hooks, receive }: NetworkParts): {
   readonly network: SimulatedNetwork;
   readonly echoWatchers: readonly StepWatcher[];
 } {
@@ -176,7 +256,7 @@ function createNetwork({ timeline, random, profile, hooks, find }: NetworkParts)
   const echo = (to: NodeId, frame: string, at: Instant): void => {
     const timing = { at, ...(timeline.order > 1 ? { index: timeline.order - 1 } : {}), delay: timeline.now() - at };
     choices?.replayed({ from: decodeFrame(frame).src, to, type: messageType(frame), ...timing });
-    find(to)?.receivePeer(frame, messages?.replayed(to, frame));
+    receive(to, frame, messages?.replayed(to, frame));
   };
   const replays = choices?.replays ?? null;
   const echoes =
@@ -187,7 +267,7 @@ function createNetwork({ timeline, random, profile, hooks, find }: NetworkParts)
     timeline,
     random.fork('network'),
     profile,
-    (to, frame, transit) => echoes.watch(to, frame, () => find(to)?.receivePeer(frame, transit)),
+    (to, frame, transit) => echoes.watch(to, frame, () => receive(to, frame, transit)),
     hooks,
   );
   return { network, echoWatchers: echoes instanceof Echoes && profile.echoShare > 0 ? [echoes] : [] };
@@ -196,6 +276,7 @@ function createNetwork({ timeline, random, profile, hooks, find }: NetworkParts)
 /** Applies the defaults, and ensures that slow frames are never faster than normal ones. */
 function resolveProfile(deployment: Deployment): NetworkProfile {
   const punctual = { lateShare: 0, latest: milliseconds(0), echoShare: 0, echoWithin: milliseconds(0) };
-  const profile = { ...defaultProfile, ...punctual, ...deployment.networkProfile };
+  const defaults = deployment.system.kind === 'program' ? reliableProfile : defaultProfile;
+  const profile = { ...defaults, ...punctual, ...deployment.networkProfile };
   return { ...profile, slowest: Math.max(profile.slowest, profile.delay[1]) as Duration };
 }

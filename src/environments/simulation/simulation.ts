@@ -1,6 +1,7 @@
 /**
  * The simulated environment, which runs a whole cluster in memory on virtual time. The same seed produces the same run.
  */
+import { requireSupervisor, startSupervised } from '../../runtimes/program/supervised-process.ts';
 import type { StepObserver } from '../../runtimes/simulated/timeline.ts';
 import { type Capabilities, supported } from '../capabilities.ts';
 import type { Environment } from '../environment.ts';
@@ -28,7 +29,15 @@ export const simulation = ({
   name: 'sim',
   faults: simulatedFaultKinds,
   limitations: new Map([['packets:rate', 'The simulation cannot limit bandwidth. Use --env docker for packets:rate.']]),
-  deploy: async (deployment) => new SimulatedCluster(deployment, { yieldEvery, stormLimit, observe }),
+  deploy: async (deployment, signal) => {
+    if (deployment.system.kind === 'program') requireSupervisor();
+    const launcher = { start: startSupervised };
+    return await SimulatedCluster.deploy(
+      deployment,
+      { kind: 'virtual', launcher, yieldEvery, stormLimit, observe },
+      signal,
+    );
+  },
 });
 
 /** Returns the capabilities of the simulation, which are the same on every machine. */

@@ -232,7 +232,8 @@ class Driver {
     if (this.#events.environmentFailed || (this.#journal.failure !== null && this.#test.plan.environment !== 'sim')) {
       this.#interrupted = true;
       this.#end();
-    } else this.#advance();
+    } else if (this.#test.system.kind === 'program' && this.#cluster.findings().length > 0) this.#end();
+    else this.#advance();
     if (this.#phase !== 'end') this.#cancelTick = this.#world.after(tickInterval(this.#phase), () => this.#tick());
   }
 
@@ -294,7 +295,8 @@ class Driver {
     const state = this.#watch.ready();
     if (state.ready || !late) return state.ready;
     if (isFinding) this.#addFinding('liveness', '', this.#world.now(), `${message}: ${state.why}.`);
-    else this.#mark({ mark: 'note', text: `${message}: ${state.why}.` });
+    // The roles of a program are inferred, and may be wrong.
+    else if (this.#test.system.kind !== 'program') this.#mark({ mark: 'note', text: `${message}: ${state.why}.` });
     return true;
   }
 

@@ -91,6 +91,7 @@ function describeRepeats(repeats: Repeats): string {
 const findingVerbs: ReadonlyMap<string, string> = new Map([
   ['crash', 'crashed'],
   ['exit', 'exited unexpectedly'],
+  ['protocol', 'violated the protocol'],
   ['storm', 'caused a message storm'],
   ['client', 'had a client failure'],
   ['liveness', 'stalled'],

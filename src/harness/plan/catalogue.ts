@@ -3,7 +3,7 @@
  * imports a registry.
  */
 import { unknownName } from '../../core/suggest.ts';
-import type { Workload } from '../../generators/workload.ts';
+import type { ProgramWorkload, Workload } from '../../generators/workload.ts';
 import type { Nemesis } from '../../nemesis/nemesis.ts';
 import type { System } from '../../protocol/system.ts';
 
@@ -21,3 +21,7 @@ export function find<T>(kind: string, name: string, entries: Named<T>): T {
   if (found === undefined) throw unknownName(kind, name, Object.keys(entries));
   return found;
 }
+
+/** Returns the system as this workload uses it. The client and the claim of a node program depend on the workload. */
+export const systemFor = (system: System, workload: Workload | ProgramWorkload): System =>
+  system.kind === 'program' && 'api' in workload ? system.withApi(workload.api) : system;

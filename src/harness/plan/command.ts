@@ -109,7 +109,14 @@ export function bugDefaults(test: Test): readonly string[] {
 function systemArgs({ system, source }: Test['plan']): readonly string[] {
   if (source === null) return ['--system', system];
   const path = relative('.', source.path);
-  if (source.flag === 'system') return ['--system', quote(path.startsWith('..') ? path : `./${path}`)];
+  const file = quote(path.startsWith('..') ? path : `./${path}`);
+  if (source.flag === 'system') return ['--system', file];
+  if (source.flag === 'bin')
+    return [
+      '--bin',
+      path.startsWith('..') ? quote(source.path) : file,
+      ...(source.args ?? []).map((arg) => quote(`--bin-arg=${arg}`)),
+    ];
   return [...(path.startsWith('harness.config.') ? [] : ['--config', quote(path)]), '--system', system];
 }
 

@@ -4,7 +4,7 @@ import { nodeNames } from '../../core/ids.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { inSeconds, seconds } from '../../core/time.ts';
 import type { EnvironmentName, Limitations } from '../../environments/environment.ts';
-import { type FaultKind, affectedNodes } from '../../environments/faults.ts';
+import { type FaultKind, type FaultVariant, affectedNodes } from '../../environments/faults.ts';
 import {
   type NemesisContext,
   nemesisNames,
@@ -16,7 +16,7 @@ import { type AnyConsistencyModel, type Bug, type System, anyConsistencyModels }
 import { strictestAssumptions } from '../judge/assumptions.ts';
 import { areClaimsDecidable } from '../judge/model-reports.ts';
 import { currentOptionName, renameKeys } from '../../core/aliases.ts';
-import { type Catalogue, find } from './catalogue.ts';
+import { type Catalogue, find, systemFor } from './catalogue.ts';
 import { parseNetwork } from './network.ts';
 import { parseSettings, withFallbacks, workloadFallbacks } from './options.ts';
 import {
@@ -83,17 +83,11 @@ export interface EnvironmentChoice {
 export function expand(request: PlanRequest, environment: EnvironmentChoice, catalogue: Catalogue): Test {
   const defaults = defaultsOf(environment.name);
   const timeLimit = checkDuration('time-limit', request.timeLimit ?? defaults.timeLimit);
-  const system = find('system', request.system, catalogue.systems);
-  const bug = request.bug === undefined ? null : findBug(system, request.bug);
-  const nodes = nodeNames(
-    checkInteger('--node-count', request.nodeCount ?? bug?.nodeCount ?? defaults.nodeCount, 1, 99),
-  );
+  const { system, bug, workload } = findParts(request, catalogue);
+  const nodeCount = checkInteger('--node-count', request.nodeCount ?? bug?.nodeCount ?? defaults.nodeCount, 1, 99);
+  // Programs written for Maelstrom may rely on a node n0.
+  const nodes = nodeNames(nodeCount, system.kind === 'program' ? 0 : 1);
   const nemesisInterval = request.nemesisInterval ?? bug?.nemesisInterval ?? defaults.nemesisInterval;
-  const workload = find(
-    'workload',
-    request.workload ?? bug?.workload ?? defaultWorkload(system, catalogue.workloads),
-    catalogue.workloads,
-  );
   const set = parseSettings(request.set ?? [], [
     { owner: 'system', name: system.name, definitions: system.options },
     { owner: 'workload', name: workload.name, definitions: workload.options },
@@ -143,6 +137,17 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
   return test;
 }
 
+function findParts(request: PlanRequest, catalogue: Catalogue): Pick<Test, 'system' | 'bug' | 'workload'> {
+  const system = find('system', request.system, catalogue.systems);
+  const bug = request.bug === undefined ? null : findBug(system, request.bug);
+  const name = request.workload ?? bug?.workload ?? defaultWorkload(system, catalogue.workloads);
+  const workload = find('workload', name, catalogue.workloads);
+  return { system: systemFor(system, workload), bug, workload };
+}
+
+/** Maelstrom injects none of these faults by default, so a node program need not tolerate them. */
+const notExpectedByPrograms: ReadonlySet<FaultKind | FaultVariant> = new Set(['kill', 'clock', 'packets:duplicate']);
+
 const nemesesInSchedule = (schedule: PlannedSchedule | undefined): string | undefined =>
   schedule && [...new Set(schedule.faults.map(({ nemesis }) => nemesis))].join(',');
 
@@ -164,12 +169,14 @@ const select = (
       name: system.name,
       hasMembership: system.membership !== undefined,
       hidesLeader: system.leadership === 'unreported',
+      onlyByName: system.kind === 'program' ? notExpectedByPrograms : undefined,
     },
     assumes: strictestAssumptions(claims),
   });
 
 /** Returns the faults that the environment supports for this system, and the reason for each unsupported one. */
 function faultSupport(system: System, environment: EnvironmentChoice): NemesisContext['environment'] {
+  if (system.kind === 'program') return programFaultSupport(environment.name);
   const all = new Map(environment.limitations);
   if (system.kind === 'service') {
     for (const [part, reason] of environment.serviceLimitations?.() ?? []) all.set(part, reason);
@@ -202,6 +209,20 @@ function faultSupport(system: System, environment: EnvironmentChoice): NemesisCo
   return { name: environment.name, faults, limitations: all };
 }
 
+function programFaultSupport(name: EnvironmentName): NemesisContext['environment'] {
+  const noDisk = 'Node programs use the real file system, whose faults harness cannot inject. Choose another nemesis.';
+  const limitations = new Map<FaultKind | FaultVariant, string>([
+    ['disk', noDisk],
+    ['kill:power', noDisk],
+    ['membership', "Maelstrom's protocol has no membership changes. Choose another nemesis."],
+    ['packets:rate', 'The network of node programs cannot limit bandwidth. Choose another variant of packets.'],
+  ]);
+  if (name !== 'sim')
+    limitations.set('clock', 'The clocks of a node program can be changed only in simulation. Add --env sim.');
+  const kinds: readonly FaultKind[] = ['partition', 'kill', 'pause', 'clock', 'packets'];
+  return { name, faults: new Set(kinds.filter((kind) => !limitations.has(kind))), limitations };
+}
+
 /** Looks up the names in a stored plan. Throws a UsageError if one is unknown to this version. */
 export function resolve(plan: RunPlan, catalogue: Catalogue): Test {
   const system = find('system', plan.system, catalogue.systems);
@@ -213,7 +234,7 @@ export function resolve(plan: RunPlan, catalogue: Catalogue): Test {
       systemOptions: renameKeys(plan.systemOptions, (name) => currentOptionName('system', system, name)),
       workloadOptions: renameKeys(plan.workloadOptions, (name) => currentOptionName('workload', workload, name)),
     },
-    system,
+    system: systemFor(system, workload),
     bug: plan.bug === null ? null : findBug(system, plan.bug),
     workload,
     selections: readSelection(plan.nemeses.join(','), nemeses, plan.nodes.length),
@@ -278,11 +299,11 @@ function validate(test: Test, environment: EnvironmentChoice): void {
     throw new UnsupportedError(
       `The simulation cannot run ${system.name}, which is a separate program. Use --env docker or --env local.`,
     );
-  if (system.kind === 'protocol' && environment.name === 'attached')
+  if (system.kind !== 'service' && environment.name === 'attached')
     throw new UnsupportedError(
       `${system.name} runs only on nodes that harness starts. Remove --nodes, or choose a store with --system ./mystore.mjs.`,
     );
-  if (environment.name !== 'sim' && Object.keys(plan.weather).length > 0)
+  if (environment.name !== 'sim' && system.kind !== 'program' && Object.keys(plan.weather).length > 0)
     throw new UsageError('--network works only in simulation. Add --env sim, or remove --network.');
   if (plan.promise !== undefined && !areClaimsDecidable(test))
     throw new UsageError(

@@ -1,8 +1,10 @@
 /**
  * Parses and formats the simulated network profile of `--network`, for example
  * `delay=1-20,slow=0.05,slow-max=80,loss=0.01,duplicate=0.01`. Times are in milliseconds; the other values are
- * probabilities. Omitted settings keep their defaults. Three more settings come in pairs:
+ * probabilities. Omitted settings keep their defaults. `exponential=100` adds an exponentially distributed delay with
+ * that mean. Four more settings come in pairs:
  *
+ * - `late=0.05,late-max=900` holds back some messages for up to 900 ms.
  * - `late-duplicate=0.05,late-duplicate-max=900` duplicates some messages and delivers the copy up to 900 ms later.
  * - `late-request=0.1,late-request-max=900` delays some client requests by up to 900 ms.
  * - `replay=0.5,replay-max-age=2000` replays messages up to 2000 ms old when their recipient is in the same state again.
@@ -23,6 +25,9 @@ const names = [
   'slow-max',
   'loss',
   'duplicate',
+  'exponential',
+  'late',
+  'late-max',
   'late-duplicate',
   'late-duplicate-max',
   'late-request',
@@ -55,29 +60,22 @@ export function parseNetwork(text: string): PlannedNetwork {
     read('loss', parseProbability),
     read('duplicate', parseProbability),
   ];
+  const exponential = read('exponential', parseTime);
+  const [heldShare, longestHold] = [read('late', parseProbability), read('late-max', parseTime)];
   const [oldShare, oldest] = [read('late-duplicate', parseProbability), read('late-duplicate-max', parseTime)];
   const [lateShare, latest] = [read('late-request', parseProbability), read('late-request-max', parseTime)];
   const [echoShare, echoWithin] = [read('replay', parseProbability), read('replay-max-age', parseTime)];
   for (const [part, max] of [
+    ['late', 'late-max'],
     ['late-duplicate', 'late-duplicate-max'],
     ['late-request', 'late-request-max'],
     ['replay', 'replay-max-age'],
   ] as const)
     if (given.has(part) !== given.has(max))
       throw new UsageError(`--network needs both ${part} and ${max}, for example ${part}=0.1,${max}=500.`);
-  return {
-    ...(delay === undefined ? {} : { delay }),
-    ...(slowShare === undefined ? {} : { slowShare }),
-    ...(slowest === undefined ? {} : { slowest }),
-    ...(loss === undefined ? {} : { loss }),
-    ...(duplication === undefined ? {} : { duplication }),
-    ...(oldShare === undefined ? {} : { oldShare }),
-    ...(oldest === undefined ? {} : { oldest }),
-    ...(lateShare === undefined ? {} : { lateShare }),
-    ...(latest === undefined ? {} : { latest }),
-    ...(echoShare === undefined ? {} : { echoShare }),
-    ...(echoWithin === undefined ? {} : { echoWithin }),
-  };
+  const lateness = { heldShare, longestHold, oldShare, oldest, lateShare, latest, echoShare, echoWithin };
+  const settings = { delay, slowShare, slowest, loss, duplication, exponential, ...lateness };
+  return Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined));
 }
 
 /** The worst network on which a protocol with its default timeouts must make progress. */
@@ -93,7 +91,12 @@ export const progressLimits: Readonly<Record<'delay' | 'slowest' | 'slowShare' |
  * 100 ms, and few messages are lost. Most profiles that `explore` generates qualify. `pace` is the ratio of the
  * system's timeouts to their defaults; shorter timeouts need a faster network.
  */
-export const allowsProgress = ({ delay, slowShare = 0, slowest, loss = 0 }: PlannedNetwork, pace = 1): boolean =>
+export const allowsProgress = (
+  { delay, slowShare = 0, slowest, loss = 0, heldShare = 0, exponential }: PlannedNetwork,
+  pace = 1,
+): boolean =>
+  heldShare === 0 &&
+  (exponential === undefined || exponential === 0) &&
   (delay === undefined || delay[1] <= pace * progressLimits.delay) &&
   (slowest === undefined || slowest <= pace * progressLimits.slowest) &&
   slowShare <= progressLimits.slowShare &&
@@ -116,6 +119,9 @@ export function formatNetwork(network: PlannedNetwork): string {
   if (slowest !== undefined) settings.push(`slow-max=${inMilliseconds(slowest)}`);
   if (loss !== undefined) settings.push(`loss=${loss}`);
   if (duplication !== undefined) settings.push(`duplicate=${duplication}`);
+  if (network.exponential !== undefined) settings.push(`exponential=${inMilliseconds(network.exponential)}`);
+  if (network.heldShare !== undefined) settings.push(`late=${network.heldShare}`);
+  if (network.longestHold !== undefined) settings.push(`late-max=${inMilliseconds(network.longestHold)}`);
   if (oldShare !== undefined) settings.push(`late-duplicate=${oldShare}`);
   if (oldest !== undefined) settings.push(`late-duplicate-max=${inMilliseconds(oldest)}`);
   if (lateShare !== undefined) settings.push(`late-request=${lateShare}`);

@@ -17,9 +17,11 @@ import { type PlannedNetwork, maxRoundTrip } from './network.ts';
 /** A user's file that defines parts of the run. */
 export interface Source {
   /** The flag that selects the file. */
-  readonly flag: 'system' | 'config';
+  readonly flag: 'system' | 'config' | 'bin';
   /** The absolute path of the file. */
   readonly path: string;
+  /** The arguments of a node program. */
+  readonly args?: readonly string[] | undefined;
   /** The flags whose defaults the file overrides. */
   readonly defaults: readonly string[];
 }
@@ -66,7 +68,7 @@ export interface RunPlan {
   readonly seed: number;
   readonly attemptTimeout: Duration;
   readonly operationTimeout: Duration;
-  /** `--network`: the network conditions that differ from the defaults. Simulation only. */
+  /** `--network`: the network conditions that differ from the defaults. Only for the simulation and node programs. */
   readonly weather: PlannedNetwork;
   /** The limits of each node, in bytes and CPUs. Null means unlimited. Containers only. */
   readonly nodeLimits: { readonly memory: number | null; readonly cpus: number | null };
@@ -162,7 +164,8 @@ export const claimsAbout = (functions: readonly string[], claims: readonly Claim
   claims.filter(({ operations }) => functions.some((f) => operations.includes(f)));
 
 /** Whether the harness can read each node's local value of a key. */
-export const canPeek = (system: System): boolean => system.kind === 'protocol' || system.peek !== undefined;
+export const canPeek = (system: System): boolean =>
+  system.kind === 'service' ? system.peek !== undefined : system.kind === 'protocol';
 
 export const workloadPlanOf = (plan: RunPlan): WorkloadPlan => ({
   values: plan.workloadOptions,

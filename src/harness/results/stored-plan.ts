@@ -64,6 +64,9 @@ const network = v.pipe(
       duplication: number,
       oldShare: number,
       oldest: duration,
+      heldShare: number,
+      longestHold: duration,
+      exponential: duration,
       lateShare: number,
       latest: duration,
       echoShare: number,
@@ -73,8 +76,9 @@ const network = v.pipe(
   v.transform((given) => given as PlannedNetwork),
 );
 const sourceSchema = v.object({
-  flag: v.picklist(['system', 'config']),
+  flag: v.picklist(['system', 'config', 'bin']),
   path: v.string(),
+  args: v.optional(v.array(v.string())),
   startedIn: v.optional(v.string()),
   defaults: v.array(v.string()),
 });

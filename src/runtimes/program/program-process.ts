@@ -17,6 +17,8 @@ export interface ProgramProcess {
    * call sets the program's clocks and blocks until all its threads are waiting.
    */
   step(now: Now, input: string): ProgramOutput;
+  /** Stops or continues the processes. Absent on virtual time, where they run only during a step. */
+  setPaused?(isPaused: boolean): void;
   /** Kills the program and its child processes. May be called more than once. */
   stop(): void;
 }
@@ -38,6 +40,8 @@ export type ProgramEnd =
   | { readonly kind: 'exec'; readonly code: string }
   /** The program wrote more than `maxOutputBytes` without waiting, and was stopped. */
   | { readonly kind: 'flood' }
+  /** The program left more than `maxOutputBytes` of its input unread, and was stopped. */
+  | { readonly kind: 'unread' }
   /**
    * The supervisor cannot run the program, which is not the program's fault. `reason` completes the sentence "The
    * simulation cannot run the program, because ...".

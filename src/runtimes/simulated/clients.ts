@@ -86,15 +86,21 @@ export class SimulatedClients {
     };
   }
 
-  /** Delivers a node's reply. It is lost if the client has closed, or if the node has died since the request. */
-  answer(from: NodeId, to: ClientId, frame: string): void {
+  /**
+   * Delivers a reply. It is lost if the client has closed, or if the node has died since the request. With `isForAnyNode`,
+   * the request may have been sent to another node, which forwarded it.
+   */
+  answer(from: NodeId, to: ClientId, frame: string, isForAnyNode = false): void {
     const transit = this.#hooks.messages?.sent(from, to, frame);
     this.#schedule(to, () => {
       const client = this.#clients.get(to);
       if (client === undefined) return transit?.dropped('down');
       const body = decodeFrame(frame).body as ResponseBody;
       const attempt = body['in_reply_to'] as number;
-      if (client.pending.get(from)?.delete(attempt) !== true) return transit?.dropped('lost');
+      const asked = isForAnyNode
+        ? [...client.pending.values()].find((open) => open.has(attempt))
+        : client.pending.get(from);
+      if (asked?.delete(attempt) !== true) return transit?.dropped('lost');
       transit?.handled();
       this.#timeline.trace(to, 'reply', frame);
       client.receive.reply(attempt, body);

@@ -25,6 +25,11 @@ export interface SimulatedProfile {
   /** The fraction of frames that get a late duplicate, which arrives up to `oldest` later. */
   readonly oldShare: number;
   readonly oldest: Duration;
+  /** The fraction of frames that are held back for up to `longestHold`. */
+  readonly heldShare?: number;
+  readonly longestHold?: Duration;
+  /** The mean of an exponentially distributed delay, which is added to the normal one. */
+  readonly exponential?: Duration;
 }
 
 export const defaultProfile: SimulatedProfile = {
@@ -35,6 +40,15 @@ export const defaultProfile: SimulatedProfile = {
   duplication: 0.001,
   oldShare: 0,
   oldest: milliseconds(0),
+};
+
+/** As in Maelstrom, the network of node programs keeps the order of messages, and neither loses nor duplicates them. */
+export const reliableProfile: SimulatedProfile = {
+  ...defaultProfile,
+  delay: [microseconds(100), microseconds(100)],
+  slowShare: 0,
+  loss: 0,
+  duplication: 0,
 };
 
 type Deliver = (to: NodeId, frame: string, transit?: Transit) => void;
@@ -210,10 +224,11 @@ export class SimulatedNetwork {
   #carry({ from, to, frame, transit, arrive }: Packet, extraDelay: number): void {
     const { choices } = this.#hooks;
     const normal = this.profile.delay;
+    const draw = (): Transmission => (frame === null ? this.#draw() : this.#addTail(this.#draw()));
     const { delay, duplicates } =
       choices === undefined || frame === null
-        ? this.#draw()
-        : choices.transmission({ from, to, type: messageType(frame) }, normal, () => this.#draw());
+        ? draw()
+        : choices.transmission({ from, to, type: messageType(frame) }, normal, draw);
     if (delay === null) transit?.dropped('lost');
     else {
       if (extraDelay + delay > normal[1]) transit?.delayed();
@@ -231,6 +246,14 @@ export class SimulatedNetwork {
     if (this.#random.chance(loss)) return { delay: null, duplicates: late };
     const delay = this.#drawDelay();
     return { delay, duplicates: this.#random.chance(duplication) ? [...late, this.#drawDelay()] : late };
+  }
+
+  /** Adds the delays that have no useful bound. Probes are exempt, so that faults can be confirmed quickly. */
+  #addTail(drawn: Transmission): Transmission {
+    const { heldShare = 0, longestHold = 0, exponential = 0 } = this.profile;
+    if (drawn.delay === null || (heldShare === 0 && exponential === 0)) return drawn;
+    const held = this.#random.chance(heldShare) ? this.#random.unit() * longestHold : 0;
+    return { ...drawn, delay: drawn.delay + Math.floor(held - exponential * Math.log(1 - this.#random.unit())) };
   }
 
   #drawDelay(): number {

@@ -33,7 +33,11 @@ export interface SimulatedNodeOptions {
   /** Receives the node's log lines. Default: no logging. */
   readonly log?: ((text: string) => void) | undefined;
   onCrash(self: NodeId, crash: Crash): void;
+  /** Set if the node is a program. It has no simulated disk, and its clock starts without an offset. */
+  readonly program?: { follow(node: NodeId, state: NodeState): void } | undefined;
 }
+
+export type NodeState = 'running' | 'paused' | 'down';
 
 /** Maximum number of frames queued for a paused node, like the buffers of its sockets. Further frames are dropped. */
 const maxQueuedFrames = 1_000;
@@ -66,7 +70,8 @@ export class SimulatedNode {
     // Every node has a different clock offset, so that a protocol that compares clocks of different nodes fails.
     const wallOffset = options.random.fork('wall').below(milliseconds(100)) - milliseconds(50);
     const { choices, self } = options;
-    this.clocks = new SimulatedClocks(options.timeline, choices?.clockOffset(self, wallOffset) ?? wallOffset);
+    const offset = options.program === undefined ? (choices?.clockOffset(self, wallOffset) ?? wallOffset) : 0;
+    this.clocks = new SimulatedClocks(options.timeline, offset);
     this.disk = new SimulatedDisk(chosenStream(choices, `${self} disk`, options.random.fork('disk')), (delay, fire) => {
       const incarnation = this.#incarnation;
       options.timeline.after(delay, () => this.#deliver(incarnation, { fire }));
@@ -89,13 +94,13 @@ export class SimulatedNode {
   /** Starts the next incarnation from the records on disk. */
   start(): void {
     if (this.#host !== null) return;
-    const { self, nodes, protocol, options, sync, random, timeline, log, choices } = this.#options;
+    const { self, nodes, protocol, options, sync, random, timeline, log, choices, program } = this.#options;
     this.#incarnation++;
     const fresh = chosenStream(choices, self, random.fork(`life ${this.#incarnation}`));
     this.clocks.restart(instant(random.fork(`monotonic ${this.#incarnation}`).below(milliseconds(1000))));
     log?.(formatStart(this.#incarnation, protocol.name, options.bug));
     const { records, cut } = this.disk.read();
-    log?.(formatRecovery(records.length, cut, this.#written));
+    if (program === undefined) log?.(formatRecovery(records.length, cut, this.#written));
     this.#written = records.length;
     timeline.trace(self, 'start', `${this.#incarnation}`);
     const context = { self, nodes, members: nodes, life: this.#incarnation, random: fresh, options };
@@ -104,6 +109,7 @@ export class SimulatedNode {
     this.#host = new Host({ protocol, context, runtime, records, sync, log, onCrash });
     if (this.#host.alive) log?.('ready');
     else this.#host = null;
+    if (this.#paused) program?.follow(self, 'paused');
   }
 
   /**
@@ -122,6 +128,7 @@ export class SimulatedNode {
     if (!this.#paused) this.#frames = 0;
     if (!this.#paused && this.running) this.#options.log?.('was paused');
     this.#paused = true;
+    this.#options.program?.follow(this.#options.self, 'paused');
   }
 
   /**
@@ -131,6 +138,7 @@ export class SimulatedNode {
   resume(shuffles = false): void {
     if (this.#paused && this.running) this.#options.log?.('was resumed');
     this.#paused = false;
+    this.#options.program?.follow(this.#options.self, 'running');
     const backlog = shuffles ? this.#shuffle(this.#backlog) : this.#backlog;
     this.#backlog = [];
     for (const delivery of backlog)
@@ -149,6 +157,11 @@ export class SimulatedNode {
   receiveClient(frame: string, transit?: Transit): void {
     const fire = (): void => this.#traced('client', frame, () => this.#host?.receiveClient(frame));
     this.#deliverFrame({ fire, transit });
+  }
+
+  /** Fires a timer of the machine now, or when the node resumes. */
+  fire(timer: string): void {
+    this.whenRunning(() => this.#host?.fire(timer));
   }
 
   /** Returns null while the node is down. */
@@ -233,7 +246,8 @@ export class SimulatedNode {
   }
 
   #markDown(reason: () => string): void {
-    const { log } = this.#options;
+    const { self, log, program } = this.#options;
+    program?.follow(self, 'down');
     log?.(reason());
     log?.(downRoleText);
     // If there is no host, the node crashed during startup and wrote nothing.

@@ -80,11 +80,17 @@ export class Timeline {
     if (this.#piece.length >= pieceLength) this.#feed();
   }
 
-  /** Runs the next event. Returns false if there is none. */
-  advance(): boolean {
+  /** The time of the next event, even if it was canceled. Infinity if there is none. */
+  get nextAt(): number {
+    return Math.min(this.#heap.nextAt, this.#placed.nextAt);
+  }
+
+  /** Runs the next event. Returns false if none is due by `until`. */
+  advance(until: number = Infinity): boolean {
     while (this.#heap.size > 0 || this.#placed.size > 0) {
       const queue = this.#placed.size > 0 && this.#isPlacedDue() ? this.#placed : this.#heap;
       const at = queue.nextAt;
+      if (at > until) return false;
       const entry = queue.pop();
       if (entry === undefined || entry.fire === null) continue;
       if (at !== this.#now) this.#order = 0;

@@ -220,6 +220,7 @@ const leadTime = 1e9;
 
 const findingNames: ReadonlyMap<string, string> = new Map([
   ['exit', 'unexpected exit'],
+  ['protocol', 'protocol violation'],
   ['storm', 'message storm'],
   ['client', 'client failure'],
   ['divergence', divergedReplicas],

@@ -1,0 +1,43 @@
+/**
+ * Runs node programs on real time. All their messages pass through the harness, so they use the network and the faults
+ * of the simulation, and need no privileges.
+ */
+import { PipedProcess } from '../../runtimes/program/piped-process.ts';
+import type { ProgramLaunch } from '../../runtimes/program/program-process.ts';
+import type { Cluster, Deployment } from '../environment.ts';
+import { requireOpenFiles } from '../real/open-files.ts';
+import { identify } from '../real/process-table.ts';
+import { Supervisor } from '../real/supervisor.ts';
+import { SimulatedCluster } from '../simulation/cluster.ts';
+import type { ProgramLauncher } from '../simulation/programs.ts';
+
+const pipesPerNode = 3;
+
+export function deployPrograms(deployment: Deployment, signal: AbortSignal): Promise<Cluster> {
+  requireOpenFiles(pipesPerNode * deployment.nodes.length);
+  return SimulatedCluster.deploy(deployment, { kind: 'real', launcher: new PipedLauncher() }, signal);
+}
+
+class PipedLauncher implements ProgramLauncher {
+  readonly #supervisor = new Supervisor(new URL('./supervisor-program.js', import.meta.url));
+  readonly #exits: Promise<void>[] = [];
+
+  start(launch: ProgramLaunch, _seeds: unknown, wake: () => void): PipedProcess {
+    const piped = new PipedProcess(launch, wake);
+    const process = piped.pid === undefined ? null : identify(piped.pid);
+    if (process === null) return piped;
+    const name = String(process.pid);
+    this.#supervisor.register(name, { kind: 'started', process });
+    this.#exits.push(piped.exited.then(() => this.#supervisor.forget(name, { kind: 'gone', process })));
+    return piped;
+  }
+
+  own(path: string): void {
+    this.#supervisor.register(path, { kind: 'remove', path });
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.#exits);
+    await this.#supervisor.close();
+  }
+}

@@ -1,0 +1,108 @@
+/** Runs the nodes of a simulated cluster as node programs, and provides the services that they may use. */
+import { mkdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { NodeId } from '../../core/ids.ts';
+import type { Random } from '../../core/random.ts';
+import { fromNetwork, isClient } from '../../protocol/maelstrom/envelope.ts';
+import { OpenRequests } from '../../protocol/maelstrom/open-requests.ts';
+import { Services } from '../../protocol/maelstrom/services.ts';
+import type { Protocol, ProtocolTypes } from '../../protocol/protocol.ts';
+import type { ProgramSystem } from '../../protocol/system.ts';
+import { type RequestBody, decodeFrame, encodeFrame, withField } from '../../protocol/wire.ts';
+import { ProgramNode } from '../../runtimes/program/program-node.ts';
+import type { ProgramLaunch, ProgramProcess } from '../../runtimes/program/program-process.ts';
+import type { NodeState } from '../../runtimes/simulated/node.ts';
+import { makeTemporary } from '../real/temporary-folder.ts';
+
+/** Starts the processes of programs, either supervised or on real time. */
+export interface ProgramLauncher {
+  /** `wake` lets the node read the program's output. `seeds` apply only on virtual time. */
+  start(
+    launch: ProgramLaunch,
+    seeds: { readonly random: number; readonly pid: number },
+    wake: () => void,
+  ): ProgramProcess;
+  /** Takes over the removal of a temporary folder, in case the harness is killed. */
+  own?(folder: string): void;
+  /** Resolves when all stopped processes have exited. */
+  close?(): Promise<void>;
+}
+
+export interface ProgramsOptions {
+  readonly system: ProgramSystem;
+  readonly launcher: ProgramLauncher;
+  /** The random stream of the services. */
+  readonly random: Random;
+  readonly wake: (node: NodeId) => void;
+  /** Sends a frame from a service to a node or a client. */
+  readonly send: (from: NodeId, to: NodeId, frame: string) => void;
+}
+
+export class Programs {
+  readonly protocol: Protocol<ProtocolTypes>;
+  readonly #options: ProgramsOptions;
+  readonly #services: Services;
+  readonly #requests: OpenRequests;
+  /** The parent of the nodes' working directories. */
+  readonly #folder: string;
+  readonly #processes = new Map<NodeId, ProgramProcess>();
+  readonly #ready = new Set<NodeId>();
+
+  constructor(options: ProgramsOptions) {
+    const { system, launcher, random, wake } = options;
+    this.#options = options;
+    this.#services = new Services(random);
+    this.#requests = new OpenRequests(system.api);
+    this.#folder = makeTemporary(tmpdir(), 'harness-programs-');
+    launcher.own?.(this.#folder);
+    this.protocol = {
+      name: system.name,
+      start: (now, context, _records, effects) => {
+        const { self, nodes, life } = context;
+        const directory = join(this.#folder, self);
+        mkdirSync(directory, { recursive: true });
+        const seeds = { random: context.random.below(2 ** 32), pid: 100 * (life % 100) + nodes.indexOf(self) };
+        const process = launcher.start({ ...system.command, directory }, seeds, () => wake(self));
+        this.#processes.set(self, process);
+        return new ProgramNode(now, context, effects, {
+          process,
+          requests: this.#requests,
+          hasTopology: system.api.hasTopology === true,
+          onReady: () => void this.#ready.add(self),
+        });
+      },
+    };
+  }
+
+  /** The number of nodes that have answered their setup requests. */
+  get readyCount(): number {
+    return this.#ready.size;
+  }
+
+  /** Makes the node's processes follow its state. */
+  follow(node: NodeId, state: NodeState): void {
+    const process = this.#processes.get(node);
+    if (state !== 'down') return process?.setPaused?.(state === 'paused');
+    process?.stop();
+    this.#processes.delete(node);
+  }
+
+  /** Handles a frame that has arrived at a service. */
+  serve(service: NodeId, frame: string): void {
+    const received = decodeFrame(frame);
+    const { src, body } = fromNetwork(received.src, service, received.body as RequestBody);
+    const response = this.#services.handle(service, src, body as RequestBody);
+    const id = body['msg_id'] as number | undefined;
+    const reply = (id === undefined ? response : withField(response, { in_reply_to: id })) as RequestBody;
+    // A node may forward a client's request to a service, which then answers the client.
+    if (isClient(src) && this.#requests.answer(src, reply) !== true) return;
+    this.#options.send(service, src as NodeId, encodeFrame(service, src, reply));
+  }
+
+  /** Must be called after all nodes are down. */
+  async close(): Promise<void> {
+    await this.#options.launcher.close?.();
+    rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 });
+  }
+}

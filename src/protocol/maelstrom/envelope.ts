@@ -1,0 +1,85 @@
+/** Reads the lines that a node program writes, and formats the lines that it reads. */
+import type { Json } from '../../core/json.ts';
+import type { RequestBody } from '../wire.ts';
+
+export type JsonObject = { readonly [field: string]: Json };
+
+export interface Envelope {
+  readonly src: string;
+  readonly dest: string;
+  readonly body: JsonObject;
+}
+
+/**
+ * Marks a number that JavaScript would change, such as a 64-bit id or `1.0`. It travels as a string with this prefix, so
+ * that distinct ids stay distinct and the recipient reads the digits that the sender wrote.
+ */
+const exactPrefix = 'harness/number:';
+const mayBeInexact = /\d{16}|\d\.\d{6}|\d\.\d*0\b|\d[eE][-+\d]/;
+const stringOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+const markedNumber = /"harness\/number:([\d.eE+-]+)"/g;
+
+const markInexact = (token: string): string =>
+  token.startsWith('"') || String(Number(token)) === token ? token : `"${exactPrefix}${token}"`;
+
+/** Formats a value from a message as the program wrote it. */
+export function formatJson(value: unknown): string {
+  const text = JSON.stringify(value);
+  return text.includes(exactPrefix) ? text.replace(markedNumber, '$1') : text;
+}
+
+const isObject = (value: unknown): value is JsonObject =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+/** Parses a line of output. If it is not a message, returns a sentence that continues after the node's name. */
+export function parseLine(line: string): Envelope | string {
+  let parsed: unknown;
+  try {
+    parsed = JSON.parse(line);
+  } catch {
+    return `wrote a line to standard output that is not JSON; ${adviseOnSyntax(line.trim())}`;
+  }
+  if (!isObject(parsed) || !('src' in parsed || 'dest' in parsed || 'body' in parsed))
+    return `wrote a line to standard output that has no "src", "dest" and "body"; ${adviseOnFields(parsed)}`;
+  for (const field of ['src', 'dest'])
+    if (typeof parsed[field] !== 'string') return `sent a message whose "${field}" is missing or not a string`;
+  if (!isObject(parsed['body'])) return 'sent a message whose "body" is missing or not an object';
+  return (mayBeInexact.test(line) ? JSON.parse(line.replace(stringOrNumber, markInexact)) : parsed) as Envelope;
+}
+
+function adviseOnSyntax(line: string): string {
+  if (/^\{\s*'/.test(line)) return 'encode messages with a JSON library, such as json.dumps in Python';
+  if (/^\{.*\}\{/.test(line)) return 'end each message with a newline, and let only one thread write at a time';
+  if (/^\{\s*(?:"|$)/.test(line))
+    return 'write each message whole and on one line, and let only one thread write at a time';
+  return 'print debugging output to standard error instead';
+}
+
+function adviseOnFields(parsed: unknown): string {
+  if (isObject(parsed) && Object.keys(parsed).some((field) => field.toLowerCase() === 'dest'))
+    return 'these names must be in lower case';
+  if (isObject(parsed) && 'type' in parsed) return 'wrap the body in a message with these fields';
+  return 'print debugging output to standard error instead';
+}
+
+export const formatLine = (id: number, { src, dest, body }: Envelope): string =>
+  `${formatJson({ id, src, dest, body })}\n`;
+
+/**
+ * Converts a message that `sender` wrote to a body for the network, which expects the type first. The network goes by
+ * the real sender, so the body carries a different `src`: programs forward requests under the client's name.
+ */
+export function toNetwork({ src, body }: Envelope, sender: string): RequestBody {
+  const { type } = body;
+  const typed = typeof type === 'string' ? { type, ...body } : { type: 'untyped', 'harness/body': body };
+  return src === sender ? typed : { ...typed, 'harness/src': src };
+}
+
+/** The inverse of `toNetwork`. */
+export function fromNetwork(sender: string, dest: string, message: JsonObject): Envelope {
+  if (!('harness/src' in message || 'harness/body' in message)) return { src: sender, dest, body: message };
+  const { 'harness/src': src = sender, 'harness/body': untyped, ...body } = message;
+  return { src: src as string, dest, body: (untyped as JsonObject | undefined) ?? body };
+}
+
+export const isClient = (name: string): boolean => /^c\d+$/.test(name);

@@ -1,0 +1,44 @@
+/** Checks the replies of node programs against the requests that clients are waiting for. */
+import type { RequestBody, ResponseBody } from '../wire.ts';
+import type { ProgramApi } from './api.ts';
+import type { JsonObject } from './envelope.ts';
+
+/** All nodes of a cluster share one instance, because any node may answer a request. */
+export class OpenRequests {
+  readonly #api: ProgramApi;
+  /** The latest unanswered request of each client. */
+  readonly #requests = new Map<string, RequestBody>();
+
+  constructor(api: ProgramApi) {
+    this.#api = api;
+  }
+
+  open(client: string, request: RequestBody): void {
+    this.#requests.set(client, request);
+  }
+
+  /**
+   * Handles a message to a client. Returns whether it answers the client's request; other messages are ignored, as in
+   * Maelstrom. For a malformed reply, returns a sentence that continues after the node's name.
+   */
+  answer(client: string, reply: JsonObject): boolean | string {
+    const request = this.#requests.get(client);
+    if (request === undefined) return false;
+    const mistake = findReplyMistake(request, reply);
+    if (mistake !== null) return mistake;
+    if (reply['in_reply_to'] !== request['msg_id']) return false;
+    this.#requests.delete(client);
+    const problem = reply['type'] === 'error' ? null : this.#api.checkReply(request, reply as ResponseBody);
+    return problem === null ? true : `answered ${request.type} with a reply in which ${problem}`;
+  }
+}
+
+/** Checks the type and the `in_reply_to` of a message to the sender of `request`. */
+export function findReplyMistake(request: RequestBody, { type, in_reply_to: id }: JsonObject): string | null {
+  const expected = `${request.type}_ok`;
+  if (typeof id !== 'number' && type === expected)
+    return `sent ${expected} without a number in "in_reply_to"; copy the request's "msg_id" into the body of the reply`;
+  if (id !== request['msg_id'] || type === expected || type === 'error') return null;
+  const given = type === undefined ? 'no "type"' : `the type ${JSON.stringify(type)}`;
+  return `answered ${request.type} with ${given} instead of "${expected}"`;
+}
