@@ -26,7 +26,7 @@ const adds = [
 test('a final read may include any subset of the indeterminate adds', () => {
   expect(check(adds, [-2, -1, 3, 4])).toMatchObject({
     valid: true,
-    figures: { lines: ['final reads: -2, -1, 3, 4; allowed: -2 to -1, 3 to 4'] },
+    figures: { lines: ['final reads: -2, -1, 3, 4; allowed: -2 to -1 or 3 to 4'] },
   });
 });
 
@@ -36,7 +36,7 @@ test('a final read between the possible sums is a violation', () => {
     summary: '1 of 3 final reads returned an impossible sum',
     violation: {
       sentence:
-        'The final read on n1 at 10.00 s returned 0, but the acknowledged adds total 3, and the indeterminate adds allow only -2 to -1, 3 to 4.',
+        'The final read on n1 at 10.00 s returned 0, but the acknowledged adds total 3, and the indeterminate adds allow only -2 to -1 or 3 to 4.',
     },
   });
 });

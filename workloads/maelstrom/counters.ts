@@ -97,11 +97,14 @@ function mergeRanges(ranges: readonly Range[]): readonly Range[] {
 
 const maxListed = 8;
 
-const listSome = (items: readonly string[]): string =>
-  `${items.slice(0, maxListed).join(', ')}${items.length > maxListed ? ` and ${formatCount(items.length - maxListed)} more` : ''}`;
+const listSome = (items: readonly string[], separator: string): string =>
+  `${items.slice(0, maxListed).join(separator)}${items.length > maxListed ? ` and ${formatCount(items.length - maxListed)} more` : ''}`;
 
 const formatRanges = (ranges: readonly Range[]): string =>
-  listSome(ranges.map(([min, max]) => (min === max ? `${min}` : `${min} to ${max}`)));
+  listSome(
+    ranges.map(([min, max]) => (min === max ? `${min}` : `${min} to ${max}`)),
+    ' or ',
+  );
 
 function checkCounter(history: readonly Operation[], finalFrom: number | null): PropertyResult {
   const reads = finalReadsIn(history, finalFrom);
@@ -119,7 +122,10 @@ function checkCounter(history: readonly Operation[], finalFrom: number | null): 
   const figures = {
     values: { finalReads: reads.map(({ output }) => Number(output)), allowed },
     lines: [
-      `final reads: ${listSome(reads.map(({ output }) => showValue(output)))}; allowed: ${formatRanges(allowed)}`,
+      `final reads: ${listSome(
+        reads.map(({ output }) => showValue(output)),
+        ', ',
+      )}; allowed: ${formatRanges(allowed)}`,
     ],
   };
   const wrong = reads.filter(

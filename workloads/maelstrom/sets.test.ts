@@ -24,7 +24,8 @@ describe('the verdict', () => {
       summary: '1 of 1 message is missing from at least one final read',
       violation: {
         name: 'missing message',
-        sentence: 'Message 0 was acknowledged on n0 at 0.10 s, but is missing from the final read on n0 at 10.10 s.',
+        sentence:
+          'Message 0 is missing from the final read on n0 at 10.10 s, although its broadcast on n0 at 0.10 s was acknowledged.',
       },
     });
   });

@@ -95,7 +95,7 @@ function findInvented(elements: readonly ElementHistory[], names: Names): Proper
   const { value, add, read } = first;
   const failed = add !== undefined && add.called < read.returned ? add : undefined;
   const reason =
-    failed === undefined ? `no client had sent that ${names.element}` : `its ${names.add} failed ${locate(failed)}`;
+    failed === undefined ? `no client had sent that ${names.element}` : `its ${names.add} ${locate(failed)} failed`;
   return {
     valid: false,
     summary: `reads returned ${pluralize(invented.length, names.element)} that had not been added`,
@@ -127,13 +127,15 @@ function checkFinalReads(
   }
   const element = `${capitalize(names.element)} ${showValue(value)}`;
   const others = lacking.length === 1 ? '' : ` and from ${pluralize(lacking.length - 1, 'other final read')}`;
+  const proof =
+    known.f === 'read' ? `the read ${locate(known)} returned it` : `its ${known.f} ${locate(known)} was acknowledged`;
   const verb = missing.length === 1 ? 'is' : 'are';
   return {
     valid: false,
     summary: `${formatRatio(missing.length, due.length, names.element)} ${verb} missing from at least one final read`,
     violation: {
       name: `${lacking.length === reads.length ? 'lost' : 'missing'} ${names.element}`,
-      sentence: `${element} was ${known.f === 'read' ? 'read' : 'acknowledged'} ${locate(known)}, but is missing from the final read ${locate(offending)}${others}.`,
+      sentence: `${element} is missing from the final read ${locate(offending)}${others}, although ${proof}.`,
       offending,
       others: [known],
       needsFinalPhase: true,
