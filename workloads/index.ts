@@ -7,6 +7,7 @@ import { insert } from './insert.ts';
 import { lock } from './lock.ts';
 import { gCounter, pnCounter } from './maelstrom/counters.ts';
 import { echo } from './maelstrom/echo.ts';
+import { kafka } from './maelstrom/kafka/kafka.ts';
 import { linKv } from './maelstrom/lin-kv.ts';
 import { broadcast, gSet } from './maelstrom/sets.ts';
 import { txnListAppend, txnRwRegister } from './maelstrom/transactions.ts';
@@ -52,4 +53,5 @@ export const programWorkloads: { readonly [name: string]: ProgramWorkload } = {
   'g-set': gSet,
   'g-counter': gCounter,
   'pn-counter': pnCounter,
+  kafka,
 };

@@ -62,7 +62,7 @@ export function runWorkload(workload: Workload, store: Store, options: RunOption
   };
 }
 
-function toHistoryEvent({ at, kind, process, call, outcome }: PlayedEvent, index: number): HistoryEvent {
+export function toHistoryEvent({ at, kind, process, call, outcome }: PlayedEvent, index: number): HistoryEvent {
   const common = { index, time: at, process, f: call.f, key: call.key };
   if (kind === 'invoke' || outcome === null) return { ...common, type: 'invoke', value: call.value };
   return { ...common, type: outcome.type, value: outcome.type === 'ok' ? outcome.value : call.value };

@@ -22,6 +22,7 @@ export function attemptedWrites({ f, key, input }: OperationData): readonly Keye
     case 'insert':
     case 'add':
     case 'broadcast':
+    case 'send':
     case 'enqueue':
       return [{ key, value: input }];
     case 'cas':

@@ -1,0 +1,51 @@
+/** Judges a history of the kafka workload. */
+import type { Operation } from 'knossos-ts';
+import { pluralize } from '../../../src/core/format.ts';
+import { groupBy } from '../../../src/core/group-by.ts';
+import type { PropertyResult } from '../../../src/generators/workload.ts';
+import { formatRatio } from '../../remarks.ts';
+import { type FinalPhase, analyzeLog } from './anomalies.ts';
+import { splitIntoLogs } from './logs.ts';
+
+export function checkLogs(operations: readonly Operation[], finalFrom: number | null): PropertyResult {
+  const final = findFinalPhase(operations, finalFrom);
+  const logs = splitIntoLogs(operations).map((log) => ({
+    ...analyzeLog(log, final),
+    isRegular: log.regularUntil > (finalFrom ?? Number.MAX_SAFE_INTEGER),
+  }));
+  const acknowledged = logs.reduce((sum, log) => sum + log.acknowledged, 0);
+  const unpolled = logs.reduce((sum, log) => sum + log.unpolled, 0);
+  const maxLagMs = Number((logs.reduce((max, log) => Math.max(max, log.maxLag), 0) / 1e6).toPrecision(3));
+  const polled = `polls returned ${formatRatio(acknowledged - unpolled, acknowledged, 'acknowledged message')}`;
+  const lines = maxLagMs === 0 ? [] : [`empty polls lagged behind the log by up to ${maxLagMs} ms`];
+  const figures = { values: { acknowledged, polled: acknowledged - unpolled, maxLagMs }, lines };
+  const anomalies = logs
+    .flatMap((log) => log.anomalies)
+    .toSorted((one, other) => one.offending.returned - other.offending.returned);
+  const [violation] = anomalies;
+  if (violation !== undefined) {
+    const counts = [...groupBy(anomalies, ({ name }) => name)].map(([name, same]) => pluralize(same.length, name));
+    return { valid: false, summary: counts.join(', '), violation, figures };
+  }
+  const irregular = logs.filter(({ isRegular }) => !isRegular).length;
+  if (irregular > 0) {
+    const cause = 'a client sent a message twice, or polled or committed an offset that it had not reached';
+    return {
+      valid: 'unknown',
+      summary: `${pluralize(irregular, 'log')} could not be checked, because ${cause}`,
+      figures,
+    };
+  }
+  if (finalFrom === null) return { valid: true, summary: `${polled}, in order`, figures };
+  if (acknowledged === 0) return { valid: 'unknown', summary: 'no send was acknowledged', figures };
+  if (unpolled === 0) return { valid: true, summary: `${polled}, in order`, figures };
+  return { valid: 'unknown', summary: `${polled}, and the final polls failed or ended too early`, figures };
+}
+
+function findFinalPhase(operations: readonly Operation[], finalFrom: number | null): FinalPhase | null {
+  const final = operations.filter(({ called }) => called > (finalFrom ?? Infinity));
+  const polls = final.filter(({ f, type }) => f === 'poll' && type === 'ok');
+  return final[0] === undefined
+    ? null
+    : { startedAt: final[0].invokedAt, nodes: new Set(polls.map(({ node }) => node)) };
+}

@@ -1,0 +1,103 @@
+/** Splits a history of the kafka workload into the operations on each log. */
+import type { Operation } from 'knossos-ts';
+import type { Json } from '../../../src/core/json.ts';
+import type { Messages, OffsetMessage, Offsets } from './consumer.ts';
+
+/** The part of a successful poll that concerns one key. */
+export interface Poll {
+  readonly operation: Operation;
+  /** The requested offset. Null if the key was not requested, or if the history does not show the offset. */
+  readonly from: number | null;
+  readonly messages: readonly OffsetMessage[];
+  /** Whether the poll returned no message for any key. */
+  readonly isEmpty: boolean;
+}
+
+export interface OffsetOperation {
+  readonly operation: Operation;
+  readonly offset: number;
+}
+
+/** All lists are sorted by invocation. */
+export interface LogHistory {
+  readonly key: string;
+  /** The sends by message, whatever their outcome. */
+  readonly sends: Map<Json, Operation>;
+  readonly polls: Poll[];
+  /** Includes failed commits, which may have been applied to some of their keys. */
+  readonly commits: OffsetOperation[];
+  /** The committed offsets that were listed. */
+  readonly listings: OffsetOperation[];
+  /**
+   * The history index of the first request that a consumer would not send, or Infinity. An edited script may poll or
+   * commit an offset that its client never reached, or send a message twice. Programs need not handle such requests,
+   * so later replies are not judged.
+   */
+  regularUntil: number;
+}
+
+export function splitIntoLogs(operations: readonly Operation[]): readonly LogHistory[] {
+  const logs = new Map<string, LogBuilder>();
+  const logOf = (key: string): LogBuilder => {
+    const log = logs.get(key) ?? new LogBuilder(key);
+    logs.set(key, log);
+    return log;
+  };
+  for (const operation of operations) {
+    const { f, key, input, output } = operation;
+    if (f === 'send') logOf(key as string).addSend(operation);
+    else if (f === 'commit_offsets')
+      for (const [name, offset] of Object.entries(input as Offsets)) logOf(name).addCommit(operation, offset);
+    else if (f === 'list_committed_offsets')
+      for (const [name, offset] of Object.entries((output ?? {}) as Offsets))
+        logOf(name).history.listings.push({ operation, offset });
+    else {
+      const requested = new Map(Object.entries(input as { readonly [key: string]: number | null }));
+      const returned = new Map(Object.entries((output ?? {}) as Messages));
+      const isEmpty = [...returned.values()].every((messages) => messages.length === 0);
+      for (const name of new Set([...requested.keys(), ...returned.keys()]))
+        logOf(name).addPoll({
+          operation,
+          from: requested.get(name) ?? null,
+          messages: returned.get(name) ?? [],
+          isEmpty,
+        });
+    }
+  }
+  return [...logs.values()].map(({ history }) => history);
+}
+
+class LogBuilder {
+  readonly history: LogHistory;
+  /** The offsets that each process has received. */
+  readonly #received = new Map<number, Set<number>>();
+
+  constructor(key: string) {
+    this.history = { key, sends: new Map(), polls: [], commits: [], listings: [], regularUntil: Infinity };
+  }
+
+  addSend(operation: Operation): void {
+    const message = operation.input as Json;
+    if (this.history.sends.has(message)) this.#markIrregular(operation);
+    else this.history.sends.set(message, operation);
+  }
+
+  addCommit(operation: Operation, offset: number): void {
+    if (this.#received.get(operation.process)?.has(offset) !== true) this.#markIrregular(operation);
+    this.history.commits.push({ operation, offset });
+  }
+
+  addPoll(poll: Poll): void {
+    const { operation, from, messages } = poll;
+    const received = this.#received.get(operation.process) ?? new Set();
+    if (from !== null && from !== 0 && !received.has(from - 1)) this.#markIrregular(operation);
+    if (operation.type !== 'ok') return;
+    for (const [offset] of messages) received.add(offset);
+    this.#received.set(operation.process, received);
+    this.history.polls.push(poll);
+  }
+
+  #markIrregular({ called }: Operation): void {
+    this.history.regularUntil = Math.min(this.history.regularUntil, called);
+  }
+}
