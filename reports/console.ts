@@ -17,7 +17,9 @@ import {
   clip,
   describeBugDefaults,
   describeDelta,
+  formatAvailability,
   formatDuration,
+  formatRequirement,
   formatTime,
   tally,
   faultName,
@@ -51,6 +53,8 @@ export function summaryText(run: RunReport, { folder, colour }: Pick<ReportFiles
     ['figures', (run.workloadFigures?.lines ?? []).map((line) => sanitize(line))],
     ['operations', operationLines(run)],
     ['errors', errorLines(run)],
+    ['available', availabilityLines(run)],
+    ['messages', messageLines(run)],
     ['counters', (run.figures ?? []).map((figure) => sanitize(figure))],
     ['faults', faultLines(run, paint)],
     ['coverage', coverageLines(run, paint)],
@@ -179,6 +183,25 @@ function operationLines({ plan, counts, functions, durations, leaderChanges }: R
     `${formatCount(counts.operations)} total: ${split}; ${formatCount(counts.okDuringFaults)} ok during faults`,
     ...(each === '' ? [] : [each]),
     took,
+  ];
+}
+
+function availabilityLines({ availability }: RunReport): readonly string[] {
+  if (availability === undefined) return [];
+  const { okFraction, required } = availability;
+  return [
+    `${formatAvailability(okFraction)} of the calls succeeded${required === null ? '' : `; ${formatRequirement(required)}`}`,
+  ];
+}
+
+function messageLines({ messages }: RunReport): readonly string[] {
+  if (messages === undefined) return [];
+  const { all, servers, clients, perOperation } = messages;
+  return [
+    `${formatCount(all)} sent: ${formatCount(servers)} between servers, ${formatCount(clients)} with clients`,
+    ...(perOperation === null
+      ? []
+      : [`per operation: ${perOperation.servers.toFixed(2)} between servers, ${perOperation.all.toFixed(2)} in all`]),
   ];
 }
 

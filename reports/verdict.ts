@@ -21,8 +21,11 @@ export function getVerdict({ outcome: { kind }, plan, planCommand }: Judged): Ve
   return planCommand === undefined ? 'missed' : 'valid';
 }
 
-/** Returns the outcome's reasons, except those that repeat a finding. Findings are shown as incidents. */
+/**
+ * Returns the outcome's reasons, except those that repeat a finding. Findings are shown as incidents, except for a
+ * shortfall in availability.
+ */
 export function getReasons({ outcome, findings }: Pick<RunReport, 'outcome' | 'findings'>): readonly string[] {
-  const explained = findings.map(({ text }) => text.split('\n', 1)[0] ?? '');
+  const explained = findings.flatMap(({ kind, text }) => (kind === 'availability' ? [] : text.split('\n', 1)));
   return outcome.reasons.filter((reason) => !explained.some((text) => reason.includes(text)));
 }

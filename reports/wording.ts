@@ -1,6 +1,6 @@
 /** Formats times, values and operations for reports. Text from the system under test is made printable. */
 import { type Operation, printable, type Value } from 'knossos-ts';
-import { capitalize, formatCount } from '../src/core/format.ts';
+import { capitalize, formatCount, formatPercentFloor } from '../src/core/format.ts';
 import type { DeltaReport, FaultReport, ModelReport, RunPlanSummary, RunReport } from '../src/report/run-report.ts';
 import type { RunSummary } from '../src/report/run-summary.ts';
 
@@ -163,3 +163,9 @@ export const describeBugDefaults = ({
   bugDefaults = [],
 }: Pick<RunPlanSummary, 'bug' | 'bugDefaults'>): readonly string[] =>
   bugDefaults.length === 0 ? [] : [`The bug ${bug} changes the defaults to ${bugDefaults.join(' ')}.`];
+
+/** Formats the fraction of calls that succeeded. Only 1 is shown as `100%`. */
+export const formatAvailability = (fraction: number): string => formatPercentFloor(fraction, fraction === 1 ? 0 : 1);
+
+/** Describes the fraction that `--availability` requires. */
+export const formatRequirement = (fraction: number): string => `${Number((100 * fraction).toPrecision(12))}% required`;

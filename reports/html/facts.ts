@@ -2,8 +2,8 @@
 import { upgradeSettings } from '../../src/core/aliases.ts';
 import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { formatDuration } from '../wording.ts';
-import { type Markup, html } from './markup.ts';
+import { formatAvailability, formatDuration, formatRequirement } from '../wording.ts';
+import { type Content, type Markup, html } from './markup.ts';
 
 export function facts(run: RunReport): Markup {
   const { plan, counts, durations, faults, coverage, versions, leaderChanges, trace } = run;
@@ -30,6 +30,7 @@ export function facts(run: RunReport): Markup {
         ${run.workloadFigures.lines.map((line) => html`<dd>${line}</dd>`)}
       </div>`
     }
+    ${messageFacts(run)} ${availabilityFact(run)}
     ${
       plan.bugDefaults !== undefined &&
       html`<div class="wide">
@@ -38,6 +39,35 @@ export function facts(run: RunReport): Markup {
       </div>`
     }
   </dl>`;
+}
+
+function messageFacts({ messages }: RunReport): Content {
+  if (messages === undefined) return null;
+  const { all, servers, clients, perOperation } = messages;
+  return [
+    fact(
+      'Messages',
+      formatCount(all),
+      `${formatCount(servers)} between servers · ${formatCount(clients)} with clients`,
+    ),
+    perOperation !== null &&
+      fact(
+        'Messages per operation',
+        `${perOperation.servers.toFixed(2)} between servers`,
+        `${perOperation.all.toFixed(2)} in all`,
+      ),
+  ];
+}
+
+function availabilityFact({ availability, counts }: RunReport): Content {
+  if (availability === undefined) return null;
+  const { okFraction, required } = availability;
+  const succeeded = `${formatCount(counts.ok)} of ${pluralize(counts.operations, 'call')} succeeded`;
+  return fact(
+    'Availability',
+    formatAvailability(okFraction),
+    required === null ? succeeded : `${succeeded} · ${formatRequirement(required)}`,
+  );
 }
 
 const fact = (name: string, value: string, detail: string): Markup =>

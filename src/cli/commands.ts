@@ -88,6 +88,22 @@ const testing: Commands = {
     ],
     run: async (flags, terminal) => (await import('./commands/bugs.ts')).bugsCommand(flags, terminal),
   },
+  maelstrom: {
+    summary: "test a node program with Maelstrom's command line, defaults and exit codes",
+    positional: {
+      name: 'args',
+      placeholder: 'COMMAND ARG...',
+      description: 'test or serve, and the arguments of the program; put -- before any that start with a dash',
+      isVariadic: true,
+    },
+    flags: async () => (await import('./commands/maelstrom-flags.ts')).maelstromFlags,
+    examples: [
+      ['maelstrom test -w echo --bin ./echo --node-count 1 --time-limit 10', 'The first Gossip Glomers challenge'],
+      ['maelstrom test -w broadcast --bin ./node.py --nemesis partition --env sim', 'Partitions, on virtual time'],
+      ['maelstrom serve', 'The same as harness serve'],
+    ],
+    run: async (flags, terminal) => (await import('./commands/maelstrom.ts')).maelstromCommand(flags, terminal),
+  },
 };
 
 const results: Commands = {

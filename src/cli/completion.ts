@@ -60,11 +60,15 @@ const valueCompleters: { readonly [flag: string]: (context: CompletionContext) =
     ];
     return name === 'matrix' ? completeList(value, names) : names;
   },
-  workload: async ({ name, value }) => {
-    const names = Object.keys((await catalogue()).workloads);
+  workload: async ({ name, words, value }) => {
+    const isProgram = name === 'maelstrom' || words.includes('--bin');
+    const names = Object.keys(
+      isProgram ? (await import('./catalogue.ts')).maelstromWorkloads : (await catalogue()).workloads,
+    );
     return name === 'matrix' ? completeList(value, names) : names;
   },
   nemesis: async ({ name, value }) => {
+    if (name === 'maelstrom') return ['partition'];
     // In a matrix, a comma starts another cell, as in kill,partition+kill.
     const together = name === 'matrix' ? value.slice(value.lastIndexOf(',') + 1) : value;
     return completeNemeses(value, together, Object.values((await catalogue()).nemeses));
@@ -81,6 +85,7 @@ const valueCompleters: { readonly [flag: string]: (context: CompletionContext) =
   env: async ({ name }) => {
     const { environmentNames } = await import('./execution/environments.ts');
     if (name === 'explore' || name === 'bugs') return ['sim'];
+    if (name === 'maelstrom') return ['local', 'sim'];
     return environmentNames.filter((environment) => name !== 'doctor' || environment !== 'attached');
   },
 };

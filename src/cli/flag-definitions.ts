@@ -4,6 +4,8 @@ export interface Flag {
   /** The placeholder for the value in the help, such as `FILE`. A flag without one is a switch. */
   readonly value?: string;
   readonly description: string;
+  /** The letter of the short form, such as `w` for `-w`. */
+  readonly short?: string;
   /** The heading under which the help lists the flag. */
   readonly group?: string;
   readonly isRepeatable?: true;
@@ -103,6 +105,26 @@ const network = withValue(
   'simulated network conditions, as in delay=1-20,loss=0.01. Probabilities: loss, duplicate, slow, late, late-duplicate, late-request, replay. ' +
     'Milliseconds: delay, exponential, slow-max, late-max, late-duplicate-max, late-request-max, replay-max-age (docs/simulation.md)',
 );
+export const latencyFlags: Flags = {
+  latency: withValue('MS', 'mean delay of the messages between nodes, in milliseconds (node programs and simulation)'),
+  'latency-dist': withValue(
+    'NAME',
+    'distribution of that delay: constant, uniform (up to twice the mean) or exponential (default constant)',
+  ),
+};
+export const availability: Flag = withValue(
+  'total|FRACTION',
+  'fail unless all calls, or this fraction of them, succeed (default: no requirement)',
+);
+export const topology: Flag = withValue(
+  'NAME',
+  'with --bin: neighbors that the broadcast workload suggests: grid, line, total, tree, tree2, tree3 or tree4 (default grid)',
+);
+export const logFlags: Flags = {
+  'log-stderr': toggle("with --bin: print the nodes' standard error during the run"),
+  'log-net-send': toggle('with --bin: print each message that a node sends'),
+  'log-net-recv': toggle('with --bin: print each message that a node receives'),
+};
 const firstSeed = withValue('N', 'first random seed (default: chosen at random and printed)');
 const shard = withValue(
   'I/N',
@@ -143,6 +165,7 @@ const environment: Flags = inGroup('Environment', {
   ),
   'node-count': withValue('N', 'number of nodes (default 5)'),
   network,
+  ...latencyFlags,
   nodes: withValue('HOST:PORT,...', 'test a running cluster at these client addresses'),
   'fault-script': withValue(
     'FILE',
@@ -169,6 +192,7 @@ export const testFlags = ({ systems, stores, workloads, nemeses }: Choices): Fla
     set,
     bug,
     claim,
+    availability,
     config,
   }),
   ...inGroup('Faults', {
@@ -184,12 +208,17 @@ export const testFlags = ({ systems, stores, workloads, nemeses }: Choices): Fla
   }),
   ...load,
   ...environment,
+  ...inGroup('Environment', {
+    'node-names': withValue('NAMES', 'with --bin: names of the nodes, separated by commas (default n0, n1 and so on)'),
+    topology,
+  }),
   ...inGroup('Runs', {
     seeds: withValue('N', "number of runs, with consecutive seeds (default 1); same as Jepsen's --test-count N"),
     seed: firstSeed,
     'stop-early': stopEarly,
   }),
   ...output,
+  ...inGroup('Output', logFlags),
 });
 
 const perSeed = '(default: varies by seed)';
@@ -201,6 +230,7 @@ export const exploreFlags = ({ systems, workloads, nemeses }: Choices): Flags =>
     set,
     bug,
     claim,
+    availability,
     config: withValue(
       'FILE',
       'configuration with your own protocols, workloads and nemeses; of its defaults, only system, workload and reporter apply',
@@ -233,6 +263,8 @@ export const exploreFlags = ({ systems, workloads, nemeses }: Choices): Flags =>
     env: simulationOnly,
     'node-count': withValue('N', `number of nodes ${perSeed}`),
     network,
+    ...latencyFlags,
+    topology,
   }),
   ...inGroup('Runs', {
     seeds: withValue('N', 'number of runs, with consecutive seeds (default 1000)'),
@@ -262,6 +294,7 @@ export const matrixFlags = ({ systems, stores, workloads, nemeses }: Choices): F
     },
     bug: withValue('SYSTEM:BUG', 'enable a planted bug in the cells whose faults reveal it, to see a matrix fail'),
     claim,
+    availability,
     config,
   }),
   ...inGroup('Faults', {

@@ -41,8 +41,8 @@ export async function formatCommandHelp(name: string, command: Command, width: n
     title,
     rows: flags
       .filter(([, flag]) => heading(flag) === title)
-      .map(([spelling, { value, description }]) => [
-        value === undefined ? spelling : `${spelling} ${value}`,
+      .map(([spelling, { short, value, description }]) => [
+        `${short === undefined ? '' : `-${short}, `}${spelling}${value === undefined ? '' : ` ${value}`}`,
         resolveDocLinks(description),
       ]),
   }));

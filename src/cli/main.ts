@@ -13,7 +13,7 @@ import { mapStackToSources } from '../runtimes/source-positions.ts';
 import { terminalWidth } from './columns.ts';
 import { commands, findCommand } from './commands.ts';
 import { noChoices } from './flag-definitions.ts';
-import { parseFlags } from './parse.ts';
+import { beforeSeparator, parseFlags } from './parse.ts';
 import { isWindows, platformNote, harnessVersion } from './program.ts';
 import { type Terminal, terminal } from './terminal.ts';
 
@@ -59,13 +59,14 @@ async function dispatch(argv: readonly string[], screen: Terminal): Promise<numb
   const name = words[index];
   const found = findCommand(name);
   const args = words.filter((_, other) => other !== index);
-  if (args.includes('--help') || args.includes('-h') || args.join(' ') === 'help') {
+  const ownArgs = beforeSeparator(args);
+  if (ownArgs.includes('--help') || ownArgs.includes('-h') || args.join(' ') === 'help') {
     const { formatCommandHelp, formatProgramHelp } = await import('./help.ts');
     const width = terminalWidth();
     screen.print(found === undefined ? formatProgramHelp(width) : await formatCommandHelp(...found, width));
     return 0;
   }
-  if (args.includes('--version') || args.includes('-v')) {
+  if (ownArgs.includes('--version') || ownArgs.includes('-v')) {
     screen.print(harnessVersion());
     return 0;
   }

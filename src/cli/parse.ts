@@ -20,14 +20,24 @@ interface Syntax {
  */
 export function parseFlags(args: readonly string[], syntax: Syntax): FlagValues {
   const { name, flags, positional } = syntax;
-  const words = args.map((word) => resolveAlias(word, flags));
+  const ownArgs = beforeSeparator(args);
+  const words = ownArgs.map((word) => resolveAlias(expandShortFlag(word, flags), flags));
   for (const word of words) rejectSwitchValue(word, flags);
-  const { _: rest, $0: _program, ...values } = parseWithYargs(words, syntax);
+  const { _: rest, $0: _program, ...values } = parseWithYargs([...words, ...args.slice(ownArgs.length)], syntax);
   const [extra] = positional?.isVariadic === true ? [] : rest.slice(positional === undefined ? 0 : 1);
   if (extra !== undefined) throw new UsageError(`Unexpected argument "${extra}". See harness ${name} --help.`);
   if (positional === undefined) return values;
   return { ...values, [positional.name]: positional.isVariadic === true ? rest : rest[0] };
 }
+
+/** Returns the arguments before `--`. The others are never flags. */
+export const beforeSeparator = (args: readonly string[]): readonly string[] =>
+  args.includes('--') ? args.slice(0, args.indexOf('--')) : args;
+
+const expandShortFlag = (word: string, flags: Flags): string => {
+  const name = Object.keys(flags).find((one) => flags[one]?.short !== undefined && word === `-${flags[one].short}`);
+  return name === undefined ? word : `--${name}`;
+};
 
 /** Resolves an alias only if this command has the flag, so that errors quote unknown flags as they were typed. */
 const resolveAlias = (word: string, flags: Flags): string =>

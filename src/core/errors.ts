@@ -43,3 +43,6 @@ export const messageOf = (thrown: unknown): string => (thrown instanceof Error ?
 
 /** Returns the message without its final period, for use inside another sentence. */
 export const clauseOf = (thrown: unknown): string => messageOf(thrown).replace(/\.$/, '');
+
+/** A node program exited or violated the protocol before it had completed its setup. */
+export class StartupError extends UsageError {}

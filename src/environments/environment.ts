@@ -57,8 +57,18 @@ export interface Deployment {
   readonly networkProfile?: Partial<NetworkProfile>;
   /** Called once for each copy of each message, when its fate is known. Simulation only. */
   readonly onMessage?: (message: ObservedMessage) => void;
+  /** Called for each line that a node program reads or writes. */
+  readonly onProgramLine?: ((line: ProgramLine) => void) | undefined;
   /** Records or overrides the random choices of the run. Simulation only. */
   readonly choices?: Choices | undefined;
+}
+
+export interface ProgramLine {
+  readonly at: Instant;
+  readonly node: NodeId;
+  readonly stream: 'stdin' | 'stdout' | 'stderr';
+  /** Without the line break. */
+  readonly text: string;
 }
 
 /** One copy of a frame between nodes or clients. `TracedMessage` in src/report explains the fields. */
@@ -128,6 +138,8 @@ export interface Cluster extends AsyncDisposable {
    * that can count cheaply implement it.
    */
   inputs?(): { readonly [pair: string]: number };
+  /** Returns the counters that the environment keeps for the nodes. If there are none, the nodes report their own. */
+  counters?(): { readonly [name: string]: number } | undefined;
   /** Absent outside the simulation. */
   readonly sequencer?: Sequencer | undefined;
 }

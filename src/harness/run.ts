@@ -55,6 +55,7 @@ export interface RunSettings {
   readonly recorder?: ScriptRecorder | undefined;
   readonly signal: AbortSignal;
   readonly onProgress?: ((progress: Progress) => void) | undefined;
+  readonly onProgramLine?: Deployment['onProgramLine'];
 }
 
 export interface FinishedRun {
@@ -233,7 +234,7 @@ function toDeployment(planned: Test, folder: RunFolder | null, choices: Choices 
 }
 
 async function record(
-  { test: planned, completed, environment, resultsFolder, recorder, signal, onProgress }: RunSettings,
+  { test: planned, completed, environment, resultsFolder, recorder, signal, onProgress, onProgramLine }: RunSettings,
   folder: RunFolder | null,
   log: RunLog,
   onVersion: (version: string | null) => void,
@@ -255,7 +256,7 @@ async function record(
       : fileSink(join(folder.path, 'history.jsonl'), inResultsFolder(resultsFolder)),
   );
   const choices = recorder ?? (plan.script && new ScriptedChoices(plan.script, plan));
-  const cluster = await environment.deploy(toDeployment(planned, folder, choices), signal);
+  const cluster = await environment.deploy({ ...toDeployment(planned, folder, choices), onProgramLine }, signal);
   try {
     const found = (await cluster.storeVersion?.(signal)) ?? null;
     if (found !== null) onVersion(found.version);

@@ -59,6 +59,10 @@ export interface RunReport {
   readonly figures?: readonly string[];
   /** The workload's own measurements, such as stable latencies, as data and as lines of text. Missing if it has none. */
   readonly workloadFigures?: { readonly values: { readonly [name: string]: Json }; readonly lines: readonly string[] };
+  /** Set for node programs. */
+  readonly messages?: MessageCounts;
+  /** Set for node programs, and for runs with `--availability`. */
+  readonly availability?: AvailabilityReport;
   readonly counts: Counts;
   readonly functions: readonly FunctionReport[];
   /** The errors of failed and indeterminate operations, most frequent first. Missing in older reports. */
@@ -212,6 +216,24 @@ export interface Counts {
   readonly info: number;
   /** Operations that were invoked and returned ok while a fault was active. */
   readonly okDuringFaults: number;
+}
+
+/** The messages that were sent, whether or not they arrived. */
+export interface MessageCounts {
+  readonly all: number;
+  /** Messages between nodes, and between nodes and services. */
+  readonly servers: number;
+  /** Requests of clients, and the replies to them. */
+  readonly clients: number;
+  /** Maelstrom's `msgs-per-op`: messages per call, including reads and failed calls. Null if there was no call. */
+  readonly perOperation: { readonly all: number; readonly servers: number } | null;
+}
+
+export interface AvailabilityReport {
+  /** The fraction of calls that succeeded, or 1 if there was no call. */
+  readonly okFraction: number;
+  /** The fraction that `--availability` requires, or null. */
+  readonly required: number | null;
 }
 
 export interface FunctionReport extends Omit<Counts, 'okDuringFaults'> {

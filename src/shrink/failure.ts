@@ -2,7 +2,9 @@
  * Identifies the failure of a run, so that other runs can be tested for the same kind of failure. Keys, nodes, values
  * and times are ignored, because they change when a run is repeated or made smaller.
  */
+import { UsageError } from '../core/errors.ts';
 import { type CrashIdentity, identifyCrash, isSameCrash } from '../harness/judge/findings.ts';
+import type { RunPlan } from '../harness/plan/plan.ts';
 import { modelNoun } from '../report/labels.ts';
 import type { FindingReport, ModelReport } from '../report/run-report.ts';
 
@@ -12,6 +14,8 @@ export type Failure =
   | { readonly kind: 'violation'; readonly model: string }
   | { readonly kind: 'divergence' }
   | { readonly kind: 'stall' }
+  /** Fewer calls succeeded than `--availability` requires. */
+  | { readonly kind: 'unavailability' }
   /** Any other finding: an exception, an exit, a message storm or a failed client. */
   | ({ readonly kind: 'crash' } & CrashIdentity);
 
@@ -31,9 +35,18 @@ export const showsFailure = (report: Verdicts, failure: Failure): boolean =>
 /** Returns a noun phrase, such as `a violation of linearizability`. */
 export function describeFailure(failure: Failure): string {
   if (failure.kind === 'violation') return `a violation of ${modelNoun(failure.model)}`;
+  if (failure.kind === 'unavailability') return 'a missed availability target';
   if (failure.kind !== 'crash') return failure.kind === 'stall' ? 'a stall' : 'diverged replicas';
   const noun = findingNouns.get(failure.finding) ?? 'a crash';
   return failure.location === null ? noun : `${noun} at ${failure.location}`;
+}
+
+/** @throws UsageError if a smaller run could have the failure only because it is smaller. */
+export function requireShrinkable(failure: Failure, { availability = 1 }: Pick<RunPlan, 'availability'>): void {
+  if (failure.kind === 'unavailability' && availability < 1)
+    throw new UsageError(
+      `A run that misses --availability ${availability} cannot be shrunk, because removing calls changes the fraction that succeeds. To see why a call fails, use --availability total.`,
+    );
 }
 
 const findingNouns: ReadonlyMap<string, string> = new Map([
@@ -52,6 +65,7 @@ const listFailures = ({ models, findings }: Verdicts): readonly Failure[] => [
 
 function classifyFinding(finding: Verdicts['findings'][number]): Failure {
   if (finding.kind === 'divergence') return { kind: 'divergence' };
+  if (finding.kind === 'availability') return { kind: 'unavailability' };
   return finding.kind === 'liveness' ? { kind: 'stall' } : { kind: 'crash', ...identifyCrash(finding) };
 }
 

@@ -1,7 +1,7 @@
 /** `harness shrink`: reduces a failed run to a smaller run with the same kind of failure. */
 import { UsageError } from '../../core/errors.ts';
 import { quote } from '../../harness/plan/command.ts';
-import { findFailure } from '../../shrink/failure.ts';
+import { findFailure, requireShrinkable } from '../../shrink/failure.ts';
 import { type FlagValues, readSeconds, readString } from '../flag-values.ts';
 import { programName } from '../program.ts';
 import type { Terminal } from '../terminal.ts';
@@ -37,8 +37,10 @@ function requireFailure(saved: SavedRun): FailedRun {
       `${path} has no readable results.json, so its failure is unknown. Check it first: ${programName()} analyze ${quote(path)}`,
     );
   const failure = findFailure(report);
-  if (failure !== null) return { ...saved, report, failure };
-  throw new UsageError(
-    `${path} did not fail, so there is nothing to shrink. To list the failed runs: ${programName()} runs --verdict failed`,
-  );
+  if (failure === null)
+    throw new UsageError(
+      `${path} did not fail, so there is nothing to shrink. To list the failed runs: ${programName()} runs --verdict failed`,
+    );
+  requireShrinkable(failure, saved.plan);
+  return { ...saved, report, failure };
 }

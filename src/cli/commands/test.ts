@@ -10,6 +10,7 @@ import { timeLimitFor } from '../../harness/plan/scheduled-faults.ts';
 import { readSchedule } from '../../harness/results/schedule-file.ts';
 import { summarizeRun } from '../../../reports/index.ts';
 import type { System } from '../../protocol/system.ts';
+import type { Reporter } from '../../report/reporter.ts';
 import { batchCommand } from './batch.ts';
 import { catalogue as own } from '../catalogue.ts';
 import { configure } from '../configuration.ts';
@@ -17,17 +18,24 @@ import { chooseEnvironment, environmentNames } from '../execution/environments.t
 import { type FlagValues, readCount, defaultResultsFolder, readString } from '../flag-values.ts';
 import { noChoices, testFlags } from '../flag-definitions.ts';
 import { readNodeLimits, readRequest } from '../execution/request.ts';
+import { readLiveLog } from '../execution/live-log.ts';
 import { progressView } from '../execution/progress.ts';
 import { createCommandRows } from '../results/row-reporters.ts';
 import { type Terminal, interruptible } from '../terminal.ts';
 import { type TestCommand, bugRemarks, runTest, showRun, planTest } from '../execution/run-test.ts';
 
-export async function testCommand(given: FlagValues, terminal: Terminal): Promise<number> {
-  const { catalogue, reports, flags, source } = await configure(given, own);
+/** `moreReports` receive each saved run, after the reports of the configuration. */
+export async function testCommand(
+  given: FlagValues,
+  terminal: Terminal,
+  moreReports: readonly Reporter[] = [],
+): Promise<number> {
+  const { catalogue, reports: configured, flags, source } = await configure(given, own);
   checkDefaults(source?.defaults ?? []);
   const schedule = readScheduleFlags(flags);
   const requested = { ...readRequest(flags, Object.keys(catalogue.systems)), schedule, source };
   const count = readCount(flags, 'seeds', 1);
+  const onProgramLine = readLiveLog(flags, terminal.note);
   const pull = resolvePullPolicy(readString(flags, 'pull'));
   rejectCustomProtocolOnRealNodes(catalogue.systems[requested.system], readString(flags, 'env'));
   const choice = await chooseEnvironment(readString(flags, 'env'), readNodeLimits(flags), requested.cluster, source);
@@ -61,7 +69,8 @@ export async function testCommand(given: FlagValues, terminal: Terminal): Promis
     if (environment === null) return interruptedCode;
     const chosen = { environment, reason: choice.reason };
     const store = readString(flags, 'store') ?? defaultResultsFolder;
-    const command: TestCommand = { request, chosen, catalogue, reports, store, json, terminal, rows };
+    const reports = [...configured, ...moreReports];
+    const command: TestCommand = { request, chosen, catalogue, reports, store, json, terminal, rows, onProgramLine };
     const test = planTest(command, request.seed);
     return count === 1 ? runSingle(command, test, signal) : batchCommand(command, count, signal);
   });
@@ -138,7 +147,10 @@ async function runSingle(command: TestCommand, test: Test, signal: AbortSignal):
   const view = await progressView(process.stderr, () => performance.now(), command.rows.progressEvery);
   const start = performance.now();
   try {
-    const finished = await runTest(command, test, signal, (progress) => view.show(progress));
+    const finished = await runTest(command, test, signal, (progress) => {
+      // Redrawing the progress would erase the lines of a live log.
+      if (command.onProgramLine === undefined) view.show(progress);
+    });
     view.end();
     await showRun(command, finished);
     const { report, folder } = finished;

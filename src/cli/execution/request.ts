@@ -1,9 +1,12 @@
 /** Builds the request for a run from the flags of a command. */
 import { randomInt } from 'node:crypto';
 import { UsageError } from '../../core/errors.ts';
+import { unknownName } from '../../core/suggest.ts';
 import { durationLimits } from '../../harness/plan/plan.ts';
 import type { PlanRequest } from '../../harness/plan/expand.ts';
+import { topologyNames } from '../../protocol/maelstrom/topologies.ts';
 import { type FlagValues, readNumber, readSeconds, readString } from '../flag-values.ts';
+import { readNetwork } from './latency.ts';
 
 /** Returns undefined if `--nodes` was not given. */
 function readCluster(flags: FlagValues): PlanRequest['cluster'] {
@@ -24,13 +27,18 @@ export function readRequest(flags: FlagValues, systems: readonly string[]): Plan
       `Choose a system to test: --system ${systems.length === 1 ? systems[0] : systems.join(' | ')}.`,
     );
   const cluster = readCluster(flags);
+  const nodeNames = readProgramFlag(flags, 'node-names')?.split(',');
+  if (nodeNames !== undefined && flags['node-count'] !== undefined)
+    throw new UsageError('--node-names already determines the number of nodes. Remove --node-count.');
+  const topology = readTopology(flags);
   return {
     system,
     bug: readString(flags, 'bug'),
     workload: readString(flags, 'workload'),
     // `harness matrix` joins nemeses with a plus sign, so it is accepted here too.
     nemesis: readString(flags, 'nemesis')?.replaceAll('+', ','),
-    nodeCount: cluster?.nodes.split(',').length ?? readNumber(flags, 'node-count'),
+    nodeCount: (cluster?.nodes.split(',') ?? nodeNames)?.length ?? readNumber(flags, 'node-count'),
+    nodeNames,
     cluster,
     concurrency: readString(flags, 'concurrency'),
     rate: readNumber(flags, 'rate'),
@@ -41,13 +49,36 @@ export function readRequest(flags: FlagValues, systems: readonly string[]): Plan
     attemptTimeout: readDuration(flags, 'attempt-timeout'),
     operationTimeout: readDuration(flags, 'operation-timeout'),
     seed: readNumber(flags, 'seed') ?? randomInt(2 ** 32),
-    weather: readString(flags, 'network'),
+    weather: readNetwork(flags),
     nodeLimits: readNodeLimits(flags),
     liveness: flags['liveness'] === true,
     stopsEarly: flags['stop-early'] === true,
     promise: readString(flags, 'claim'),
-    set: (flags['set'] as readonly string[] | undefined) ?? [],
+    availability: readAvailability(flags),
+    set: [(flags['set'] as readonly string[] | string | undefined) ?? [], topology].flat(),
   };
+}
+
+function readProgramFlag(flags: FlagValues, flag: string): string | undefined {
+  const given = readString(flags, flag);
+  if (given === undefined || flags['bin'] !== undefined) return given;
+  throw new UsageError(`--${flag} works only for node programs. Add --bin FILE, or remove --${flag}.`);
+}
+
+/** Returns the argument of `--set` that `--topology` stands for. */
+function readTopology(flags: FlagValues): readonly string[] {
+  const name = readProgramFlag(flags, 'topology');
+  if (name === undefined) return [];
+  if (topologyNames.some((known) => known === name)) return [`topology=${name}`];
+  throw unknownName('topology', name, topologyNames);
+}
+
+function readAvailability(flags: FlagValues): number | undefined {
+  const given = readString(flags, 'availability');
+  if (given === undefined) return undefined;
+  const fraction = given === 'total' ? 1 : given.trim() === '' ? Number.NaN : Number(given);
+  if (fraction >= 0 && fraction <= 1) return fraction;
+  throw new UsageError(`--availability must be total or a fraction from 0 to 1, for example 0.95; got "${given}".`);
 }
 
 const byteUnits: { readonly [unit: string]: number } = { '': 1, k: 2 ** 10, m: 2 ** 20, g: 2 ** 30 };

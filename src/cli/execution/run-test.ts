@@ -18,7 +18,7 @@ import { StatusFile } from '../results/running-tests.ts';
 import type { Terminal } from '../terminal.ts';
 
 /** Everything that is needed to run the seeds of one plan. */
-export interface RunCommand {
+export interface RunCommand extends Pick<RunSettings, 'onProgramLine'> {
   readonly request: PlanRequest;
   readonly chosen: ChosenEnvironment;
   readonly catalogue: Catalogue;
@@ -81,6 +81,7 @@ const buildRunSettings = (command: RunCommand, test: Test, signal: AbortSignal):
   completed: () => (test.system.kind === 'service' ? planTest(command, test.plan.seed) : test),
   environment: command.chosen.environment,
   ...savingSettings(command),
+  onProgramLine: command.onProgramLine,
   signal,
 });
 

@@ -7,7 +7,7 @@ import type { RunPlan } from '../../harness/plan/plan.ts';
 import { removeRun } from '../../harness/results/old-runs.ts';
 import { type FinishedRun, run } from '../../harness/run.ts';
 import type { RunSize } from '../../report/shrinkage.ts';
-import { type Failure, showsFailure } from '../../shrink/failure.ts';
+import { type Failure, requireShrinkable, showsFailure } from '../../shrink/failure.ts';
 import { shrinkSimulation } from '../../shrink/shrink-simulation.ts';
 import { shrinkProgressView } from './progress.ts';
 import { savingSettings } from './run-test.ts';
@@ -38,6 +38,7 @@ export type ShrinkResult =
 /** An abort ends the search early, and the smallest run so far is saved. */
 export async function shrinkRun(settings: ShrinkSettings, signal: AbortSignal): Promise<ShrinkResult> {
   const { catalogue, store, failure } = settings;
+  requireShrinkable(failure, settings.plan);
   const { plan, hasAbandonedTrials } = await search(settings, signal);
   if (plan === null) return { kind: hasAbandonedTrials ? 'unfinished' : 'gone' };
   const finished = await run({

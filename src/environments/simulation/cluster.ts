@@ -1,5 +1,5 @@
 import { chosenStream } from '../../core/choices.ts';
-import { HarnessError, Interruption, UnsupportedError, UsageError, messageOf } from '../../core/errors.ts';
+import { HarnessError, Interruption, StartupError, UnsupportedError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Random, seeded } from '../../core/random.ts';
 import { type Duration, type Instant, milliseconds } from '../../core/time.ts';
@@ -64,7 +64,7 @@ export class SimulatedCluster implements Cluster {
   readonly #logs: NodeLogs | null;
   readonly #messages: MessageLog | undefined;
 
-  /** Starts the nodes. Rejects with a UsageError if a node program does not complete its setup. */
+  /** Starts the nodes. Rejects with a StartupError if a node program does not complete its setup. */
   static async deploy(deployment: Deployment, options: LoopOptions, signal: AbortSignal): Promise<SimulatedCluster> {
     const cluster = new SimulatedCluster(deployment, options);
     try {
@@ -83,7 +83,7 @@ export class SimulatedCluster implements Cluster {
       options.kind === 'real' ? new RealTime(timeline) : { ...options, storm: new StormDetector(options.stormLimit) };
     this.sequencer = options.kind === 'virtual' ? timeline : undefined;
     const random = seeded(deployment.seed);
-    const { system, nodes, directory, choices, onMessage } = deployment;
+    const { system, nodes, directory, choices, onMessage, onProgramLine } = deployment;
     choices?.useClock(() => timeline.now());
     this.#logs = directory === null ? null : new NodeLogs(directory, () => timeline.now());
     this.nodes = nodes;
@@ -101,6 +101,7 @@ export class SimulatedCluster implements Cluster {
         random: chosenStream(choices, 'services', random.fork('services')),
         wake: (node) => this.#loop instanceof RealTime && this.#loop.post(() => this.#nodes.get(node)?.fire(wakeTimer)),
         send: (from, to, frame) => this.#send(from, to, frame),
+        onLine: onProgramLine && ((line) => onProgramLine({ ...line, at: timeline.now() })),
       });
     const [inputWaiter, triggers] = [new InputWaiter(), new TriggerDetector(random.fork('cues'))];
     const watchers = [this.#inputs, inputWaiter, triggers, ...echoWatchers];
@@ -147,6 +148,10 @@ export class SimulatedCluster implements Cluster {
     return this.#inputs.counts();
   }
 
+  counters(): { readonly [name: string]: number } | undefined {
+    return this.#programs && { ...this.#programs.counters };
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     this.#messages?.close();
     for (const node of this.#nodes.values()) node.close();
@@ -177,7 +182,7 @@ export class SimulatedCluster implements Cluster {
     const [[finding], [failure]] = [this.#findings, this.#failures];
     if (signal.aborted) throw new Interruption('Interrupted while the nodes were starting.');
     if (failure !== undefined) throw new UnsupportedError(failure);
-    if (finding !== undefined) throw new UsageError(finding.text);
+    if (finding !== undefined) throw new StartupError(finding.text);
   }
 
   #createNode(self: NodeId, deployment: Deployment, random: Random, watchers: readonly StepWatcher[]): SimulatedNode {

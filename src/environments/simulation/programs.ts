@@ -10,9 +10,10 @@ import { Services } from '../../protocol/maelstrom/services.ts';
 import type { Protocol, ProtocolTypes } from '../../protocol/protocol.ts';
 import type { ProgramSystem } from '../../protocol/system.ts';
 import { type RequestBody, decodeFrame, encodeFrame, withField } from '../../protocol/wire.ts';
-import { ProgramNode } from '../../runtimes/program/program-node.ts';
+import { type MessageCounters, ProgramNode } from '../../runtimes/program/program-node.ts';
 import type { ProgramLaunch, ProgramProcess } from '../../runtimes/program/program-process.ts';
 import type { NodeState } from '../../runtimes/simulated/node.ts';
+import type { ProgramLine } from '../environment.ts';
 import { makeTemporary } from '../real/temporary-folder.ts';
 
 /** Starts the processes of programs, either supervised or on real time. */
@@ -37,10 +38,12 @@ export interface ProgramsOptions {
   readonly wake: (node: NodeId) => void;
   /** Sends a frame from a service to a node or a client. */
   readonly send: (from: NodeId, to: NodeId, frame: string) => void;
+  readonly onLine: ((line: Omit<ProgramLine, 'at'>) => void) | undefined;
 }
 
 export class Programs {
   readonly protocol: Protocol<ProtocolTypes>;
+  readonly counters: MessageCounters = { serverMessages: 0, clientMessages: 0 };
   readonly #options: ProgramsOptions;
   readonly #services: Services;
   readonly #requests: OpenRequests;
@@ -50,7 +53,7 @@ export class Programs {
   readonly #ready = new Set<NodeId>();
 
   constructor(options: ProgramsOptions) {
-    const { system, launcher, random, wake } = options;
+    const { system, launcher, random, wake, onLine } = options;
     this.#options = options;
     this.#services = new Services(random);
     this.#requests = new OpenRequests(system.api);
@@ -68,6 +71,8 @@ export class Programs {
         return new ProgramNode(now, context, effects, {
           process,
           requests: this.#requests,
+          counters: this.counters,
+          onLine: onLine && ((stream, text) => onLine({ node: self, stream, text })),
           hasTopology: system.api.hasTopology === true,
           onReady: () => void this.#ready.add(self),
         });
@@ -95,6 +100,7 @@ export class Programs {
     const response = this.#services.handle(service, src, body as RequestBody);
     const id = body['msg_id'] as number | undefined;
     const reply = (id === undefined ? response : withField(response, { in_reply_to: id })) as RequestBody;
+    this.counters[isClient(src) ? 'clientMessages' : 'serverMessages']++;
     // A node may forward a client's request to a service, which then answers the client.
     if (isClient(src) && this.#requests.answer(src, reply) !== true) return;
     this.#options.send(service, src as NodeId, encodeFrame(service, src, reply));

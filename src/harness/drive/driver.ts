@@ -152,7 +152,7 @@ class Driver {
    */
   close(): void {
     this.#events.report();
-    const { counters } = this.#watch;
+    const counters = this.#cluster.counters?.() ?? this.#watch.counters;
     if (counters !== null) this.#mark({ mark: 'counters', counters });
     this.#mark({ mark: 'phase', phase: 'end', interrupted: this.#interrupted, trace: this.#cluster.trace() });
     this.#journal.flush();

@@ -81,8 +81,8 @@ export function judge({
 /** Returns a reason such as `crash on n1, n2 (12 times): an entry is missing`. */
 function describeRepeats(repeats: Repeats): string {
   const [{ kind, text }] = repeats;
-  // A stall is described in full sentences.
-  if (kind === 'liveness') return firstLine(text);
+  // These findings are described in full sentences.
+  if (kind === 'liveness' || kind === 'availability') return firstLine(text);
   const nodes = failedNodes(repeats).join(', ');
   const times = repeats.length === 1 ? '' : ` (${pluralize(repeats.length, 'time')})`;
   return `${kind}${nodes === '' ? '' : ` on ${nodes}`}${times}: ${firstLine(text)}`;
@@ -95,6 +95,7 @@ const findingVerbs: ReadonlyMap<string, string> = new Map([
   ['storm', 'caused a message storm'],
   ['client', 'had a client failure'],
   ['liveness', 'stalled'],
+  ['availability', 'missed the availability target'],
   ['divergence', 'ended with diverged replicas'],
 ]);
 

@@ -16,12 +16,14 @@ import {
 } from '../plan/plan.ts';
 import { type MarkEvent, type MarkOf, mainPhaseStart, marksOf } from '../results/marks.ts';
 import type { ReadLogs } from '../results/node-logs.ts';
+import { checkAvailability, okFraction } from './availability-target.ts';
 import { findBoundaryModels, hasTraceableReads, keyType, reportDataType } from './consistency.ts';
 import { checkCoverage } from './coverage.ts';
 import { failoverRemark, type FaultCoverageInput, unservedRemarks } from './fault-coverage.ts';
 import { type LoggedFault, faultLog, withinAnyFault } from './fault-log.ts';
 import { faultReports } from './fault-reports.ts';
 import { findIncidents } from './incidents/incidents.ts';
+import { countMessages } from './message-counts.ts';
 import { type CheckLimits, modelReports, unclaimedFunctions } from './model-reports.ts';
 import { operationErrors } from './operation-errors.ts';
 import { type OutcomeInput, judge } from './outcome.ts';
@@ -86,14 +88,16 @@ export async function analyze(
   const models = (await modelReports({ test, events, faults, limits, property, ...eventual })).filter(
     ({ model }) => model !== 'eventual' || plan.script?.ending.kind !== 'stop',
   );
-  const findings = extractFindings(marks);
+  const recorded = extractFindings(marks);
+  const findings = [...recorded, ...(isComplete ? checkAvailability(operations, plan.availability) : [])];
   const injected = { nemeses: faultNemesisNames(test), operations, faults, marks, schedule: plan.schedule };
   const coverage = findCoverage(recording, injected, end, finalFrom);
   const notes = collectNotes(recording, injected, finalFrom);
-  const found = { models, findings, faults, operations, marks, nodes: plan.nodes, peeks: replicas?.divergent ?? [] };
+  const found = { models, faults, operations, marks, nodes: plan.nodes, peeks: replicas?.divergent ?? [] };
   const shrunk = findShrinkage(plan, end?.trace?.hash);
   const { incidents, roles } = await findIncidents({
     ...found,
+    findings: recorded,
     divergence: replicas?.found.refutation?.sentence,
     shrunk,
     readLogs,
@@ -116,7 +120,7 @@ export async function analyze(
     ...reportDataType(test.workload),
     ...(limits.onlyClaims === true ? {} : measureConsistency(recording, models, operations, limits)),
     ...(replicas === null ? {} : { convergence: replicas.report }),
-    ...readCounters(test, marks),
+    ...readCounters(test, marks, operations),
     ...figures,
     ...countOperations(operations, faults),
     operationErrors: operationErrors(events, plan.nodes),
@@ -178,10 +182,21 @@ function describeRepeat({
   return { command: replayCommand(name, program, customResultsFolder), planCommand: command };
 }
 
-function readCounters({ system }: Test, marks: readonly MarkEvent[]): Pick<RunReport, 'counters' | 'figures'> {
+function readCounters(
+  { system, plan }: Test,
+  marks: readonly MarkEvent[],
+  operations: readonly Operation[],
+): Pick<RunReport, 'counters' | 'figures' | 'messages' | 'availability'> {
   const last = marks.findLast(({ mark }) => mark.mark === 'counters')?.mark as MarkOf<'counters'> | undefined;
-  if (last === undefined) return {};
-  return { counters: last.counters, figures: system.figures?.(last.counters) ?? [] };
+  const messages = last && countMessages(last.counters, operations.length);
+  const required = plan.availability ?? null;
+  return {
+    ...(last === undefined ? {} : { counters: last.counters, figures: system.figures?.(last.counters) ?? [] }),
+    ...(messages === undefined ? {} : { messages }),
+    ...(messages === undefined && required === null
+      ? {}
+      : { availability: { okFraction: okFraction(operations), required } }),
+  };
 }
 
 /** Computing Delta-atomicity gets its own time limit: one sixth of the limit for checking the models. */

@@ -9,6 +9,7 @@ import { currentFlagName } from '../../core/aliases.ts';
 import { type Test, defaultsOf } from './plan.ts';
 import { withFallbacks, workloadFallbacks } from './options.ts';
 import { formatNetwork } from './network.ts';
+import { defaultNodes } from './nodes.ts';
 
 /** `program` is how the user invokes the harness, such as `./bin/harness`. */
 export function repeatCommand(test: Test, program: string, resultsFolder?: string): string {
@@ -23,7 +24,9 @@ export function repeatCommand(test: Test, program: string, resultsFolder?: strin
   if (plan.bug !== null) args.push('--bug', quote(plan.bug));
   addIfChanged('--workload', plan.workload, defaults.workload, bug?.workload);
   addIfChanged('--nemesis', plan.nemeses.join(','), defaults.nemesis);
-  if (plan.cluster === undefined)
+  if (system.kind === 'program' && plan.nodes.join() !== defaultNodes(system, plan.nodes.length).join())
+    args.push('--node-names', quote(plan.nodes.join()));
+  else if (plan.cluster === undefined)
     addIfChanged('--node-count', String(plan.nodes.length), String(defaults.nodeCount), bug?.nodeCount);
   addIfChanged('--concurrency', formatConcurrency(plan.concurrency, plan.nodes.length), defaults.concurrency);
   addIfChanged('--rate', String(plan.rate), String(defaults.rate));
@@ -44,6 +47,8 @@ export function repeatCommand(test: Test, program: string, resultsFolder?: strin
   if (plan.liveness) args.push('--liveness');
   if (plan.stopsEarly === true) args.push('--stop-early');
   if (plan.promise !== undefined) args.push('--claim', plan.promise);
+  if (plan.availability !== undefined)
+    args.push('--availability', plan.availability === 1 ? 'total' : String(plan.availability));
   const systemDefaults = withFallbacks(system.options);
   args.push(
     ...setFlags(test, 'system', plan.systemOptions, [systemDefaults, { ...systemDefaults, ...bug?.options }]),

@@ -1,6 +1,5 @@
 /** Expands a request into a complete plan, and rejects invalid or unsupported input before anything starts. */
 import { UnsupportedError, UsageError } from '../../core/errors.ts';
-import { nodeNames } from '../../core/ids.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { inSeconds, seconds } from '../../core/time.ts';
 import type { EnvironmentName, Limitations } from '../../environments/environment.ts';
@@ -18,6 +17,7 @@ import { areClaimsDecidable } from '../judge/model-reports.ts';
 import { currentOptionName, renameKeys } from '../../core/aliases.ts';
 import { type Catalogue, find, systemFor } from './catalogue.ts';
 import { parseNetwork } from './network.ts';
+import { checkNodeNames, defaultNodes } from './nodes.ts';
 import { parseSettings, withFallbacks, workloadFallbacks } from './options.ts';
 import {
   durationLimits,
@@ -30,6 +30,7 @@ import {
   claimsOf,
   defaultsOf,
   isFaulty,
+  rateLimits,
 } from './plan.ts';
 import { supportedBy, unsupported, defaultWorkload } from './workload-support.ts';
 
@@ -41,6 +42,8 @@ export interface PlanRequest {
   /** For example `partition:ring,kill`. */
   readonly nemesis?: string | undefined;
   readonly nodeCount?: number | undefined;
+  /** The value of `--node-names`. It must have `nodeCount` names. */
+  readonly nodeNames?: readonly string[] | undefined;
   readonly cluster?: RunningCluster | undefined;
   /** `10`, or `2n` for twice the number of nodes. */
   readonly concurrency?: string | undefined;
@@ -67,6 +70,8 @@ export interface PlanRequest {
   readonly stopsEarly?: boolean | undefined;
   /** The value of `--claim`: the name of a consistency model. */
   readonly promise?: string | undefined;
+  /** The fraction of calls that must succeed. */
+  readonly availability?: number | undefined;
   readonly source?: Source | undefined;
 }
 
@@ -85,8 +90,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
   const timeLimit = checkDuration('time-limit', request.timeLimit ?? defaults.timeLimit);
   const { system, bug, workload } = findParts(request, catalogue);
   const nodeCount = checkInteger('--node-count', request.nodeCount ?? bug?.nodeCount ?? defaults.nodeCount, 1, 99);
-  // Programs written for Maelstrom may rely on a node n0.
-  const nodes = nodeNames(nodeCount, system.kind === 'program' ? 0 : 1);
+  const nodes = request.nodeNames === undefined ? defaultNodes(system, nodeCount) : checkNodeNames(request.nodeNames);
   const nemesisInterval = request.nemesisInterval ?? bug?.nemesisInterval ?? defaults.nemesisInterval;
   const set = parseSettings(request.set ?? [], [
     { owner: 'system', name: system.name, definitions: system.options },
@@ -115,7 +119,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     ...(request.cluster === undefined ? {} : { cluster: request.cluster }),
     nodes,
     concurrency: parseConcurrency(request.concurrency ?? defaults.concurrency, nodes.length),
-    rate: checkNumber('--rate', request.rate ?? defaults.rate, 0.1, 1_000_000),
+    rate: checkNumber('--rate', request.rate ?? defaults.rate, ...rateLimits),
     timeLimit: seconds(timeLimit),
     nemesisInterval: seconds(checkDuration('nemesis-interval', nemesisInterval)),
     ...(request.strikes === undefined ? {} : { strikes: seconds(checkDuration('fault-bursts', request.strikes)) }),
@@ -131,6 +135,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     liveness: request.liveness ?? false,
     ...(request.stopsEarly === true ? { stopsEarly: true } : {}),
     ...(promise === undefined ? {} : { promise }),
+    ...(request.availability === undefined ? {} : { availability: request.availability }),
   };
   const test: Test = { plan, system, bug, workload, selections };
   validate(test, environment);

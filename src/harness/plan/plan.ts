@@ -78,6 +78,8 @@ export interface RunPlan {
   readonly stopsEarly?: boolean | undefined;
   /** `--claim`: if set, the history is checked against this model instead of the system's claims. */
   readonly promise?: AnyConsistencyModel | undefined;
+  /** `--availability`: the fraction of calls that must succeed. */
+  readonly availability?: number | undefined;
   /** Set if this run is the result of shrinking another run. */
   readonly shrunk?: Shrinkage | undefined;
 }
@@ -198,6 +200,9 @@ export const runName = (plan: RunPlan): string =>
   [plan.system, plan.workload, plan.nemeses.map((choice) => choice.replace(':', '.')).join('+')]
     .map((part) => part.replaceAll(/[^\w.+-]/g, '_'))
     .join('-');
+
+/** The minimum and maximum of `--rate`. */
+export const rateLimits = [0.1, 1_000_000] as const;
 
 /** The minimum and maximum of each duration flag, in seconds. */
 export const durationLimits = {

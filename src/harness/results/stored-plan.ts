@@ -136,6 +136,7 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
     liveness: v.optional(v.boolean(), false),
     stopsEarly: v.optional(v.boolean()),
     promise: v.optional(v.picklist(anyConsistencyModels)),
+    availability: v.optional(v.pipe(number, v.minValue(0), v.maxValue(1))),
     shrunk: v.optional(shrinkage),
     script: v.optional(v.literal(scriptFile)),
   }),

@@ -25,9 +25,18 @@ import { maxFrameBytes } from '../real/lines.ts';
 import { ProgramError, explainEnd, quoteErrors, quoteLine } from './program-error.ts';
 import type { ProgramProcess } from './program-process.ts';
 
+/** The numbers of messages that were sent. Services count as servers, and setup requests as requests of clients. */
+export interface MessageCounters {
+  serverMessages: number;
+  clientMessages: number;
+}
+
 export interface ProgramNodeOptions {
   readonly process: ProgramProcess;
   readonly requests: OpenRequests;
+  /** Shared by all nodes and incarnations. */
+  readonly counters: MessageCounters;
+  readonly onLine?: ((stream: 'stdin' | 'stdout' | 'stderr', text: string) => void) | undefined;
   readonly hasTopology: boolean;
   /** Called once the program has answered `init` and `topology`. */
   readonly onReady: () => void;
@@ -66,8 +75,6 @@ export class ProgramNode implements Machine<ProtocolTypes> {
   #logged = 0;
   #wakeAt: Instant | null = null;
   #rate = { since: -Infinity, messages: 0 };
-  #serverMessages = 0;
-  #clientMessages = 0;
 
   constructor(now: Now, context: NodeContext, effects: Effects<ProtocolTypes>, options: ProgramNodeOptions) {
     const { self, nodes, life, random } = context;
@@ -90,12 +97,11 @@ export class ProgramNode implements Machine<ProtocolTypes> {
     const dest = this.#context.self;
     if (input.kind === 'message') {
       const envelope = fromNetwork(input.from, dest, input.message as RequestBody);
-      if (services.has(input.from)) this.#serverMessages++;
-      else if (input.from !== dest) this.#roles.received(envelope.body);
+      if (!services.has(input.from) && input.from !== dest) this.#roles.received(envelope.body);
       this.#input += this.#format(envelope);
     } else if (input.kind === 'request') {
       this.#options.requests.open(input.client, input.body);
-      this.#clientMessages++;
+      this.#options.counters.clientMessages++;
       const line = this.#format({ src: input.client, dest, body: input.body });
       if (this.#setup.length > 0) this.#held += line;
       else this.#input += line;
@@ -105,8 +111,7 @@ export class ProgramNode implements Machine<ProtocolTypes> {
   }
 
   inspect(): Inspection {
-    const counters = { serverMessages: this.#serverMessages, clientMessages: this.#clientMessages };
-    return { ...this.#roles.inspection, counters };
+    return this.#roles.inspection;
   }
 
   /** A program offers no access to its state. */
@@ -115,7 +120,9 @@ export class ProgramNode implements Machine<ProtocolTypes> {
   }
 
   #format(envelope: Envelope): string {
-    return formatLine(this.#lines++, envelope);
+    const line = formatLine(this.#lines++, envelope);
+    this.#options.onLine?.('stdin', line.trimEnd());
+    return line;
   }
 
   /** Runs the program until it has received all input. A reply to a setup request releases further input. */
@@ -140,7 +147,10 @@ export class ProgramNode implements Machine<ProtocolTypes> {
     if (effects.log === undefined || this.#logged > maxLogLength) return;
     const lines = (this.#partial.stderr + text.slice(0, maxLogLength)).split('\n');
     this.#partial.stderr = lines.pop() ?? '';
-    for (const line of lines) if (line !== '') effects.log(line);
+    for (const line of lines) {
+      if (line !== '') effects.log(line);
+      this.#options.onLine?.('stderr', line);
+    }
     // The time and the node's name make each line about 20 characters longer.
     this.#logged += text.length + 20 * lines.length;
     if (this.#logged > maxLogLength) effects.log(`further output is omitted after ${maxLogLength / 2 ** 20} MiB`);
@@ -168,15 +178,16 @@ export class ProgramNode implements Machine<ProtocolTypes> {
   /** Returns the mistake in the line, as a sentence that continues after the node's name, or null if it has none. */
   #handleLine(line: string, effects: Effects<ProtocolTypes>): string | null {
     if (line.trim() === '') return null;
+    this.#options.onLine?.('stdout', line);
     const envelope = parseLine(line);
     if (typeof envelope === 'string') return envelope;
     const { src, dest, body } = envelope;
     const { self, nodes } = this.#context;
+    this.#options.counters[isClient(dest) ? 'clientMessages' : 'serverMessages']++;
     if (dest === setupClient) return this.#handleSetupReply(body, effects);
     if (isClient(dest)) {
       const isAnswer = this.#options.requests.answer(dest, body);
       if (typeof isAnswer === 'string') return isAnswer;
-      this.#clientMessages++;
       if (isAnswer) effects.send(dest as NodeId, toNetwork({ src: self, dest, body }, self));
       return null;
     }
@@ -184,7 +195,6 @@ export class ProgramNode implements Machine<ProtocolTypes> {
       return `sent a message to "${quoteLine(dest)}", which does not exist; the nodes are ${nodes.join(', ')} and the services are ${serviceNames.join(', ')}`;
     if (!this.#isServer(src) && !isClient(src))
       return `sent a message with the "src" "${quoteLine(src)}"; use the "node_id" from the init message`;
-    this.#serverMessages++;
     if (!services.has(dest)) this.#roles.sent(body);
     effects.send(dest as NodeId, toNetwork(envelope, self));
     return null;
@@ -213,6 +223,7 @@ export class ProgramNode implements Machine<ProtocolTypes> {
   #continueSetup(effects: Effects<ProtocolTypes>): void {
     const [body] = this.#setup;
     if (body !== undefined) {
+      this.#options.counters.clientMessages++;
       this.#input += this.#format({ src: setupClient, dest: this.#context.self, body });
       return;
     }

@@ -1,0 +1,44 @@
+/**
+ * Checks the fraction of calls that succeeded against `--availability`. A shortfall is a finding about the whole run,
+ * so it has no incident.
+ */
+import type { Operation } from 'knossos-ts';
+import { formatCount, formatPercentFloor, pluralize } from '../../core/format.ts';
+import { groupBy } from '../../core/group-by.ts';
+import type { FindingReport } from '../../report/run-report.ts';
+
+const maxNamedCalls = 3;
+
+/** Returns the fraction of calls that succeeded, or 1 if there were none. */
+export const okFraction = (operations: readonly Operation[]): number =>
+  operations.length === 0 ? 1 : operations.filter(({ type }) => type === 'ok').length / operations.length;
+
+/** Returns a finding if fewer than the `required` fraction of the calls succeeded. The run must be complete. */
+export function checkAvailability(
+  operations: readonly Operation[],
+  required: number | undefined,
+): readonly FindingReport[] {
+  if (required === undefined) return [];
+  const fraction = okFraction(operations);
+  if (fraction >= required) return [];
+  const failed = operations.filter(({ type }) => type !== 'ok');
+  const count = `${formatCount(failed.length)} of ${pluralize(operations.length, 'call')} did not succeed`;
+  const shortfall =
+    required === 1
+      ? `${count}, but --availability total requires that all do`
+      : `${count}, so availability was ${formatPercentFloor(fraction)}, below --availability ${required}`;
+  const named = failed.slice(0, maxNamedCalls).map(describeCall);
+  const rest = failed.length - named.length;
+  const others = rest === 0 ? '' : `; and ${formatCount(rest)} more (in all: ${countByFunction(failed)})`;
+  const text = `${shortfall}: ${named.join('; ')}${others}.`;
+  return [{ kind: 'availability', node: '', at: failed[0]?.invokedAt ?? 0, text }];
+}
+
+const describeCall = ({ process, f, node, type, invokedAt }: Operation): string =>
+  `process ${process}'s ${f}${node === undefined ? '' : ` on ${node}`} at ${(invokedAt / 1e9).toFixed(2)} s (${type})`;
+
+const countByFunction = (operations: readonly Operation[]): string =>
+  Array.from(
+    groupBy(operations, ({ f }) => f),
+    ([f, calls]) => `${formatCount(calls.length)} ${f}`,
+  ).join(', ');

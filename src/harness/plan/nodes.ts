@@ -1,0 +1,26 @@
+/** The names of a run's nodes. */
+import { UsageError } from '../../core/errors.ts';
+import { type NodeId, nodeId, nodeNames } from '../../core/ids.ts';
+import { isClient } from '../../protocol/maelstrom/envelope.ts';
+import { serviceNames } from '../../protocol/maelstrom/services.ts';
+import type { System } from '../../protocol/system.ts';
+
+/** Programs written for Maelstrom may rely on a node n0. */
+export const defaultNodes = ({ kind }: Pick<System, 'kind'>, count: number): readonly NodeId[] =>
+  nodeNames(count, kind === 'program' ? 0 : 1);
+
+/** Validates `--node-names`. Each name becomes the name of a folder, and an address next to those of the clients and services. */
+export function checkNodeNames(names: readonly string[]): readonly NodeId[] {
+  return names.map((name, index) => {
+    const problem = names.indexOf(name) === index ? findProblem(name) : 'is given twice';
+    if (problem === null) return nodeId(name);
+    throw new UsageError(`The node name "${name}" ${problem}. Use names such as n1,n2,n3.`);
+  });
+}
+
+function findProblem(name: string): string | null {
+  if (!/^[a-z][\w.-]{0,62}$/i.test(name))
+    return 'must start with a letter, and have at most 63 letters, digits, dots, dashes and underscores';
+  if (isClient(name)) return 'is the name of a client';
+  return serviceNames.includes(name) ? 'is the name of a service' : null;
+}
