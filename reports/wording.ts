@@ -1,6 +1,7 @@
 /** Formats times, values and operations for reports. Text from the system under test is made printable. */
 import { type Operation, printable, type Value } from 'knossos-ts';
 import { capitalize, formatCount, formatPercentFloor } from '../src/core/format.ts';
+import { unmarkNumbers } from '../src/core/json.ts';
 import type { DeltaReport, FaultReport, ModelReport, RunPlanSummary, RunReport } from '../src/report/run-report.ts';
 import type { RunSummary } from '../src/report/run-summary.ts';
 
@@ -61,7 +62,7 @@ export function clip(text: string, limit: number): string {
 export function formatValue(value: Value, limit = 200): string {
   const text = typeof value === 'string' ? clip(value, limit) : value;
   const json = JSON.stringify(text, (_, part: unknown) => (typeof part === 'bigint' ? String(part) : part));
-  return clip(printable(typeof value === 'bigint' ? String(value) : json), limit);
+  return clip(printable(typeof value === 'bigint' ? String(value) : unmarkNumbers(json)), limit);
 }
 
 /** Formats a key without quotes if it is a plain word, and otherwise as JSON. */

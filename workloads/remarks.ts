@@ -1,12 +1,16 @@
 /** Shared code for the remarks that workloads make about a history. */
-import type { Operation, Value } from 'knossos-ts';
+import { type Operation, type Value, showValue } from 'knossos-ts';
 import { formatCount, pluralize } from '../src/core/format.ts';
+import { unmarkNumbers } from '../src/core/json.ts';
 
 /** Formats a key or value for use in a message. */
 export const formatValue = (value: Value): string =>
   typeof value === 'object'
     ? JSON.stringify(value, (_, part: unknown) => (typeof part === 'bigint' ? `${part}` : part))
     : `${value}`;
+
+/** Formats a value from a node program as the program wrote it, shortened and with control characters escaped. */
+export const showReplied = (value: Value): string => unmarkNumbers(showValue(value));
 
 /** Formats a part of a total, such as `3 of 51 reads`. */
 export const formatRatio = (part: number, total: number, noun: string): string =>

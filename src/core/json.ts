@@ -19,9 +19,22 @@ export function sameJson(one: Json, other: Json): boolean {
   );
 }
 
+const exactPrefix = 'harness/number:';
+const markedNumber = /"harness\/number:([\d.eE+-]+)"/g;
+
+/**
+ * Marks a number that JavaScript would change, such as a 64-bit id or `1.0`. It travels as a string with a prefix, so
+ * that distinct ids stay distinct and the recipient reads the digits that the sender wrote.
+ */
+export const markNumber = (digits: string): string => `${exactPrefix}${digits}`;
+
+/** Restores the marked numbers in JSON text. */
+export const unmarkNumbers = (text: string): string =>
+  text.includes(exactPrefix) ? text.replace(markedNumber, '$1') : text;
+
 /** Formats a value as JSON for display, truncated to 40 characters. */
 export function brief(value: Json): string {
-  const text = JSON.stringify(value);
+  const text = unmarkNumbers(JSON.stringify(value));
   return text.length <= 40 ? text : `${text.slice(0, 39)}…`;
 }
 

@@ -1,5 +1,5 @@
 /** Maelstrom's echo: every reply must contain the text of its request. */
-import { type Operation, showValue } from 'knossos-ts';
+import type { Operation } from 'knossos-ts';
 import { pluralize } from '../../src/core/format.ts';
 import { noKey } from '../../src/core/ids.ts';
 import { calls } from '../../src/generators/calls.ts';
@@ -7,7 +7,7 @@ import { readEverywhere } from '../../src/generators/final-reads.ts';
 import { keylessCallsWith } from '../../src/generators/inputs.ts';
 import type { ProgramWorkload, PropertyResult } from '../../src/generators/workload.ts';
 import type { Call } from '../../src/protocol/client.ts';
-import { formatRatio, locate } from '../remarks.ts';
+import { formatRatio, locate, showReplied } from '../remarks.ts';
 
 const operations = ['echo'];
 
@@ -49,7 +49,7 @@ function checkReplies(history: readonly Operation[]): PropertyResult {
       valid: true,
       summary: `every reply matches its request (${pluralize(answered.length, 'echo', 'echoes')})`,
     };
-  const sentence = `The echo ${locate(offending)} returned ${showValue(offending.output)} instead of ${showValue(offending.input)}.`;
+  const sentence = `The echo ${locate(offending)} returned ${showReplied(offending.output)} instead of ${showReplied(offending.input)}.`;
   return {
     valid: false,
     summary: `${formatRatio(wrong.length, answered.length, 'request')} got a wrong reply`,

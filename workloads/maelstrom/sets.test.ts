@@ -81,7 +81,7 @@ test('a stable latency runs from the first sign of a message to the start of the
       ],
     },
     lines: [
-      '5 messages: 3 stable (2 of them stale), 1 lost, 1 never read',
+      '5 messages: 3 stable (2 of them stale), 1 lost (not in the last read), 1 never read',
       'stable latency: min 0 ms, median 100 ms, p95 270 ms, p99 270 ms, max 270 ms',
     ],
   });

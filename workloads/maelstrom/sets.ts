@@ -3,13 +3,13 @@
  * in the final read of every node, and no read may return an element that was not added. The figures are those of
  * Jepsen's set-full checker.
  */
-import { type Operation, showValue } from 'knossos-ts';
+import type { Operation } from 'knossos-ts';
 import { capitalize, formatCount, pluralize } from '../../src/core/format.ts';
 import { brief } from '../../src/core/json.ts';
 import { integerInput, keylessCallsWith, noInput } from '../../src/generators/inputs.ts';
 import type { ProgramWorkload, PropertyResult } from '../../src/generators/workload.ts';
 import type { ResponseBody } from '../../src/protocol/wire.ts';
-import { formatRatio, locate } from '../remarks.ts';
+import { formatRatio, locate, showReplied } from '../remarks.ts';
 import { type ElementHistory, splitReads, traceElements } from '../set-elements.ts';
 import {
   finalReadsIn,
@@ -101,7 +101,7 @@ function findInvented(elements: readonly ElementHistory[], names: Names): Proper
     summary: `reads returned ${pluralize(invented.length, names.element)} that had not been added`,
     violation: {
       name: failed === undefined ? `invented ${names.element}` : 'aborted read',
-      sentence: `The read ${locate(read)} returned ${showValue(value)}, but ${reason}.`,
+      sentence: `The read ${locate(read)} returned ${showReplied(value)}, but ${reason}.`,
       offending: read,
       others: failed === undefined ? [] : [failed],
     },
@@ -125,7 +125,7 @@ function checkFinalReads(
     const counts = `${pluralize(due.length, names.element)}, ${pluralize(reads.length, 'final read')}`;
     return { valid: true, summary: `every known ${names.element} is in every final read (${counts})` };
   }
-  const element = `${capitalize(names.element)} ${showValue(value)}`;
+  const element = `${capitalize(names.element)} ${showReplied(value)}`;
   const others = lacking.length === 1 ? '' : ` and from ${pluralize(lacking.length - 1, 'other final read')}`;
   const proof =
     known.f === 'read' ? `the read ${locate(known)} returned it` : `its ${known.f} ${locate(known)} was acknowledged`;
@@ -174,7 +174,7 @@ function measure(elements: readonly ElementHistory[], names: Names): NonNullable
   return {
     values: { attempted: attempted.length, stable, stale, lost, neverRead, stableLatencies },
     lines: [
-      `${pluralize(attempted.length, names.element)}: ${formatCount(stable)} stable (${formatCount(stale)} of them stale), ${formatCount(lost)} lost, ${formatCount(neverRead)} never read`,
+      `${pluralize(attempted.length, names.element)}: ${formatCount(stable)} stable (${formatCount(stale)} of them stale), ${formatCount(lost)} lost${lost === 0 ? '' : ' (not in the last read)'}, ${formatCount(neverRead)} never read`,
       ...(stable === 0 ? [] : [`stable latency: ${shown.join(', ')}`]),
     ],
   };

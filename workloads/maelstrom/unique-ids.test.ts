@@ -1,5 +1,6 @@
 import type { Value } from 'knossos-ts';
 import { expect, test } from 'vitest';
+import { markNumber } from '../../src/core/json.ts';
 import { operationsOf } from '../testing/operations.ts';
 import { uniqueIds } from './unique-ids.ts';
 
@@ -24,6 +25,14 @@ test('objects with the same fields in another order are the same id', () => {
       sentence:
         'The id {"b": [2], "a": 1} was returned twice: by the generate on n0 at 0.00 s and by the generate on n2 at 0.20 s.',
     },
+  });
+});
+
+test('a 64-bit id is shown with its digits', () => {
+  const id = markNumber('9223372036854775801');
+
+  expect(check(id, id)).toMatchObject({
+    violation: { sentence: expect.stringMatching(/^The id 9223372036854775801 /) },
   });
 });
 

@@ -1,5 +1,5 @@
 /** Maelstrom's unique-ids: nodes generate ids, and no id may be returned twice. An id is any JSON value. */
-import { type Operation, showValue, valueKey } from 'knossos-ts';
+import { type Operation, valueKey } from 'knossos-ts';
 import { formatCount } from '../../src/core/format.ts';
 import { noKey } from '../../src/core/ids.ts';
 import { calls } from '../../src/generators/calls.ts';
@@ -7,7 +7,7 @@ import { readEverywhere } from '../../src/generators/final-reads.ts';
 import { keylessCallsWith, noInput } from '../../src/generators/inputs.ts';
 import type { ProgramWorkload, PropertyResult } from '../../src/generators/workload.ts';
 import type { Call } from '../../src/protocol/client.ts';
-import { formatRatio, locate } from '../remarks.ts';
+import { formatRatio, locate, showReplied } from '../remarks.ts';
 
 const operations = ['generate'];
 
@@ -49,7 +49,7 @@ function checkIds(history: readonly Operation[]): PropertyResult {
   }
   if (duplicate === undefined) return { valid: true, summary: `all ${formatCount(answered.length)} ids are distinct` };
   const [first, offending] = duplicate;
-  const sentence = `The id ${showValue(offending.output)} was returned twice: by the generate ${locate(first)} and by the generate ${locate(offending)}.`;
+  const sentence = `The id ${showReplied(offending.output)} was returned twice: by the generate ${locate(first)} and by the generate ${locate(offending)}.`;
   return {
     valid: false,
     summary: `${formatRatio(answered.length - firstById.size, answered.length, 'id')} had been returned before`,

@@ -3,7 +3,7 @@
  * node's reply, so that the workload checks and interprets it as in a run.
  */
 import { type EdnEvent, HistoryError, type HistoryEvent, type Value } from 'knossos-ts';
-import { type Json, brief } from '../../core/json.ts';
+import { type Json, brief, markNumber } from '../../core/json.ts';
 import { instant, seconds } from '../../core/time.ts';
 import type { ProgramWorkload, RecordedConverter, RecordedEvent } from '../../generators/workload.ts';
 import type { Call } from '../../protocol/client.ts';
@@ -167,7 +167,7 @@ function toEntry({ fields: written, ...frame }: EdnEvent): Entry {
 
 /** knossos-ts quotes the string keys of a map to tell them from keywords. In JSON they were the same. */
 function toJson(value: Value): Json {
-  if (typeof value === 'bigint') return `#${value}`;
+  if (typeof value === 'bigint') return markNumber(String(value));
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return (value as readonly Value[]).map(toJson);
   return Object.fromEntries(

@@ -1,5 +1,5 @@
 /** Reads the lines that a node program writes, and formats the lines that it reads. */
-import type { Json } from '../../core/json.ts';
+import { type Json, markNumber, unmarkNumbers } from '../../core/json.ts';
 import type { RequestBody } from '../wire.ts';
 
 export type JsonObject = { readonly [field: string]: Json };
@@ -10,23 +10,14 @@ export interface Envelope {
   readonly body: JsonObject;
 }
 
-/**
- * Marks a number that JavaScript would change, such as a 64-bit id or `1.0`. It travels as a string with this prefix, so
- * that distinct ids stay distinct and the recipient reads the digits that the sender wrote.
- */
-const exactPrefix = 'harness/number:';
 const mayBeInexact = /\d{16}|\d\.\d{6}|\d\.\d*0\b|\d[eE][-+\d]/;
 const stringOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
-const markedNumber = /"harness\/number:([\d.eE+-]+)"/g;
 
 const markInexact = (token: string): string =>
-  token.startsWith('"') || String(Number(token)) === token ? token : `"${exactPrefix}${token}"`;
+  token.startsWith('"') || String(Number(token)) === token ? token : `"${markNumber(token)}"`;
 
 /** Formats a value from a message as the program wrote it. */
-export function formatJson(value: unknown): string {
-  const text = JSON.stringify(value);
-  return text.includes(exactPrefix) ? text.replace(markedNumber, '$1') : text;
-}
+export const formatJson = (value: unknown): string => unmarkNumbers(JSON.stringify(value));
 
 const isObject = (value: unknown): value is JsonObject =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
