@@ -58,6 +58,8 @@ export interface ProgramWorkload extends Workload {
   readonly recorded?: {
     /** Whether Maelstrom ends the run with final reads. */
     readonly hasFinalPhase?: true;
+    /** The functions that must succeed in the history. Default: all functions of the workload. */
+    readonly functions?: readonly string[];
     /** Returns a converter for one history. It receives the events in order, and may keep state. */
     converter(): RecordedConverter;
   };

@@ -49,7 +49,8 @@ export function importedTest({ workload, claim, nemeses }: ImportedCheck): Test 
     { name: 'local', reason: '', faults: new Set() },
     { systems: { [system.name]: system }, workloads: { [workload.name]: workload }, nemeses },
   );
-  return { ...test, plan: { ...test.plan, nodes: [] } };
+  const { functions = workload.functions(test.plan.workloadOptions) } = workload.recorded;
+  return { ...test, workload: { ...workload, functions: () => functions }, plan: { ...test.plan, nodes: [] } };
 }
 
 /** @throws HistoryError if the history is malformed, or not of this workload. */

@@ -90,7 +90,7 @@ function findDeliveries(polls: readonly Poll[]): ReadonlyMap<number, Operation> 
 /** Describes the source of an entry: `a poll on n1 at 2.50 s returned message 7 at offset 3`. */
 const describe = ({ offset, message, source }: Entry): string =>
   source.f === 'send'
-    ? `the send of message ${brief(message)} ${locate(source)} was acknowledged with offset ${offset}`
+    ? `a send ${locate(source)} got offset ${offset} for message ${brief(message)}`
     : `a poll ${locate(source)} returned message ${brief(message)} at offset ${offset}`;
 
 const anomaly = (
@@ -136,7 +136,7 @@ const findNonmonotonicSends = (log: Log): readonly PropertyViolation[] =>
     own.flatMap((entry, index) => {
       const previous = own[index - 1];
       if (previous === undefined || previous.offset <= entry.offset) return [];
-      const clause = `${describe(previous)}, but the next send of process ${entry.source.process}, ${locate(entry.source)}, got the lower offset ${entry.offset}`;
+      const clause = `${describe(previous)}, but the same client's next send ${locate(entry.source)} got the lower offset ${entry.offset}`;
       return [anomaly(log, 'nonmonotonic send', clause, [entry.source, previous.source])];
     }),
   );
@@ -188,9 +188,9 @@ function findSkips(log: Log, hasFinalPhase: boolean): readonly PropertyViolation
     for (const [entry, next] of skippedBy(log, poll)) {
       if (skips.has(entry)) continue;
       const isLost = hasFinalPhase && !log.deliveries.has(entry.offset);
-      const start = poll.from === null ? '' : ` from offset ${poll.from}`;
-      const skip = `a poll${start} ${locate(poll.operation)} skipped offset ${entry.offset} and returned offset ${next}`;
-      const clause = `${describe(entry)}, but ${skip}${isLost ? ', and no poll ever returned the message' : ''}`;
+      const start = poll.from === null ? '' : ` started at offset ${poll.from},`;
+      const skip = `a poll ${locate(poll.operation)}${start} skipped offset ${entry.offset} and returned offset ${next}`;
+      const clause = `${describe(entry)}, but ${skip}${isLost ? '; no poll ever returned the message' : ''}`;
       skips.set(entry, anomaly(log, isLost ? 'lost write' : 'skipped message', clause, [poll.operation, entry.source]));
     }
   return [...skips.values()];
@@ -226,7 +226,7 @@ function findUnseen(log: Log, unpolled: readonly Entry[], final: FinalPhase): re
   return unpolled
     .filter(({ offset }) => lastByNode.every((poll) => lowerBound(poll) <= offset))
     .map((entry) => {
-      const clause = `${describe(entry)}, but no poll returned it: after ${waited} s of final polls, a poll from offset ${last.from} ${locate(last.operation)} was still empty`;
+      const clause = `${describe(entry)}, but no poll returned it: after ${waited} s of final polls, a poll ${locate(last.operation)} still found nothing from offset ${last.from} on`;
       return { ...anomaly(log, 'unseen write', clause, [last.operation, entry.source]), needsFinalPhase: true };
     });
 }

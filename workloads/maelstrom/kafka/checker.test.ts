@@ -41,16 +41,16 @@ const [first, second] = [
 describe('anomalies', () => {
   test('a skipped message is lost only if the final polls miss it too', () => {
     expect(judge([...two, poll(0, [second])])).toMatchInlineSnapshot(
-      `"1 skipped message. In log "a", the send of message 7 on n0 at 0.10 s was acknowledged with offset 0, but a poll from offset 0 on n1 at 0.30 s skipped offset 0 and returned offset 1."`,
+      `"1 skipped message. In log "a", a send on n0 at 0.10 s got offset 0 for message 7, but a poll on n1 at 0.30 s started at offset 0, skipped offset 0 and returned offset 1."`,
     );
     expect(judge(two, [poll(0, [second])])).toMatchInlineSnapshot(
-      `"1 lost write. In log "a", the send of message 7 on n0 at 0.10 s was acknowledged with offset 0, but a poll from offset 0 on n1 at 1.00 s skipped offset 0 and returned offset 1, and no poll ever returned the message."`,
+      `"1 lost write. In log "a", a send on n0 at 0.10 s got offset 0 for message 7, but a poll on n1 at 1.00 s started at offset 0, skipped offset 0 and returned offset 1; no poll ever returned the message."`,
     );
   });
 
   test('a poll may not skip a message between two others', () => {
     expect(judge([...two, send(9, 5), poll(0, [first, [5, 9]])])).toMatchInlineSnapshot(
-      `"1 skipped message. In log "a", the send of message 8 on n0 at 0.20 s was acknowledged with offset 1, but a poll from offset 0 on n1 at 0.40 s skipped offset 1 and returned offset 5."`,
+      `"1 skipped message. In log "a", a send on n0 at 0.20 s got offset 1 for message 8, but a poll on n1 at 0.40 s started at offset 0, skipped offset 1 and returned offset 5."`,
     );
   });
 
@@ -58,7 +58,7 @@ describe('anomalies', () => {
     const late = (node: number): Untimed => ({ ...poll(0, [], node), from: 21_000 + 10 * node });
     const early = [poll(0, [], 0), poll(0, [], 1)];
     expect(judge([send(7, 0)], [...early, late(0), late(1)])).toMatchInlineSnapshot(
-      `"1 unseen write. In log "a", the send of message 7 on n0 at 0.10 s was acknowledged with offset 0, but no poll returned it: after 20.0 s of final polls, a poll from offset 0 on n1 at 21.01 s was still empty."`,
+      `"1 unseen write. In log "a", a send on n0 at 0.10 s got offset 0 for message 7, but no poll returned it: after 20.0 s of final polls, a poll on n1 at 21.01 s still found nothing from offset 0 on."`,
     );
     expect(judge([send(7, 0)], [...early, late(0)])).toMatch(/^unknown/);
     expect(judge([send(7, 0)], early)).toMatchInlineSnapshot(
@@ -68,10 +68,10 @@ describe('anomalies', () => {
 
   test('a message has one offset, and an offset has one message', () => {
     expect(judge([send(7, 0), poll(0, [first, [1, 7]])])).toMatchInlineSnapshot(
-      `"1 duplicate message. In log "a", the send of message 7 on n0 at 0.10 s was acknowledged with offset 0, but a poll on n1 at 0.20 s returned message 7 at offset 1."`,
+      `"1 duplicate message. In log "a", a send on n0 at 0.10 s got offset 0 for message 7, but a poll on n1 at 0.20 s returned message 7 at offset 1."`,
     );
     expect(judge([send(7, 0), send(8, 0, 1)])).toMatchInlineSnapshot(
-      `"1 offset conflict. In log "a", the send of message 7 on n0 at 0.10 s was acknowledged with offset 0, but the send of message 8 on n1 at 0.20 s was acknowledged with offset 0."`,
+      `"1 offset conflict. In log "a", a send on n0 at 0.10 s got offset 0 for message 7, but a send on n1 at 0.20 s got offset 0 for message 8."`,
     );
   });
 
@@ -92,7 +92,7 @@ describe('anomalies', () => {
       `"1 nonmonotonic poll. In log "a", a poll on n1 at 0.40 s requested offset 1 but returned offset 0."`,
     );
     expect(judge([send(8, 1), send(7, 0)])).toMatchInlineSnapshot(
-      `"1 nonmonotonic send. In log "a", the send of message 8 on n0 at 0.10 s was acknowledged with offset 1, but the next send of process 0, on n0 at 0.20 s, got the lower offset 0."`,
+      `"1 nonmonotonic send. In log "a", a send on n0 at 0.10 s got offset 1 for message 8, but the same client's next send on n0 at 0.20 s got the lower offset 0."`,
     );
   });
 

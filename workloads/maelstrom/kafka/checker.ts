@@ -17,7 +17,8 @@ export function checkLogs(operations: readonly Operation[], finalFrom: number | 
   const unpolled = logs.reduce((sum, log) => sum + log.unpolled, 0);
   const maxLagMs = Number((logs.reduce((max, log) => Math.max(max, log.maxLag), 0) / 1e6).toPrecision(3));
   const polled = `polls returned ${formatRatio(acknowledged - unpolled, acknowledged, 'acknowledged message')}`;
-  const lines = maxLagMs === 0 ? [] : [`empty polls lagged behind the log by up to ${maxLagMs} ms`];
+  const lag = maxLagMs < 1000 ? `${maxLagMs} ms` : `${(maxLagMs / 1000).toPrecision(3)} s`;
+  const lines = maxLagMs === 0 ? [] : [`empty polls lagged behind the log by up to ${lag}`];
   const figures = { values: { acknowledged, polled: acknowledged - unpolled, maxLagMs }, lines };
   const anomalies = logs
     .flatMap((log) => log.anomalies)

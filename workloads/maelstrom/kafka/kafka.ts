@@ -8,6 +8,7 @@ import type { RequestBody, ResponseBody } from '../../../src/protocol/wire.ts';
 import { checkLogs } from './checker.ts';
 import { finalPolls } from './final-polls.ts';
 import { sendsAndPolls } from './generator.ts';
+import { KafkaConverter } from './recorded.ts';
 
 type JsonObject = { readonly [name: string]: Json };
 
@@ -46,6 +47,7 @@ export const kafka: ProgramWorkload = {
   property: { name: 'log-integrity', check: checkLogs },
   generator: ({ values }) => sendsAndPolls(Number(values['keys']), Number(values['max-writes-per-key'])),
   final: () => finalPolls(),
+  recorded: { hasFinalPhase: true, functions: ['send', 'poll'], converter: () => new KafkaConverter() },
   api: {
     claim: { model: 'log-integrity', operations, assumes: {}, live: () => [] },
     request,
