@@ -58,9 +58,12 @@ export function clip(text: string, limit: number): string {
   return limit < 60 ? `${kept}…` : `${kept}… (${formatCount(text.length - kept.length)} more characters)`;
 }
 
+const maxMarkedLength = 59;
+
 /** Formats a value as JSON, truncated to `limit` characters. A big integer is shown as its digits. */
 export function formatValue(value: Value, limit = 200): string {
-  const text = typeof value === 'string' ? clip(value, limit) : value;
+  // A short string may be a marked number, which must stay whole until its mark is removed.
+  const text = typeof value === 'string' && value.length > maxMarkedLength ? clip(value, limit) : value;
   const json = JSON.stringify(text, (_, part: unknown) => (typeof part === 'bigint' ? String(part) : part));
   return clip(printable(typeof value === 'bigint' ? String(value) : unmarkNumbers(json)), limit);
 }

@@ -23,13 +23,6 @@ export function facts(run: RunReport): Markup {
     ${fact('Succeeded during faults', during === 0 ? '–' : formatCount(counts.okDuringFaults), during === 0 ? 'no fault was active' : `${formatPercent(counts.ok, counts.operations)} of all operations succeeded`)}
     ${fact('Coverage', `${met} of ${coverage.length} met`, 'requirements for a conclusive run')}
     ${fact('Leader changes', leaderChanges === null ? '–' : formatCount(leaderChanges), trace === null ? '' : `trace ${trace.hash.slice(0, 12)} of ${pluralize(trace.events, 'event')}`)}
-    ${
-      run.workloadFigures !== undefined &&
-      html`<div class="wide">
-        <dt>Figures of the ${plan.workload} workload</dt>
-        ${run.workloadFigures.lines.map((line) => html`<dd>${line}</dd>`)}
-      </div>`
-    }
     ${messageFacts(run)} ${availabilityFact(run)}
     ${
       plan.bugDefaults !== undefined &&

@@ -1,4 +1,5 @@
 /** The top of the page: the verdict, the claimed models, and the command that reproduces the run. */
+import { capitalize } from '../../src/core/format.ts';
 import type { Incident } from '../../src/report/incident.ts';
 import type { ModelReport, RunReport } from '../../src/report/run-report.ts';
 import { findDivergence, getIncidents } from '../incidents.ts';
@@ -45,7 +46,7 @@ export function verdictSection(run: RunReport): Markup {
       <span>Reproduce this run</span><code>${wrapFlags(run.command)}</code
       ><button class="button noprint" type="button" data-copy>Copy</button>
     </div>
-    ${claimList(run)} ${incident !== undefined && html`<p class="sub">${sentences(reasons)}</p>`}
+    ${claimList(run)} ${figureList(run)} ${incident !== undefined && html`<p class="sub">${sentences(reasons)}</p>`}
   </section>`;
 }
 
@@ -84,6 +85,12 @@ function claimList(run: RunReport): Content {
     }
   </ul>`;
 }
+
+const figureList = ({ workloadFigures }: RunReport): Content =>
+  workloadFigures !== undefined &&
+  html`<ul class="workload-figures" aria-label="Figures of the workload">
+    ${workloadFigures.lines.map((line) => html`<li>${capitalize(line)}</li>`)}
+  </ul>`;
 
 function claimItem(model: ModelReport, run: RunReport): Markup {
   const [tone, word] = modelStatus(model, run);

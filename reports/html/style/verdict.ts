@@ -95,6 +95,12 @@ export const verdictStyle: string = css`
     color: var(--ink-2);
   }
 
+  .workload-figures {
+    margin-top: 12px;
+    font-size: 13px;
+    color: var(--ink-2);
+  }
+
   .facts {
     margin-top: 48px;
     display: grid;

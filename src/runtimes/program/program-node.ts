@@ -67,6 +67,11 @@ export class ProgramNode implements Machine<ProtocolTypes> {
   readonly #setup: RequestBody[];
   /** The requests of clients that have arrived during the setup. */
   #held = '';
+  /**
+   * The messages of faster nodes that have arrived before the program's first message. A program that handles messages
+   * concurrently would answer them before it knows its id. Null once it has sent a message.
+   */
+  #early: string | null = '';
   #input = '';
   #lines = 0;
   /** The incomplete last lines of standard output and standard error. */
@@ -98,7 +103,8 @@ export class ProgramNode implements Machine<ProtocolTypes> {
     if (input.kind === 'message') {
       const envelope = fromNetwork(input.from, dest, input.message as RequestBody);
       if (!services.has(input.from) && input.from !== dest) this.#roles.received(envelope.body);
-      this.#input += this.#format(envelope);
+      if (this.#early === null) this.#input += this.#format(envelope);
+      else this.#early += this.#format(envelope);
     } else if (input.kind === 'request') {
       this.#options.requests.open(input.client, input.body);
       this.#options.counters.clientMessages++;
@@ -181,6 +187,8 @@ export class ProgramNode implements Machine<ProtocolTypes> {
     this.#options.onLine?.('stdout', line);
     const envelope = parseLine(line);
     if (typeof envelope === 'string') return envelope;
+    this.#input += this.#early ?? '';
+    this.#early = null;
     const { src, dest, body } = envelope;
     const { self, nodes } = this.#context;
     this.#options.counters[isClient(dest) ? 'clientMessages' : 'serverMessages']++;

@@ -96,8 +96,7 @@ export function cycleSymptom(
   if (refutation === undefined || at === undefined) return null;
   const { operations, verified, sentence, anomaly, name } = refutation;
   const names = new Set(operationKeys(at).map(valueId));
-  // For a workload's own property, other successful operations do not show that the state was still correct.
-  const from = name === undefined ? lastSuccess(at, names, all) : (operations[0] ?? at).invokedAt;
+  const from = name === undefined ? lastSuccess(at, names, all) : earliestCause(refutation, all);
   return {
     sentence,
     anomaly:
@@ -120,6 +119,13 @@ export function cycleSymptom(
     at,
   };
 }
+
+/**
+ * Returns when the violation of a workload's own property may have started. Other successful operations do not show that
+ * the state was still correct, so a wrong final read on its own may stem from any time of the run.
+ */
+const earliestCause = ({ operations, needsFinalPhase }: Refutation, all: readonly Operation[]): number =>
+  (needsFinalPhase === true && operations.length === 1 ? all : operations)[0]?.invokedAt ?? 0;
 
 /** Returns the keys that several operations of a cycle share, starting with those of the offending operation. */
 function findCycleKeys(offending: Operation, operations: readonly Operation[]): readonly Value[] {
