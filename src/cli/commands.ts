@@ -65,6 +65,7 @@ const testing: Commands = {
     examples: [
       ['explore --system raft --seeds 10000', 'Run until a seed fails, then shrink that run'],
       ['explore --system raft --nemesis kill --bug no-fsync --keep-going --seed 1', 'List all failing seeds'],
+      ['explore --bin ./raft --workload lin-kv', 'Search for a bug in a node program'],
       ['explore --system raft --seeds 100 --check-determinism 100', 'Run each seed twice and compare the steps'],
     ],
     run: async (flags, terminal) => (await import('./commands/explore.ts')).exploreCommand(flags, terminal),

@@ -226,6 +226,7 @@ const perSeed = '(default: varies by seed)';
 export const exploreFlags = ({ systems, workloads, nemeses }: Choices): Flags => ({
   ...inGroup('What to test', {
     system: withValue('NAME', `system to test: ${systems.join(', ')}`),
+    ...program,
     workload: withValue('NAME', `client workload: ${workloads.join(', ')} (default register)`),
     set,
     bug,
@@ -267,11 +268,14 @@ export const exploreFlags = ({ systems, workloads, nemeses }: Choices): Flags =>
     topology,
   }),
   ...inGroup('Runs', {
-    seeds: withValue('N', 'number of runs, with consecutive seeds (default 1000)'),
+    seeds: withValue('N', 'number of runs, with consecutive seeds (default 1000; with --bin, 200)'),
     seed: firstSeed,
     shard,
     'keep-going': toggle('continue after a failure, and list all failing seeds'),
-    shrink: { ...toggle('do not shrink the first failure, which takes up to 15s'), isOnByDefault: true },
+    shrink: {
+      ...toggle('do not shrink the first failure, which takes up to 15s, or 90s with --bin'),
+      isOnByDefault: true,
+    },
     'check-determinism': withValue(
       'N',
       'run the first N seeds twice, in different threads, and compare their steps (default 0)',
@@ -286,6 +290,7 @@ export const matrixFlags = ({ systems, stores, workloads, nemeses }: Choices): F
       'NAMES',
       `systems to test, separated by commas: ${[...systems, ...stores].join(', ')} (default: all except third-party stores)`,
     ),
+    ...program,
     workload: withValue('NAMES', `client workloads: ${workloads.join(', ')} (default: each system's usual one)`),
     set: {
       ...set,
@@ -300,7 +305,7 @@ export const matrixFlags = ({ systems, stores, workloads, nemeses }: Choices): F
   ...inGroup('Faults', {
     nemesis: withValue(
       'NAMES',
-      `faults to inject, one cell each; join faults with + to combine them, as in kill,partition+kill: ${nemeses.join(', ')} (default: each except none)`,
+      `faults to inject, one cell each; join faults with + to combine them, as in kill,partition+kill: ${nemeses.join(', ')} (default: each except none; with --bin, not kill or clock)`,
     ),
     ...faultTiming,
     // A released flag. It is parsed so that the command can refuse it with an explanation.
@@ -309,13 +314,18 @@ export const matrixFlags = ({ systems, stores, workloads, nemeses }: Choices): F
   ...load,
   ...environment,
   ...inGroup('Runs', {
-    seeds: withValue('N', 'number of runs per cell, with consecutive seeds (default 1; in simulation 20)'),
+    seeds: withValue(
+      'N',
+      'number of runs per cell, with consecutive seeds (default 1; in simulation 20, or 3 with --bin)',
+    ),
     seed: firstSeed,
     'stop-early': stopEarly,
     jobs: withValue('N', 'cells to run at once (default 1); in simulation, threads to use (default: one per CPU)'),
     shard,
     shrink: {
-      ...toggle('in simulation: do not shrink the first failure of each cell, which takes up to 10s'),
+      ...toggle(
+        'in simulation: do not shrink the first failure of each cell, which takes up to 10s, or 30s with --bin',
+      ),
       isOnByDefault: true,
     },
     resume: toggle('continue the latest interrupted matrix in the results folder, with its flags'),
@@ -378,20 +388,27 @@ export const savedRunFlags: Flags = {
   json,
 };
 
+const otherProgram: Flags = {
+  ...program,
+  bin: withValue('FILE', "run this node program instead of the run's own, such as a corrected version"),
+};
+
 export const replayFlags: Flags = {
   'test-count': withValue('N', 'on real nodes: number of runs, all with the same faults and seed (default 1)'),
   bug: withValue('none', "turn the run's planted bug off, but keep the options that it set"),
   record: withValue('FILE', 'in simulation: write the whole run to this file as a script'),
   pull,
+  ...otherProgram,
   ...savedRunFlags,
 };
 
 export const shrinkFlags: Flags = {
   'time-limit': withValue(
     'TIME',
-    'time to spend on shrinking (default 60s; on real nodes 10m, or 20 runs if that is longer)',
+    'time to spend on shrinking (default 60s; for a node program 5m; on real nodes 10m, or 20 runs if that is longer)',
   ),
   pull,
+  ...otherProgram,
   ...savedRunFlags,
 };
 

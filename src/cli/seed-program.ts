@@ -3,7 +3,7 @@
  * and writes nothing to disk.
  */
 import { parentPort, workerData } from 'node:worker_threads';
-import { messageOf } from '../core/errors.ts';
+import { UsageError, messageOf } from '../core/errors.ts';
 import { simulation } from '../environments/simulation/simulation.ts';
 import type { Step } from '../explore/determinism.ts';
 import { type SeedResult, seedResult } from '../harness/seed-result.ts';
@@ -41,7 +41,7 @@ export interface TrialJob {
 
 export type WorkerReply<Value> =
   | { readonly ok: true; readonly value: Value }
-  | { readonly ok: false; readonly error: string };
+  | { readonly ok: false; readonly error: string; readonly isUsageError: boolean };
 
 const { reason, assertions = true } = workerData as WorkerTask;
 setAssertionsEnabled(assertions);
@@ -78,7 +78,7 @@ async function runJob(job: SeedJob | TrialJob): Promise<WorkerReply<SeedRun | Tr
   try {
     return { ok: true, value: await ('trial' in job ? runTrialJob(job) : runSeed(job)) };
   } catch (error) {
-    return { ok: false, error: messageOf(error) };
+    return { ok: false, error: messageOf(error), isUsageError: error instanceof UsageError };
   }
 }
 

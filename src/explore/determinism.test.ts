@@ -51,6 +51,31 @@ describe('runTwice', () => {
     expect(found.reasons.at(-1)).toBe('k1');
   });
 
+  it('runs only the selected seeds twice', async () => {
+    const check = { runsTwice: ({ seed }: SeedResult) => seed === 1 };
+    const run = runTwice(thread(hash('x'), common), thread(hash('x'), common), check);
+    expect([(await run(1)).compared, (await run(2)).compared]).toEqual([true, false]);
+  });
+
+  describe('for a node program', () => {
+    const check = { runsTwice: () => true, describeLimit: () => 'It is a limit.' };
+    const passed = thread(hash('x'), common);
+
+    it('leaves a seed that does not repeat undecided, and names the step', async () => {
+      expect(await runTwice(passed, thread(hash('y'), [step(1e6, 'c')]), check)(5)).toMatchObject({
+        kind: 'unknown',
+        reasons: [
+          expect.stringMatching(/^The run is not deterministic\. It is a limit\.\nThe runs first differ at step 1:/),
+        ],
+      });
+    });
+
+    it('keeps a violation that only the second run showed', async () => {
+      const violated = thread({ kind: 'violated', headline: 'Broken.', ...hash('y') }, common);
+      expect(await runTwice(passed, violated, check)(5)).toMatchObject({ kind: 'violated', headline: 'Broken.' });
+    });
+  });
+
   it('reports a finding even if the two recorded reruns match', async () => {
     const found = await runTwice(thread(hash('x'), common), thread(hash('y'), common))(5);
     expect(found.kind).toBe('finding');

@@ -22,17 +22,29 @@ export interface SeedThread {
   readonly record: RecordSeed;
 }
 
-/** Runs each seed in both threads, and reports a finding if the traces differ. */
+export interface DeterminismCheck {
+  /** Whether to run a seed a second time, given the result of its first run. */
+  readonly runsTwice: (result: SeedResult) => boolean;
+  /** Returns an explanation if the system is not to blame for different traces. See `describeUnrepeatable`. */
+  readonly describeLimit?: (seed: number) => string | null;
+}
+
+/** Runs the selected seeds in both threads. Different traces are a finding, unless they are a limit of the harness. */
 export const runTwice =
-  (first: SeedThread, second: SeedThread): RunSeed =>
+  (first: SeedThread, second: SeedThread, check: DeterminismCheck = { runsTwice: () => true }): RunSeed =>
   async (seed) => {
     const one = await first.run(seed);
+    if (!check.runsTwice(one)) return one;
     const other = await second.run(seed);
     if (one.trace === null || other.trace === null)
       throw new HarnessError(`Seed ${seed} produced no trace to compare.`);
     const compared = { ...one, compared: true };
     if (one.trace.hash === other.trace.hash) return compared;
-    return reportDivergence(compared, other, await describeDivergence(seed, first, second));
+    const difference = await describeDivergence(seed, first, second);
+    const limit = check.describeLimit?.(seed) ?? null;
+    return limit === null
+      ? reportDivergence(compared, other, difference)
+      : reportLimit(compared, other, limit, difference);
   };
 
 const nondeterminism = 'The run is not deterministic';
@@ -46,6 +58,15 @@ function reportDivergence(one: SeedResult, other: SeedResult, difference: string
   if (one.kind === 'violated') return { ...one, reasons: [headline, difference, ...one.reasons] };
   const before = isFailing(one) ? [one.headline, ...one.reasons] : [];
   return { ...one, kind: 'finding', headline, reasons: [difference, ...before] };
+}
+
+/** A failure that either run has shown remains a failure. Otherwise the seed is undecided. */
+function reportLimit(one: SeedResult, other: SeedResult, limit: string, difference: string): SeedResult {
+  const failed = [one, other].find(isFailing);
+  const headline = `${nondeterminism}.`;
+  const reason = `${headline} ${limit}\n${difference}`;
+  if (failed === undefined) return { ...one, kind: 'unknown', headline, reasons: [reason] };
+  return { ...failed, compared: true, reasons: [reason, ...failed.reasons] };
 }
 
 async function describeDivergence(seed: number, first: SeedThread, second: SeedThread): Promise<string> {

@@ -42,7 +42,7 @@ export function drawFaultBursts(base: PlanRequest, widest: Test, seed: number): 
   // Some systems need several consecutive timeouts to replace a node.
   const burstPace = base.strikes ?? pace * random.fork('stretch').pick([1, 1, 1, 2, 3]);
   const own = random.fork('requests');
-  const nemeses = drawNemeses(widest, nodeCount, random.fork('nemeses'));
+  const nemeses = drawBurstNemeses(widest, nodeCount, random.fork('nemeses'));
   const attemptTimeout = base.attemptTimeout ?? rounded(scale * 2 ** (own.unit() - 0.5));
   return {
     ...base,
@@ -69,7 +69,7 @@ export function drawFaultBursts(base: PlanRequest, widest: Test, seed: number): 
 }
 
 /** Draws at least one nemesis that supports bursts. Nemeses with only long faults are added occasionally. */
-function drawNemeses(widest: Test, nodeCount: number, random: Random): readonly string[] {
+export function drawBurstNemeses(widest: Test, nodeCount: number, random: Random): readonly string[] {
   const able = widest.selections.filter(({ variants }) =>
     variants.some(({ minimumNodes }) => minimumNodes <= nodeCount),
   );

@@ -48,7 +48,7 @@ export function drawQuorumChurn(base: PlanRequest, widest: Test, seed: number): 
   // nemesis.
   const namesOthers = base.nemesis !== 'all' && burstCapable.length < breaking.length;
   if (!random.chance(namesOthers ? 0.25 : 0.85)) return null;
-  const drawn = drawNemeses(burstCapable, random.fork('nemeses'));
+  const drawn = drawChurnNemeses(burstCapable, random.fork('nemeses'));
   const changesMembership = drawn.some(({ nemesis }) => nemesis.needs.includes('membership'));
   const counts = nodeCountsFor(widest, changesMembership ? nodeCounts.changing : nodeCounts.fixed);
   const nodeCount = base.nodeCount ?? (counts.length === 0 ? 0 : random.pick(counts));
@@ -90,7 +90,7 @@ export function drawQuorumChurn(base: PlanRequest, widest: Test, seed: number): 
     weather: base.weather ?? drawNetworkProfile(nemeses, pace, delay, random.fork('weather')),
     set: [
       ...(base.set ?? []),
-      ...drawWorkload(given.workload, widest, drawKeys(widest, random.fork('keys')), random.fork('knobs')),
+      ...drawWorkload(given.workload, widest, drawChurnKeys(widest, random.fork('keys')), random.fork('knobs')),
       ...drawSystem({ ...given.system, ...times }, widest, random.fork('system')),
       ...Object.entries(times).map(([name, value]) => `system.${name}=${value}`),
     ],
@@ -98,7 +98,7 @@ export function drawQuorumChurn(base: PlanRequest, widest: Test, seed: number): 
 }
 
 /** Draws nemeses, at least one of which can exclude nodes from a quorum. Returns none if no nemesis can. */
-function drawNemeses(burstCapable: Test['selections'], random: Random): Test['selections'] {
+export function drawChurnNemeses(burstCapable: Test['selections'], random: Random): Test['selections'] {
   const able = burstCapable.filter(({ nemesis }) => nemesis.shifts?.sideline !== undefined);
   if (able.length === 0) return [];
   const on = burstCapable.filter(({ nemesis: { name } }) =>
@@ -143,7 +143,7 @@ function drawClients(
  * whereas a cas that fails on one replica leaves it diverged. Most runs therefore use few writes, and the others retire
  * their keys early.
  */
-function drawKeys(test: Test, random: Random): ReadonlyMap<string, number> {
+export function drawChurnKeys(test: Test, random: Random): ReadonlyMap<string, number> {
   // Divergence is only visible for the last write to each key, so use many keys if convergence is the only claim.
   const onlyConverges = claimsOf(test).every(({ model }) => model === 'eventual');
   const swaps = Number(test.plan.workloadOptions['cas']) > 0 && random.chance(0.8);

@@ -58,7 +58,7 @@ function drawClassic(base: PlanRequest, widest: Test, seed: number): PlanRequest
     seed,
     nodeCount,
     timeLimit,
-    nemesis: drawNemeses(base, widest, nodeCount, random.fork('nemeses')),
+    nemesis: drawLongFaultNemeses(base, widest, nodeCount, random.fork('nemeses')),
     nemesisInterval,
     rate: base.rate ?? rounded(20 * 10 ** random.fork('rate').unit()),
     concurrency: base.concurrency ?? random.fork('concurrency').pick(concurrencies),
@@ -72,7 +72,7 @@ function drawClassic(base: PlanRequest, widest: Test, seed: number): PlanRequest
 }
 
 /** Enables each nemesis independently, but always at least one. Sometimes only a few of its variants are enabled. */
-function drawNemeses(
+export function drawLongFaultNemeses(
   { nemesis: asked = '' }: PlanRequest,
   { selections }: Test,
   nodeCount: number,

@@ -154,6 +154,14 @@ describe('checkRerun', () => {
     `);
   });
 
+  it('does not blame a node program for different traces, but keeps a failure of either run', () => {
+    const outcome = (one: SeedResult, again: SeedResult) =>
+      checkRerun(batchReport(addUp([one]), 1, []), one, again, 'It is a limit.').outcome;
+    expect(outcome(result(1), other)).toMatchObject({ kind: 'unknown', exitCode: 2, reasons: ['It is a limit.'] });
+    expect(outcome(result(1, { kind: 'violated' }), other)).toMatchObject({ kind: 'violated', exitCode: 1 });
+    expect(outcome(result(1), { ...other, kind: 'violated' })).toMatchObject({ kind: 'violated', exitCode: 1 });
+  });
+
   it('does not hide a violation', () => {
     const report = batchReport(addUp([result(1, { kind: 'violated' })]), 1, []);
     expect(checkRerun(report, result(1), other)).toBe(report);

@@ -6,7 +6,7 @@
 import { formatPercentFloor, pluralize } from '../core/format.ts';
 import { coverageLabel } from '../report/labels.ts';
 import type { RunOutcome } from '../report/run-report.ts';
-import type { SeedResult } from './seed-result.ts';
+import { type SeedResult, isFailing } from './seed-result.ts';
 import type { SeedTotals } from './seed-totals.ts';
 
 export interface BatchReport {
@@ -116,13 +116,30 @@ function findCoverageGaps(
   return gaps;
 }
 
-/** Turns the outcome into a finding if rerunning a seed produced a different trace. A violation is left as it is. */
-export function checkRerun(report: BatchReport, one: SeedResult, again: SeedResult): BatchReport {
-  if (one.trace?.hash === again.trace?.hash || report.outcome.kind === 'violated') return report;
+/**
+ * Turns the outcome into a finding if rerunning a seed produced a different trace. A violation is left as it is. If
+ * `limit` explains that the system is not to blame, a failure is left as it is, and any other outcome becomes unknown.
+ */
+export function checkRerun(
+  report: BatchReport,
+  one: SeedResult,
+  again: SeedResult,
+  limit: string | null = null,
+): BatchReport {
+  const { outcome } = report;
+  if (one.trace?.hash === again.trace?.hash) return report;
   const headline = `Seed ${one.seed} is not deterministic: two runs produced the traces ${one.trace?.hash} and ${again.trace?.hash}.`;
+  if (limit !== null && outcome.exitCode === 1)
+    return { ...report, outcome: { ...outcome, reasons: [`${headline} ${limit}`, ...outcome.reasons] } };
+  if (limit !== null) {
+    const failed = { kind: again.kind, exitCode: 1, headline: `Seed ${one.seed}: ${again.headline}` } as const;
+    const undecided = { kind: 'unknown', exitCode: 2, headline } as const;
+    return { ...report, outcome: { ...(isFailing(again) ? failed : undecided), reasons: [limit] } };
+  }
+  if (outcome.kind === 'violated') return report;
   const reasons = [
     'The system or the harness depends on something besides the seed, such as the real clock.',
-    report.outcome.headline,
+    outcome.headline,
   ];
   return { ...report, outcome: { kind: 'finding', exitCode: 1, headline, reasons } };
 }

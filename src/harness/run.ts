@@ -15,7 +15,7 @@ import type { Progress } from './drive/phases.ts';
 import { collectGarbage, limitHeapGrowth } from './gc.ts';
 import type { CheckLimits } from './judge/model-reports.ts';
 import { type Recording, analyze } from './judge/run-analysis.ts';
-import { repeatCommand } from './plan/command.ts';
+import { describeUnrepeatable, repeatCommand } from './plan/command.ts';
 import { type Test, hasShortFaults, runName, simulationSeed, systemOptionsOf } from './plan/plan.ts';
 import { Journal, fileSink } from './results/journal.ts';
 import { marksOf } from './results/marks.ts';
@@ -143,7 +143,8 @@ function repeating(settings: RunSettings, events: readonly HistoryEvent[]): Mess
     const unsaved = { test, environment, resultsFolder: null, version, program, limits, signal };
     return (await record(unsaved, null, silentLog, () => {})).events;
   };
-  return (focus, roles) => captureMessages({ ...settings, events, repeat }, focus, roles);
+  const advice = describeUnrepeatable(test, program);
+  return (focus, roles) => captureMessages({ ...settings, events, advice, repeat }, focus, roles);
 }
 
 /**

@@ -1,6 +1,6 @@
 /** A batch is a campaign in which every seed runs the same plan: `test --seeds`, or one cell of a matrix. */
 import { type BatchReport, batchReport, checkRerun, representativeSeed } from '../../harness/batch.ts';
-import { repeatCommand } from '../../harness/plan/command.ts';
+import { describeUnrepeatable, repeatCommand } from '../../harness/plan/command.ts';
 import { faultNemesisNames } from '../../harness/plan/plan.ts';
 import type { FinishedRun } from '../../harness/run.ts';
 import { type SeedResult, seedResult } from '../../harness/seed-result.ts';
@@ -58,7 +58,12 @@ export async function runBatch(
     report:
       pool === null || saved?.run == null
         ? report
-        : checkRerun(report, saved.result, seedResult(saved.run, saved.result.nemeses)),
+        : checkRerun(
+            report,
+            saved.result,
+            seedResult(saved.run, saved.result.nemeses),
+            describeUnrepeatable(planTest(command, saved.result.seed), programName()),
+          ),
     run: saved?.run ?? null,
     saveError: saved?.error ?? null,
     left: remainingSeeds(command, rest.totals, count),

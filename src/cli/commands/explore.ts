@@ -2,15 +2,17 @@
 import { availableParallelism } from 'node:os';
 import { pluralize } from '../../core/format.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
+import type { DeterminismCheck } from '../../explore/determinism.ts';
 import { type Exploration, judgeExploration } from '../../explore/exploration.ts';
 import { type ShardResult, writeShardResult } from '../../explore/shard-result.ts';
 import { representativeSeed } from '../../harness/batch.ts';
 import type { Catalogue } from '../../harness/plan/catalogue.ts';
-import { repeatCommand } from '../../harness/plan/command.ts';
+import { describeUnrepeatable, repeatCommand } from '../../harness/plan/command.ts';
 import type { PlanRequest } from '../../harness/plan/expand.ts';
 import { faultNemesisNames, randomPrimaryRemarks } from '../../harness/plan/plan.ts';
 import { formatShard, seedRange } from '../../harness/plan/shard.ts';
 import type { Seeds } from '../../harness/run-seeds.ts';
+import { isFailing } from '../../harness/seed-result.ts';
 import type { RunSummary, Shard } from '../../report/run-summary.ts';
 import { type Campaign, type CampaignResult, type SavedRun, logProgress, runCampaign } from '../execution/campaign.ts';
 import {
@@ -30,9 +32,10 @@ import { requireSimulatable } from '../execution/simulation-only.ts';
 import { programName } from '../program.ts';
 import { readRequest } from '../execution/request.ts';
 import { createCommandRows } from '../results/row-reporters.ts';
-import { parseSearch, createSwarm } from '../execution/seed-draws.ts';
+import { parseSearch, createSwarm, withProgramTimeout } from '../execution/seed-draws.ts';
 import { SeedPool } from '../execution/seed-pool.ts';
 import { type ShrunkFailure, shrinkFailure } from '../execution/shrink-failure.ts';
+import { shrinkBudget } from '../execution/shrink-run.ts';
 import { savedRunRow, campaignRow } from '../execution/campaign-row.ts';
 import {
   selectWorkFlags,
@@ -47,51 +50,55 @@ import { requireFolder } from '../results/writable.ts';
 
 /** The maximum number of failed runs that are saved to the results folder. */
 const maxSavedRuns = 3;
-/** The time limit for shrinking the first failure, in seconds. */
-const shrinkTimeLimit = 15;
+
+/** The default of `--seeds`. A seed of a node program takes seconds. */
+const defaultSeeds = { protocol: 1000, program: 200 };
 
 export async function exploreCommand(given: FlagValues, terminal: Terminal): Promise<number> {
   const { catalogue, reports, source, flags } = await configureExploration(given);
-  const chosen = simulated();
   const asked = readRequest(flags, simulatedSystems(catalogue));
   const request = { ...asked, source, nemesis: asked.nemesis ?? 'all', liveness: flags['liveness'] !== false };
   const json = flags['json'] === true;
   const store = readString(flags, 'store') ?? defaultResultsFolder;
   const rows = createCommandRows('explore', flags, terminal);
-  const command = { request, chosen, catalogue, reports, store, json, terminal, rows };
+  const command = { request, chosen: simulated(), catalogue, reports, store, json, terminal, rows };
   requireFolder(command.store, '--store');
-  const wanted = readCount(flags, 'seeds', 1000, undefined, maxSeeds);
+  const system = catalogue.systems[request.system];
+  const isProgram = system?.kind === 'program';
+  const wanted = readCount(flags, 'seeds', defaultSeeds[isProgram ? 'program' : 'protocol'], undefined, maxSeeds);
   const twice = readCount(flags, 'check-determinism', 0);
   if (request.seed > Number.MAX_SAFE_INTEGER - wanted + 1)
     throw new UsageError(`--seed ${request.seed} is too large for ${wanted} seeds. Use a smaller one.`);
   const shard = parseShardFlag(flags);
   const { skipped, count } = shard === null ? { skipped: 0, count: wanted } : seedRange(shard, wanted);
   const first = request.seed + skipped;
-  const draw = createSwarm(request, chosen, catalogue, parseSearch(flags));
+  const swarmFor = (base: PlanRequest) => createSwarm(base, command.chosen, catalogue, parseSearch(flags));
+  // Validate the arguments before anything is printed or run.
+  const uncalibrated = swarmFor(request);
   const announce = json ? terminal.note : (text: string) => rows.print(text);
   announce(
     `Exploring ${request.system} in simulation: ${pluralize(count, 'seed')}, starting at ${first}${shard === null ? '' : ` (shard ${formatShard(shard)})`}.`,
   );
-  if (catalogue.systems[request.system]?.leadership === 'leaderless')
+  if (system?.leadership === 'leaderless')
     for (const remark of randomPrimaryRemarks(request.system, request.nemesis.match(/[\w-]+:primary/g) ?? []))
       announce(remark);
-  for (const remark of bugRemarks(planTest({ ...command, request: draw(first) }, first))) announce(remark);
-  const options: ExploreOptions = {
+  for (const remark of bugRemarks(planTest({ ...command, request: uncalibrated(first) }, first))) announce(remark);
+  const options: Omit<ExploreOptions, 'draw'> = {
     seeds: { first, count, keepGoing: flags['keep-going'] === true },
     totalSeeds: wanted,
     shard,
     determinismSeeds: twice,
-    draw,
+    isProgram,
     // A file that `--system` names has to stay in the printed commands.
     workFlags: selectWorkFlags({ ...given, env: undefined }),
     shrinks: flags['shrink'] !== false,
     verbose: flags['verbose'] === true || rows.isQuiet,
   };
-  return interruptible(
-    terminal.note,
-    (signal) => explore(command, options, signal),
-    'Interrupted: reporting the results so far.',
-  );
+  const work = async (signal: AbortSignal): Promise<number> => {
+    const draw = isProgram ? swarmFor(await withProgramTimeout(command, announce, signal)) : uncalibrated;
+    return await explore(command, { ...options, draw }, signal);
+  };
+  return interruptible(terminal.note, work, 'Interrupted: reporting the results so far.');
 }
 
 /** The other defaults of the configuration are meant for `test`. They would pin the options that each seed draws. */
@@ -116,6 +123,8 @@ interface ExploreOptions {
   readonly shard: Shard | null;
   /** How many seeds are run twice, counted from the first seed of the first shard. */
   readonly determinismSeeds: number;
+  /** Whether the system is a node program. Its first seed and every failure are then run twice. */
+  readonly isProgram: boolean;
   readonly draw: (seed: number) => PlanRequest;
   /** The flags that determine which runs are executed. */
   readonly workFlags: FlagValues;
@@ -126,7 +135,7 @@ interface ExploreOptions {
 }
 
 async function explore(command: TestCommand, options: ExploreOptions, signal: AbortSignal): Promise<number> {
-  const { terminal, json, chosen, request, rows } = command;
+  const { terminal, json, chosen, rows } = command;
   const { seeds, totalSeeds, shard, determinismSeeds, draw, workFlags, shrinks, verbose } = options;
   const fullCommand = (seed: number): string =>
     repeatCommand(planTest({ ...command, request: draw(seed) }, seed), programName());
@@ -136,7 +145,7 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
     seeds,
     requestFor: draw,
     judge: (totals) => judgeExploration(totals, seeds.count),
-    runsTwice: (seed) => seed < request.seed + determinismSeeds,
+    determinism: checkDeterminism(command, options),
     selectSeedsToSave: ({ failures }) => failures.slice(0, maxSavedRuns),
     onResult: logProgress(terminal.note, rows.progressEvery, seeds.count),
     onVerdict: (verdict, elapsed) => {
@@ -179,6 +188,16 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
   return record.exitCode;
 }
 
+const checkDeterminism = (
+  command: TestCommand,
+  { seeds, determinismSeeds, isProgram, draw }: ExploreOptions,
+): DeterminismCheck => ({
+  runsTwice: (result) =>
+    result.seed < command.request.seed + determinismSeeds ||
+    (isProgram && (result.seed === seeds.first || isFailing(result))),
+  describeLimit: (seed) => describeUnrepeatable(planTest({ ...command, request: draw(seed) }, seed), programName()),
+});
+
 async function shrinkFirst(
   command: TestCommand,
   draw: ExploreOptions['draw'],
@@ -188,8 +207,8 @@ async function shrinkFirst(
 ): Promise<ShrunkFailure | null> {
   if (first?.run == null) return null;
   const { result, run } = first;
-  const { plan } = planTest({ ...command, request: draw(result.seed) }, result.seed);
-  const limits = { pool, timeLimit: shrinkTimeLimit, progressEvery: command.rows.progressEvery };
+  const { plan, system } = planTest({ ...command, request: draw(result.seed) }, result.seed);
+  const limits = { pool, timeLimit: shrinkBudget(system).explore, progressEvery: command.rows.progressEvery };
   return await shrinkFailure(command, { name: `seed ${result.seed}`, result, run, plan, ...limits }, signal);
 }
 

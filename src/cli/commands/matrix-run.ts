@@ -23,6 +23,7 @@ import type { ChosenEnvironment, EnvironmentChoice } from '../execution/environm
 import { programName } from '../program.ts';
 import { SeedPool } from '../execution/seed-pool.ts';
 import { shrinkFailure } from '../execution/shrink-failure.ts';
+import { shrinkBudget } from '../execution/shrink-run.ts';
 import type { Terminal } from '../terminal.ts';
 import {
   type RunCommand,
@@ -114,9 +115,6 @@ async function openEnvironment({ cells, progress, choice, pull, command, signal 
   return { environment, reason: choice.reason };
 }
 
-/** The time limit for shrinking, in seconds. It is short, because one bug may fail many cells. */
-const shrinkTimeLimit = 10;
-
 async function runCells(matrix: Matrix, chosen: ChosenEnvironment): Promise<void> {
   const { cells, titles, progress, rows, seeds, shrinks, command, signal } = matrix;
   const { name } = chosen.environment;
@@ -131,7 +129,9 @@ async function runCells(matrix: Matrix, chosen: ChosenEnvironment): Promise<void
     if (signal.aborted || cell?.kind !== 'possible') return;
     if (pool === null) command.terminal.note(`Running ${titles[index]} (${position + 1} of ${all.length})`);
     const { request, test: planned } = cell;
-    const shrinking = shrinks ? { timeLimit: shrinkTimeLimit, progressEvery: rows.progressEvery } : null;
+    const shrinking = shrinks
+      ? { timeLimit: shrinkBudget(planned.system).matrix, progressEvery: rows.progressEvery }
+      : null;
     const result = await runCell({ command: { ...command, request, chosen }, planned, seeds, pool, shrinking, signal });
     if (result.kind === 'skipped') progress.skip(index, result.reason);
     else if (result.isInterrupted)

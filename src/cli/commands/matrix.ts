@@ -2,12 +2,14 @@
  * `harness matrix`: runs every combination of systems, option sets, workloads and nemeses, and prints one table at the
  * end.
  */
+import { relative } from 'node:path';
 import { stores } from '../../../stores/index.ts';
 import { UsageError } from '../../core/errors.ts';
 import { resolvePullPolicy } from '../../environments/docker/images/pull-policy.ts';
 import { currentFlagName } from '../../core/aliases.ts';
 import type { Catalogue } from '../../harness/plan/catalogue.ts';
-import { expand } from '../../harness/plan/expand.ts';
+import { expand, notExpectedByPrograms } from '../../harness/plan/expand.ts';
+import type { Source } from '../../harness/plan/plan.ts';
 import { formatShard } from '../../harness/plan/shard.ts';
 import { readRecords } from '../../harness/results/records.ts';
 import { buildCells, type Axes } from '../../matrix/cells.ts';
@@ -41,10 +43,11 @@ export async function matrixCommand(given: FlagValues, terminal: Terminal): Prom
   const { system: _system, ...shared } = readRequest({ ...flags, system: '', bug: undefined }, []);
   const pull = resolvePullPolicy(readString(flags, 'pull'));
   const choice = await chooseEnvironment(readString(flags, 'env'), readNodeLimits(flags), shared.cluster, source);
-  const seeds = readCount(flags, 'seeds', choice.name === 'sim' ? 20 : 1, undefined, maxSeeds);
+  const isProgram = source?.flag === 'bin';
+  const seeds = readCount(flags, 'seeds', choice.name !== 'sim' ? 1 : isProgram ? 3 : 20, undefined, maxSeeds);
   const jobs = flags['jobs'] === undefined ? null : readCount(flags, 'jobs', 1);
   const cells = buildCells({
-    axes: parseAxes(flags, catalogue),
+    axes: parseAxes(flags, catalogue, isProgram),
     shared: { ...shared, source },
     catalogue,
     expand: (request) => {
@@ -54,7 +57,7 @@ export async function matrixCommand(given: FlagValues, terminal: Terminal): Prom
   });
   const titles = cells.map(cellTitle);
   if (earlier !== null) requireSameCells(earlier, titles);
-  const asked = selectWorkFlags({ ...flags, env: choice.name, seed: String(shared.seed) });
+  const asked = selectWorkFlags({ ...flags, ...fileFlags(source), env: choice.name, seed: String(shared.seed) });
   const whyLeft = () => ({ sentence: 'The matrix was interrupted.', repeat: resumeCommand(store) });
   const progress = new Progress({ asked, cells: titles, own: ownCells(cells, shard), shard, whyLeft }, earlier);
   const rows = createCommandRows('matrix', flags, terminal);
@@ -78,6 +81,12 @@ const withPluralAxes = ({ system, workload, nemesis, ...others }: FlagValues): F
   workloads: workload,
   nemeses: nemesis,
 });
+
+/** Returns the flags that select the same file again on `--resume`. Its system cannot be selected by name. */
+function fileFlags(source: Source | undefined): FlagValues {
+  if (source?.flag === 'system') return { system: undefined, systems: `./${relative('.', source.path)}` };
+  return source?.flag === 'bin' ? { system: undefined } : {};
+}
 
 interface MatrixSettings extends Configured {
   /** The matrix to resume, or null. */
@@ -128,8 +137,10 @@ const defaultsToFlags = ({ systems, nemeses, workloads, ...others }: MatrixDefau
  * Reads the axes from the flags. Falls back to `system` and `workload`, which a configuration may set as defaults for
  * `harness test`.
  */
-function parseAxes(flags: FlagValues, { systems, nemeses }: Catalogue): Axes {
-  const breaking = Object.values(nemeses).flatMap(({ name, variants }) => (variants.length > 0 ? [name] : []));
+function parseAxes(flags: FlagValues, { systems, nemeses }: Catalogue, isProgram: boolean): Axes {
+  const breaking = Object.values(nemeses).flatMap(({ name, variants, needs }) =>
+    variants.length === 0 || (isProgram && needs.some((kind) => notExpectedByPrograms.has(kind))) ? [] : [name],
+  );
   const sets = flags['set'] as readonly string[] | string | undefined;
   return {
     systems:

@@ -64,7 +64,7 @@ async function replaySimulation(
     const { report } = finished;
     await showRun({ terminal, reports: saved.reports, json }, finished);
     if (signal.aborted) return report.outcome.exitCode;
-    print(`  steps       ${compareSteps({ ...saved, plan: before }, report)}`);
+    print(`  steps       ${compareSteps({ ...saved, plan: before }, report, test.system.kind === 'program')}`);
     if (file !== undefined && recorder !== undefined) {
       writeScript(file, test.plan, recorder, report);
       print(`  script      ${file}`);
@@ -108,7 +108,11 @@ function parsePlanAndScript(content: string): unknown {
   return { plan: { ...plan, shrunk: undefined }, script };
 }
 
-function compareSteps({ plan, report, versions }: SavedRun, { plan: { bug }, trace: now }: RunReport): string {
+function compareSteps(
+  { plan, report, versions }: SavedRun,
+  { plan: { bug }, trace: now }: RunReport,
+  isProgram: boolean,
+): string {
   const before = report?.trace ?? null;
   const hash = before?.hash ?? plan.shrunk?.trace;
   if (now === null || hash === undefined)
@@ -116,6 +120,8 @@ function compareSteps({ plan, report, versions }: SavedRun, { plan: { bug }, tra
   if (hash === now.hash) return `the same ${formatCount(now.events)} events as before`;
   if (bug !== plan.bug) return `different from the original run, which had the planted bug ${plan.bug}`;
   const isSameVersion = versions.harness === harnessVersion();
+  if (isProgram && isSameVersion)
+    return 'different from the recorded run, as expected if the program has changed. If it has not, the simulation cannot repeat it exactly.';
   const other = isSameVersion ? 'The code has changed since that run' : `That run used harness ${versions.harness}`;
   if (plan.script !== undefined || before === null)
     return `different from the recorded run. ${isSameVersion ? 'The code or the script has changed since then' : other}.`;

@@ -6,7 +6,7 @@ import { UsageError } from '../../core/errors.ts';
 import { simulation } from '../../environments/simulation/simulation.ts';
 import { resolveToRun } from '../../harness/plan/expand.ts';
 import { resolveScript } from '../../harness/plan/script-plan.ts';
-import type { Test } from '../../harness/plan/plan.ts';
+import type { RunPlan, Test } from '../../harness/plan/plan.ts';
 import type { Catalogue } from '../../harness/plan/catalogue.ts';
 import { latestRun } from '../../harness/results/run-folders.ts';
 import { type StoredPlan, readScriptFile, readStoredPlan, scriptFile } from '../../harness/results/stored-plan.ts';
@@ -14,7 +14,7 @@ import type { Reporter } from '../../report/reporter.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { Failure } from '../../shrink/failure.ts';
 import { catalogue as own } from '../catalogue.ts';
-import { configureForSavedRun } from '../configuration.ts';
+import { type Configured, configure, configureForSavedRun } from '../configuration.ts';
 import { type FlagValues, defaultResultsFolder, readString } from '../flag-values.ts';
 import { requireFolder } from '../results/writable.ts';
 
@@ -47,10 +47,14 @@ export async function openSavedRun(flags: FlagValues): Promise<SavedRun> {
   const { plan, ...stored } = isScriptFile(path) ? readScriptFile(path) : readStoredPlan(path);
   requireFolder(store, '--store');
   const folder = realpathSync(path);
-  const { catalogue, reports, source } = await configureForSavedRun(plan.source, own, readString(flags, 'config'));
+  const { catalogue, reports, source, flags: configured } = await configureAgain(plan, flags, path);
   return {
     ...stored,
-    plan: { ...plan, source: plan.source && (source ?? plan.source) },
+    plan: {
+      ...plan,
+      system: source?.flag === 'bin' ? String(configured['system']) : plan.system,
+      source: plan.source && (source ?? plan.source),
+    },
     path,
     folder,
     name: `${basename(dirname(folder))}/${basename(folder)}`,
@@ -59,6 +63,22 @@ export async function openSavedRun(flags: FlagValues): Promise<SavedRun> {
     reports,
     store,
   };
+}
+
+/** Loads the user's file or finds the node program of a saved run. `--config` and `--bin` replace the saved path. */
+async function configureAgain({ source }: RunPlan, flags: FlagValues, path: string): Promise<Configured> {
+  const { bin, 'bin-arg': args, config } = flags;
+  if (source?.flag !== 'bin') {
+    if (bin !== undefined || args !== undefined)
+      throw new UsageError(`${path} did not test a node program. Remove --bin.`);
+    return await configureForSavedRun(source, own, readString(flags, 'config'));
+  }
+  if (bin !== undefined) return await configure({ bin, 'bin-arg': args, config }, own);
+  if (!existsSync(source.path))
+    throw new UsageError(
+      `${path} tests the program ${source.path}, which does not exist. Build it, or give its path with --bin.`,
+    );
+  return await configure({ bin: source.path, 'bin-arg': args ?? source.args, config }, own);
 }
 
 /**

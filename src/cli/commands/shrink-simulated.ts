@@ -7,7 +7,7 @@ import { run } from '../../harness/run.ts';
 import { type Failure, describeFailure, findFailure } from '../../shrink/failure.ts';
 import { formatRunCommand, savingSettings, showRun } from '../execution/run-test.ts';
 import { SeedPool } from '../execution/seed-pool.ts';
-import { shrinkRun } from '../execution/shrink-run.ts';
+import { shrinkBudget, shrinkRun } from '../execution/shrink-run.ts';
 import type { FlagValues } from '../flag-values.ts';
 import { linkShrunkRun } from '../results/update-verdict.ts';
 import { type Terminal, interruptible } from '../terminal.ts';
@@ -15,8 +15,6 @@ import { displayPath } from './real-runs.ts';
 import { type SavedRun, findOriginal, nameInStore, resolveSimulated } from './saved-run.ts';
 import { describeNextSteps } from './shrink-advice.ts';
 
-/** In seconds. */
-const defaultTimeLimit = 60;
 /** The time between progress lines in milliseconds, if the output is not a terminal. */
 const progressEvery = 5_000;
 
@@ -33,10 +31,10 @@ export async function shrinkSimulatedRun(
 ): Promise<number> {
   const { catalogue, store, reports } = saved;
   const json = flags['json'] === true;
-  const timeLimit = givenLimit ?? defaultTimeLimit;
   const path = displayPath(saved);
   const test = resolveSimulated(saved);
   const { plan } = test;
+  const timeLimit = givenLimit ?? shrinkBudget(test.system).shrink;
   const giveUp = (headline: string): number => {
     const outcome = { kind: 'inconclusive', exitCode: 2, headline, reasons: [] };
     terminal.print(json ? JSON.stringify({ outcome, shrunk: null }, null, 2) : headline);
@@ -59,6 +57,7 @@ export async function shrinkSimulatedRun(
       return giveUp(
         `${path} no longer shows ${describeFailure(failure)}, so there is nothing to shrink. The code may have changed since that run. ${replay}`,
       );
+    if (result.kind === 'unrepeatable') return giveUp(result.reason);
     if (result.kind === 'unfinished')
       return giveUp(
         signal.aborted

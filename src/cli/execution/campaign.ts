@@ -4,6 +4,7 @@
  */
 import { UsageError, messageOf } from '../../core/errors.ts';
 import { MachineError } from '../../core/machine-error.ts';
+import type { DeterminismCheck } from '../../explore/determinism.ts';
 import type { BatchReport } from '../../harness/batch.ts';
 import type { PlanRequest } from '../../harness/plan/expand.ts';
 import { faultNemesisNames } from '../../harness/plan/plan.ts';
@@ -19,8 +20,8 @@ export interface Campaign<Report extends BatchReport> {
   readonly seeds: Seeds;
   readonly requestFor: (seed: number) => PlanRequest;
   readonly judge: (totals: SeedTotals) => Report;
-  /** Simulation only: whether to run a seed twice to check determinism. */
-  readonly runsTwice?: (seed: number) => boolean;
+  /** Simulation only: selects the seeds that are run twice. */
+  readonly determinism?: DeterminismCheck;
   /** Simulation only: selects the seeds to save. `first` is the result of the lowest seed that finished. */
   readonly selectSeedsToSave: (totals: SeedTotals, first: SeedResult) => readonly SeedResult[];
   readonly onResult: (result: SeedResult) => void;
@@ -91,7 +92,7 @@ async function runSimulated(
   };
   const totals = await runSeeds(
     campaign.seeds,
-    pool.runners(campaign.requestFor, campaign.runsTwice),
+    pool.runners(campaign.requestFor, campaign.determinism),
     onResult,
     signal,
   );

@@ -34,10 +34,7 @@ describe('SeedPool', () => {
     const { start, closed } = divergentWorkers();
     {
       await using pool = new SeedPool('', 2, start);
-      const results = await runAll(
-        pool.runners(requestFor, (seed) => seed <= 3),
-        6,
-      );
+      const results = await runAll(pool.runners(requestFor, { runsTwice: ({ seed }) => seed <= 3 }), 6);
       expect(results.map(({ kind }) => kind)).toEqual(['finding', 'finding', 'finding', 'valid', 'valid', 'valid']);
       expect(results.map(({ compared }) => compared)).toMatchInlineSnapshot(`
         [

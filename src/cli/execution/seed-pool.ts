@@ -2,8 +2,8 @@
 import { once, setMaxListeners } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
-import { HarnessError } from '../../core/errors.ts';
-import { type SeedThread, runTwice, type Step } from '../../explore/determinism.ts';
+import { HarnessError, UsageError } from '../../core/errors.ts';
+import { type DeterminismCheck, type SeedThread, runTwice, type Step } from '../../explore/determinism.ts';
 import type { PlanRequest } from '../../harness/plan/expand.ts';
 import type { RunSeed } from '../../harness/run-seeds.ts';
 import type { SeedResult } from '../../harness/seed-result.ts';
@@ -25,18 +25,16 @@ export class SeedPool implements AsyncDisposable {
   }
 
   /**
-   * Returns one `RunSeed` function per slot of the pool. Seeds for which `runsTwice` is true are run in two threads,
-   * one after the other, and their traces are compared.
+   * Returns one `RunSeed` function per slot of the pool. The seeds that `check` selects are run in two threads, one after
+   * the other, and their traces are compared.
    */
   runners(
     requestFor: (seed: number) => PlanRequest,
-    runsTwice: (seed: number) => boolean = () => false,
+    check: DeterminismCheck = { runsTwice: () => false },
   ): readonly RunSeed[] {
-    return Array.from({ length: this.#size }, (_, index): RunSeed => {
-      const first = this.#thread(2 * index, requestFor);
-      const twice = runTwice(first, this.#thread(2 * index + 1, requestFor));
-      return (seed) => (runsTwice(seed) ? twice(seed) : first.run(seed));
-    });
+    return Array.from({ length: this.#size }, (_, index) =>
+      runTwice(this.#thread(2 * index, requestFor), this.#thread(2 * index + 1, requestFor), check),
+    );
   }
 
   /**
@@ -127,6 +125,7 @@ export class SeedWorker {
       this.#worker.once('message', (reply: WorkerReply<Value>) => {
         this.#worker.off('error', fail);
         if (reply.ok) resolve(reply.value);
+        else if (reply.isUsageError) reject(new UsageError(reply.error));
         else reject(new HarnessError(`${name}: ${reply.error}`));
       });
       // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a worker thread has no origin

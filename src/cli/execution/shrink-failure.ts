@@ -44,6 +44,7 @@ export async function shrinkFailure(
   try {
     const shrunk = await shrinkRun({ ...settings, failure, from: folder.name, catalogue, store }, signal);
     if (shrunk.kind === 'gone') return giveUp('Its failure did not recur when it was replayed as a script.');
+    if (shrunk.kind === 'unrepeatable') return giveUp(shrunk.reason);
     if (shrunk.kind === 'unfinished')
       return giveUp(`There was not enough time. To try again: ${formatRunCommand('shrink', folder.path, command)}`);
     const { run } = shrunk;

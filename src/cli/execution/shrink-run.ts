@@ -2,13 +2,16 @@
 import { simulation } from '../../environments/simulation/simulation.ts';
 import { HarnessError } from '../../core/errors.ts';
 import type { Catalogue } from '../../harness/plan/catalogue.ts';
+import { describeUnrepeatable } from '../../harness/plan/command.ts';
 import { resolve } from '../../harness/plan/expand.ts';
 import type { RunPlan } from '../../harness/plan/plan.ts';
 import { removeRun } from '../../harness/results/old-runs.ts';
 import { type FinishedRun, run } from '../../harness/run.ts';
+import type { System } from '../../protocol/system.ts';
 import type { RunSize } from '../../report/shrinkage.ts';
 import { type Failure, requireShrinkable, showsFailure } from '../../shrink/failure.ts';
 import { shrinkSimulation } from '../../shrink/shrink-simulation.ts';
+import { programName } from '../program.ts';
 import { shrinkProgressView } from './progress.ts';
 import { savingSettings } from './run-test.ts';
 import type { SeedPool } from './seed-pool.ts';
@@ -32,6 +35,8 @@ export type ShrinkResult =
   | { readonly kind: 'shrunk'; readonly run: FinishedRun }
   /** The original run does not have the failure when it is repeated. */
   | { readonly kind: 'gone' }
+  /** The simulation did not repeat the shrunk run of a node program. `reason` is in full sentences. */
+  | { readonly kind: 'unrepeatable'; readonly reason: string }
   /** The time limit or an interruption came before the original run had been repeated. */
   | { readonly kind: 'unfinished' };
 
@@ -41,21 +46,37 @@ export async function shrinkRun(settings: ShrinkSettings, signal: AbortSignal): 
   requireShrinkable(failure, settings.plan);
   const { plan, hasAbandonedTrials } = await search(settings, signal);
   if (plan === null) return { kind: hasAbandonedTrials ? 'unfinished' : 'gone' };
+  const test = resolve(plan, catalogue);
   const finished = await run({
     ...savingSettings({ store }),
-    test: resolve(plan, catalogue),
+    test,
     environment: simulation(),
     signal: new AbortController().signal,
   });
   if (showsFailure(finished.report, failure)) return { kind: 'shrunk', run: finished };
   if (finished.folder !== null) removeRun(store, finished.folder);
-  throw new HarnessError(
-    'The shrunk run did not fail when it was repeated. Check that the system is deterministic, with explore --check-determinism.',
-  );
+  const problem = 'The shrunk run did not fail when it was repeated.';
+  const limit = describeUnrepeatable(test, programName());
+  if (limit !== null) return { kind: 'unrepeatable', reason: `${problem} ${limit}` };
+  throw new HarnessError(`${problem} Check that the system is deterministic, with explore --check-determinism.`);
 }
 
-/** Trials may go on for this many milliseconds after the time limit or an abort. They are then abandoned. */
-const graceMs = 1_500;
+/** The times that shrinking may take, in seconds. */
+export interface ShrinkBudget {
+  /** The default time limit of each command. That of `matrix` is short, because one bug may fail many cells. */
+  readonly shrink: number;
+  readonly explore: number;
+  readonly matrix: number;
+  /** Trials may go on for this long after the time limit or an abort. They are then abandoned. */
+  readonly grace: number;
+}
+
+/** A trial of a node program takes about a second, and that of a protocol a few milliseconds. */
+export const shrinkBudget = ({ kind }: Pick<System, 'kind'>): ShrinkBudget =>
+  kind === 'program'
+    ? { shrink: 300, explore: 90, matrix: 30, grace: 15 }
+    : { shrink: 60, explore: 15, matrix: 10, grace: 1.5 };
+
 const tickMs = 100;
 
 async function search(
@@ -63,6 +84,8 @@ async function search(
   signal: AbortSignal,
 ): Promise<{ readonly plan: RunPlan | null; readonly hasAbandonedTrials: boolean }> {
   const view = await shrinkProgressView(process.stderr, () => performance.now(), progressEvery);
+  const test = resolve(plan, catalogue);
+  const graceMs = 1000 * shrinkBudget(test.system).grace;
   const start = performance.now();
   const timeUsed = (): number => (signal.aborted ? 1 : (performance.now() - start) / (timeLimit * 1000));
   const abandon = new AbortController();
@@ -77,7 +100,7 @@ async function search(
   }, tickMs);
   try {
     const shrunk = await shrinkSimulation({
-      test: resolve(plan, catalogue),
+      test,
       failure,
       from,
       runners: pool.trialRunners(abandon.signal),

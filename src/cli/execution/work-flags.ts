@@ -39,7 +39,8 @@ export function formatCommand(command: string, workFlags: FlagValues, overrides:
   const args = Object.entries(flags).flatMap(([flag, value]) =>
     [value ?? []].flat().map((one) => {
       if (typeof one === 'boolean') return one ? `--${flag}` : `--no-${flag}`;
-      return `--${flag} ${quote(String(one))}`;
+      // A separate word that starts with a dash would be read as a flag.
+      return `--${flag}${String(one).startsWith('-') ? '=' : ' '}${quote(String(one))}`;
     }),
   );
   return [programName(), command, ...args].join(' ');

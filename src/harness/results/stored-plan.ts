@@ -3,7 +3,7 @@
  * script file has the same fields and also the script, so that it can be replayed on its own.
  */
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import * as v from 'valibot';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -237,17 +237,30 @@ export interface StoredSource extends Omit<Source, 'path'> {
   readonly startedIn?: string | undefined;
 }
 
-/** Makes the path of a source relative. `runFolder` need not exist yet. */
-const toStoredSource = (source: Source, runFolder: string): StoredSource => ({
+/**
+ * Makes the paths of a source relative. A node program keeps those outside the working directory, such as that of its
+ * interpreter. `runFolder` need not exist yet.
+ */
+const toStoredSource = ({ args, ...source }: Source, runFolder: string): StoredSource => ({
   ...source,
-  path: relative('.', source.path),
+  path: source.flag === 'bin' ? toLocalPath(source.path) : relative('.', source.path),
+  ...(args === undefined ? {} : { args: args.map(toLocalPath) }),
   startedIn: relative(realPath(resolve(runFolder)), '.'),
 });
 
-/** Looks for the file at its original position relative to the run, and then relative to the working directory. */
-function locateSource({ startedIn, ...source }: StoredSource, runFolder: string): Source {
-  const besideRun = resolve(realPath(resolve(runFolder)), startedIn ?? '', source.path);
-  return { ...source, path: existsSync(besideRun) ? besideRun : resolve(source.path) };
+/** Turns an absolute path within the working directory into one that starts with `./`. Leaves other text unchanged. */
+const toLocalPath = (text: string): string =>
+  text.startsWith(`${resolve('.')}${sep}`) && existsSync(text) ? `./${relative('.', text)}` : text;
+
+/** Looks for each file at its original position relative to the run, and then relative to the working directory. */
+function locateSource({ startedIn = '', args, ...source }: StoredSource, runFolder: string): Source {
+  const locate = (path: string): string | undefined =>
+    [resolve(realPath(resolve(runFolder)), startedIn, path), resolve(path)].find((found) => existsSync(found));
+  return {
+    ...source,
+    path: locate(source.path) ?? resolve(source.path),
+    ...(args === undefined ? {} : { args: args.map((arg) => (arg.startsWith('./') ? (locate(arg) ?? arg) : arg)) }),
+  };
 }
 
 /** Resolves the symbolic links in the part of an absolute path that exists. */

@@ -14,13 +14,15 @@ export interface Repeatable {
   readonly signal: AbortSignal;
   /** The history of the original run. */
   readonly events: readonly HistoryEvent[];
+  /** What to do if the run does not repeat, in full sentences. Defaults to the advice for a protocol. */
+  readonly advice?: string | null;
   /** Runs the test again without saving it, and returns its history. */
   readonly repeat: (environment: Environment, signal: AbortSignal) => Promise<readonly HistoryEvent[]>;
 }
 
 /** Returns null if the user interrupts the run. Throws if the run does not repeat. */
 export async function captureMessages(
-  { environment, signal, events, repeat }: Repeatable,
+  { environment, signal, events, advice, repeat }: Repeatable,
   focus: Focus,
   roles: readonly RoleChange[],
 ): Promise<CapturedMessages | null> {
@@ -43,7 +45,9 @@ export async function captureMessages(
   const repeated = await repeat(observed, AbortSignal.any([signal, done.signal]));
   if (isSameUntil(events, repeated, focus.window.to)) return sample.result();
   if (signal.aborted) return null;
-  throw new HarnessError('the same seed produced a different history. Run harness explore --check-determinism 10.');
+  throw new HarnessError(
+    `the same seed produced a different history. ${advice ?? 'Run harness explore --check-determinism 10.'}`,
+  );
 }
 
 function isSameUntil(original: readonly HistoryEvent[], repeated: readonly HistoryEvent[], until: number): boolean {
