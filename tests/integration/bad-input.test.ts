@@ -19,15 +19,15 @@ describe('bad arguments', () => {
   const cases: readonly (readonly [readonly string[], string])[] = [
     [
       [],
-      'Choose a command: test, explore, matrix, bugs, analyze, replay, shrink, runs, serve, merge, list, init, doctor, images, clean, completion. See harness --help.',
+      'Choose a command: test, explore, matrix, bugs, maelstrom, analyze, replay, shrink, runs, serve, merge, list, init, doctor, images, clean, completion. See harness --help.',
     ],
     [
       ['tets'],
-      'Unknown command "tets". Did you mean test? Known: analyze, bugs, clean, completion, doctor, explore, images, init, list, matrix, merge, replay, runs, serve, shrink, test.',
+      'Unknown command "tets". Did you mean test? Known: analyze, bugs, clean, completion, doctor, explore, images, init, list, maelstrom, matrix, merge, replay, runs, serve, shrink, test.',
     ],
     [
       ['anlyze', 'history.jsonl'],
-      'Unknown command "anlyze". Did you mean analyze? Known: analyze, bugs, clean, completion, doctor, explore, images, init, list, matrix, merge, replay, runs, serve, shrink, test.',
+      'Unknown command "anlyze". Did you mean analyze? Known: analyze, bugs, clean, completion, doctor, explore, images, init, list, maelstrom, matrix, merge, replay, runs, serve, shrink, test.',
     ],
     [
       ['list', 'rfat'],
@@ -150,11 +150,11 @@ describe('bad arguments', () => {
     ],
     [
       test('--system raft --network storm=1'),
-      'Unknown network setting "storm". Did you mean slow? Known: delay, duplicate, late-duplicate, late-duplicate-max, late-request, late-request-max, loss, replay, replay-max-age, slow, slow-max.',
+      'Unknown network setting "storm". Did you mean slow? Known: delay, duplicate, exponential, late, late-duplicate, late-duplicate-max, late-max, late-request, late-request-max, loss, replay, replay-max-age, slow, slow-max.',
     ],
     [
       ['test', '--system', 'raft', '--env', 'local', '--network', 'loss=0.1'],
-      '--network works only in simulation. Add --env sim, or remove --network.',
+      '--network and --latency work only in simulation and for node programs. Add --env sim, or remove the flag.',
     ],
     [explore('--env smi'), 'Unknown environment "smi". Did you mean sim? Known: sim.'],
     [explore('--seeds 0'), '--seeds must be a whole number from 1 to 1000000000000; got 0.'],
@@ -185,7 +185,7 @@ describe('bad arguments', () => {
   it('suggests the closest match for an unknown flag', async () => {
     const { code, err } = await harness(...test('--system raft --node-cuont 3'));
     expect(err).toMatch(
-      /^Unknown flag of harness test "--node-cuont"\. Did you mean --node-count\? Known: --attempt-timeout, --bug, /,
+      /^Unknown flag of harness test "--node-cuont"\. Did you mean --node-count\? Known: --attempt-timeout, --availability, /,
     );
     expect(code).toBe(254);
   });

@@ -28,8 +28,8 @@ export function checkAvailability(
       ? `${count}, but --availability total requires that all do`
       : `${count}, so availability was ${formatPercentFloor(fraction)}, below --availability ${required}`;
   const named = failed.slice(0, maxNamedCalls).map(describeCall);
-  const rest = failed.length - named.length;
-  const others = rest === 0 ? '' : `; and ${formatCount(rest)} more (in all: ${countByFunction(failed)})`;
+  const rest = failed.slice(maxNamedCalls);
+  const others = rest.length === 0 ? '' : `; and ${formatCount(rest.length)} more (${countByFunction(rest)})`;
   const text = `${shortfall}: ${named.join('; ')}${others}.`;
   return [{ kind: 'availability', node: '', at: failed[0]?.invokedAt ?? 0, text }];
 }

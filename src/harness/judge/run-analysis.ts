@@ -89,7 +89,8 @@ export async function analyze(
     ({ model }) => model !== 'eventual' || plan.script?.ending.kind !== 'stop',
   );
   const recorded = extractFindings(marks);
-  const findings = [...recorded, ...(isComplete ? checkAvailability(operations, plan.availability) : [])];
+  // A finding may end the run, and with it the calls in progress.
+  const findings = isComplete && recorded.length === 0 ? checkAvailability(operations, plan.availability) : recorded;
   const injected = { nemeses: faultNemesisNames(test), operations, faults, marks, schedule: plan.schedule };
   const coverage = findCoverage(recording, injected, end, finalFrom);
   const notes = collectNotes(recording, injected, finalFrom);

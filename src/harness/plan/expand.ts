@@ -313,7 +313,9 @@ function validate(test: Test, environment: EnvironmentChoice): void {
       `${system.name} runs only on nodes that harness starts. Remove --nodes, or choose a store with --system ./mystore.mjs.`,
     );
   if (environment.name !== 'sim' && system.kind !== 'program' && Object.keys(plan.weather).length > 0)
-    throw new UsageError('--network works only in simulation. Add --env sim, or remove --network.');
+    throw new UsageError(
+      '--network and --latency work only in simulation and for node programs. Add --env sim, or remove the flag.',
+    );
   if (plan.promise !== undefined && !areClaimsDecidable(test))
     throw new UsageError(
       `The workload ${workload.name} cannot check ${plan.promise}. Choose another --workload, or ${workload.decides.length === 0 ? 'remove --claim' : `pass one of these to --claim: ${workload.decides.map(({ model }) => model).join(', ')}`}.`,
