@@ -59,6 +59,7 @@ export function summaryText(run: RunReport, { folder, colour }: Pick<ReportFiles
     ['faults', faultLines(run, paint)],
     ['coverage', coverageLines(run, paint)],
     [run.outcome.exitCode === 1 ? 'incident' : 'example', incidentLines(run)],
+    ['output', outputLines(run)],
     ['cause', optionalLine(getIncidents(run)[0]?.cause)],
     ['hint', hintLines(run)],
     ['report', folder === null ? [] : [`${sanitize(folder)}/index.html`]],
@@ -248,6 +249,18 @@ function coverageLines(run: RunReport, paint: Paint): readonly string[] {
     run,
   );
   return [`${unmet.length} of ${pluralize(coverage.length, 'requirement')} not met`, ...lines];
+}
+
+const maxOutputLines = 14;
+
+/** Returns the output that the first finding quotes: the offending line of a program, or the end of a node's log. */
+function outputLines({ findings: [first] }: RunReport): readonly string[] {
+  if (first?.kind !== 'protocol' && first?.kind !== 'exit') return [];
+  const quoted = first.text
+    .split('\n')
+    .slice(1)
+    .filter((line) => line.trim() !== '');
+  return quoted.slice(-maxOutputLines).map((line) => sanitize(line));
 }
 
 /** Describes the first incident, and counts the other affected keys and incidents. */

@@ -146,6 +146,8 @@ function findCoverage(
   const { plan, system, workload } = test;
   const { operations, faults, marks } = injected;
   const [ended, interrupted] = [end !== undefined, end?.interrupted === true];
+  // The run of a program ends at its first finding, which explains everything that was not tested.
+  if (system.kind === 'program' && marks.some(({ mark }) => mark.mark === 'finding' && mark.node !== '')) return [];
   if (plan.script !== undefined) return checkScriptCoverage(plan.script, operations, faults, ended && !interrupted);
   return checkCoverage({
     ...injected,

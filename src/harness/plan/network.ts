@@ -4,7 +4,7 @@
  * probabilities. Omitted settings keep their defaults. `exponential=100` adds an exponentially distributed delay with
  * that mean. Four more settings come in pairs:
  *
- * - `late=0.05,late-max=900` holds back some messages for up to 900 ms.
+ * - `hold=0.05,hold-max=900` holds back some messages for up to 900 ms.
  * - `late-duplicate=0.05,late-duplicate-max=900` duplicates some messages and delivers the copy up to 900 ms later.
  * - `late-request=0.1,late-request-max=900` delays some client requests by up to 900 ms.
  * - `replay=0.5,replay-max-age=2000` replays messages up to 2000 ms old when their recipient is in the same state again.
@@ -26,8 +26,8 @@ const names = [
   'loss',
   'duplicate',
   'exponential',
-  'late',
-  'late-max',
+  'hold',
+  'hold-max',
   'late-duplicate',
   'late-duplicate-max',
   'late-request',
@@ -61,12 +61,12 @@ export function parseNetwork(text: string): PlannedNetwork {
     read('duplicate', parseProbability),
   ];
   const exponential = read('exponential', parseTime);
-  const [heldShare, longestHold] = [read('late', parseProbability), read('late-max', parseTime)];
+  const [heldShare, longestHold] = [read('hold', parseProbability), read('hold-max', parseTime)];
   const [oldShare, oldest] = [read('late-duplicate', parseProbability), read('late-duplicate-max', parseTime)];
   const [lateShare, latest] = [read('late-request', parseProbability), read('late-request-max', parseTime)];
   const [echoShare, echoWithin] = [read('replay', parseProbability), read('replay-max-age', parseTime)];
   for (const [part, max] of [
-    ['late', 'late-max'],
+    ['hold', 'hold-max'],
     ['late-duplicate', 'late-duplicate-max'],
     ['late-request', 'late-request-max'],
     ['replay', 'replay-max-age'],
@@ -120,8 +120,8 @@ export function formatNetwork(network: PlannedNetwork): string {
   if (loss !== undefined) settings.push(`loss=${loss}`);
   if (duplication !== undefined) settings.push(`duplicate=${duplication}`);
   if (network.exponential !== undefined) settings.push(`exponential=${inMilliseconds(network.exponential)}`);
-  if (network.heldShare !== undefined) settings.push(`late=${network.heldShare}`);
-  if (network.longestHold !== undefined) settings.push(`late-max=${inMilliseconds(network.longestHold)}`);
+  if (network.heldShare !== undefined) settings.push(`hold=${network.heldShare}`);
+  if (network.longestHold !== undefined) settings.push(`hold-max=${inMilliseconds(network.longestHold)}`);
   if (oldShare !== undefined) settings.push(`late-duplicate=${oldShare}`);
   if (oldest !== undefined) settings.push(`late-duplicate-max=${inMilliseconds(oldest)}`);
   if (lateShare !== undefined) settings.push(`late-request=${lateShare}`);

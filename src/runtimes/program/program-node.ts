@@ -69,7 +69,7 @@ export class ProgramNode implements Machine<ProtocolTypes> {
   #held = '';
   /**
    * The messages of faster nodes that have arrived before the program's first message. A program that handles messages
-   * concurrently would answer them before it knows its id. Null once it has sent a message.
+   * concurrently would answer them before it knows its id. Null once they have been released.
    */
   #early: string | null = '';
   #input = '';
@@ -94,6 +94,8 @@ export class ProgramNode implements Machine<ProtocolTypes> {
     }
     // After a restart, a fault may keep the node from answering in time.
     if (life === 1) effects.setTimer('setup', setupTimeout(nodes.length));
+    // A program may wait for a peer before it answers `init`.
+    effects.setTimer('early', nanoseconds(setupTimeout(nodes.length) / 2));
     this.#continueSetup(effects);
     this.#run(now, effects);
   }
@@ -112,6 +114,7 @@ export class ProgramNode implements Machine<ProtocolTypes> {
       if (this.#setup.length > 0) this.#held += line;
       else this.#input += line;
     } else if (input.kind === 'timer' && input.timer === 'setup') throw this.#explainSilence();
+    else if (input.kind === 'timer' && input.timer === 'early') this.#releaseEarly(effects);
     else this.#wakeAt = null;
     this.#run(now, effects);
   }
@@ -146,6 +149,13 @@ export class ProgramNode implements Machine<ProtocolTypes> {
       if (next === null) effects.clearTimer(wakeTimer);
       else effects.setTimer(wakeTimer, nanoseconds(Math.max(1, next - now.monotonic)));
     } while (this.#input !== '');
+  }
+
+  #releaseEarly(effects: Effects<ProtocolTypes>): void {
+    if (this.#early === null) return;
+    effects.clearTimer('early');
+    this.#input += this.#early;
+    this.#early = null;
   }
 
   #readErrors(text: string, effects: Effects<ProtocolTypes>): void {
@@ -187,8 +197,7 @@ export class ProgramNode implements Machine<ProtocolTypes> {
     this.#options.onLine?.('stdout', line);
     const envelope = parseLine(line);
     if (typeof envelope === 'string') return envelope;
-    this.#input += this.#early ?? '';
-    this.#early = null;
+    this.#releaseEarly(effects);
     const { src, dest, body } = envelope;
     const { self, nodes } = this.#context;
     this.#options.counters[isClient(dest) ? 'clientMessages' : 'serverMessages']++;

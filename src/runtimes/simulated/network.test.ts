@@ -41,6 +41,19 @@ test('without loss every frame arrives once, within the delay, and some overtake
   expect(last).toBeLessThanOrEqual(milliseconds(5));
 });
 
+test('a held frame arrives late, but exactly once', () => {
+  const { arrived, last } = send({ heldShare: 0.1, longestHold: milliseconds(900) }, 200);
+  expect([arrived.length, new Set(arrived).size]).toEqual([200, 200]);
+  expect(last).toBeGreaterThan(milliseconds(500));
+  expect(last).toBeLessThanOrEqual(milliseconds(905));
+});
+
+test('an exponential delay has a long tail', () => {
+  const { last } = send({ exponential: milliseconds(100) }, 1000);
+  expect(last).toBeGreaterThan(milliseconds(500));
+  expect(last).toBeLessThan(milliseconds(1200));
+});
+
 test('loss, duplication and slow frames occur at about their rates', () => {
   expect(send({ loss: 0.1 }, 2000).arrived.length).toBeGreaterThan(1700);
   expect(send({ loss: 0.1 }, 2000).arrived.length).toBeLessThan(1900);
