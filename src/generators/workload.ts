@@ -19,6 +19,11 @@ export interface Workload {
   accepts?(call: Call): boolean;
   /** The functions that change the state without writing a value, such as `increment`. They are not reads. */
   readonly updates?: readonly string[];
+  /**
+   * Set if a correct system may fail most calls without a fault, for example on followers, during a slow election or
+   * because transactions conflict. Coverage then requires a number of successes instead of a fraction.
+   */
+  readonly mayFailOften?: true;
   /** The consistency models that can be checked on its histories, each with the knossos-ts data type to use. */
   readonly decides: readonly {
     readonly model: AnyConsistencyModel;

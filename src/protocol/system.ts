@@ -29,13 +29,21 @@ import type { RequestBody } from './wire.ts';
 const isAlias = (level: IsolationLevel): level is 'strong-session-serializable' =>
   level === 'strong-session-serializable';
 
-export type AnyTransactionModel = TransactionModel | Exclude<IsolationLevel, 'strong-session-serializable'>;
+/** Levels above read committed that the harness decides with the help of those in knossos-ts. */
+const derivedLevels = ['repeatable-read', 'read-atomic'] as const;
+
+export type AnyTransactionModel =
+  | TransactionModel
+  | Exclude<IsolationLevel, 'strong-session-serializable'>
+  | (typeof derivedLevels)[number];
 
 /** All transactional models. Each model comes after all models that imply it. */
 export const anyTransactionModels: readonly AnyTransactionModel[] = [
   ...new Set<AnyTransactionModel>([
     ...transactionModels,
-    ...isolationLevels.flatMap((level) => (isAlias(level) ? [] : level)),
+    ...isolationLevels.flatMap((level): readonly AnyTransactionModel[] =>
+      isAlias(level) ? [] : level === 'read-committed' ? [...derivedLevels, level] : [level],
+    ),
   ]),
 ];
 

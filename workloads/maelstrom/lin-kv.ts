@@ -57,6 +57,7 @@ export const linKv: ProgramWorkload = {
   ...register,
   name: 'lin-kv',
   summary: 'Reads, writes and compare-and-sets of integer keys, which must be linearizable.',
+  mayFailOften: true,
   api,
   recorded: { converter: () => converter },
 };

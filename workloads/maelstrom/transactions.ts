@@ -76,7 +76,12 @@ function makeConverter({ change }: Kind, workload: Pick<Workload, 'accepts'>): R
 
 function programTransactions(kind: Kind, noun: string, dataModel: string): Omit<ProgramWorkload, 'name' | 'summary'> {
   const workload = transactionsOver({ noun, change: kind.change.call, dataModel, limit: 'max-writes-per-key' });
-  return { ...workload, api: makeApi(kind), recorded: { converter: () => makeConverter(kind, workload) } };
+  return {
+    ...workload,
+    mayFailOften: true,
+    api: makeApi(kind),
+    recorded: { converter: () => makeConverter(kind, workload) },
+  };
 }
 
 const lists: Kind = {

@@ -1,9 +1,11 @@
 /** `harness maelstrom`: translates Maelstrom's command line into `harness test` or `harness serve`. */
 import { readFileSync } from 'node:fs';
-import { type IsolationLevel, impliesLevel, isolationLevels } from 'knossos-ts';
+import { currentModelName } from '../../core/aliases.ts';
 import { StartupError, UsageError, messageOf } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
+import { impliesTransactionModel } from '../../harness/judge/transactions.ts';
 import { durationLimits, rateLimits } from '../../harness/plan/plan.ts';
+import { type AnyTransactionModel, anyTransactionModels } from '../../protocol/system.ts';
 import type { Reporter } from '../../report/reporter.ts';
 import { type FlagValues, readCount, readNumber, readSeconds, readString } from '../flag-values.ts';
 import type { Terminal } from '../terminal.ts';
@@ -135,16 +137,17 @@ function readWorkloadOptions(flags: FlagValues, workload: string): readonly stri
 /** Returns the strongest of `--consistency-models` as `--claim` names it, or undefined for the default. */
 function readClaim(flags: FlagValues): string | undefined {
   const levels = (readString(flags, 'consistency-models') ?? 'strict-serializable').split(',').map(findLevel);
-  const strongest = levels.find((level) => levels.every((other) => impliesLevel(level, other)));
+  const strongest = levels.find((level) =>
+    levels.every((other) => level === other || impliesTransactionModel(level, other)),
+  );
   if (strongest === undefined)
     throw new UsageError(`None of ${levels.join(', ')} implies the others. Run one test for each model.`);
-  if (strongest === 'strict-serializable') return undefined;
-  return strongest === 'strong-session-serializable' ? 'session-serializable' : strongest;
+  return strongest === 'strict-serializable' ? undefined : strongest;
 }
 
-function findLevel(text: string): IsolationLevel {
-  const name = text.trim() === 'strong-serializable' ? 'strict-serializable' : text.trim();
-  const level = isolationLevels.find((one) => one === name);
-  if (level === undefined) throw unknownName('consistency model', name, isolationLevels);
+function findLevel(text: string): AnyTransactionModel {
+  const name = currentModelName(text.trim());
+  const level = anyTransactionModels.find((one) => one === name);
+  if (level === undefined) throw unknownName('consistency model', name, anyTransactionModels);
   return level;
 }

@@ -1,9 +1,8 @@
 /** Checks a history that Maelstrom recorded, with the analysis of a run. */
 import type { EdnFile } from 'knossos-ts';
-import { invariant } from '../../core/errors.ts';
 import { capitalize } from '../../core/format.ts';
 import type { ProgramWorkload } from '../../generators/workload.ts';
-import type { System } from '../../protocol/system.ts';
+import { programSystem } from '../../protocol/maelstrom/program-system.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { defaultCheckLimits } from '../judge/model-reports.ts';
 import { analyze } from '../judge/run-analysis.ts';
@@ -19,31 +18,13 @@ export interface ImportedCheck {
   readonly nemeses: Catalogue['nemeses'];
 }
 
-const notRun = (): never => {
-  invariant(false, () => 'The program of an imported history cannot be run');
-};
-
 /**
  * Returns the test that the analysis needs. Only its workload and its claim describe the recorded run, because the
  * history names neither the nodes nor the options.
  * @throws UsageError if the workload cannot check the claim.
  */
 export function importedTest({ workload, claim, nemeses }: ImportedCheck): Test {
-  const system: System = {
-    kind: 'service',
-    name: 'program',
-    title: 'the program',
-    summary: 'The program that Maelstrom tested.',
-    claims: () => [workload.api.claim],
-    operations: workload.api.claim.operations,
-    options: [],
-    bugs: [],
-    ports: { peers: [], clients: 0 },
-    client: notRun,
-    launch: notRun,
-    connect: notRun,
-    inspect: notRun,
-  };
+  const system = programSystem('the program', { path: '', args: [] }, workload.api);
   const test = expand(
     { system: system.name, workload: workload.name, promise: claim, seed: 0 },
     { name: 'local', reason: '', faults: new Set() },

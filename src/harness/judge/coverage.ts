@@ -18,6 +18,8 @@ export interface CoverageInput extends FaultCoverageInput {
   readonly functions: readonly string[];
   /** Whether the workload checks a property of its own. That check decides whether the results tested enough. */
   readonly hasProperty?: boolean;
+  /** See `Workload.mayFailOften`. */
+  readonly mayFailOften?: boolean;
   /** Set if Maelstrom recorded the history, which shows neither its deadlines nor the node of an operation. */
   readonly imported?: { readonly hasFinalPhase: boolean } | undefined;
   /** Whether the history has its end mark. */
@@ -37,11 +39,16 @@ export interface CoverageInput extends FaultCoverageInput {
  */
 const minOkFraction = 0.5;
 
+/** If calls may fail often, this many successes of all functions together replace `minOkFraction`. */
+const minOkCount = 20;
+
 export function checkCoverage(input: CoverageInput): readonly CoverageItem[] {
   const { functions, operations, faults, finalFrom } = input;
   const tallyFor = tallyOperations(operations, faults, finalFrom);
+  const hasEnough =
+    input.mayFailOften === true && functions.reduce((sum, f) => sum + tallyFor(f).okInMainPhase, 0) >= minOkCount;
   const results = [
-    ...functions.map((f) => succeededOutsideFaults(f, tallyFor(f), input)),
+    ...functions.map((f) => succeededOutsideFaults(f, tallyFor(f), hasEnough, input)),
     ...(input.hasProperty === true ? [] : checkResults(input, tallyFor)),
   ];
   if (input.imported !== undefined)
@@ -51,7 +58,7 @@ export function checkCoverage(input: CoverageInput): readonly CoverageItem[] {
     phasesOnTime(input),
     runCompleted(input),
     ...results,
-    finalReadsServed(operations, finalFrom, input.clients),
+    finalReadsServed(input),
     ...checkFaultCoverage(input),
     ...(input.churnEnd === undefined ? [] : [wroteDuringChurn(input, input.churnEnd)]),
   ];
@@ -64,6 +71,7 @@ function checkResults(input: CoverageInput, tallyFor: (f: string) => FunctionTal
     ...(functions.includes('cas') ? [casSwapped(tallyFor('cas'))] : []),
     ...(functions.includes('insert') ? [insertsConflicted(tallyFor('insert'))] : []),
     ...(functions.includes('txn') ? [transactionsCommitted(operations)] : []),
+    ...(functions.every((f) => f === 'txn') ? readsFoundValues(operations) : []),
     ...(functions.some((f) => ['read', 'elements', 'dequeue'].includes(f)) ? [readsObservedWrites(input)] : []),
     ...(functions.includes('count') ? [incrementsObserved(tallyFor('count'))] : []),
     ...(functions.includes('acquire') ? [locksChanged(tallyFor('acquire'), tallyFor('release'))] : []),
@@ -85,12 +93,17 @@ function phasesOnTime({ missedDeadlines: shortcomings }: CoverageInput): Coverag
   return { name, met: true, text: 'Setup, recovery and final reads finished in time.' };
 }
 
-function succeededOutsideFaults(f: string, tally: FunctionTally, { schedule, faults }: CoverageInput): CoverageItem {
+function succeededOutsideFaults(
+  f: string,
+  tally: FunctionTally,
+  hasEnough: boolean,
+  { schedule, faults }: CoverageInput,
+): CoverageItem {
   const { outside, okOutside: ok, ok: total } = tally;
   const name = `${f} ok`;
   // An echo needs no other node, so only a fault excuses a missing reply.
   const required = f === 'echo' && faults.length === 0 ? outside : minOkFraction * outside;
-  if (ok > 0 && ok >= required)
+  if (ok > 0 && (hasEnough || ok >= required))
     return { name, met: true, text: `${f} succeeded ${times(ok)} while no fault was active.` };
   if (tally.invoked === 0) return { name, met: false, text: `${f} was never invoked. Run longer, or raise --rate.` };
   if (ok > 0) {
@@ -180,6 +193,18 @@ function transactionsCommitted(operations: readonly Operation[]): CoverageItem {
   return { name, met: false, text };
 }
 
+/** Reports if no transaction read a write of another one. The weak isolation levels then hold trivially. */
+function readsFoundValues(operations: readonly Operation[]): readonly CoverageItem[] {
+  const isExternal = (operation: Operation): boolean => {
+    const own = new Set(writtenBy(operation).map(({ key, value }) => pairId(key, value)));
+    return seenBy(operation).some(({ key, value }) => value !== null && !own.has(pairId(key, value)));
+  };
+  if (operations.some(isExternal)) return [];
+  const text =
+    "No transaction read another transaction's write, so isolation was not tested. Check that writes are stored.";
+  return [{ name: 'reads observed writes', met: false, text }];
+}
+
 function readsObservedWrites({ functions, operations }: CoverageInput): CoverageItem {
   const name = 'reads observed writes';
   let observed = 0;
@@ -245,6 +270,7 @@ const times = (count: number): string => (count === 1 ? 'once' : `${formatCount(
 export interface FunctionTally {
   readonly invoked: number;
   readonly ok: number;
+  readonly okInMainPhase: number;
   /** Successful operations that were not rejected because of the current value. */
   readonly accepted: number;
   /** Successful operations with a result other than 0. */
@@ -257,6 +283,7 @@ export interface FunctionTally {
 const emptyTally = (): { -readonly [name in keyof FunctionTally]: number } => ({
   invoked: 0,
   ok: 0,
+  okInMainPhase: 0,
   accepted: 0,
   aboveZero: 0,
   outside: 0,
@@ -286,6 +313,7 @@ function tallyOperations(
     if (isOutside) tally.outside++;
     if (!isOk) continue;
     tally.ok++;
+    if (called < finalFrom) tally.okInMainPhase++;
     if (isOutside) tally.okOutside++;
     if (!isRefused(operation)) tally.accepted++;
     if (output !== 0) tally.aboveZero++;
@@ -313,12 +341,14 @@ export function finalReadId(
   return JSON.stringify([isPinned(clients, f) ? home : null, f, key === null || key === noKey ? input : key]);
 }
 
-/**
- * Checks that every planned final read succeeded in some attempt. `finalFrom` is the history index at which the final
- * reads started.
- */
-function finalReadsServed(operations: readonly Operation[], finalFrom: number, clients: Clients): CoverageItem {
-  const name = 'served after healing';
+type FinalReadsInput = Pick<CoverageInput, 'operations' | 'finalFrom' | 'clients' | 'mayFailOften'>;
+
+/** Counts the planned final reads, and those that succeeded in some attempt. `nodes` kept failing the others. */
+function tallyFinalReads({ operations, finalFrom, clients }: FinalReadsInput): {
+  readonly planned: number;
+  readonly ok: number;
+  readonly nodes: string;
+} {
   const homeOfOperation = ({ process }: Operation): string => homeOf(processId(process), clients.nodes);
   /** Maps each planned read to its first failed attempt, or to null once an attempt has succeeded. */
   const reads = new Map<string, Operation | null>();
@@ -328,14 +358,29 @@ function finalReadsServed(operations: readonly Operation[], finalFrom: number, c
     if (operation.type === 'ok') reads.set(id, null);
     else if (!reads.has(id)) reads.set(id, operation);
   }
-  if (reads.size === 0) return { name, met: false, text: 'The run ended before the final reads. Run it again.' };
   const failed = [...reads.values()].filter((read) => read !== null);
-  const count = `${(reads.size - failed.length).toLocaleString('en')} of ${reads.size.toLocaleString('en')}`;
-  if (failed.length === 0)
-    return { name, met: true, text: `${count} final reads succeeded after all faults had healed.` };
   const nodes = [...new Set(failed.map(homeOfOperation))].toSorted().join(', ');
-  const text = `Only ${count} final reads succeeded after all faults had healed. The others kept failing on ${nodes}. Check the node logs.`;
-  return { name, met: false, text };
+  return { planned: reads.size, ok: reads.size - failed.length, nodes };
+}
+
+/** Requires every planned final read to succeed, or at least one if calls may fail often. */
+function finalReadsServed(input: FinalReadsInput): CoverageItem {
+  const name = 'served after healing';
+  const { planned, ok, nodes } = tallyFinalReads(input);
+  if (planned === 0) return { name, met: false, text: 'The run ended before the final reads. Run it again.' };
+  const count = `${formatCount(ok)} of ${formatCount(planned)} final reads succeeded after all faults had healed.`;
+  if (ok === planned || (ok > 0 && input.mayFailOften === true)) return { name, met: true, text: count };
+  return { name, met: false, text: `Only ${count} The others kept failing on ${nodes}. Check the node logs.` };
+}
+
+/** Returns a remark if some final reads never succeeded, but the coverage check did not require them. */
+export function finalReadRemarks(input: FinalReadsInput): readonly string[] {
+  if (input.mayFailOften !== true) return [];
+  const { planned, ok, nodes } = tallyFinalReads(input);
+  if (ok === 0 || ok === planned) return [];
+  return [
+    `${formatCount(planned - ok)} of ${formatCount(planned)} final reads kept failing on ${nodes}, although no fault was active.`,
+  ];
 }
 
 /** Checks that each process that took part in Maelstrom's final phase got a result. */

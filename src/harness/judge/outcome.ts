@@ -24,6 +24,8 @@ export interface OutcomeInput {
   readonly unclaimed?: readonly string[];
   /** Whether the run followed a script. A script may test only that nothing crashes, without a successful operation. */
   readonly isScript?: boolean;
+  /** Whether any operation succeeded. If not, no claim was checked, and the coverage items give the reason. */
+  readonly hasResults?: boolean;
 }
 
 export function judge({
@@ -37,6 +39,7 @@ export function judge({
   decidable,
   unclaimed = [],
   isScript = false,
+  hasResults = true,
 }: OutcomeInput): RunOutcome {
   const judged = models.filter((model) => model.judged);
   const violated = judged.filter(({ valid }) => valid === false);
@@ -58,7 +61,7 @@ export function judge({
     return { kind: 'unknown', exitCode: 2, headline, reasons };
   }
   const gaps = [...undecided.map(({ model, summary }) => `Could not check ${modelNoun(model)}: ${summary}.`), ...unmet];
-  if (judged.length === 0 && !isScript)
+  if (judged.length === 0 && !isScript && (hasResults || gaps.length === 0))
     gaps.unshift(
       unclaimed.length === 0
         ? `No claim of ${subject} applies to this run. Use --claim MODEL to enforce a model regardless of its assumptions.`

@@ -18,7 +18,7 @@ import { type MarkEvent, type MarkOf, mainPhaseStart, marksOf } from '../results
 import type { ReadLogs } from '../results/node-logs.ts';
 import { checkAvailability, okFraction } from './availability-target.ts';
 import { findBoundaryModels, hasTraceableReads, keyType, reportDataType } from './consistency.ts';
-import { checkCoverage } from './coverage.ts';
+import { checkCoverage, finalReadRemarks } from './coverage.ts';
 import { failoverRemark, type FaultCoverageInput, unservedRemarks } from './fault-coverage.ts';
 import { type LoggedFault, faultLog, withinAnyFault } from './fault-log.ts';
 import { faultReports } from './fault-reports.ts';
@@ -105,6 +105,7 @@ export async function analyze(
     likelyCause: (violation) => test.system.likelyCause?.(violation, systemOptionsOf(plan)),
     dataType: keyType(test.workload),
   });
+  const hasResults = operations.some(({ type }) => type === 'ok');
   const { anomaly } = incidents.find((one) => one.promised && one.models.length > 0) ?? {};
   return {
     schema: 1,
@@ -113,7 +114,15 @@ export async function analyze(
     versions: recording.versions,
     plan: summarizePlan(plan, bugDefaults(test)),
     ...describeRepeat(recording),
-    outcome: judge({ ...describeTest(test, replicas !== null), models, anomaly, findings, coverage, notes }),
+    outcome: judge({
+      ...describeTest(test, replicas !== null),
+      models,
+      anomaly,
+      findings,
+      coverage,
+      notes,
+      hasResults,
+    }),
     incidents,
     roles,
     ...(shrunk === undefined ? {} : { shrunk }),
@@ -153,6 +162,7 @@ function findCoverage(
     ...injected,
     primaryTargets: system.kind === 'service' && system.leadership === undefined ? primaryTargets(test) : [],
     clients: plan,
+    mayFailOften: workload.mayFailOften === true,
     imported,
     functions: workload.functions(plan.workloadOptions),
     hasProperty: workload.property !== undefined,
@@ -236,6 +246,9 @@ function collectNotes({ test, torn }: Recording, injected: FaultCoverageInput, f
       : []),
     ...(failover === null ? [] : [failover]),
     ...(plan.script === undefined ? unservedRemarks(injected) : []),
+    ...(plan.script === undefined
+      ? finalReadRemarks({ operations, finalFrom, clients: plan, mayFailOften: workload.mayFailOften === true })
+      : []),
     ...(isLeaderless ? randomPrimaryRemarks(system.name, primaryTargets(test)) : []),
     ...(missing.length === 0
       ? []

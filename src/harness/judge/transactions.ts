@@ -10,6 +10,7 @@ import {
   type TransactionModel,
   impliesLevel,
   levelOf,
+  operationsIn,
   transactionModels,
 } from 'knossos-ts';
 import { messageOf } from '../../core/errors.ts';
@@ -21,6 +22,7 @@ import {
   isAnyTransactionModel,
   type AnyTransactionModel,
 } from '../../protocol/system.ts';
+import { findFracturedRead } from './fractured-reads.ts';
 import { checkMemory, type ModelResult, noKeys, undecided } from './model-result.ts';
 
 /** The data types whose transactions can be checked against every isolation level. */
@@ -52,7 +54,10 @@ export function checkTransactionModels(
     return new Map(
       decidable.map((model) => {
         if (isTransactionModel(model)) return [model, toTransactionResult(verdicts.get(model), { held, rest })];
-        return [model, isolation === undefined ? noLevels : toLevelResult(model, isolation, transactions)];
+        if (isolation === undefined) return [model, noLevels];
+        if (model !== 'read-atomic') return [model, toLevelResult(levelFor(model), isolation, transactions)];
+        const isOfLists = findDecider({ decides }, model)?.dataModel === 'list-append';
+        return [model, checkReadAtomic(events, isOfLists, isolation, transactions)];
       }),
     );
   } catch (error) {
@@ -95,11 +100,21 @@ function toTransactionResult(
 const isTransactionModel = (model: AnyTransactionModel): model is TransactionModel =>
   (transactionModels as readonly AnyTransactionModel[]).includes(model);
 
-const levelFor = (model: AnyTransactionModel): IsolationLevel => (isTransactionModel(model) ? levelOf[model] : model);
+/**
+ * Returns the weakest level of knossos-ts that implies the model. Adya's repeatable read differs from serializability
+ * only in reads by predicate, which no workload makes.
+ */
+function levelFor(model: AnyTransactionModel): IsolationLevel {
+  if (model === 'repeatable-read') return 'serializable';
+  if (model === 'read-atomic') return 'snapshot-isolation';
+  return isTransactionModel(model) ? levelOf[model] : model;
+}
 
 /** Whether `one` implies `other` and is not the same model. */
-const implies = (one: AnyTransactionModel, other: AnyTransactionModel): boolean =>
-  one !== other && impliesLevel(levelFor(one), levelFor(other));
+export function impliesTransactionModel(one: AnyTransactionModel, other: AnyTransactionModel): boolean {
+  const implied = one === 'repeatable-read' || one === 'read-atomic' ? 'read-committed' : levelFor(one);
+  return one !== other && impliesLevel(implied, levelFor(other));
+}
 
 /** Returns the entry of `workload.decides` that allows checking the model, if there is one. */
 export const findDecider = (
@@ -117,8 +132,8 @@ export function findBoundaryLevels(
   violated: readonly AnyTransactionModel[],
 ): { readonly holds: readonly AnyTransactionModel[]; readonly breaks: readonly AnyTransactionModel[] } {
   return {
-    holds: held.filter((one) => !held.some((other) => implies(other, one))),
-    breaks: violated.filter((one) => !violated.some((other) => implies(one, other))),
+    holds: held.filter((one) => !held.some((other) => impliesTransactionModel(other, one))),
+    breaks: violated.filter((one) => !violated.some((other) => impliesTransactionModel(one, other))),
   };
 }
 
@@ -126,11 +141,10 @@ export function findBoundaryLevels(
  * Converts the isolation analysis into the result for one level. `transactions` is the number of transactions checked.
  */
 function toLevelResult(
-  model: AnyTransactionModel,
+  level: IsolationLevel,
   { levels, anomalies, holds }: IsolationAnalysis,
   transactions: number,
 ): ModelResult {
-  const level = levelFor(model);
   const verdict = levels.get(level);
   const none = { keys: noKeys, counterexamples: [] };
   if (verdict === true)
@@ -144,13 +158,35 @@ function toLevelResult(
     return undecided(
       'the order of the writes is unknown, because the checker ran out of time or a value was written twice',
     );
-  const { anomaly, sentence, operations, cycle, verified } = witness;
-  return {
-    valid: false,
-    summary: `${describeAnomaly(operations.length, anomaly)}; ${describeHeldLevels(holds)}`,
-    refutation: { sentence, anomaly, operations, cycle, verified },
-    ...none,
-  };
+  return toViolation(witness, holds);
+}
+
+const toViolation = (
+  { anomaly, sentence, operations, cycle, verified }: IsolationAnomaly,
+  holds: readonly IsolationLevel[],
+): ModelResult => ({
+  valid: false,
+  summary: `${describeAnomaly(operations.length, anomaly)}; ${describeHeldLevels(holds)}`,
+  refutation: { sentence, anomaly, operations, cycle, verified },
+  keys: noKeys,
+  counterexamples: [],
+});
+
+/** Read atomic is read committed without internal anomalies and fractured reads. */
+function checkReadAtomic(
+  events: readonly HistoryEvent[],
+  isOfLists: boolean,
+  isolation: IsolationAnalysis,
+  transactions: number,
+): ModelResult {
+  const committed = toLevelResult('read-committed', isolation, transactions);
+  if (committed.valid !== true) return committed;
+  const internal = isolation.anomalies.find(({ anomaly }) => anomaly === 'internal');
+  if (internal !== undefined) return toViolation(internal, isolation.holds);
+  const refutation = findFracturedRead(operationsIn(events), isOfLists);
+  if (refutation === null) return committed;
+  const summary = `fractured read in ${pluralize(refutation.operations.length, 'operation')}; ${describeHeldLevels(isolation.holds)}`;
+  return { ...committed, valid: false, summary, refutation };
 }
 
 const describeAnomaly = (operations: number, anomaly: string): string =>

@@ -14,7 +14,7 @@ import {
 import { type AnyConsistencyModel, type Bug, type System, anyConsistencyModels } from '../../protocol/system.ts';
 import { strictestAssumptions } from '../judge/assumptions.ts';
 import { areClaimsDecidable } from '../judge/model-reports.ts';
-import { currentOptionName, renameKeys } from '../../core/aliases.ts';
+import { currentModelName, currentOptionName, renameKeys } from '../../core/aliases.ts';
 import { type Catalogue, find, systemFor } from './catalogue.ts';
 import { parseNetwork } from './network.ts';
 import { checkNodeNames, defaultNodes } from './nodes.ts';
@@ -268,7 +268,7 @@ function findBug(system: System, name: string): Bug {
 }
 
 function findModel(name: string): AnyConsistencyModel {
-  const model = anyConsistencyModels.find((candidate) => candidate === name);
+  const model = anyConsistencyModels.find((candidate) => candidate === currentModelName(name));
   if (model === undefined) throw unknownName('consistency model', name, anyConsistencyModels);
   return model;
 }

@@ -1,0 +1,101 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import type { RunReport } from '../../report/run-report.ts';
+import type { FlagValues } from '../flag-values.ts';
+import type { Terminal } from '../terminal.ts';
+import { analyzeCommand } from './analyze.ts';
+
+const root = mkdtempSync(join(tmpdir(), 'maelstrom-'));
+afterAll(() => rmSync(root, { recursive: true }));
+
+/** Writes a folder as Maelstrom does, with one event per millisecond, and checks it. */
+async function check(workload: string, events: readonly string[], flags: FlagValues = {}) {
+  const path = join(root, workload, '20240101T000000.000Z');
+  mkdirSync(join(path, 'node-logs'), { recursive: true });
+  const lines = events.map((event, index) => `{:index ${index}, :time ${index * 1e6}, ${event}}\n`);
+  writeFileSync(join(path, 'history.edn'), lines.join(''));
+  let output = '';
+  const terminal = { print: (text: string) => void (output += text), note: () => {}, colour: false };
+  const exitCode = await analyzeCommand({ path, json: true, ...flags }, terminal as unknown as Terminal);
+  return { exitCode, ...(JSON.parse(output) as Partial<RunReport>) };
+}
+
+const operation = (process: number, f: string, input: string, result = input, type = 'ok'): readonly string[] => [
+  `:type :invoke, :process ${process}, :f :${f}, :value ${input}`,
+  `:type :${type}, :process ${process}, :f :${f}, :value ${result}`,
+];
+
+const nemesis = (f: string, ...values: readonly string[]): readonly string[] =>
+  values.map((value) => `:type :info, :process :nemesis, :f :${f}, :value ${value}`);
+
+const repeat = (count: number, events: readonly string[]): readonly string[] =>
+  Array.from({ length: count }, () => events).flat();
+
+const healthy = [
+  ...operation(0, 'write', '[0 1]'),
+  ...operation(1, 'read', '[0 nil]', '[0 1]'),
+  ...operation(0, 'cas', '[0 [1 0]]'),
+];
+
+test('a missing key after an acknowledged write is a stale read, with the partition that was active', async () => {
+  const { exitCode, outcome, faults, counts } = await check('lin-kv', [
+    ...healthy,
+    ...nemesis('start-partition', ':one', '[:isolated {"n0" #{"n1" "n2"}, "n1" #{"n0"}, "n2" #{"n0"}}]'),
+    ...operation(0, 'write', '[0 3]', '[0 3], :error :net-timeout', 'info'),
+    ...operation(1, 'read', '[0 nil]', '[0 nil], :error [:key-does-not-exist "not found"]', 'fail'),
+    ...nemesis('stop-partition', 'nil', ':network-healed'),
+  ]);
+  expect([exitCode, outcome?.headline]).toEqual([1, 'The program violated linearizability: stale read.']);
+  expect(counts).toEqual({ operations: 5, ok: 4, fail: 0, info: 1, okDuringFaults: 1 });
+  expect(faults).toMatchObject([{ kind: 'partition', targets: 'n0 | n1 n2', begunAt: 6e6, endedAt: 13e6 }]);
+});
+
+test('a program may refuse most calls if enough of them succeed', async () => {
+  const refused = repeat(50, operation(2, 'read', '[0 nil]', '[0 nil], :error [:temporarily-unavailable nil]', 'fail'));
+  expect((await check('lin-kv', [...refused, ...repeat(7, healthy)])).exitCode).toBe(0);
+  expect((await check('lin-kv', [...refused, ...repeat(6, healthy)])).outcome?.reasons).toEqual([
+    'read succeeded only 6 of 56 times while no fault was active. Check the node logs.',
+  ]);
+  expect((await check('lin-kv', refused)).outcome?.reasons[0]).toBe('read never succeeded. Check the node logs.');
+});
+
+const writes = [...operation(0, 'txn', '[[:w 1 1]]'), ...operation(1, 'txn', '[[:w 1 2]]')];
+
+test('a stale read violates the default claim, but not read committed', async () => {
+  const events = [...writes, ...operation(0, 'txn', '[[:r 1 nil]]', '[[:r 1 1]]')];
+  expect((await check('txn-rw-register', events)).exitCode).toBe(1);
+  expect((await check('txn-rw-register', events, { claim: 'read-committed' })).exitCode).toBe(0);
+});
+
+test('a program that stores nothing does not pass read committed', async () => {
+  const events = [...writes, ...operation(0, 'txn', '[[:r 1 nil]]')];
+  expect((await check('txn-rw-register', events, { claim: 'read-committed' })).outcome?.reasons[0]).toBe(
+    "No transaction read another transaction's write, so isolation was not tested. Check that writes are stored.",
+  );
+});
+
+test('a reply that does not match its transaction is a finding, and its process continues', async () => {
+  const { exitCode, findings, counts } = await check('txn-list-append', [
+    ...operation(0, 'txn', '[[:append 1 1]]', '[]'),
+    ...operation(0, 'txn', '[[:r 1 nil]]', '[[:r 1 [1]]]'),
+  ]);
+  expect([exitCode, counts?.ok, counts?.info]).toEqual([1, 1, 1]);
+  expect(findings?.map(({ text }) => text)).toEqual([
+    'The txn_ok in line 2 is malformed: the field "txn" must have 1 element, as in the request, but has 0.',
+  ]);
+});
+
+test('an operation of another workload is refused with its line', async () => {
+  await expect(check('lin-kv', [...healthy, ...operation(0, 'add', '3')])).rejects.toThrow(
+    'Line 7: the workload lin-kv has no operation :add with the value 3.',
+  );
+});
+
+test('--model turns the detection of the workload off, and conflicts with --workload', async () => {
+  expect(await check('lin-kv', healthy, { model: 'cas-register' })).toMatchObject({ exitCode: 0, model: 'cas-register' });
+  await expect(check('lin-kv', healthy, { model: 'cas-register', workload: 'lin-kv' })).rejects.toThrow(
+    '--workload and --model cannot be used together. Remove one of them.',
+  );
+});
