@@ -45,6 +45,8 @@ test('an absent list may be null or empty', () => {
 test('only writes count toward max-writes-per-key', () => {
   const values = { keys: 1, 'max-writes-per-key': 3, 'max-txn-length': 4, 'read-fraction': 0.8 };
   const generator = txnListAppend.generator({ values, rate: 10, timeLimit: seconds(10), nodeCount: 1, concurrency: 1 });
-  const parts = invoked(play({ main: generator, maxCalls: 50 })).flatMap((event) => event.call.value as readonly (readonly Json[])[]);
+  const parts = invoked(play({ main: generator, maxCalls: 50 })).flatMap(
+    (event) => event.call.value as readonly (readonly Json[])[],
+  );
   expect(parts.filter(([f, key]) => f === 'append' && key === 'k1').map((part) => part[2])).toEqual([1, 2, 3]);
 });

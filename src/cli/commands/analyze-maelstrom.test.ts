@@ -7,6 +7,9 @@ import type { FlagValues } from '../flag-values.ts';
 import type { Terminal } from '../terminal.ts';
 import { analyzeCommand } from './analyze.ts';
 
+// Loads the modules of the command here, so that the first test does not have to.
+await import('./analyze-maelstrom.ts');
+
 const root = mkdtempSync(join(tmpdir(), 'maelstrom-'));
 afterAll(() => rmSync(root, { recursive: true }));
 
@@ -94,7 +97,10 @@ test('an operation of another workload is refused with its line', async () => {
 });
 
 test('--model turns the detection of the workload off, and conflicts with --workload', async () => {
-  expect(await check('lin-kv', healthy, { model: 'cas-register' })).toMatchObject({ exitCode: 0, model: 'cas-register' });
+  expect(await check('lin-kv', healthy, { model: 'cas-register' })).toMatchObject({
+    exitCode: 0,
+    model: 'cas-register',
+  });
   await expect(check('lin-kv', healthy, { model: 'cas-register', workload: 'lin-kv' })).rejects.toThrow(
     '--workload and --model cannot be used together. Remove one of them.',
   );

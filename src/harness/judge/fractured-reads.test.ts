@@ -55,7 +55,14 @@ test('reading one write of a transaction and the initial value of its other key 
 
 test('reads that need opposite orders of two writers are fractured', () => {
   const writers = [1, 2].map((value) => [write('x', value), write('y', value)]);
-  expect(check('key-value', ...writers, [read('x', 1), read('y', 2)])).toMatchInlineSnapshot();
+  expect(check('key-value', ...writers, [read('x', 1), read('y', 2)])).toMatchInlineSnapshot(`
+    {
+      "holds": [
+        "read-committed",
+      ],
+      "sentence": "No order of the writes explains these reads: process 2's transaction #4 read 1 from x, which process 0's transaction #0 wrote, and 2 from y, so process 1's transaction #2 wrote y after #0; process 2's transaction #4 read 2 from y, which process 1's transaction #2 wrote, and 1 from x, so process 0's transaction #0 wrote x after #2.",
+    }
+  `);
 });
 
 test('a list that lacks an append of an observed transaction is a fractured read', () => {
