@@ -36,5 +36,17 @@ test('each kind of malformed line has its own explanation', () => {
     '{"src":"n0","dest":"c1","body":"{}"}',
   ];
   const explained = lines.map((line) => [line, parseLine(line)].join(' => '));
-  expect(explained).toMatchInlineSnapshot();
+  expect(explained).toMatchInlineSnapshot(`
+    [
+      "got a message => wrote a line to standard output that is not JSON; print debugging output to standard error instead",
+      "42 => wrote a line to standard output that has no "src", "dest" and "body"; print debugging output to standard error instead",
+      "{'src': 'n0'} => wrote a line to standard output that is not JSON; encode messages with a JSON library, such as json.dumps in Python",
+      "{ => wrote a line to standard output that is not JSON; write each message whole and on one line, and let only one thread write at a time",
+      "{"src":"n0"}{"src":"n0"} => wrote a line to standard output that is not JSON; end each message with a newline, and let only one thread write at a time",
+      "{"type":"echo_ok"} => wrote a line to standard output that has no "src", "dest" and "body"; wrap the body in a message with these fields",
+      "{"Src":"n0","Dest":"c1","Body":{}} => wrote a line to standard output that has no "src", "dest" and "body"; these names must be in lower case",
+      "{"src":null,"dest":"c1","body":{}} => sent a message whose "src" is missing or not a string",
+      "{"src":"n0","dest":"c1","body":"{}"} => sent a message whose "body" is missing or not an object",
+    ]
+  `);
 });
