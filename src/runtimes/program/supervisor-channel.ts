@@ -1,0 +1,156 @@
+/** The synchronous connection to a supervisor. `supervisor/channel.c` describes the wire format. */
+import { spawnSync } from 'node:child_process';
+import { closeSync, constants, openSync, readSync, writeSync } from 'node:fs';
+import { unavailable } from './supervisor-build.ts';
+
+/** The kinds of events, numbered as `EventKind` in `supervisor/supervisor.h`. */
+export const eventKinds = {
+  data: 0,
+  argument: 1,
+  variable: 2,
+  directory: 3,
+  start: 4,
+  exit: 5,
+  signal: 6,
+  execError: 7,
+  flood: 8,
+  unsupported: 9,
+} as const;
+
+export interface SupervisorEvent {
+  readonly kind: number;
+  /** The number of a stream, an exit code, a signal or an error, depending on the kind. */
+  readonly number: number;
+}
+
+export interface Request {
+  readonly monotonic: number;
+  readonly wall: number;
+  readonly events: readonly (SupervisorEvent & { readonly text: string })[];
+}
+
+export interface Response {
+  /** The next deadline on the monotonic clock, or -1. */
+  readonly next: number;
+  /** The bytes are valid until the next exchange on any channel. */
+  readonly events: readonly (SupervisorEvent & { readonly bytes: Buffer })[];
+}
+
+const requestHeaderBytes = 24;
+const responseHeaderBytes = 16;
+const eventHeaderBytes = 12;
+
+/** Holds all messages that fit, to avoid an allocation per step. */
+const scratch = Buffer.allocUnsafeSlow(2 ** 16);
+
+/** Two blocking pipes. The process at the other end exits when they are closed, also if this thread is terminated. */
+export class Channel {
+  readonly #requests: number;
+  readonly #responses: number;
+
+  /** Opens the pipes that a process has offered as "PID REQUEST_FD RESPONSE_FD". */
+  constructor(offer: string) {
+    const [pid, requests, responses] = offer.trim().split(' ');
+    this.#requests = openSync(`/proc/${pid}/fd/${requests}`, constants.O_WRONLY);
+    this.#responses = openSync(`/proc/${pid}/fd/${responses}`, constants.O_RDONLY);
+    writeSync(this.#requests, '\n');
+  }
+
+  /** Sends a request and waits for the response. Returns null if the process at the other end has exited. */
+  exchange(request: Request): Response | null {
+    const message = encode(request);
+    try {
+      for (let sent = 0; sent < message.length;) sent += writeSync(this.#requests, message, sent);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'EPIPE') return null;
+      throw error;
+    }
+    const response = this.#receive();
+    return response === null ? null : decode(response);
+  }
+
+  /** Closes the pipes, and waits until the process at the other end has cleaned up. */
+  close(): void {
+    closeSync(this.#requests);
+    while (this.#read(scratch, 0) > 0);
+    closeSync(this.#responses);
+  }
+
+  #receive(): Buffer | null {
+    let message = scratch;
+    let length = responseHeaderBytes;
+    for (let received = 0; received < length;) {
+      const count = this.#read(message, received);
+      if (count === 0) return null;
+      received += count;
+      if (received >= responseHeaderBytes) length = responseHeaderBytes + message.readUInt32LE(8);
+      if (length > message.length) message = Buffer.concat([message], length);
+    }
+    return message.subarray(0, length);
+  }
+
+  #read(buffer: Buffer, offset: number): number {
+    for (;;) {
+      try {
+        return readSync(this.#responses, buffer, offset, buffer.length - offset, null);
+      } catch (error) {
+        if ((error as NodeJS.ErrnoException).code !== 'EINTR') throw error;
+      }
+    }
+  }
+}
+
+function encode({ monotonic, wall, events }: Request): Buffer {
+  // A UTF-16 code unit takes at most three bytes in UTF-8.
+  const bound = events.reduce((sum, { text }) => sum + eventHeaderBytes + 3 * text.length, requestHeaderBytes);
+  const message = bound <= scratch.length ? scratch : Buffer.allocUnsafe(bound);
+  let end = requestHeaderBytes;
+  for (const { kind, number, text } of events) {
+    const length = message.write(text, end + eventHeaderBytes);
+    message.writeUInt32LE(kind, end);
+    message.writeUInt32LE(number, end + 4);
+    message.writeUInt32LE(length, end + 8);
+    end += eventHeaderBytes + length;
+  }
+  message.writeDoubleLE(monotonic, 0);
+  message.writeDoubleLE(wall, 8);
+  message.writeUInt32LE(end - requestHeaderBytes, 16);
+  return message.subarray(0, end);
+}
+
+function decode(message: Buffer): Response {
+  const events: Response['events'][number][] = [];
+  for (let start = responseHeaderBytes; start < message.length;) {
+    const end = start + eventHeaderBytes + message.readUInt32LE(start + 8);
+    const bytes = message.subarray(start + eventHeaderBytes, end);
+    events.push({ kind: message.readUInt32LE(start), number: message.readUInt32LE(start + 4), bytes });
+    start = end;
+  }
+  return { next: message.readDoubleLE(0), events };
+}
+
+/**
+ * A process that forks supervisors and reaps them. Node reaps its own children only in the event loop, which does not
+ * run during a simulation, and forking Node is slow.
+ */
+export class Launcher {
+  readonly #channel: Channel;
+
+  /** Starts the process. Throws an UnsupportedError if this machine does not let it trace programs. */
+  constructor(executable: string) {
+    const { error, status, stdout } = spawnSync(executable, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
+    if (error !== undefined)
+      throw unavailable(
+        `${executable} could not be started (${(error as NodeJS.ErrnoException).code})`,
+        'Set XDG_CACHE_HOME to a folder that allows executables',
+      );
+    if (status !== 0) throw unavailable(stdout.trim() || 'the supervisor failed to start');
+    this.#channel = new Channel(stdout);
+  }
+
+  /** Forks a supervisor. Returns null if the launcher has exited or cannot fork. */
+  launch(): Channel | null {
+    const offer = this.#channel.exchange({ monotonic: 0, wall: 0, events: [] })?.events[0];
+    return offer === undefined ? null : new Channel(offer.bytes.toString());
+  }
+}

@@ -1,0 +1,67 @@
+// Replaces what the kernel gives a new program image: the vDSO, the random bytes and the cpuid instruction.
+#include "supervisor.h"
+
+#include <asm/prctl.h>
+#include <elf.h>
+#include <sys/ptrace.h>
+#include <sys/syscall.h>
+
+enum { AT_RANDOM_BYTES = 16, SYSCALL_INSTRUCTION = 0x050f, CODE_SEGMENT_64 = 0x33 };
+
+static uint64_t read_word(const Thread *thread, Address address) {
+  uint64_t word = 0;
+  if (!memory_read(thread, address, &word, sizeof word)) fail("process_vm_readv");
+  return word;
+}
+
+// The stack holds argc, the arguments, the environment and then the auxiliary vector.
+static Address find_auxiliary_vector(const Thread *thread) {
+  Address address = thread->registers.rsp;
+  address += sizeof(Address) * (read_word(thread, address) + 2);
+  while (read_word(thread, address) != 0) address += sizeof(Address);
+  return address + sizeof(Address);
+}
+
+static void patch_auxiliary_vector(const Thread *thread) {
+  for (Address entry = find_auxiliary_vector(thread);; entry += sizeof(Elf64_auxv_t)) {
+    uint64_t type = read_word(thread, entry);
+    Address value = entry + offsetof(Elf64_auxv_t, a_un);
+    if (type == AT_NULL) return;
+    if (type == AT_RANDOM) random_fill(thread, read_word(thread, value), AT_RANDOM_BYTES);
+    if (type == AT_SYSINFO_EHDR) memory_write(thread, value, &thread->process->vdso, sizeof(Address));
+  }
+}
+
+void exec_prepare(Thread *thread) {
+  Process *process = thread->process;
+  descriptors_forget_all(process);
+  timers_remove(process, true);
+  process_release_vfork_parent(process);
+  thread->clear_tid = 0;
+  if (!call_finish(thread)) return;
+  if (thread->registers.cs != CODE_SEGMENT_64) unsupported("it is not a program for x86-64");
+
+  // Calls can be injected only at a system call, so the first instruction is replaced with one for the moment.
+  struct user_regs_struct entry = thread->registers;
+  uint64_t mask = 0;
+  const uint64_t all = UINT64_MAX;
+  ptrace(PTRACE_GETSIGMASK, thread->tid, sizeof mask, &mask);
+  ptrace(PTRACE_SETSIGMASK, thread->tid, sizeof all, &all);
+  long code = ptrace(PTRACE_PEEKTEXT, thread->tid, entry.rip, 0);
+  if (ptrace(PTRACE_POKETEXT, thread->tid, entry.rip, SYSCALL_INSTRUCTION) != 0) fail("ptrace");
+  thread->registers.rax = SYS_getpid;
+  registers_store(thread, &thread->registers);
+  ptrace(PTRACE_CONT, thread->tid, 0, 0);
+  thread_await(thread);
+  registers_load(thread);
+
+  vdso_map(thread);
+  // This fails on CPUs that cannot trap cpuid. Programs may then use rdrand, and not repeat.
+  call_inject(thread, SYS_arch_prctl, (const uint64_t[6]){ARCH_SET_CPUID, 0});
+
+  ptrace(PTRACE_POKETEXT, thread->tid, entry.rip, code);
+  ptrace(PTRACE_SETSIGMASK, thread->tid, sizeof mask, &mask);
+  thread->registers = entry;
+  call_return(thread, 0);
+  patch_auxiliary_vector(thread);
+}

@@ -1,0 +1,169 @@
+// Reading and writing. The kernel executes a call only if it cannot block.
+#include "supervisor.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+#include <sys/uio.h>
+#include <unistd.h>
+
+// The memory that a call reads into or writes from.
+typedef struct {
+  struct iovec parts[IOV_MAX];
+  size_t count;
+  size_t bytes;
+} Vector;
+
+// Returns false if the arguments are invalid, which the kernel then reports.
+static bool read_vector(const Thread *thread, Vector *vector) {
+  if (call_number(thread) == SYS_readv || call_number(thread) == SYS_writev) {
+    vector->count = argument(thread, 2);
+    if (vector->count > IOV_MAX) return false;
+    if (!memory_read(thread, argument(thread, 1), vector->parts, vector->count * sizeof(struct iovec))) return false;
+  } else {
+    vector->count = 1;
+    vector->parts[0] = (struct iovec){(void *)argument(thread, 1), argument(thread, 2)};
+  }
+  vector->bytes = 0;
+  for (size_t i = 0; i < vector->count; i++) {
+    if (vector->parts[i].iov_len > INT_MAX) return false;
+    vector->bytes += vector->parts[i].iov_len;
+  }
+  return true;
+}
+
+// Copies `length` bytes from the program, starting at `offset` within the vector.
+static bool gather(const Thread *thread, const Vector *vector, size_t offset, char *bytes, size_t length) {
+  for (size_t i = 0; i < vector->count && length > 0; i++) {
+    const struct iovec *part = &vector->parts[i];
+    if (offset >= part->iov_len) {
+      offset -= part->iov_len;
+      continue;
+    }
+    size_t count = part->iov_len - offset < length ? part->iov_len - offset : length;
+    if (!memory_read(thread, (Address)part->iov_base + offset, bytes, count)) return false;
+    offset = 0;
+    bytes += count;
+    length -= count;
+  }
+  return true;
+}
+
+static bool is_blocking(int copy, uint64_t flags) {
+  return !(flags & MSG_DONTWAIT) && !(fcntl(copy, F_GETFL) & O_NONBLOCK);
+}
+
+// Makes the thread wait until the descriptor in the first argument is ready. The kernel then executes the call.
+static void await_ready(Thread *thread, int copy, short events, uint64_t flags) {
+  if (copy < 0 || polling_is_ready(copy, events)) return;
+  if (!is_blocking(copy, flags)) {
+    if (thread->wake == WAKE_NONE && thread_throttle(thread, WAITS_FOR_DESCRIPTORS))
+      polling_wait_for(thread, (int)argument(thread, 0), events);
+    else
+      call_return(thread, -EAGAIN);
+  } else if (thread->wake == WAKE_SIGNAL) {
+    call_interrupt(thread);
+  } else {
+    polling_wait_for(thread, (int)argument(thread, 0), events);
+  }
+}
+
+static void read_random(Thread *thread) {
+  Vector vector;
+  if (!read_vector(thread, &vector)) return;
+  bool filled = true;
+  for (size_t i = 0; i < vector.count && filled; i++)
+    filled = random_fill(thread, (Address)vector.parts[i].iov_base, vector.parts[i].iov_len);
+  call_return(thread, filled ? (long)vector.bytes : -EFAULT);
+}
+
+// Handles read and readv.
+void on_read(Thread *thread) {
+  Descriptor descriptor = descriptor_find(thread, (int)argument(thread, 0));
+  if (descriptor.kind == DESCRIPTOR_RANDOM)
+    read_random(thread);
+  else if (descriptor.kind != DESCRIPTOR_OUTPUT && argument(thread, 2) != 0)
+    await_ready(thread, descriptor.copy, POLLIN, 0);
+}
+
+// Handles recvfrom and recvmsg.
+void on_receive(Thread *thread) {
+  uint64_t flags = argument(thread, call_number(thread) == SYS_recvfrom ? 3 : 2);
+  await_ready(thread, descriptor_find(thread, (int)argument(thread, 0)).copy, POLLIN, flags);
+}
+
+static void write_output(Thread *thread, int stream) {
+  Vector vector;
+  if (!read_vector(thread, &vector)) return;
+  if (!gather(thread, &vector, 0, streams_add_output(stream, vector.bytes), vector.bytes))
+    unsupported("it writes output from an invalid address");
+  call_return(thread, (long)vector.bytes);
+}
+
+// Writes until the pipe is full. Returns 0 if everything has been written, otherwise an errno.
+static int write_without_blocking(Thread *thread, const Vector *vector, int copy) {
+  static char chunk[65536];
+  // The flag is shared with the program, but none of its threads is running.
+  int flags = fcntl(copy, F_GETFL);
+  fcntl(copy, F_SETFL, flags | O_NONBLOCK);
+  int error = 0;
+  while (error == 0 && thread->written < vector->bytes) {
+    size_t length = vector->bytes - thread->written < sizeof chunk ? vector->bytes - thread->written : sizeof chunk;
+    ssize_t count = gather(thread, vector, thread->written, chunk, length) ? write(copy, chunk, length) : -1;
+    if (count < 0)
+      error = errno;
+    else
+      thread->written += count;
+  }
+  fcntl(copy, F_SETFL, flags);
+  return error;
+}
+
+// A blocking write may exceed the capacity of the pipe, so the supervisor does it in parts.
+static void write_pipe(Thread *thread, int copy, uint64_t flags) {
+  Vector vector;
+  if (!is_blocking(copy, flags) || !read_vector(thread, &vector)) return;
+  int error = write_without_blocking(thread, &vector, copy);
+  if (error == EAGAIN && thread->wake != WAKE_SIGNAL)
+    polling_wait_for(thread, (int)argument(thread, 0), POLLOUT);
+  else if (thread->written > 0)
+    call_return(thread, (long)thread->written);
+  else if (error == EAGAIN)
+    call_interrupt(thread);
+  // Otherwise the kernel repeats the failure, and raises SIGPIPE if that is due.
+}
+
+// Handles write and writev.
+void on_write(Thread *thread) {
+  Descriptor descriptor = descriptor_find(thread, (int)argument(thread, 0));
+  if (descriptor.kind == DESCRIPTOR_OUTPUT) write_output(thread, descriptor.stream);
+  if (descriptor.kind == DESCRIPTOR_PIPE) write_pipe(thread, descriptor.copy, 0);
+}
+
+static void refuse_internet_address(const Thread *thread, Address address) {
+  sa_family_t family = AF_UNSPEC;
+  if (address != 0) memory_read(thread, address, &family, sizeof family);
+  if (family == AF_INET || family == AF_INET6) unsupported("it uses a network socket");
+}
+
+void on_sendto(Thread *thread) {
+  refuse_internet_address(thread, argument(thread, 4));
+  Descriptor descriptor = descriptor_find(thread, (int)argument(thread, 0));
+  if (descriptor.kind == DESCRIPTOR_PIPE && argument(thread, 4) == 0)
+    write_pipe(thread, descriptor.copy, argument(thread, 3));
+}
+
+void on_sendmsg(Thread *thread) {
+  struct msghdr message = {0};
+  memory_read(thread, argument(thread, 1), &message, sizeof message);
+  refuse_internet_address(thread, (Address)message.msg_name);
+  await_ready(thread, descriptor_find(thread, (int)argument(thread, 0)).copy, POLLOUT, argument(thread, 2));
+}
+
+// Local services such as nscd run on real time. The C library does without them if their socket is missing.
+void on_connect(Thread *thread) {
+  refuse_internet_address(thread, argument(thread, 1));
+  call_return(thread, -ENOENT);
+}

@@ -1,0 +1,87 @@
+// Starts the main process of the program under ptrace, with settings that do not depend on the user's shell.
+#include "supervisor.h"
+
+#include <errno.h>
+#include <sys/mman.h>
+#include <sys/personality.h>
+#include <sys/prctl.h>
+#include <sys/ptrace.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+enum {
+  TRACE_OPTIONS = PTRACE_O_TRACESECCOMP | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK |
+                  PTRACE_O_TRACEEXEC | PTRACE_O_TRACESYSGOOD | PTRACE_O_EXITKILL,
+  STACK_BYTES = 8 << 20,
+};
+
+// The errno of a failed exec, in memory that the main process shares with the supervisor until then.
+static int *exec_error;
+
+const char *launch_check(void) {
+  enum { ALLOWED, NO_PTRACE, NO_SECCOMP };
+  pid_t pid = fork();
+  if (pid == 0) {
+    int result = ptrace(PTRACE_TRACEME, 0, 0, 0) != 0 ? NO_PTRACE : syscalls_install_filter() ? ALLOWED : NO_SECCOMP;
+    syscall(SYS_exit_group, result);
+  }
+  int status = 0;
+  if (pid < 0 || waitpid(pid, &status, 0) < 0) return "the supervisor could not create a process";
+  if (!WIFEXITED(status) || WEXITSTATUS(status) == NO_PTRACE)
+    return "this process has no permission to trace its children with ptrace";
+  return WEXITSTATUS(status) == NO_SECCOMP ? "this process has no permission to install a seccomp filter" : NULL;
+}
+
+static void set_soft_limit(int resource, rlim_t value) {
+  struct rlimit limit;
+  if (getrlimit(resource, &limit) != 0) return;
+  limit.rlim_cur = value < limit.rlim_max ? value : limit.rlim_max;
+  setrlimit(resource, &limit);
+}
+
+static _Noreturn void become_program(const Launch *launch, const int ends[3]) {
+  prctl(PR_SET_PDEATHSIG, SIGKILL);
+  for (int stream = 0; stream < 3; stream++) dup2(ends[stream], stream);
+  setsid();
+  umask(S_IWGRP | S_IWOTH);
+  for (int number = 1; number < NSIG; number++) signal(number, SIG_DFL);
+  // The stack limit determines where the kernel puts memory mappings.
+  set_soft_limit(RLIMIT_STACK, STACK_BYTES);
+  set_soft_limit(RLIMIT_CORE, 0);
+  personality(ADDR_NO_RANDOMIZE);
+  if (ptrace(PTRACE_TRACEME, 0, 0, 0) == 0 && raise(SIGSTOP) == 0 && syscalls_install_filter()) {
+    prctl(PR_SET_TSC, PR_TSC_SIGSEGV);
+    execve(launch->arguments[0], launch->arguments, launch->variables);
+  }
+  *exec_error = errno;
+  _exit(1);
+}
+
+void launch_program(const Launch *launch) {
+  exec_error = mmap(NULL, sizeof *exec_error, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  if (exec_error == MAP_FAILED) fail("mmap");
+  // Adopt orphans, so that they are reaped here.
+  prctl(PR_SET_CHILD_SUBREAPER, 1);
+  set_soft_limit(RLIMIT_NOFILE, RLIM_INFINITY);
+  directory_enter(launch->directory, launch->arguments[0]);
+  cpu_pin();
+  int ends[3];
+  streams_open(ends);
+
+  pid_t pid = fork();
+  if (pid < 0) fail("fork");
+  if (pid == 0) become_program(launch, ends);
+  for (int stream = 0; stream < 3; stream++) close(ends[stream]);
+  threads_start(pid);
+  thread_await(threads[0]);
+  if (ptrace(PTRACE_SETOPTIONS, pid, 0, TRACE_OPTIONS) != 0) fail("ptrace");
+}
+
+void launch_report_exit(int status) {
+  if (*exec_error != 0) session_end(EVENT_EXEC_ERROR, *exec_error, "");
+  if (WIFSIGNALED(status)) session_end(EVENT_SIGNAL, WTERMSIG(status), "");
+  session_end(EVENT_EXIT, WEXITSTATUS(status), "");
+}

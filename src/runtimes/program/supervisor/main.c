@@ -1,0 +1,61 @@
+// The launcher, which forks one supervisor per request.
+//
+// The command prints how to reach the launcher and exits, or prints why this machine cannot run it and exits with 1.
+// The launcher stays in the background until harness closes its channel.
+#include "supervisor.h"
+
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+enum { OFFER_BYTES = 64 };
+
+// Forks a process with a new channel. Returns like fork, and describes the channel to the parent in `offer`.
+static pid_t fork_with_channel(Pipes *pipes, char *offer) {
+  if (!pipes_open(pipes)) return -1;
+  pid_t pid = fork();
+  if (pid == 0) return 0;
+  pipes_describe(pipes, pid, offer, OFFER_BYTES);
+  pipes_close(pipes);
+  return pid;
+}
+
+static void serve_launches(void) {
+  // Ignoring SIGCHLD makes the kernel reap the supervisors.
+  signal(SIGCHLD, SIG_IGN);
+  signal(SIGPIPE, SIG_IGN);
+  Time unused = 0;
+  while (channel_receive(&unused, &unused)) {
+    Pipes pipes;
+    char offer[OFFER_BYTES];
+    pid_t pid = fork_with_channel(&pipes, offer);
+    if (pid == 0) {
+      signal(SIGCHLD, SIG_DFL);
+      if (channel_accept(&pipes)) session_run();
+      return;
+    }
+    if (pid > 0) memcpy(channel_add_event(EVENT_DATA, 0, strlen(offer)), offer, strlen(offer));
+    channel_respond(NEVER);
+  }
+}
+
+int main(void) {
+  const char *cause = launch_check();
+  if (cause != NULL) {
+    puts(cause);
+    return 1;
+  }
+  directory_probe();
+
+  Pipes pipes;
+  char offer[OFFER_BYTES];
+  pid_t pid = fork_with_channel(&pipes, offer);
+  if (pid != 0) return pid < 0 || puts(offer) < 0;
+  // Leave the terminal's process group, so that harness decides what Ctrl-C stops.
+  setsid();
+  // Harness waits until standard output is closed. Standard input is /dev/null.
+  dup2(STDIN_FILENO, STDOUT_FILENO);
+  if (chdir("/") == 0 && channel_accept(&pipes)) serve_launches();
+  return 0;
+}

@@ -1,0 +1,168 @@
+// Runs one thread at a time. A thread keeps its turn until it waits or yields, and the seed picks the next one.
+#include "supervisor.h"
+
+#include <sys/ptrace.h>
+#include <sys/wait.h>
+
+enum {
+  // A thread that polls or yields sleeps for a millisecond after this many calls.
+  MAX_IDLE_CALLS = 16,
+  // Threads that keep making system calls use up a millisecond with this many stops.
+  STOPS_PER_MILLISECOND = 10000,
+  MAX_STOPS_WITHOUT_WAITING = 1000000,
+};
+
+// The program's clock may run this far ahead of harness before the step ends.
+#define MAX_LEAD MILLISECOND
+// Deadlines this close to the start of a step are reached within the step. Go relies on such short sleeps to hand
+// over work from a thread that blocks.
+#define LOOKAHEAD (250 * MICROSECOND)
+// Every wait takes at least this long, so that a loop of empty waits lets time pass.
+#define MIN_WAIT (20 * MICROSECOND)
+
+static long stops_without_waiting;
+
+void thread_wait(Thread *thread, ThreadState state) {
+  if (thread->state == GONE) return;
+  thread->state = state;
+  if (thread->wake == WAKE_NONE && deadline_remaining(thread->deadline) < MIN_WAIT)
+    thread->deadline = deadline_after(MIN_WAIT);
+}
+
+void thread_wake(Thread *thread, Wake wake) {
+  thread->state = RUNNABLE;
+  thread->wake = wake;
+}
+
+bool thread_throttle(Thread *thread, ThreadState state) {
+  thread->yields = true;
+  if (++thread->idle_calls < MAX_IDLE_CALLS) return false;
+  thread->deadline = deadline_after(MILLISECOND / 2);
+  thread_wait(thread, state);
+  return true;
+}
+
+void on_sched_yield(Thread *thread) {
+  if (thread->wake != WAKE_NONE || !thread_throttle(thread, WAITS_FOR_TIME)) call_return(thread, 0);
+}
+
+static void handle_call(Thread *thread) {
+  syscalls_handle(thread);
+  thread->wake = WAKE_NONE;
+  if (thread->state != RUNNABLE) thread->idle_calls = 0;
+}
+
+static void start_call(Thread *thread) {
+  registers_load(thread);
+  thread->deadline = NO_DEADLINE;
+  thread->has_wait_mask = false;
+  thread->awaited_signals = 0;
+  thread->written = 0;
+  // A turn that has lasted too long ends before the call is handled, because other threads could change its outcome.
+  thread->call_postponed = clock_lead() >= MAX_LEAD;
+  if (thread->call_postponed)
+    thread->yields = true;
+  else
+    handle_call(thread);
+}
+
+static void finish_clone(Thread *thread) {
+  if (!call_finish(thread)) return;
+  thread->registers.rax = thread->clone_result;
+  thread->clone_result = 0;
+  registers_store(thread, &thread->registers);
+}
+
+// Handles a stop, and returns the signal with which the thread continues.
+static int handle_stop(Thread *thread, int status) {
+  switch (status >> 16) {
+  case PTRACE_EVENT_SECCOMP:
+    start_call(thread);
+    return 0;
+  case PTRACE_EVENT_CLONE:
+  case PTRACE_EVENT_FORK:
+  case PTRACE_EVENT_VFORK:
+    thread_cloned(thread);
+    return 0;
+  case PTRACE_EVENT_EXEC:
+    exec_prepare(thread);
+    return 0;
+  default:
+    return signal_intercept(thread, WSTOPSIG(status));
+  }
+}
+
+static void count_stop(void) {
+  if (++stops_without_waiting % STOPS_PER_MILLISECOND != 0) return;
+  if (stops_without_waiting >= MAX_STOPS_WITHOUT_WAITING)
+    unsupported("it made %d system calls without ever waiting", MAX_STOPS_WITHOUT_WAITING);
+  clock_advance_to(clock_now() + MILLISECOND);
+}
+
+static void run_turn(Thread *thread) {
+  if (thread->wake != WAKE_NONE || thread->call_postponed) handle_call(thread);
+  thread->call_postponed = false;
+  int signal = 0;
+  thread->yields = false;
+  while (thread->state == RUNNABLE && !thread->yields) {
+    if (thread->clone_result != 0) {
+      finish_clone(thread);
+      continue;
+    }
+    ptrace(PTRACE_CONT, thread->tid, 0, signal);
+    int status = thread_await(thread);
+    if (thread->state == GONE) return;
+    signal = handle_stop(thread, status);
+    count_stop();
+  }
+}
+
+static Thread *pick_runnable(void) {
+  size_t count = 0;
+  for (size_t i = 0; i < thread_count; i++) count += threads[i]->state == RUNNABLE;
+  if (count == 0) return NULL;
+  size_t skip = random_choice(count);
+  for (size_t i = 0;; i++)
+    if (threads[i]->state == RUNNABLE && skip-- == 0) return threads[i];
+}
+
+// Wakes the threads whose wait is over. Returns the earliest deadline that remains.
+static Time wake_threads(void) {
+  Time earliest = timers_fire();
+  streams_feed();
+  polling_wake_threads();
+  for (size_t i = 0; i < thread_count; i++) {
+    if (threads[i]->state == RUNNABLE) continue;
+    Time deadline = deadline_monotonic(threads[i]->deadline);
+    if (deadline <= clock_now())
+      thread_wake(threads[i], WAKE_TIMEOUT);
+    else if (deadline < earliest)
+      earliest = deadline;
+  }
+  return earliest;
+}
+
+Time scheduler_run(void) {
+  // Waits are checked only when no thread can run or one has yielded, because the check takes a system call.
+  bool check_waits = true;
+  while (clock_lead() < MAX_LEAD) {
+    Time earliest = check_waits ? wake_threads() : NEVER;
+    Thread *thread = check_waits ? signals_wake_thread() : NULL;
+    if (thread == NULL) thread = pick_runnable();
+    if (thread != NULL) {
+      run_turn(thread);
+      check_waits = thread->yields;
+      threads_sweep();
+    } else if (!check_waits) {
+      check_waits = true;
+    } else if (earliest - clock_now() <= LOOKAHEAD - clock_lead()) {
+      clock_advance_to(earliest);
+    } else {
+      stops_without_waiting = 0;
+      return clock_step_for(earliest);
+    }
+  }
+  // A thread that spins on the clock is waiting too.
+  if (stops_without_waiting < STOPS_PER_MILLISECOND) stops_without_waiting = 0;
+  return clock_step_for(clock_now());
+}

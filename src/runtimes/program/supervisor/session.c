@@ -1,0 +1,88 @@
+// The life cycle of a supervisor: it starts the program, runs one step per request, and reports the end.
+#include "supervisor.h"
+
+#include <errno.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+static Buffer arguments;
+static Buffer variables;
+static char *directory;
+
+static char *copy_text(const Event *event) {
+  char *text = resize(NULL, event->length + 1);
+  memcpy(text, event->bytes, event->length);
+  text[event->length] = '\0';
+  return text;
+}
+
+static void append_string(Buffer *list, char *text) { *(char **)buffer_extend(list, sizeof text) = text; }
+
+static void start(const Event *event) {
+  char *settings = copy_text(event);
+  char *rest = settings;
+  random_start(strtoul(rest, &rest, 10));
+  ids_start((int)strtol(rest, &rest, 10));
+  watchdog_start(strtol(rest, &rest, 10) * MILLISECOND);
+  streams_limit_output(strtoul(rest, &rest, 10));
+  free(settings);
+  append_string(&arguments, NULL);
+  append_string(&variables, NULL);
+  launch_program(&(Launch){(char **)arguments.bytes, (char **)variables.bytes, directory});
+}
+
+static void handle(const Event *event) {
+  switch (event->kind) {
+  case EVENT_DATA:
+    streams_add_input(event->bytes, event->length);
+    break;
+  case EVENT_ARGUMENT:
+    append_string(&arguments, copy_text(event));
+    break;
+  case EVENT_VARIABLE:
+    append_string(&variables, copy_text(event));
+    break;
+  case EVENT_DIRECTORY:
+    directory = copy_text(event);
+    break;
+  case EVENT_START:
+    start(event);
+    break;
+  default:
+    unsupported("its supervisor received an event of the unknown kind %d", event->kind);
+  }
+}
+
+void session_run(void) {
+  clock_start();
+  Time monotonic = 0;
+  Time wall = 0;
+  while (channel_receive(&monotonic, &wall)) {
+    clock_set(monotonic, wall);
+    for (Event event; channel_next_event(&event);) handle(&event);
+    channel_respond(scheduler_run());
+  }
+  threads_kill_all();
+  _exit(0);
+}
+
+void session_end(EventKind kind, uint32_t number, const char *text) {
+  threads_kill_all();
+  memcpy(channel_add_event(kind, number, strlen(text)), text, strlen(text));
+  channel_respond(NEVER);
+  _exit(0);
+}
+
+void unsupported(const char *format, ...) {
+  char reason[512];
+  va_list values;
+  va_start(values, format);
+  vsnprintf(reason, sizeof reason, format, values);
+  va_end(values);
+  session_end(EVENT_UNSUPPORTED, 0, reason);
+}
+
+void fail(const char *call) { unsupported("%s failed in its supervisor (%s)", call, strerror(errno)); }

@@ -1,0 +1,408 @@
+// The supervisor runs one unmodified Linux x86-64 program, with its child processes, on virtual time.
+//
+// A seccomp filter stops the program at each system call that could block or reveal the real world, and the supervisor
+// handles the call through ptrace. Only one thread runs at a time, until it has to wait. A run therefore depends only
+// on the seed and on the requests of harness. The supervisor is not a security sandbox.
+//
+// This header declares what the files share, in one section per file.
+#ifndef SUPERVISOR_H
+#define SUPERVISOR_H
+
+#include <poll.h>
+#include <signal.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <sys/types.h>
+#include <sys/user.h>
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+
+// A time or a duration in nanoseconds.
+typedef int64_t Time;
+#define MICROSECOND ((Time)1000)
+#define MILLISECOND ((Time)1000000)
+#define SECOND ((Time)1000000000)
+#define NEVER INT64_MAX
+
+// An address in the program's memory.
+typedef uint64_t Address;
+
+typedef struct {
+  Time at;   // NEVER if there is no deadline.
+  bool wall; // Whether `at` is on the wall clock, which can jump.
+} Deadline;
+#define NO_DEADLINE ((Deadline){NEVER, false})
+
+typedef enum {
+  DESCRIPTOR_UNKNOWN, // Not looked up yet, or not open.
+  DESCRIPTOR_FILE,    // Never blocks.
+  DESCRIPTOR_RANDOM,  // /dev/random or /dev/urandom.
+  DESCRIPTOR_OUTPUT,  // A stream to harness.
+  DESCRIPTOR_PIPE,    // A pipe or a socket.
+  DESCRIPTOR_EVENT,   // An eventfd, an epoll instance or the like.
+} DescriptorKind;
+
+typedef struct {
+  DescriptorKind kind;
+  int copy;   // The supervisor's duplicate of a pipe or an event descriptor, otherwise -1.
+  int stream; // The number of an output stream.
+} Descriptor;
+
+typedef struct Thread Thread;
+
+typedef struct {
+  pid_t pid;
+  pid_t id;        // The virtual id, which the program sees.
+  pid_t parent_id; // The virtual id of the process that created it.
+  int pidfd;
+  Address vdso;
+  Descriptor *descriptors; // Indexed by the program's descriptor numbers.
+  size_t descriptor_count;
+  Thread *vfork_parent; // The thread that waits until this process calls exec or exits.
+  bool gone;
+} Process;
+
+typedef enum {
+  RUNNABLE,
+  WAITS_FOR_TIME, // Only a deadline or a signal ends the wait.
+  WAITS_FOR_FUTEX,
+  WAITS_FOR_DESCRIPTORS,
+  WAITS_FOR_CHILD,
+  WAITS_FOR_VFORK,
+  WAITS_FOR_SIBLINGS, // A main thread that has called exit while other threads live.
+  GONE,
+} ThreadState;
+
+// The reason for which a handler is called again after its thread has waited.
+typedef enum { WAKE_NONE, WAKE_READY, WAKE_TIMEOUT, WAKE_SIGNAL } Wake;
+
+struct Thread {
+  pid_t tid;
+  pid_t id; // The virtual id, which the program sees.
+  Process *process;
+  ThreadState state;
+  Wake wake;
+  struct user_regs_struct registers; // At the start of the current system call.
+  bool yields;                       // Whether its turn ends after the current system call.
+  bool call_postponed;               // Whether its turn has ended before the current system call was handled.
+  int idle_calls;                    // Calls that found nothing to do since the thread last waited.
+  pid_t clone_result;                // The virtual id that an unfinished clone must return, or 0.
+  Address clear_tid;                 // See set_tid_address(2).
+
+  // The current wait.
+  Deadline deadline;
+  bool has_wait_mask; // Whether the call replaces the signal mask while it waits.
+  uint64_t wait_mask;
+  uint64_t awaited_signals; // See sigtimedwait(2).
+  struct {
+    Address address;
+    uint32_t bits;
+    bool shared;
+    uint64_t ticket; // Orders the waiters.
+  } futex;
+  struct pollfd *watches; // With the program's descriptor numbers.
+  size_t watch_count;
+  size_t written; // The progress of a blocking write.
+};
+
+// Handles a system call at which a thread has stopped. It calls call_return or thread_wait, or neither to let the
+// kernel execute the call. After a wait, it is called again with `wake` set.
+typedef void Handler(Thread *thread);
+
+// buffer.c
+
+typedef struct {
+  char *bytes;
+  size_t length;
+  size_t capacity;
+} Buffer;
+
+// Like realloc, but does not fail.
+void *resize(void *memory, size_t size);
+// Makes the buffer longer, and returns the new part.
+void *buffer_extend(Buffer *buffer, size_t length);
+void buffer_append(Buffer *buffer, const void *bytes, size_t length);
+
+// channel.c
+
+typedef enum {
+  EVENT_DATA,        // Bytes of the stream with the event's number. The only kind that goes in both directions.
+  EVENT_ARGUMENT,    // The program's path, or its next argument.
+  EVENT_VARIABLE,    // An environment variable.
+  EVENT_DIRECTORY,   // The working directory.
+  EVENT_START,       // "SEED PID_OFFSET CPU_LIMIT_MS MAX_OUTPUT_BYTES"
+  EVENT_EXIT,        // The number is the exit code. This kind and the following ones end the program.
+  EVENT_SIGNAL,      // The number is the fatal signal.
+  EVENT_EXEC_ERROR,  // The number is an errno.
+  EVENT_FLOOD,       // The program exceeded the output limit.
+  EVENT_UNSUPPORTED, // The bytes are the reason.
+} EventKind;
+
+typedef struct {
+  EventKind kind;
+  uint32_t number;
+  const char *bytes;
+  size_t length;
+} Event;
+
+typedef struct {
+  int requests[2];
+  int responses[2];
+} Pipes;
+
+bool pipes_open(Pipes *pipes);
+void pipes_close(const Pipes *pipes);
+// Writes the text with which harness finds the pipes in the process `pid`.
+void pipes_describe(const Pipes *pipes, pid_t pid, char *text, size_t size);
+// Waits until harness has opened the pipes, and makes them the channel of this process.
+bool channel_accept(const Pipes *pipes);
+// Waits for a request. Returns false if harness has closed the channel.
+bool channel_receive(Time *monotonic, Time *wall);
+// Takes the next event of the request.
+bool channel_next_event(Event *event);
+// Adds an event to the response, and returns the space for its bytes.
+void *channel_add_event(EventKind kind, uint32_t number, size_t length);
+void channel_respond(Time next);
+bool channel_is_closed(void);
+
+// session.c
+
+// Serves the requests for one program.
+_Noreturn void session_run(void);
+// Kills the program, sends a last response with this event, and exits.
+_Noreturn void session_end(EventKind kind, uint32_t number, const char *text);
+// Ends the session with a reason that completes "The simulation cannot run the program, because ...".
+_Noreturn void unsupported(const char *format, ...) __attribute__((format(printf, 1, 2)));
+// Ends the session because a system call of the supervisor has failed with errno.
+_Noreturn void fail(const char *call);
+
+// launch.c
+
+typedef struct {
+  char **arguments;
+  char **variables;
+  char *directory;
+} Launch;
+
+// Returns null if this machine lets the supervisor trace programs, otherwise the cause.
+const char *launch_check(void);
+void launch_program(const Launch *launch);
+// Ends the session with the wait status of the main process.
+_Noreturn void launch_report_exit(int status);
+
+// directory.c
+
+// Finds out whether directory_enter may use namespaces.
+void directory_probe(void);
+void directory_enter(const char *directory, const char *program);
+
+// tracee.c
+
+uint64_t argument(const Thread *thread, int index);
+long call_number(const Thread *thread);
+// Skips the current system call, which returns `result`.
+void call_return(Thread *thread, long result);
+// Ends the current system call because a signal is pending. The call restarts if the handler has SA_RESTART.
+void call_interrupt(Thread *thread);
+// Executes another system call in a thread that has stopped at one, and leaves the thread as it was. The call must not
+// block.
+long call_inject(Thread *thread, long number, const uint64_t arguments[6]);
+// Like call_inject, for the current system call with one argument replaced.
+long call_with(Thread *thread, int index, uint64_t value);
+// Lets the kernel finish the current system call, and loads the registers. Returns false if the thread has died.
+bool call_finish(Thread *thread);
+void registers_load(Thread *thread);
+void registers_store(const Thread *thread, const struct user_regs_struct *registers);
+bool memory_read(const Thread *thread, Address address, void *bytes, size_t length);
+bool memory_write(const Thread *thread, Address address, const void *bytes, size_t length);
+// Reads a string, which is cut off if it does not fit.
+bool memory_read_string(const Thread *thread, Address address, char *text, size_t size);
+// Writes the result of a system call to memory, and returns `result` or EFAULT from the call.
+void call_return_bytes(Thread *thread, long result, Address address, const void *bytes, size_t length);
+// Reads /proc/TID/NAME as a string, which is empty on failure.
+void read_proc_file(pid_t tid, const char *name, char *text, size_t size);
+
+// threads.c
+
+// The threads in the order of their creation.
+extern Thread *threads[];
+extern size_t thread_count;
+
+void threads_start(pid_t pid);
+// Waits until the running thread stops, and returns its wait status. Marks it as GONE if it has died instead.
+int thread_await(Thread *thread);
+// Registers the thread or process that `parent` has just created.
+void thread_cloned(Thread *parent);
+void process_release_vfork_parent(Process *process);
+void process_kill(Process *process);
+// Frees the threads and processes that are gone.
+void threads_sweep(void);
+void threads_kill_all(void);
+Handler on_exit_thread, on_set_tid_address;
+
+// ids.c
+
+void ids_start(int offset);
+pid_t id_assign(pid_t real, bool is_process);
+// These return 0 for an unknown id.
+pid_t id_to_virtual(pid_t real);
+pid_t id_to_real(pid_t id);
+Handler on_getpid, on_gettid, on_getppid, on_process_group, on_call_with_pid, on_wait4, on_waitid;
+
+// scheduler.c
+
+// Runs threads until all of them wait, or until they have used up the step. Returns the time of the next step.
+Time scheduler_run(void);
+void thread_wait(Thread *thread, ThreadState state);
+void thread_wake(Thread *thread, Wake wake);
+// Ends the turn of a thread whose call has found nothing to do. Returns true if it does that so often that it should
+// wait in `state` instead, and then starts that wait.
+bool thread_throttle(Thread *thread, ThreadState state);
+Handler on_sched_yield;
+
+// watchdog.c
+
+void watchdog_start(Time cpu_limit);
+// Records that the running thread has stopped.
+void watchdog_reset(void);
+// Ends the session if the running thread will not stop, or if harness is gone.
+void watchdog_check(const Thread *thread);
+
+// syscalls.c
+
+bool syscalls_install_filter(void);
+void syscalls_handle(Thread *thread);
+
+// exec.c
+
+// Prepares a process that has just called exec.
+void exec_prepare(Thread *thread);
+
+// vdso.c
+
+// The clocks, in memory that the supervisor shares with all processes of the program.
+typedef struct {
+  Time monotonic;
+  Time wall_offset;
+  int32_t reads_left; // The vDSO makes a system call when this runs out.
+} Clocks;
+
+// The time that passes with each reading of a clock, so that no two readings are equal even in microseconds.
+#define CLOCK_READ_NANOSECONDS 1000
+
+Clocks *vdso_create(void);
+// Maps the vDSO into a process that has just called exec.
+void vdso_map(Thread *thread);
+// Copies a few bytes to shared memory, and returns their address in the program.
+Address vdso_share(const Thread *thread, const void *bytes, size_t length);
+
+// clock.c
+
+void clock_start(void);
+// Starts a step at these times of harness.
+void clock_set(Time monotonic, Time wall);
+// The program's monotonic clock.
+Time clock_now(void);
+// Reads a clock on behalf of the program, which takes time.
+Time clock_read(clockid_t clock);
+void clock_advance_to(Time monotonic);
+// The time that the program has used since the start of the step.
+Time clock_lead(void);
+// Converts a time on the program's monotonic clock to the time of the step that reaches it.
+Time clock_step_for(Time monotonic);
+Deadline deadline_after(Time duration);
+Deadline deadline_at(clockid_t clock, Time time);
+// The deadline on the monotonic clock.
+Time deadline_monotonic(Deadline deadline);
+Time deadline_remaining(Deadline deadline);
+// Reads a timespec (unit 1) or a timeval (unit MICROSECOND). If it is invalid, fails the call and returns false.
+bool time_read(Thread *thread, Address address, Time unit, Time *time);
+bool time_write(const Thread *thread, Address address, Time unit, Time time);
+Handler on_clock_gettime, on_clock_getres, on_gettimeofday, on_time, on_nanosleep, on_clock_nanosleep;
+
+// timers.c
+
+// Fires the timers that are due, and returns the monotonic time of the next one.
+Time timers_fire(void);
+void timers_close_descriptor(const Process *process, int descriptor);
+void timers_remove(const Process *process, bool keep_alarm);
+Handler on_alarm, on_setitimer, on_getitimer, on_timer_create, on_timer_settime, on_timer_gettime, on_timer_delete,
+    on_timerfd_create, on_timerfd_settime, on_timerfd_gettime;
+
+// futex.c
+
+int futex_wake(const Process *process, Address address, int count, uint32_t bits, bool shared);
+Handler on_futex;
+
+// signals.c
+
+// Sends a signal to a process, or to one of its threads if `tid` is not 0.
+void signal_send(Process *process, pid_t tid, const siginfo_t *info);
+// Records that a signal may be pending.
+void signals_expect(void);
+// Wakes and returns a waiting thread that has a signal to handle, or returns null. The thread must run next.
+Thread *signals_wake_thread(void);
+// Handles a thread that has stopped before a signal. Returns the signal to deliver, or 0.
+int signal_intercept(Thread *thread, int signal);
+// Reads the signal mask that applies while the current call waits, unless `address` is null.
+void signals_read_wait_mask(Thread *thread, Address address);
+// Ends the current call with EINTR, and handles the pending signal under the mask of the wait.
+void signals_interrupt_with_mask(Thread *thread);
+Handler on_kill, on_tkill, on_tgkill, on_pause, on_sigsuspend, on_sigtimedwait;
+
+// descriptors.c
+
+// Looks up a descriptor of the program. Its kind is DESCRIPTOR_UNKNOWN if it is not open.
+Descriptor descriptor_find(Thread *thread, int number);
+// Returns what is known about a descriptor without looking it up.
+Descriptor descriptor_cached(const Process *process, int number);
+void descriptors_forget_all(Process *process);
+Handler on_close, on_dup2, on_close_range;
+
+// polling.c
+
+// Makes the thread wait until a descriptor has one of the events.
+void polling_wait_for(Thread *thread, int number, short events);
+bool polling_is_ready(int copy, short events);
+// Wakes the threads whose descriptors are ready.
+void polling_wake_threads(void);
+Handler on_poll, on_select, on_epoll_wait;
+
+// io.c
+
+Handler on_read, on_receive, on_write, on_sendto, on_sendmsg, on_connect;
+
+// streams.c
+
+// Creates standard input, output and error, and returns the program's ends.
+void streams_open(int ends[3]);
+void streams_limit_output(size_t max_bytes);
+// Returns the number of the output stream with this pipe, or -1.
+int streams_find_output(dev_t device, ino_t inode);
+void streams_add_input(const char *bytes, size_t length);
+// Writes as much input to the program's pipe as fits.
+void streams_feed(void);
+// Returns the space for bytes that the program writes to a stream.
+void *streams_add_output(int stream, size_t length);
+
+// random.c
+
+void random_start(uint32_t seed);
+// Returns a number below `bound`, from a sequence that is independent of the program's random bytes.
+size_t random_choice(size_t bound);
+bool random_fill(const Thread *thread, Address address, size_t length);
+Handler on_getrandom;
+
+// cpu.c
+
+// Emulates the instruction at which a thread has faulted. Returns false if it is not one that the supervisor traps.
+bool cpu_emulate(Thread *thread);
+// Keeps the supervisor and the program on one CPU.
+void cpu_pin(void);
+
+// machine.c
+
+Handler on_open, on_mkdir, on_sched_getaffinity, on_getcpu, on_getrusage, on_times, on_sysinfo;
+
+#endif

@@ -1,0 +1,202 @@
+// The table of the system calls that stop a thread, and the seccomp filter made from it. The kernel executes all other
+// calls directly.
+#include "supervisor.h"
+
+#include <errno.h>
+#include <linux/audit.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+// Calls that older C libraries do not name.
+#ifndef SYS_close_range
+#define SYS_close_range 436
+#endif
+#ifndef SYS_openat2
+#define SYS_openat2 437
+#endif
+#ifndef SYS_epoll_pwait2
+#define SYS_epoll_pwait2 441
+#endif
+
+// Later calls fail with ENOSYS, as on an older kernel.
+enum { LAST_KNOWN_CALL = SYS_epoll_pwait2 };
+
+typedef struct {
+  const char *name;
+  Handler *handler; // Null if the filter returns `error` without a stop.
+  int error;
+} Call;
+
+static Handler on_unsupported;
+
+#define HANDLE(name, handler) [SYS_##name] = {#name, handler, 0}
+#define UNSUPPORTED(name) [SYS_##name] = {#name, on_unsupported, 0}
+// The call succeeds without effect.
+#define IGNORE(name) [SYS_##name] = {#name, NULL, 0}
+// The call fails, and programs fall back to other calls.
+#define REFUSE(name, error) [SYS_##name] = {#name, NULL, error}
+
+static const Call calls[LAST_KNOWN_CALL + 1] = {
+    // Time.
+    HANDLE(clock_gettime, on_clock_gettime),
+    HANDLE(clock_getres, on_clock_getres),
+    HANDLE(gettimeofday, on_gettimeofday),
+    HANDLE(time, on_time),
+    HANDLE(nanosleep, on_nanosleep),
+    HANDLE(clock_nanosleep, on_clock_nanosleep),
+    REFUSE(adjtimex, EPERM),
+    REFUSE(clock_adjtime, EPERM),
+    REFUSE(clock_settime, EPERM),
+    REFUSE(settimeofday, EPERM),
+
+    // Timers.
+    HANDLE(alarm, on_alarm),
+    HANDLE(setitimer, on_setitimer),
+    HANDLE(getitimer, on_getitimer),
+    HANDLE(timer_create, on_timer_create),
+    HANDLE(timer_settime, on_timer_settime),
+    HANDLE(timer_gettime, on_timer_gettime),
+    IGNORE(timer_getoverrun),
+    HANDLE(timer_delete, on_timer_delete),
+    HANDLE(timerfd_create, on_timerfd_create),
+    HANDLE(timerfd_settime, on_timerfd_settime),
+    HANDLE(timerfd_gettime, on_timerfd_gettime),
+
+    // Threads and processes. Ptrace itself reports clone, fork and exec.
+    HANDLE(futex, on_futex),
+    HANDLE(sched_yield, on_sched_yield),
+    HANDLE(exit, on_exit_thread),
+    HANDLE(set_tid_address, on_set_tid_address),
+    HANDLE(wait4, on_wait4),
+    HANDLE(waitid, on_waitid),
+    HANDLE(getpid, on_getpid),
+    HANDLE(gettid, on_gettid),
+    HANDLE(getppid, on_getppid),
+    HANDLE(getpgrp, on_process_group),
+    HANDLE(getpgid, on_process_group),
+    HANDLE(setpgid, on_process_group),
+    HANDLE(getsid, on_process_group),
+    HANDLE(setsid, on_process_group),
+    HANDLE(prlimit64, on_call_with_pid),
+    HANDLE(sched_getparam, on_call_with_pid),
+    HANDLE(sched_getscheduler, on_call_with_pid),
+    IGNORE(sched_setparam),
+    IGNORE(sched_setscheduler),
+    IGNORE(sched_setaffinity),
+    IGNORE(setpriority),
+    REFUSE(pidfd_open, ENOSYS),
+    REFUSE(rseq, ENOSYS),
+    UNSUPPORTED(ptrace),
+
+    // Signals.
+    HANDLE(kill, on_kill),
+    HANDLE(tkill, on_tkill),
+    HANDLE(tgkill, on_tgkill),
+    HANDLE(pause, on_pause),
+    HANDLE(rt_sigsuspend, on_sigsuspend),
+    HANDLE(rt_sigtimedwait, on_sigtimedwait),
+    UNSUPPORTED(rt_sigqueueinfo),
+    UNSUPPORTED(rt_tgsigqueueinfo),
+    UNSUPPORTED(signalfd),
+    UNSUPPORTED(signalfd4),
+
+    // Descriptors.
+    HANDLE(read, on_read),
+    HANDLE(readv, on_read),
+    HANDLE(write, on_write),
+    HANDLE(writev, on_write),
+    HANDLE(close, on_close),
+    HANDLE(close_range, on_close_range),
+    HANDLE(dup2, on_dup2),
+    HANDLE(dup3, on_dup2),
+    HANDLE(poll, on_poll),
+    HANDLE(ppoll, on_poll),
+    HANDLE(select, on_select),
+    HANDLE(pselect6, on_select),
+    HANDLE(epoll_wait, on_epoll_wait),
+    HANDLE(epoll_pwait, on_epoll_wait),
+    HANDLE(epoll_pwait2, on_epoll_wait),
+    REFUSE(preadv2, ENOSYS),
+    REFUSE(pwritev2, ENOSYS),
+    REFUSE(sendfile, EINVAL),
+    REFUSE(splice, EINVAL),
+    REFUSE(tee, EINVAL),
+    REFUSE(vmsplice, ENOSYS),
+    REFUSE(io_setup, ENOSYS),
+    REFUSE(io_uring_setup, ENOSYS),
+
+    // Sockets. Socket pairs work, and runtimes may create and bind a socket to probe for IPv6.
+    HANDLE(recvfrom, on_receive),
+    HANDLE(recvmsg, on_receive),
+    HANDLE(sendto, on_sendto),
+    HANDLE(sendmsg, on_sendmsg),
+    HANDLE(connect, on_connect),
+    UNSUPPORTED(listen),
+    UNSUPPORTED(recvmmsg),
+    UNSUPPORTED(sendmmsg),
+
+    // Files. A crash of the program loses no writes, so waiting for the disk would only cost time.
+    HANDLE(open, on_open),
+    HANDLE(openat, on_open),
+    REFUSE(openat2, ENOSYS),
+    HANDLE(mkdir, on_mkdir),
+    IGNORE(fsync),
+    IGNORE(fdatasync),
+
+    // The machine.
+    HANDLE(getrandom, on_getrandom),
+    HANDLE(sched_getaffinity, on_sched_getaffinity),
+    HANDLE(getcpu, on_getcpu),
+    HANDLE(getrusage, on_getrusage),
+    HANDLE(times, on_times),
+    HANDLE(sysinfo, on_sysinfo),
+    REFUSE(perf_event_open, ENOSYS),
+
+    // Communication with processes outside the program.
+    UNSUPPORTED(msgget),
+    UNSUPPORTED(semget),
+    UNSUPPORTED(mq_open),
+};
+
+static void on_unsupported(Thread *thread) {
+  unsupported("it uses the system call %s, which the supervisor does not emulate", calls[call_number(thread)].name);
+}
+
+void syscalls_handle(Thread *thread) {
+  unsigned long number = call_number(thread);
+  const unsigned long long code_segment_64 = 0x33;
+  if (thread->registers.cs != code_segment_64 || number >= COUNT(calls) || calls[number].handler == NULL)
+    unsupported("it is not a program for x86-64");
+  calls[number].handler(thread);
+}
+
+#define LOAD(field) ((struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, field)))
+#define RETURN(action) ((struct sock_filter)BPF_STMT(BPF_RET | BPF_K, action))
+// Skips the next instruction unless the comparison holds.
+#define IF(comparison, value) ((struct sock_filter)BPF_JUMP(BPF_JMP | (comparison) | BPF_K, value, 0, 1))
+#define UNLESS(comparison, value) ((struct sock_filter)BPF_JUMP(BPF_JMP | (comparison) | BPF_K, value, 1, 0))
+
+bool syscalls_install_filter(void) {
+  struct sock_filter filter[2 * COUNT(calls) + 8];
+  unsigned short length = 0;
+  filter[length++] = LOAD(arch);
+  filter[length++] = UNLESS(BPF_JEQ, AUDIT_ARCH_X86_64);
+  filter[length++] = RETURN(SECCOMP_RET_TRACE);
+  filter[length++] = LOAD(nr);
+  filter[length++] = IF(BPF_JGT, LAST_KNOWN_CALL);
+  filter[length++] = RETURN(SECCOMP_RET_ERRNO | ENOSYS);
+  for (unsigned number = 0; number < COUNT(calls); number++) {
+    const Call *call = &calls[number];
+    if (call->name == NULL) continue;
+    filter[length++] = IF(BPF_JEQ, number);
+    filter[length++] = RETURN(call->handler != NULL ? SECCOMP_RET_TRACE : SECCOMP_RET_ERRNO | call->error);
+  }
+  filter[length++] = RETURN(SECCOMP_RET_ALLOW);
+  // Without SPEC_ALLOW, some kernels slow down filtered processes with mitigations meant for sandboxes.
+  return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
+         syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW,
+                 &(struct sock_fprog){length, filter}) == 0;
+}

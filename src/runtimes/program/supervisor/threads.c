@@ -1,0 +1,229 @@
+// The table of threads and processes, and their creation and death.
+//
+// A death has effects that other threads can observe, such as closed pipes and SIGCHLD. The supervisor therefore waits
+// until it is complete before it runs another thread.
+#include "supervisor.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <sched.h>
+#include <stdlib.h>
+#include <sys/ptrace.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+enum { MAX_THREADS = 4096, MAX_PROCESSES = 128 };
+
+Thread *threads[MAX_THREADS];
+size_t thread_count;
+
+static Process *processes[MAX_PROCESSES];
+static size_t process_count;
+static pid_t main_pid;
+// A new thread whose first stop was reported before the clone event of its parent.
+static pid_t early_child;
+
+static Process *add_process(pid_t pid, pid_t parent_id) {
+  if (process_count == MAX_PROCESSES) unsupported("it runs more than %d processes at once", MAX_PROCESSES);
+  Process *process = resize(NULL, sizeof *process);
+  *process = (Process){.pid = pid, .id = id_assign(pid, true), .parent_id = parent_id, .pidfd = -1};
+  processes[process_count++] = process;
+  return process;
+}
+
+static Thread *add_thread(pid_t tid, Process *process) {
+  if (thread_count == MAX_THREADS) unsupported("it runs more than %d threads at once", MAX_THREADS);
+  Thread *thread = resize(NULL, sizeof *thread);
+  pid_t id = tid == process->pid ? process->id : id_assign(tid, false);
+  *thread = (Thread){.tid = tid, .id = id, .process = process, .deadline = NO_DEADLINE};
+  threads[thread_count++] = thread;
+  return thread;
+}
+
+void threads_start(pid_t pid) {
+  main_pid = pid;
+  add_thread(pid, add_process(pid, 1));
+}
+
+static Thread *find_thread(pid_t tid) {
+  for (size_t i = 0; i < thread_count; i++)
+    if (threads[i]->tid == tid && threads[i]->state != GONE) return threads[i];
+  return NULL;
+}
+
+static size_t count_threads(const Process *process) {
+  size_t count = 0;
+  for (size_t i = 0; i < thread_count; i++) count += threads[i]->process == process && threads[i]->state != GONE;
+  return count;
+}
+
+void process_release_vfork_parent(Process *process) {
+  if (process->vfork_parent != NULL) process->vfork_parent->state = RUNNABLE;
+  process->vfork_parent = NULL;
+}
+
+static void record_death(Thread *thread, int status) {
+  thread->state = GONE;
+  for (size_t i = 0; i < process_count; i++)
+    if (processes[i]->vfork_parent == thread) processes[i]->vfork_parent = NULL;
+  // The kernel reports the main thread of a process last.
+  Process *process = thread->process;
+  if (thread->tid != process->pid) return;
+  process->gone = true;
+  if (process->pid == main_pid) launch_report_exit(status);
+  process_release_vfork_parent(process);
+  descriptors_forget_all(process);
+  timers_remove(process, false);
+  signals_expect();
+  for (size_t i = 0; i < thread_count; i++)
+    if (threads[i]->state == WAITS_FOR_CHILD) thread_wake(threads[i], WAKE_READY);
+}
+
+// Waits for the next report of the kernel on any thread, and records it if it is a death.
+static pid_t await_any(const Thread *running, int *status) {
+  pid_t tid = 0;
+  while ((tid = waitpid(-1, status, __WALL)) < 0) {
+    if (errno != EINTR) fail("waitpid");
+    watchdog_check(running);
+  }
+  watchdog_reset();
+  if (!WIFSTOPPED(*status)) {
+    Thread *thread = find_thread(tid);
+    if (thread != NULL) record_death(thread, *status);
+  }
+  return tid;
+}
+
+static void await_process_death(const Thread *thread) {
+  int status = 0;
+  while (!thread->process->gone) await_any(thread, &status);
+}
+
+// The kernel has cleared the thread's id in memory, but the waiters are known only to the supervisor.
+static void finish_thread_exit(const Thread *thread) {
+  if (thread->clear_tid != 0) futex_wake(thread->process, thread->clear_tid, INT_MAX, UINT32_MAX, false);
+  Thread *leader = find_thread(thread->process->pid);
+  if (leader != NULL && leader->state == WAITS_FOR_SIBLINGS && count_threads(thread->process) == 1)
+    thread_wake(leader, WAKE_READY);
+}
+
+// A thread that calls exec takes over the id of the main thread, which vanishes without a report.
+static void replace_main_thread(Thread *thread) {
+  Thread *leader = find_thread(thread->process->pid);
+  if (leader != NULL) leader->state = GONE;
+  thread->tid = thread->process->pid;
+  thread->id = thread->process->id;
+}
+
+int thread_await(Thread *thread) {
+  for (;;) {
+    int status = 0;
+    pid_t tid = await_any(thread, &status);
+    if (thread->state == GONE) {
+      if (call_number(thread) == SYS_exit && WIFEXITED(status))
+        finish_thread_exit(thread);
+      else
+        await_process_death(thread);
+      return status;
+    }
+    if (!WIFSTOPPED(status)) continue;
+    if (tid != thread->tid && status >> 16 == PTRACE_EVENT_EXEC) replace_main_thread(thread);
+    if (tid == thread->tid) return status;
+    early_child = tid;
+  }
+}
+
+typedef struct {
+  uint64_t flags;
+  Address pidfd;
+  Address child_tid;
+  Address parent_tid;
+} CloneArguments; // The start of struct clone_args.
+
+static CloneArguments read_clone_arguments(const Thread *parent) {
+  CloneArguments arguments = {0};
+  if (call_number(parent) == SYS_clone3) memory_read(parent, argument(parent, 0), &arguments, sizeof arguments);
+  if (call_number(parent) == SYS_vfork) arguments.flags = CLONE_VFORK;
+  if (call_number(parent) == SYS_clone)
+    arguments = (CloneArguments){argument(parent, 0), 0, argument(parent, 3), argument(parent, 2)};
+  return arguments;
+}
+
+void thread_cloned(Thread *parent) {
+  unsigned long tid = 0;
+  ptrace(PTRACE_GETEVENTMSG, parent->tid, 0, &tid);
+  registers_load(parent);
+  CloneArguments clone = read_clone_arguments(parent);
+  Process *process = clone.flags & CLONE_THREAD ? parent->process : add_process((pid_t)tid, parent->process->id);
+  process->vdso = parent->process->vdso;
+  Thread *child = add_thread((pid_t)tid, process);
+  if (early_child != child->tid) thread_await(child);
+  early_child = 0;
+
+  if (clone.flags & CLONE_PARENT_SETTID) memory_write(parent, clone.parent_tid, &child->id, sizeof child->id);
+  if (clone.flags & CLONE_CHILD_SETTID) memory_write(child, clone.child_tid, &child->id, sizeof child->id);
+  if (clone.flags & CLONE_CHILD_CLEARTID) child->clear_tid = clone.child_tid;
+  parent->clone_result = child->id;
+  if (clone.flags & CLONE_VFORK) {
+    process->vfork_parent = parent;
+    parent->deadline = NO_DEADLINE;
+    parent->state = WAITS_FOR_VFORK;
+  }
+}
+
+void process_kill(Process *process) {
+  Thread *leader = find_thread(process->pid);
+  kill(process->pid, SIGKILL);
+  if (leader != NULL) await_process_death(leader);
+}
+
+void threads_sweep(void) {
+  size_t kept = 0;
+  for (size_t i = 0; i < thread_count; i++) {
+    if (threads[i]->state != GONE) {
+      threads[kept++] = threads[i];
+      continue;
+    }
+    free(threads[i]->watches);
+    free(threads[i]);
+  }
+  thread_count = kept;
+  kept = 0;
+  for (size_t i = 0; i < process_count; i++) {
+    if (processes[i]->gone)
+      free(processes[i]);
+    else
+      processes[kept++] = processes[i];
+  }
+  process_count = kept;
+}
+
+void threads_kill_all(void) {
+  for (size_t i = 0; i < process_count; i++)
+    if (!processes[i]->gone) kill(processes[i]->pid, SIGKILL);
+  if (early_child != 0) kill(early_child, SIGKILL);
+  for (;;) {
+    int status = 0;
+    pid_t tid = waitpid(-1, &status, __WALL);
+    if (tid < 0 && errno != EINTR) return;
+    // A process that was still being created is not in the table.
+    if (tid > 0 && WIFSTOPPED(status)) kill(tid, SIGKILL);
+  }
+}
+
+// The kernel would not report the exit of a main thread while other threads live, so that exit is postponed.
+void on_exit_thread(Thread *thread) {
+  if (thread->tid != thread->process->pid || count_threads(thread->process) == 1) return;
+  const pid_t zero = 0;
+  if (thread->clear_tid != 0) memory_write(thread, thread->clear_tid, &zero, sizeof zero);
+  finish_thread_exit(thread);
+  thread_wait(thread, WAITS_FOR_SIBLINGS);
+}
+
+void on_set_tid_address(Thread *thread) {
+  thread->clear_tid = argument(thread, 0);
+  if (!call_finish(thread)) return;
+  thread->registers.rax = thread->id;
+  registers_store(thread, &thread->registers);
+}

@@ -1,0 +1,158 @@
+// A replacement for the kernel's vDSO, through which programs read the virtual clocks without a stop.
+//
+// It has two pages, which the supervisor and all processes share: a minimal ELF library that exports clock_gettime, and
+// the data. Programs make system calls for the functions that it lacks.
+#include "supervisor.h"
+
+#include <elf.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#define PAGE_BYTES 4096
+#define CODE_OFFSET 2048
+#define SYMBOL "__vdso_clock_gettime"
+#define LIBRARY "linux-vdso.so.1"
+#define VERSION "LINUX_2.6"
+#define VERSION_HASH 0x3ae75f6
+#define VERSION_INDEX 2
+
+typedef struct {
+  Elf64_Ehdr header;
+  Elf64_Phdr segments[2];
+  Elf64_Dyn dynamic[10];
+  Elf64_Sym symbols[2];
+  uint32_t hash[5];
+  Elf64_Verdef version;
+  Elf64_Verdaux version_name;
+  Elf64_Versym symbol_versions[2];
+  char strings[64];
+} Library;
+
+typedef struct {
+  union {
+    Library library;
+    char library_space[CODE_OFFSET];
+  };
+  char code[PAGE_BYTES - CODE_OFFSET];
+  Clocks clocks;
+  _Alignas(16) char scratch[PAGE_BYTES / 2];
+} Image;
+
+#define QUOTE(text) #text
+#define EXPAND(macro) QUOTE(macro)
+
+// int clock_gettime(clockid_t clock, struct timespec *time). It does the same as clock_read.
+// clang-format off
+__asm__(".pushsection .rodata\n"
+        "vdso_code:\n"
+        "  lea vdso_code + " EXPAND(PAGE_BYTES - CODE_OFFSET) "(%rip), %r8\n" // &clocks
+        "  decl 16(%r8)\n"                                                    // reads_left
+        "  js 3f\n"
+        "  addq $" EXPAND(CLOCK_READ_NANOSECONDS) ", (%r8)\n"                 // monotonic
+        "  mov (%r8), %rax\n"
+        "  cmp $0, %edi\n"                                                    // CLOCK_REALTIME
+        "  je 1f\n"
+        "  cmp $5, %edi\n"                                                    // CLOCK_REALTIME_COARSE
+        "  je 1f\n"
+        "  cmp $11, %edi\n"                                                   // CLOCK_TAI
+        "  jne 2f\n"
+        "1:add 8(%r8), %rax\n"                                                // wall_offset
+        "2:xor %edx, %edx\n"
+        "  mov $1000000000, %ecx\n"
+        "  div %rcx\n"
+        "  mov %rax, (%rsi)\n"
+        "  mov %rdx, 8(%rsi)\n"
+        "  xor %eax, %eax\n"
+        "  ret\n"
+        "3:mov $" EXPAND(SYS_clock_gettime) ", %eax\n"
+        "  syscall\n"
+        "  ret\n"
+        "vdso_code_end:\n"
+        ".popsection\n");
+// clang-format on
+extern const char vdso_code[] __attribute__((visibility("hidden")));
+extern const char vdso_code_end[] __attribute__((visibility("hidden")));
+
+static const Library library = {
+    .header = {.e_ident = {ELFMAG0, ELFMAG1, ELFMAG2, ELFMAG3, ELFCLASS64, ELFDATA2LSB, EV_CURRENT},
+               .e_type = ET_DYN,
+               .e_machine = EM_X86_64,
+               .e_version = EV_CURRENT,
+               .e_phoff = offsetof(Library, segments),
+               .e_ehsize = sizeof(Elf64_Ehdr),
+               .e_phentsize = sizeof(Elf64_Phdr),
+               .e_phnum = 2},
+    .segments = {{.p_type = PT_LOAD,
+                  .p_flags = PF_R | PF_X,
+                  .p_filesz = PAGE_BYTES,
+                  .p_memsz = PAGE_BYTES,
+                  .p_align = PAGE_BYTES},
+                 {.p_type = PT_DYNAMIC,
+                  .p_flags = PF_R,
+                  .p_offset = offsetof(Library, dynamic),
+                  .p_vaddr = offsetof(Library, dynamic),
+                  .p_filesz = sizeof library.dynamic,
+                  .p_memsz = sizeof library.dynamic,
+                  .p_align = sizeof(Address)}},
+    .dynamic = {{DT_HASH, {offsetof(Library, hash)}},
+                {DT_SYMTAB, {offsetof(Library, symbols)}},
+                {DT_SYMENT, {sizeof(Elf64_Sym)}},
+                {DT_STRTAB, {offsetof(Library, strings)}},
+                {DT_STRSZ, {sizeof library.strings}},
+                {DT_SONAME, {1 + sizeof SYMBOL}},
+                {DT_VERDEF, {offsetof(Library, version)}},
+                {DT_VERDEFNUM, {1}},
+                {DT_VERSYM, {offsetof(Library, symbol_versions)}},
+                {DT_NULL, {0}}},
+    .symbols = {{0},
+                {.st_name = 1, .st_info = ELF64_ST_INFO(STB_GLOBAL, STT_FUNC), .st_shndx = 1, .st_value = CODE_OFFSET}},
+    // One bucket, two symbols, and a chain that consists of symbol 1.
+    .hash = {1, 2, 1, STN_UNDEF, STN_UNDEF},
+    .version = {.vd_version = VER_DEF_CURRENT,
+                .vd_ndx = VERSION_INDEX,
+                .vd_cnt = 1,
+                .vd_hash = VERSION_HASH,
+                .vd_aux = sizeof(Elf64_Verdef)},
+    .version_name = {.vda_name = 1 + sizeof SYMBOL + sizeof LIBRARY},
+    .symbol_versions = {VER_NDX_LOCAL, VERSION_INDEX},
+    .strings = "\0" SYMBOL "\0" LIBRARY "\0" VERSION,
+};
+
+static int file;
+static Image *image;
+
+Clocks *vdso_create(void) {
+  file = memfd_create("vdso", MFD_CLOEXEC);
+  if (file < 0 || ftruncate(file, sizeof *image) != 0) return NULL;
+  image = mmap(NULL, sizeof *image, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+  if (image == MAP_FAILED) return NULL;
+  image->library = library;
+  memcpy(image->code, vdso_code, (uintptr_t)vdso_code_end - (uintptr_t)vdso_code);
+  return &image->clocks;
+}
+
+void vdso_map(Thread *thread) {
+  // The stack below the stack pointer is still unused. The real pid must not remain there.
+  char path[64] = {0};
+  const char zeros[sizeof path] = {0};
+  Address address = thread->registers.rsp - sizeof path;
+  snprintf(path, sizeof path, "/proc/%d/fd/%d", getpid(), file);
+  memory_write(thread, address, path, sizeof path);
+  long opened = call_inject(thread, SYS_open, (const uint64_t[6]){address, O_RDWR});
+  memory_write(thread, address, zeros, sizeof zeros);
+
+  const uint64_t mapping[6] = {0, sizeof *image, PROT_READ | PROT_WRITE | PROT_EXEC, MAP_SHARED, opened};
+  long mapped = opened < 0 ? opened : call_inject(thread, SYS_mmap, mapping);
+  if (mapped < 0) unsupported("the virtual clock could not be mapped into it (%s)", strerror((int)-mapped));
+  call_inject(thread, SYS_close, (const uint64_t[6]){opened});
+  thread->process->vdso = mapped;
+}
+
+Address vdso_share(const Thread *thread, const void *bytes, size_t length) {
+  memcpy(image->scratch, bytes, length);
+  return thread->process->vdso + offsetof(Image, scratch);
+}
