@@ -60,7 +60,7 @@ export interface Workload {
 export interface ProgramWorkload extends Workload {
   readonly api: ProgramApi;
   /** How `harness check` reads the histories that Maelstrom records for this workload. */
-  readonly recorded?: {
+  readonly recorded: {
     /** Whether Maelstrom ends the run with final reads. */
     readonly hasFinalPhase?: true;
     /** The functions that must succeed in the history. Default: all functions of the workload. */

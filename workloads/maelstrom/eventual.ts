@@ -47,7 +47,7 @@ const readAt = (time: Instant): Generator => ({
 });
 
 /** Reads Maelstrom's histories. `update` is the function that updates, and `field` holds the result of a read. */
-export const recordedUpdatesAndReads = (update: string, field: string): NonNullable<ProgramWorkload['recorded']> => ({
+export const recordedUpdatesAndReads = (update: string, field: string): ProgramWorkload['recorded'] => ({
   hasFinalPhase: true,
   converter: () => ({
     call: ({ f, value }) =>

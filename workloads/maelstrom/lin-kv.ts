@@ -53,10 +53,14 @@ const converter: RecordedConverter = {
   },
 };
 
+/** Half of the clients only read. With the weights of `register`, a short run at 5 calls per second might have no cas. */
+const weights: { readonly [f: string]: number } = { read: 25, write: 25, cas: 50 };
+
 export const linKv: ProgramWorkload = {
   ...register,
   name: 'lin-kv',
   summary: 'Reads, writes and compare-and-sets of integer keys, which must be linearizable.',
+  options: register.options.map((option) => ({ ...option, fallback: weights[option.name] ?? option.fallback })),
   mayFailOften: true,
   api,
   recorded: { converter: () => converter },

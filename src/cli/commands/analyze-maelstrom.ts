@@ -1,7 +1,6 @@
 /** `harness check PATH --workload NAME`: checks a history that Maelstrom recorded, and prints the summary of a run. */
 import { readEdnFile } from 'knossos-ts';
 import { resultsText, summaryText } from '../../../reports/index.ts';
-import { UsageError } from '../../core/errors.ts';
 import { checkImported, importedTest } from '../../harness/imported/check-imported.ts';
 import { find } from '../../harness/plan/catalogue.ts';
 import { quote } from '../../harness/plan/command.ts';
@@ -18,9 +17,7 @@ export async function analyzeMaelstrom(
   flags: FlagValues,
   terminal: Terminal,
 ): Promise<number> {
-  const { recorded, ...rest } = find('workload', name, maelstromWorkloads);
-  if (recorded === undefined) throw new UsageError(`harness cannot check Maelstrom's histories of ${name}.`);
-  const workload = { ...rest, recorded };
+  const workload = find('workload', name, maelstromWorkloads);
   const claim = readString(flags, 'claim');
   const timeLimit = readSeconds(flags, 'time-limit');
   const test = importedTest({ workload, claim, nemeses: catalogue.nemeses });

@@ -11,8 +11,8 @@ import { expand } from '../plan/expand.ts';
 import type { Test } from '../plan/plan.ts';
 import { convertHistory } from './convert-history.ts';
 
-export interface ImportedCheck {
-  readonly workload: Required<Pick<ProgramWorkload, 'recorded'>> & ProgramWorkload;
+interface ImportedCheck {
+  readonly workload: ProgramWorkload;
   /** The value of `--claim`. */
   readonly claim: string | undefined;
   readonly nemeses: Catalogue['nemeses'];
@@ -37,7 +37,7 @@ export function importedTest({ workload, claim, nemeses }: ImportedCheck): Test 
 /** @throws HistoryError if the history is malformed, or not of this workload. */
 export async function checkImported(
   test: Test,
-  workload: ImportedCheck['workload'],
+  workload: ProgramWorkload,
   { events, torn }: EdnFile,
   milliseconds: number = defaultCheckLimits.milliseconds,
 ): Promise<RunReport> {

@@ -20,7 +20,7 @@ const recoveryTime = seconds(10);
 /** @throws HistoryError with the line of the first event that does not belong to the workload or breaks the order. */
 export function convertHistory(
   recorded: readonly EdnEvent[],
-  workload: Required<Pick<ProgramWorkload, 'name' | 'api' | 'recorded'>>,
+  workload: Pick<ProgramWorkload, 'name' | 'api' | 'recorded'>,
 ): readonly HistoryEvent[] {
   const entries = recorded.map(toEntry);
   const faults = nemesisMarks(entries.filter(({ process }) => process === 'nemesis'));

@@ -23,7 +23,7 @@ const stops: ReadonlyMap<string, Kind> = new Map([
 
 const confirmed = { held: true, text: "Maelstrom's nemesis reported that it was done." };
 
-export interface NemesisEvent {
+interface NemesisEvent {
   readonly f: string;
   readonly value: Json;
 }
