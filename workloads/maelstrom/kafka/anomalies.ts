@@ -188,7 +188,7 @@ function findSkips(log: Log, hasFinalPhase: boolean): readonly PropertyViolation
     for (const [entry, next] of skippedBy(log, poll)) {
       if (skips.has(entry)) continue;
       const isLost = hasFinalPhase && !log.deliveries.has(entry.offset);
-      const start = poll.from === null ? '' : ` started at offset ${poll.from},`;
+      const start = poll.from === null ? '' : ` requested offset ${poll.from},`;
       const skip = `a poll ${locate(poll.operation)}${start} skipped offset ${entry.offset} and returned offset ${next}`;
       const clause = `${describe(entry)}, but ${skip}${isLost ? '; no poll ever returned the message' : ''}`;
       skips.set(entry, anomaly(log, isLost ? 'lost write' : 'skipped message', clause, [poll.operation, entry.source]));

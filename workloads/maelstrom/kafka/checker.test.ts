@@ -41,16 +41,16 @@ const [first, second] = [
 describe('anomalies', () => {
   test('a skipped message is lost only if the final polls miss it too', () => {
     expect(judge([...two, poll(0, [second])])).toMatchInlineSnapshot(
-      `"1 skipped message. In log "a", a send on n0 at 0.10 s got offset 0 for message 7, but a poll on n1 at 0.30 s started at offset 0, skipped offset 0 and returned offset 1."`,
+      `"1 skipped message. In log "a", a send on n0 at 0.10 s got offset 0 for message 7, but a poll on n1 at 0.30 s requested offset 0, skipped offset 0 and returned offset 1."`,
     );
     expect(judge(two, [poll(0, [second])])).toMatchInlineSnapshot(
-      `"1 lost write. In log "a", a send on n0 at 0.10 s got offset 0 for message 7, but a poll on n1 at 1.00 s started at offset 0, skipped offset 0 and returned offset 1; no poll ever returned the message."`,
+      `"1 lost write. In log "a", a send on n0 at 0.10 s got offset 0 for message 7, but a poll on n1 at 1.00 s requested offset 0, skipped offset 0 and returned offset 1; no poll ever returned the message."`,
     );
   });
 
   test('a poll may not skip a message between two others', () => {
     expect(judge([...two, send(9, 5), poll(0, [first, [5, 9]])])).toMatchInlineSnapshot(
-      `"1 skipped message. In log "a", a send on n0 at 0.20 s got offset 1 for message 8, but a poll on n1 at 0.40 s started at offset 0, skipped offset 1 and returned offset 5."`,
+      `"1 skipped message. In log "a", a send on n0 at 0.20 s got offset 1 for message 8, but a poll on n1 at 0.40 s requested offset 0, skipped offset 1 and returned offset 5."`,
     );
   });
 
