@@ -7,49 +7,57 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type Operation, pairOperations, parseJsonLines } from 'knossos-ts';
-import { main } from '../../src/cli/main.ts';
+import { type Operation, pairOperations } from 'knossos-ts';
+import { programCatalogue } from '../../src/cli/catalogue.ts';
+import { chooseEnvironment } from '../../src/cli/execution/environments.ts';
+import { savingSettings } from '../../src/cli/execution/run-test.ts';
 import { formatCount } from '../../src/core/format.ts';
-import type { RunReport } from '../../src/report/run-report.ts';
+import { findDescendants, ownIdentity } from '../../src/environments/real/process-table.ts';
+import { type PlanRequest, expand } from '../../src/harness/plan/expand.ts';
+import { type FinishedRun, type RunSettings, run } from '../../src/harness/run.ts';
+import type { ProgramSystem } from '../../src/protocol/system.ts';
 import { measure, perCpuSecond } from '../figure.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'harness-bench-'));
-const node = [process.execPath, '--bin-arg', fileURLToPath(new URL('./node.js', import.meta.url))];
+const node = (...args: readonly string[]): ProgramSystem['command'] => ({
+  path: process.execPath,
+  args: [fileURLToPath(new URL('./node.js', import.meta.url)), ...args],
+});
 
 function printResult(name: string, text: string, isMet: boolean): void {
   process.stdout.write(`${name.padEnd(16)}${isMet ? 'met   ' : 'MISSED'}  ${text}\n`);
   if (!isMet) process.exitCode = 1;
 }
 
-async function runTest(flags: string, program: readonly string[]): Promise<RunReport> {
-  const output: string[] = [];
-  const notes: string[] = [];
-  const terminal = {
-    print: (text: string) => output.push(text),
-    note: (text: string) => notes.push(text),
-    colour: false,
-  };
-  const args = ['test', ...flags.split(' '), '--seed', '1', '--json', '--store', folder, '--bin', ...program];
-  if ((await main(args, terminal)) !== 0)
-    throw new Error(`${args.join(' ')} failed:\n${[...notes, ...output].join('\n')}`);
-  return JSON.parse(output.join('\n')) as RunReport;
+/** Runs and checks a test, and saves its history and logs. It renders no reports, whose cost is mostly fixed. */
+async function runTest(
+  command: ProgramSystem['command'],
+  name: 'local' | 'sim',
+  request: Omit<PlanRequest, 'system' | 'seed'>,
+  onProgress?: RunSettings['onProgress'],
+): Promise<FinishedRun> {
+  const choice = await chooseEnvironment(name);
+  const signal = new AbortController().signal;
+  const environment = await choice.open({ tryPackets: false, pull: 'never', progress: () => {}, signal });
+  const test = expand({ ...request, system: 'node', seed: 1 }, choice, programCatalogue('node', command));
+  const finished = await run({ ...savingSettings({ store: folder }), test, environment, signal, onProgress });
+  const { exitCode, headline, reasons } = finished.report.outcome;
+  if (exitCode !== 0) throw new Error([headline, ...reasons].join('\n'));
+  return finished;
 }
 
 /** Three nodes pass 300 messages around as fast as the harness routes them. */
 async function routing(): Promise<void> {
-  let seconds = 0;
+  let overhead = 0;
   const figure = await measure('routing', 'messages', async () => {
-    const { messages, durations } = await runTest('--workload echo --node-count 3 --time-limit 5', [
-      ...node,
-      '--bin-arg',
-      '100',
-    ]);
-    seconds = durations.run;
-    return messages?.all ?? 0;
+    const { report } = await runTest(node('100'), 'local', { workload: 'echo', nodeCount: 3, timeLimit: 5 });
+    overhead = report.durations.setup + report.durations.check;
+    return report.messages?.all ?? 0;
   });
-  const [rate, perCpu] = [figure.count / seconds, perCpuSecond(figure)].map(Math.round) as [number, number];
-  const text = `${formatCount(rate)} messages per second (target 20,000); ${formatCount(perCpu)} per CPU second of the harness`;
-  printResult('routing', text, rate >= 20_000);
+  // The run's own clock stands still while the harness lags, so it would overstate the rate.
+  const rate = Math.floor(figure.count / (figure.seconds - overhead));
+  const perCpu = `${formatCount(Math.floor(perCpuSecond(figure)))} per CPU second of the harness`;
+  printResult('routing', `${formatCount(rate)} messages per second (target 20,000); ${perCpu}`, rate >= 20_000);
 }
 
 const gridSide = 5;
@@ -80,12 +88,12 @@ function theoreticalLatencies(operations: readonly Operation[]): readonly number
 
 /** Challenge 3d of Gossip Glomers, with a node that floods the grid. */
 async function latency(): Promise<void> {
-  for (const environment of ['local', 'sim']) {
-    const flags = `--workload broadcast --node-count ${gridSide ** 2} --concurrency 1n --rate 100 --time-limit 10`;
-    const { name, workloadFigures } = await runTest(`${flags} --latency ${hopMs} --env ${environment}`, node);
-    const { events } = parseJsonLines(readFileSync(join(folder, name, 'history.jsonl'), 'utf8'));
-    const theory = theoreticalLatencies(pairOperations(events));
-    const measured = workloadFigures?.values['stableLatencies'] as readonly {
+  const load = { nodeCount: gridSide ** 2, concurrency: '1n', rate: 100, timeLimit: 10 };
+  const request = { workload: 'broadcast', weather: `delay=${hopMs}-${hopMs}`, ...load };
+  for (const environment of ['local', 'sim'] as const) {
+    const { report, history } = await runTest(node(), environment, request);
+    const theory = theoreticalLatencies(pairOperations(history));
+    const measured = report.workloadFigures?.values['stableLatencies'] as readonly {
       quantile: number;
       milliseconds: number;
     }[];
@@ -98,28 +106,36 @@ async function latency(): Promise<void> {
   }
 }
 
-/** The CPU seconds of the descendants that have exited: `cutime` and `cstime` of proc(5), in hundredths of a second. */
-function childCpuSeconds(): number {
-  const fields = readFileSync('/proc/self/stat', 'utf8')
-    .replace(/^.*\) /, '')
-    .split(' ');
-  return (Number(fields[13]) + Number(fields[14])) / 100;
+/** The CPU seconds of all running descendants: `utime` and `stime` of proc(5), which are in hundredths of a second. */
+function descendantCpuSeconds(): number {
+  let ticks = 0;
+  for (const { pid } of findDescendants(ownIdentity())) {
+    const fields = readFileSync(`/proc/${pid}/stat`, 'utf8')
+      .replace(/^.*\) /, '')
+      .split(' ');
+    ticks += Number(fields[11]) + Number(fields[12]);
+  }
+  if (ticks === 0) throw new Error('The CPU time of the nodes could not be measured.');
+  return ticks / 100;
 }
 
-/** The example Raft on virtual time, including the start of the nodes, the checks and the reports. */
+/** The example Raft on virtual time, including the start of the nodes and the checks. */
 async function raft(): Promise<void> {
   const program = join(folder, 'raft');
   const source = fileURLToPath(new URL('../../../examples/programs/raft.go', import.meta.url));
   execFileSync('go', ['build', '-o', program, source], { stdio: 'inherit' });
-  const flags = '--workload lin-kv --node-count 3 --rate 30 --env sim';
+  const command = { path: program, args: [] };
+  const request = { workload: 'lin-kv', nodeCount: 3, rate: 30 };
   // The first run may have to build the supervisor.
-  await runTest(`${flags} --time-limit 5`, [program]);
-  const before = childCpuSeconds();
+  await runTest(command, 'sim', { ...request, timeLimit: 5 });
+  let nodeSeconds = Number.NaN;
   const { count, cpuSeconds } = await measure('raft', 'virtual seconds', async () => {
-    const { durations } = await runTest(`${flags} --time-limit 60`, [program]);
-    return durations.run;
+    const { report } = await runTest(command, 'sim', { ...request, timeLimit: 60 }, ({ phase }) => {
+      if (phase === 'end') nodeSeconds = descendantCpuSeconds();
+    });
+    return report.durations.run;
   });
-  const [own, children] = [cpuSeconds / count, (childCpuSeconds() - before) / count];
+  const [own, children] = [cpuSeconds / count, nodeSeconds / count];
   const parts = `harness ${own.toFixed(3)}, nodes and supervisors ${children.toFixed(3)}`;
   printResult(
     'raft',

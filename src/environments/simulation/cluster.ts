@@ -77,7 +77,7 @@ export class SimulatedCluster implements Cluster {
   }
 
   private constructor(deployment: Deployment, options: LoopOptions) {
-    const timeline = new Timeline(options.kind === 'virtual' ? options.observe : null);
+    const timeline = options.kind === 'virtual' ? new Timeline(options.observe) : new Timeline(null, false);
     this.#timeline = timeline;
     this.#loop =
       options.kind === 'real' ? new RealTime(timeline) : { ...options, storm: new StormDetector(options.stormLimit) };

@@ -25,6 +25,7 @@ export type StepObserver = (at: Instant, who: string, kind: string, input: strin
 
 export class Timeline {
   readonly #observe: StepObserver | null;
+  readonly #isHashed: boolean;
   readonly #heap = new Heap<Entry>();
   readonly #placed = new Heap<Placed>();
   readonly #hash = createHash('sha256');
@@ -33,8 +34,10 @@ export class Timeline {
   #events = 0;
   #order = 0;
 
-  constructor(observe: StepObserver | null = null) {
+  /** Without `isHashed`, `hash` is meaningless. That saves time in runs that cannot be repeated. */
+  constructor(observe: StepObserver | null = null, isHashed = true) {
     this.#observe = observe;
+    this.#isHashed = isHashed;
   }
 
   now(): Instant {
@@ -76,6 +79,7 @@ export class Timeline {
   trace(who: string, kind: string, input: string): void {
     this.#events++;
     this.#observe?.(this.#now as Instant, who, kind, input);
+    if (!this.#isHashed) return;
     this.#piece += `${this.#now} ${who} ${kind} ${input}\n`;
     if (this.#piece.length >= pieceLength) this.#feed();
   }
