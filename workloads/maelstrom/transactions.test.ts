@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { noKey } from '../../src/core/ids.ts';
-import type { Json } from '../../src/core/json.ts';
+import { type Json, markNumber } from '../../src/core/json.ts';
 import { seconds } from '../../src/core/time.ts';
 import { invoked, play } from '../../src/generators/testing/play.ts';
 import { txnListAppend, txnRwRegister } from './transactions.ts';
@@ -27,6 +27,15 @@ test.each([
   ['[["r",1,[7]],["w",2,3]]', 'the value read in txn[0] must be an integer or null, but is [7]'],
 ])('the reply %s has the problem %s', (txn, problem) => {
   expect(api.checkReply(api.request(call), reply(txn))).toBe(problem);
+});
+
+test('a whole number may be written as 1.0', () => {
+  const txn = [
+    ['r', markNumber('1.0'), markNumber('7.0')],
+    ['w', 2, markNumber('3.0')],
+  ];
+  expect(api.checkReply(api.request(call), { type: 'txn_ok', txn })).toBeNull();
+  expect(api.result(call, { type: 'txn_ok', txn })).toEqual(api.result(call, reply('[["r",1,7],["w",2,3]]')));
 });
 
 test('an absent list may be null or empty', () => {

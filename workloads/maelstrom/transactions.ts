@@ -1,7 +1,7 @@
 /** Maelstrom's txn-list-append and txn-rw-register: the `append` and `wr` workloads with integer keys. */
 import { pluralize } from '../../src/core/format.ts';
 import { noKey } from '../../src/core/ids.ts';
-import { type Json, brief } from '../../src/core/json.ts';
+import { type Json, brief, unmarkNumbers } from '../../src/core/json.ts';
 import { keyName, keyNumber } from '../../src/generators/key-rotation.ts';
 import type { ProgramWorkload, RecordedConverter, Workload } from '../../src/generators/workload.ts';
 import type { Call } from '../../src/protocol/client.ts';
@@ -22,6 +22,13 @@ const partsOfCall = ({ value }: Call): readonly Part<string>[] => value as reado
 
 const isList = (value: Json | undefined): value is readonly Json[] => Array.isArray(value);
 
+/** Converts numbers such as `1.0` to integers. Some JSON libraries write them, and Maelstrom accepts them here. */
+function withIntegers(value: Json): Json {
+  if (isList(value)) return value.map(withIntegers);
+  const digits = typeof value === 'string' ? unmarkNumbers(JSON.stringify(value)) : '';
+  return /^\d{1,15}\.0+$/.test(digits) ? Number(digits) : value;
+}
+
 const makeApi = (kind: Kind): ProgramApi => ({
   claim: { model: 'strict-serializable', operations: ['txn'], assumes: {}, live: () => [] },
   request: (call) => ({
@@ -29,9 +36,10 @@ const makeApi = (kind: Kind): ProgramApi => ({
     txn: partsOfCall(call).map(([f, key, value]) => [f === 'read' ? 'r' : kind.change.message, keyNumber(key), value]),
   }),
   isReadOnly: (call) => partsOfCall(call).every(([f]) => f === 'read'),
-  checkReply: (request, { txn }) => findMismatch(kind, request['txn'] as readonly Part<number>[], txn),
+  checkReply: (request, { txn }) =>
+    findMismatch(kind, request['txn'] as readonly Part<number>[], txn && withIntegers(txn)),
   result(call, reply) {
-    const returned = reply['txn'] as readonly Part<number>[];
+    const returned = withIntegers(reply['txn'] ?? null) as readonly Part<number>[];
     return { committed: true, parts: partsOfCall(call).map(([f, key], at) => [f, key, returned[at]?.[2] ?? null]) };
   },
 });

@@ -97,7 +97,7 @@ function succeededOutsideFaults(
   f: string,
   tally: FunctionTally,
   hasEnough: boolean,
-  { schedule, faults }: CoverageInput,
+  { schedule, faults, mayFailOften }: CoverageInput,
 ): CoverageItem {
   const { outside, okOutside: ok, ok: total } = tally;
   const name = `${f} ok`;
@@ -111,7 +111,7 @@ function succeededOutsideFaults(
     return {
       name,
       met: false,
-      text: `${f} succeeded only ${ratio} times while no fault was active. Check the node logs.`,
+      text: `${f} succeeded only ${ratio} times while no fault was active. ${mayFailOften === true ? 'Run longer, or check' : 'Check'} the node logs.`,
     };
   }
   const moreTime =

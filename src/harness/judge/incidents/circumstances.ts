@@ -119,7 +119,7 @@ export const joinNames = (names: readonly string[]): string =>
 
 /** Lowercases the first letter if the sentence starts with an ordinary word rather than a name. */
 const decapitalize = (sentence: string): string =>
-  /^(?:Process|Processes|Replica|Replicas|Operation|Only|Every|All|No|Nothing|The|A|An|With|Of|Two|Three) /.test(
+  /^(?:Process|Processes|Replica|Replicas|Operation|Dependency|Only|Every|All|No|Nothing|The|A|An|With|Of|Two|Three) /.test(
     sentence,
   )
     ? sentence.charAt(0).toLowerCase() + sentence.slice(1)
