@@ -305,7 +305,7 @@ export const matrixFlags = ({ systems, stores, workloads, nemeses }: Choices): F
   ...inGroup('Faults', {
     nemesis: withValue(
       'NAMES',
-      `faults to inject, one cell each; join faults with + to combine them, as in kill,partition+kill: ${nemeses.join(', ')} (default: each except none; with --bin, not kill or clock)`,
+      `faults to inject, one cell each; join faults with + to combine them, as in kill,partition+kill: ${nemeses.join(', ')} (default: each except none; with --bin, partition, pause and packets)`,
     ),
     ...faultTiming,
     // A released flag. It is parsed so that the command can refuse it with an explanation.

@@ -2,7 +2,7 @@
  * Estimates the longest timeout of a node program from its traffic, because the swarm derives all its times from it.
  * One short run with a light load isolates a node a few times:
  *
- * - If the nodes elect leaders, the estimate is the longest time until a leader was elected.
+ * - If the nodes elect leaders, the estimate is the median time until an isolated leader was replaced.
  * - Otherwise it is the typical period of the messages that timers send, such as retries and gossip.
  */
 import { UnsupportedError } from '../core/errors.ts';
@@ -72,7 +72,8 @@ export async function calibrate(test: Test, environment: Environment, signal: Ab
   const [failure] = cluster?.failures?.() ?? [];
   if (failure !== undefined) throw new UnsupportedError(failure);
   const elections = deployed[0]?.elections.durations ?? [];
-  const time = elections.length > 0 ? Math.max(...elections) : findTimerPeriod(messages, test.plan.nodes);
+  // The first election often starts at once, so it counts only if there was no other.
+  const time = median(elections.slice(1)) ?? elections[0] ?? findTimerPeriod(messages, test.plan.nodes);
   if (time === null) return { timeout: defaultTimeout, evidence: 'none', findings };
   const timeout = Math.min(timeouts.max, Math.max(timeouts.min, rounded(time / 1e6)));
   return { timeout, evidence: elections.length > 0 ? 'elections' : 'timers', findings };
@@ -161,5 +162,9 @@ export function findTimerPeriod(messages: readonly ObservedMessage[], nodes: rea
     if (isTimer && period > reactionTime) periods.push(period);
     sentAt.set(content, at).set(type, at);
   }
-  return periods.toSorted((one, other) => one - other)[periods.length >> 1] ?? null;
+  return median(periods);
 }
+
+/** Returns the lower median, or null for an empty list. */
+const median = (values: readonly number[]): number | null =>
+  values.toSorted((one, other) => one - other)[(values.length - 1) >> 1] ?? null;

@@ -26,7 +26,7 @@ interface Style {
   readonly maxLateness: number;
 }
 
-const consistent: Style = { nodeCounts: [3, 3, 3, 3, 3, 3, 3, 3, 4, 5], churn: 0.8, maxPace: 60, maxLateness: 60 };
+const consistent: Style = { nodeCounts: [3, 3, 3, 3, 3, 3, 3, 3, 4, 5], churn: 0.85, maxPace: 60, maxLateness: 60 };
 
 /**
  * Gossip needs no quorum, but some bugs need several hops. The nodes have a fixed time to converge, so neither late
@@ -99,7 +99,7 @@ function drawFaults(drawing: Drawing, search: Search, style: Style, random: Rand
 function drawChurn({ base, widest, nodeCount, pace }: Drawing, random: Random): Faults | null {
   const capable = widest.selections.filter(({ nemesis }) => nemesis.strike !== undefined);
   const nemeses = drawChurnNemeses(capable, random.fork('nemeses')).map(({ nemesis }) => nemesis.name);
-  const shifts = random.pick([6, 8, 10]);
+  const shifts = random.pick([4, 6, 6, 8]);
   const timeLimit = base.timeLimit ?? rounded((15 + 3 * shifts) * pace);
   if (nodeCount < 3 || nemeses.length === 0 || timeLimit < (5 + shifts) * pace) return null;
   return { nemesis: nemeses.join(','), strikes: pace, shifts, timeLimit };
@@ -126,7 +126,7 @@ function drawLongFaults({ base, widest, nodeCount, pace }: Drawing, random: Rand
 function drawNetworkProfile({ widest, pace }: Drawing, { maxLateness }: Style, random: Random): string {
   const delay = rounded(1000 * Math.min(1, pace) * logUniform(0.001, 0.02, random));
   const normal = `delay=${rounded(delay / 10)}-${delay}`;
-  if (!widest.selections.some(({ nemesis }) => nemesis.name === 'packets') || random.chance(0.2)) return normal;
-  const lateMax = rounded(1000 * Math.min(maxLateness, pace * logUniform(0.15, 1, random)));
-  return `${normal},hold=${random.pick([0.05, 0.1, 0.2, 0.3])},hold-max=${Math.min(maxDelay, lateMax)}`;
+  if (!widest.selections.some(({ nemesis }) => nemesis.name === 'packets') || random.chance(0.15)) return normal;
+  const lateMax = rounded(1000 * Math.min(maxLateness, pace * logUniform(0.2, 1, random)));
+  return `${normal},hold=${random.pick([0.1, 0.2, 0.3, 0.4])},hold-max=${Math.min(maxDelay, lateMax)}`;
 }

@@ -8,7 +8,7 @@ import { UsageError } from '../../core/errors.ts';
 import { resolvePullPolicy } from '../../environments/docker/images/pull-policy.ts';
 import { currentFlagName } from '../../core/aliases.ts';
 import type { Catalogue } from '../../harness/plan/catalogue.ts';
-import { expand, notExpectedByPrograms } from '../../harness/plan/expand.ts';
+import { expand } from '../../harness/plan/expand.ts';
 import type { Source } from '../../harness/plan/plan.ts';
 import { formatShard } from '../../harness/plan/shard.ts';
 import { readRecords } from '../../harness/results/records.ts';
@@ -46,8 +46,10 @@ export async function matrixCommand(given: FlagValues, terminal: Terminal): Prom
   const isProgram = source?.flag === 'bin';
   const seeds = readCount(flags, 'seeds', choice.name !== 'sim' ? 1 : isProgram ? 3 : 20, undefined, maxSeeds);
   const jobs = flags['jobs'] === undefined ? null : readCount(flags, 'jobs', 1);
+  // A node program gets only the faults of `--nemesis all`, unless others are named.
+  const all = isProgram ? { system: String(flags['system']), nemesis: 'all', seed: shared.seed } : null;
   const cells = buildCells({
-    axes: parseAxes(flags, catalogue, isProgram),
+    axes: parseAxes(flags, catalogue, all === null ? undefined : expand(all, choice, catalogue).plan.nemeses),
     shared: { ...shared, source },
     catalogue,
     expand: (request) => {
@@ -137,10 +139,8 @@ const defaultsToFlags = ({ systems, nemeses, workloads, ...others }: MatrixDefau
  * Reads the axes from the flags. Falls back to `system` and `workload`, which a configuration may set as defaults for
  * `harness test`.
  */
-function parseAxes(flags: FlagValues, { systems, nemeses }: Catalogue, isProgram: boolean): Axes {
-  const breaking = Object.values(nemeses).flatMap(({ name, variants, needs }) =>
-    variants.length === 0 || (isProgram && needs.some((kind) => notExpectedByPrograms.has(kind))) ? [] : [name],
-  );
+function parseAxes(flags: FlagValues, { systems, nemeses }: Catalogue, defaultNemeses?: readonly string[]): Axes {
+  const breaking = Object.values(nemeses).flatMap(({ name, variants }) => (variants.length > 0 ? [name] : []));
   const sets = flags['set'] as readonly string[] | string | undefined;
   return {
     systems:
@@ -149,7 +149,7 @@ function parseAxes(flags: FlagValues, { systems, nemeses }: Catalogue, isProgram
       // Third-party stores must be installed, so they are tested only when named.
       Object.keys(systems).filter((name) => systems[name] !== stores[name]),
     sets: sets === undefined ? ['defaults'] : requireDistinct('set', [sets].flat()),
-    nemeses: parseList(flags, 'nemeses') ?? breaking,
+    nemeses: parseList(flags, 'nemeses') ?? defaultNemeses ?? breaking,
     workloads: parseList(flags, 'workloads') ?? parseList(flags, 'workload') ?? [],
     bug: parseBug(readString(flags, 'bug'), parseList(flags, 'systems') ?? parseList(flags, 'system') ?? []),
   };

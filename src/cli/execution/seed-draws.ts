@@ -38,7 +38,7 @@ export function createSwarm(
 }
 
 const evidenceTexts: { readonly [Kind in Calibration['evidence']]: string } = {
-  elections: 'the longest time to elect a leader in a calibration run',
+  elections: 'the typical time to elect a leader in a calibration run',
   timers: 'the period of its retries or gossip in a calibration run',
   none: 'a default, because a calibration run showed no elections, retries or gossip',
 };

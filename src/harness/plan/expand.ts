@@ -151,11 +151,7 @@ function findParts(request: PlanRequest, catalogue: Catalogue): Pick<Test, 'syst
 }
 
 /** Maelstrom injects none of these faults by default, so a node program need not tolerate them. */
-export const notExpectedByPrograms: ReadonlySet<FaultKind | FaultVariant> = new Set([
-  'kill',
-  'clock',
-  'packets:duplicate',
-]);
+const notExpectedByPrograms: ReadonlySet<FaultKind | FaultVariant> = new Set(['kill', 'clock', 'packets:duplicate']);
 
 const nemesesInSchedule = (schedule: PlannedSchedule | undefined): string | undefined =>
   schedule && [...new Set(schedule.faults.map(({ nemesis }) => nemesis))].join(',');
