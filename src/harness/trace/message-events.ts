@@ -39,7 +39,7 @@ export function messageEvents(
 export const isNeeded = (message: TracedMessage, { disturbances }: Focus): boolean =>
   disturbances.some((one) => isDisturbed(message, one));
 
-/** A few needed disturbances are all told. Many would fill the story, so they compete with the other events. */
+/** A few needed disturbances are all included. Many would fill the story, so they compete with the other events. */
 const disturbanceScore = ({ disturbances }: Focus): number =>
   disturbances.length <= 4 ? scores.disturbance : scores.oneOfManyDisturbances;
 

@@ -12,7 +12,7 @@ import { type StoryEvent, scores, shorten } from './story-event.ts';
 /** The number of operations in the evidence that outrank every other event. */
 const maxEvidence = 5;
 
-/** With more other operations than this, none of them stands out, so none is told. */
+/** With more other operations than this, none of them stands out, so the story includes none. */
 const maxOthers = 20;
 
 /** The duration of an operation is stated if it exceeds this many nanoseconds. */
@@ -34,8 +34,8 @@ export function operationEvents(
   const ids = new Set(evidence.map(({ id }) => id));
   const all = isShrunk ? operations.filter(({ id, invokedAt }) => !ids.has(id) && invokedAt <= window.to) : [];
   const others = all.length > maxOthers ? [] : all;
-  const told = [...evidence, ...others];
-  const describe = (one: Operation, own: number): StoryEvent => toEvent(one, own, window.to, messages, told);
+  const included = [...evidence, ...others];
+  const describe = (one: Operation, own: number): StoryEvent => toEvent(one, own, window.to, messages, included);
   const score = (index: number): number =>
     index >= evidence.length - maxEvidence ? scores.evidence : scores.furtherEvidence;
   return [
@@ -59,7 +59,7 @@ function toEvent(
   score: number,
   until: number,
   all: readonly TracedMessage[],
-  told: readonly Operation[],
+  included: readonly Operation[],
 ): StoryEvent {
   const { id, process, type, node, invokedAt, completedAt } = operation;
   const messages = messagesOf(operation, all);
@@ -77,7 +77,7 @@ function toEvent(
     from: invokedAt,
     score,
     subject: `Process ${process}`,
-    action: isKnown ? `${action}${describeOverlap(operation, told)}` : action,
+    action: isKnown ? `${action}${describeOverlap(operation, included)}` : action,
     actors: [clientId(process), ...(node === undefined ? [] : [node])],
     messages: messages.map((one) => one.id),
     operations: [id],
@@ -88,8 +88,8 @@ function toEvent(
 const maxNamedProcesses = 3;
 
 /** A story tells an operation at its completion, so operations that overlap would otherwise read as serial. */
-function describeOverlap({ process, invokedAt, completedAt }: Operation, told: readonly Operation[]): string {
-  const overlapping = told.filter(
+function describeOverlap({ process, invokedAt, completedAt }: Operation, included: readonly Operation[]): string {
+  const overlapping = included.filter(
     (other) => other.process !== process && other.invokedAt < completedAt && invokedAt < other.completedAt,
   );
   const names = [...new Set(overlapping.map((other) => String(other.process)))];

@@ -37,7 +37,7 @@ interface ScoredLine {
 
 const maxLinesPerStep = 2;
 
-/** A line is not told if another line of the same step scores this much higher. */
+/** A line is omitted if another line of the same step scores this much higher. */
 const maxScoreGap = 22;
 
 /** Nodes that log the same lines within this many nanoseconds share an event. */
@@ -234,17 +234,17 @@ function toEvent(step: Step, scored: readonly ScoredLine[], focus: Focus, isStar
     .toSorted((one, other) => other.score - one.score)
     .slice(0, maxLinesPerStep);
   const top = best[0]?.score ?? 0;
-  const told = best.filter(({ score }) => score >= top - maxScoreGap).map(({ text }) => text);
-  const lines = [...new Set(step.lines)].filter((text) => text === account || told.includes(text));
+  const included = best.filter(({ score }) => score >= top - maxScoreGap).map(({ text }) => text);
+  const lines = [...new Set(step.lines)].filter((text) => text === account || included.includes(text));
   if (lines.length === 0 && change === undefined && arrivalScore === 0) return null;
-  const isArrivalTold = message !== undefined && (arrivalScore > 0 || isIrregular(message, focus));
+  const showsArrival = message !== undefined && (arrivalScore > 0 || isIrregular(message, focus));
   const roleScore = role === undefined ? 0 : role.leads ? scores.leader : scores.formerLeader;
   return {
     at,
     ...(message === undefined ? {} : { from: message.sentAt, messages: [message.id] }),
     score: Math.max(top, roleScore, arrivalScore),
     subject: node,
-    ...(isArrivalTold ? { action: describeArrival(message) } : {}),
+    ...(showsArrival ? { action: describeArrival(message) } : {}),
     lines,
     ...(change === undefined || account !== undefined ? {} : { result: change }),
     actors: [node],

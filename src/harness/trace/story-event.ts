@@ -42,7 +42,7 @@ export const scores = {
 } as const;
 
 export const lineScores = {
-  /** A line is told only if it scores more than this. */
+  /** A line is included only if it scores more than this. */
   threshold: 30,
   base: 20,
   /** The line names a key of the failure, or a transaction on such a key. */
