@@ -5,6 +5,7 @@ import { type PullPolicy, resolvePullPolicy } from '../../environments/docker/im
 import { type FaultSupport, type Capabilities, unusable } from '../../environments/capabilities.ts';
 import { localCapabilities } from '../../environments/local/local-capabilities.ts';
 import { simulatedCapabilities } from '../../environments/simulation/simulation.ts';
+import { describeSupervisor } from '../../runtimes/program/supervised-process.ts';
 import { wrap } from '../columns.ts';
 import { type FlagValues, readString } from '../flag-values.ts';
 import { isWindows, noNodesOnWindows } from '../program.ts';
@@ -21,7 +22,7 @@ const exceptOnWindows =
 const probes: { readonly [environment: string]: Probe } = {
   docker: exceptOnWindows('docker', (progress, signal, pull) => dockerCapabilities({ pull, progress, signal })),
   local: exceptOnWindows('local', localCapabilities),
-  sim: () => Promise.resolve(simulatedCapabilities()),
+  sim: () => Promise.resolve({ ...simulatedCapabilities(), facts: [describeSupervisor()] }),
 };
 
 /**

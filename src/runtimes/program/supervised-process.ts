@@ -2,6 +2,7 @@
 import { constants } from 'node:os';
 import { StringDecoder } from 'node:string_decoder';
 import { getSystemErrorName } from 'node:util';
+import { UnsupportedError } from '../../core/errors.ts';
 import { type Now, instant } from '../../core/time.ts';
 import {
   type ProgramEnd,
@@ -34,6 +35,18 @@ const ownLauncher = (): Launcher => (launcher ??= new Launcher(buildSupervisor()
 /** Throws an UnsupportedError that names the cause if programs cannot run on virtual time on this machine. */
 export function requireSupervisor(): void {
   ownLauncher();
+}
+
+/** Describes whether programs can run on virtual time on this machine. */
+export function describeSupervisor(): string {
+  try {
+    const { limitation } = ownLauncher();
+    const caveat = limitation === null ? '' : `, but a seed may not repeat, because ${limitation}`;
+    return `Programs (--bin) can run on virtual time${caveat}.`;
+  } catch (error) {
+    if (error instanceof UnsupportedError) return error.message;
+    throw error;
+  }
 }
 
 /** Prepares a program to run on virtual time. It starts in the first step. */

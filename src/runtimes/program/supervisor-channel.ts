@@ -50,7 +50,7 @@ export class Channel {
 
   /** Opens the pipes that a process has offered as "PID REQUEST_FD RESPONSE_FD". */
   constructor(offer: string) {
-    const [pid, requests, responses] = offer.trim().split(' ');
+    const [pid, requests, responses] = offer.split(' ');
     this.#requests = openSync(`/proc/${pid}/fd/${requests}`, constants.O_WRONLY);
     this.#responses = openSync(`/proc/${pid}/fd/${responses}`, constants.O_RDONLY);
     writeSync(this.#requests, '\n');
@@ -134,6 +134,8 @@ function decode(message: Buffer): Response {
  * run during a simulation, and forking Node is slow.
  */
 export class Launcher {
+  /** The reason why runs may not repeat on this machine, or null. */
+  readonly limitation: string | null;
   readonly #channel: Channel;
 
   /** Starts the process. Throws an UnsupportedError if this machine does not let it trace programs. */
@@ -145,7 +147,9 @@ export class Launcher {
         'Set XDG_CACHE_HOME to a folder that allows executables',
       );
     if (status !== 0) throw unavailable(stdout.trim() || 'the supervisor failed to start');
-    this.#channel = new Channel(stdout);
+    const [offer = '', limitation = ''] = stdout.split('\n');
+    this.#channel = new Channel(offer);
+    this.limitation = limitation === '' ? null : limitation;
   }
 
   /** Forks a supervisor. Returns null if the launcher has exited or cannot fork. */

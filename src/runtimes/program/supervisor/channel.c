@@ -74,6 +74,7 @@ static bool receive_at_least(size_t length) {
     request.length -= READ_BYTES;
     if (count > 0) request.length += count;
     if (count == 0 || (count < 0 && errno != EINTR)) return false;
+    if (count < 0) watchdog_slow_down();
   }
   return true;
 }

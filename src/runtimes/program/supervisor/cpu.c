@@ -3,7 +3,6 @@
 #include "supervisor.h"
 
 #include <cpuid.h>
-#include <sched.h>
 #include <string.h>
 #include <time.h>
 
@@ -72,11 +71,4 @@ bool cpu_emulate(Thread *thread) {
   }
   registers_store(thread, registers);
   return true;
-}
-
-void cpu_pin(void) {
-  cpu_set_t set;
-  CPU_ZERO(&set);
-  CPU_SET(sched_getcpu(), &set);
-  sched_setaffinity(0, sizeof set, &set);
 }

@@ -5,38 +5,72 @@
 #include "supervisor.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/sysmacros.h>
+#include <sys/un.h>
 #include <unistd.h>
 
-#ifndef SYS_pidfd_getfd
-#define SYS_pidfd_getfd 438
-#endif
+#define UNKNOWN ((Descriptor){DESCRIPTOR_UNKNOWN, -1})
 
-#define UNKNOWN ((Descriptor){DESCRIPTOR_UNKNOWN, -1, -1})
+// A message that carries a descriptor to the supervisor's socket.
+typedef struct {
+  struct msghdr header;
+  struct sockaddr_un address;
+  _Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(int))];
+} Transfer;
 
-// Returns -1 if the descriptor is not open.
+static int receiver = -1;
+
+static void send_descriptor(Thread *thread, int number) {
+  Transfer transfer = {.address.sun_family = AF_UNIX, .header.msg_namelen = sizeof transfer.address};
+  struct sockaddr *address = (struct sockaddr *)&transfer.address;
+  if (receiver < 0) {
+    receiver = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    // Without a name, the kernel chooses one.
+    if (receiver < 0 || bind(receiver, address, sizeof(sa_family_t)) != 0) fail("bind");
+  }
+  getsockname(receiver, address, &transfer.header.msg_namelen);
+  const struct cmsghdr control = {
+      .cmsg_len = CMSG_LEN(sizeof number), .cmsg_level = SOL_SOCKET, .cmsg_type = SCM_RIGHTS};
+  memcpy(transfer.control, &control, sizeof control);
+  memcpy(transfer.control + CMSG_LEN(0), &number, sizeof number);
+  transfer.header.msg_name = (void *)(vdso_scratch(thread) + offsetof(Transfer, address));
+  transfer.header.msg_control = (void *)(vdso_scratch(thread) + offsetof(Transfer, control));
+  transfer.header.msg_controllen = sizeof transfer.control;
+
+  long sender = call_inject(thread, SYS_socket, (const uint64_t[6]){AF_UNIX, SOCK_DGRAM});
+  call_inject(thread, SYS_sendmsg, (const uint64_t[6]){sender, vdso_share(thread, &transfer, sizeof transfer)});
+  call_inject(thread, SYS_close, (const uint64_t[6]){sender});
+}
+
+// pidfd_getfd would be simpler, but containers forbid it by default.
 static int copy_descriptor(Thread *thread, int number) {
-  Process *process = thread->process;
-  if (process->pidfd < 0) process->pidfd = (int)syscall(SYS_pidfd_open, process->pid, 0);
-  if (process->pidfd < 0) fail("pidfd_open");
-  int copy = (int)syscall(SYS_pidfd_getfd, process->pidfd, number, 0);
-  if (copy < 0 && errno != EBADF) fail("pidfd_getfd");
+  send_descriptor(thread, number);
+  Transfer transfer = {.header = {.msg_control = transfer.control, .msg_controllen = sizeof transfer.control}};
+  if (recvmsg(receiver, &transfer.header, MSG_CMSG_CLOEXEC) < 0 || transfer.header.msg_controllen == 0) fail("recvmsg");
+  int copy = -1;
+  memcpy(&copy, transfer.control + CMSG_LEN(0), sizeof copy);
   return copy;
 }
 
-static Descriptor classify(int copy) {
+static Descriptor look_up(Thread *thread, int number) {
+  char path[64];
   struct stat status;
-  if (fstat(copy, &status) != 0) fail("fstat");
-  int stream = streams_find_output(status.st_dev, status.st_ino);
-  if (stream >= 0) return (Descriptor){DESCRIPTOR_OUTPUT, copy, stream};
-  if (S_ISFIFO(status.st_mode) || S_ISSOCK(status.st_mode)) return (Descriptor){DESCRIPTOR_PIPE, copy, -1};
-  if ((status.st_mode & S_IFMT) == 0) return (Descriptor){DESCRIPTOR_EVENT, copy, -1};
-  close(copy);
+  snprintf(path, sizeof path, "/proc/%d/fd/%d", thread->tid, number);
+  if (stat(path, &status) != 0) {
+    if (errno != ENOENT) fail("stat");
+    return UNKNOWN;
+  }
+  if (S_ISFIFO(status.st_mode) || S_ISSOCK(status.st_mode))
+    return (Descriptor){DESCRIPTOR_PIPE, copy_descriptor(thread, number)};
+  if ((status.st_mode & S_IFMT) == 0) return (Descriptor){DESCRIPTOR_EVENT, copy_descriptor(thread, number)};
   bool is_random = S_ISCHR(status.st_mode) && (status.st_rdev == makedev(1, 8) || status.st_rdev == makedev(1, 9));
-  return (Descriptor){is_random ? DESCRIPTOR_RANDOM : DESCRIPTOR_FILE, -1, -1};
+  return (Descriptor){is_random ? DESCRIPTOR_RANDOM : DESCRIPTOR_FILE, -1};
 }
 
 Descriptor descriptor_cached(const Process *process, int number) {
@@ -47,14 +81,14 @@ Descriptor descriptor_find(Thread *thread, int number) {
   Process *process = thread->process;
   Descriptor known = descriptor_cached(process, number);
   if (known.kind != DESCRIPTOR_UNKNOWN || number < 0) return known;
-  int copy = copy_descriptor(thread, number);
-  if (copy < 0) return UNKNOWN;
+  Descriptor found = look_up(thread, number);
+  if (found.kind == DESCRIPTOR_UNKNOWN) return found;
   if ((size_t)number >= process->descriptor_count) {
     process->descriptors = resize(process->descriptors, (number + 1) * sizeof(Descriptor));
     while (process->descriptor_count <= (size_t)number) process->descriptors[process->descriptor_count++] = UNKNOWN;
   }
-  process->descriptors[number] = classify(copy);
-  return process->descriptors[number];
+  process->descriptors[number] = found;
+  return found;
 }
 
 static void forget(Process *process, int number) {
@@ -69,21 +103,22 @@ void descriptors_forget_all(Process *process) {
   free(process->descriptors);
   process->descriptors = NULL;
   process->descriptor_count = 0;
-  if (process->pidfd >= 0) close(process->pidfd);
-  process->pidfd = -1;
 }
 
-void on_close(Thread *thread) { forget(thread->process, (int)argument(thread, 0)); }
+static void before_close(Thread *thread, unsigned first, unsigned last) {
+  if (first <= STDERR_FILENO && last >= STDOUT_FILENO) filter_stop_at_output(thread);
+  for (size_t number = first; number <= last && number < thread->process->descriptor_count; number++)
+    forget(thread->process, (int)number);
+}
+
+void on_close(Thread *thread) { before_close(thread, argument(thread, 0), argument(thread, 0)); }
 
 void on_dup2(Thread *thread) {
-  if ((int)argument(thread, 0) != (int)argument(thread, 1)) forget(thread->process, (int)argument(thread, 1));
+  unsigned target = argument(thread, 1);
+  if ((unsigned)argument(thread, 0) != target) before_close(thread, target, target);
 }
 
 void on_close_range(Thread *thread) {
   enum { ONLY_SET_CLOEXEC = 4 };
-  if (argument(thread, 2) & ONLY_SET_CLOEXEC) return;
-  size_t last = (unsigned)argument(thread, 1);
-  for (size_t number = (unsigned)argument(thread, 0); number <= last && number < thread->process->descriptor_count;
-       number++)
-    forget(thread->process, (int)number);
+  if (!(argument(thread, 2) & ONLY_SET_CLOEXEC)) before_close(thread, argument(thread, 0), argument(thread, 1));
 }

@@ -6,7 +6,7 @@
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
 
-enum { AT_RANDOM_BYTES = 16, SYSCALL_INSTRUCTION = 0x050f, CODE_SEGMENT_64 = 0x33 };
+enum { AT_RANDOM_BYTES = 16, SYSCALL_INSTRUCTION = 0x050f };
 
 static uint64_t read_word(const Thread *thread, Address address) {
   uint64_t word = 0;

@@ -1,95 +1,78 @@
-// Futexes. The waiters are kept in the supervisor, and are woken in the order of their arrival.
+// Futexes. Only waits stop a thread. A waiter is woken once its futex no longer has the expected value.
+//
+// Wake calls go to the kernel, where they find no waiters. To the program, a waiter thus looks like a thread that was
+// delayed just before its call, which every user of futexes must tolerate. This saves a stop per wakeup, and covers
+// futexes in shared memory and those that the kernel changes when a thread exits.
 #include "supervisor.h"
 
 #include <errno.h>
 #include <limits.h>
 #include <linux/futex.h>
+#include <sys/uio.h>
 #include <time.h>
 
-static uint64_t next_ticket;
-
-static bool waits_at(const Thread *thread, Address address, uint32_t bits) {
-  return thread->state == WAITS_FOR_FUTEX && thread->futex.address == address && (thread->futex.bits & bits) != 0;
+// Of several waiters on one futex, only the first is woken. It may restore the value, and the others then keep waiting.
+static void wake_if_first(Thread *const *waiters, const bool *changed, size_t count, size_t index) {
+  for (size_t i = 0; i < count; i++)
+    if (changed[i] && waiters[i]->futex.address == waiters[index]->futex.address &&
+        waiters[i]->futex.ticket < waiters[index]->futex.ticket)
+      return;
+  thread_wake(waiters[index], WAKE_READY);
 }
 
-int futex_wake(const Process *process, Address address, int count, uint32_t bits, bool shared) {
-  // The supervisor does not know which memory is shared, so it wakes all candidates in other processes. Programs must
-  // tolerate spurious wakeups.
-  for (size_t i = 0; shared && i < thread_count; i++)
-    if (threads[i]->process != process && threads[i]->state == WAITS_FOR_FUTEX && threads[i]->futex.shared)
-      thread_wake(threads[i], WAKE_READY);
+// Checks waiters of one process with a single system call.
+static void check_waiters(Thread *const *waiters, size_t count) {
+  static struct iovec remote[IOV_MAX];
+  static uint32_t values[IOV_MAX];
+  static bool changed[IOV_MAX];
+  for (size_t i = 0; i < count; i++) remote[i] = (struct iovec){(void *)waiters[i]->futex.address, sizeof *values};
+  struct iovec local = {values, count * sizeof *values};
+  ssize_t bytes = process_vm_readv(waiters[0]->tid, &local, 1, remote, count, 0);
+  // Reading ends at a futex that has been unmapped. Its waiter is woken.
+  size_t readable = bytes < 0 ? 0 : bytes / sizeof *values;
+  for (size_t i = 0; i < count; i++) changed[i] = i < readable ? values[i] != waiters[i]->futex.value : i == readable;
+  for (size_t i = 0; i < count; i++)
+    if (changed[i]) wake_if_first(waiters, changed, count, i);
+}
 
-  int woken = 0;
-  for (; woken < count; woken++) {
-    Thread *first = NULL;
-    for (size_t i = 0; i < thread_count; i++) {
-      Thread *thread = threads[i];
-      if (thread->process != process || !waits_at(thread, address, bits)) continue;
-      if (first == NULL || thread->futex.ticket < first->futex.ticket) first = thread;
+void futex_wake_threads(void) {
+  static Thread *waiters[IOV_MAX];
+  size_t count = 0;
+  for (size_t i = 0; i < thread_count; i++) {
+    if (threads[i]->state != WAITS_FOR_FUTEX) continue;
+    if (count == IOV_MAX || (count > 0 && waiters[0]->process != threads[i]->process)) {
+      check_waiters(waiters, count);
+      count = 0;
     }
-    if (first == NULL) break;
-    thread_wake(first, WAKE_READY);
+    waiters[count++] = threads[i];
   }
-  return woken;
+  if (count > 0) check_waiters(waiters, count);
 }
 
-// Checks that the futex still has the expected value. If not, fails the call.
-static bool has_value(Thread *thread, uint32_t expected) {
-  uint32_t value = 0;
-  int error = !memory_read(thread, argument(thread, 0), &value, sizeof value) ? EFAULT : value != expected ? EAGAIN : 0;
-  if (error != 0) call_return(thread, -error);
-  return error == 0;
-}
-
-static void start_wait(Thread *thread, int operation, uint32_t bits) {
-  if (!has_value(thread, argument(thread, 2))) return;
+// The value is not compared here, because the scheduler calls futex_wake_threads next.
+static void start_wait(Thread *thread) {
+  static uint64_t next_ticket;
+  int operation = (int)argument(thread, 1);
+  int command = operation & FUTEX_CMD_MASK;
+  if (command != FUTEX_WAIT && command != FUTEX_WAIT_BITSET)
+    unsupported("it uses the futex operation %d, which the supervisor does not emulate", command);
   if (argument(thread, 3) != 0) {
     Time time = 0;
     if (!time_read(thread, argument(thread, 3), 1, &time)) return;
     clockid_t clock = operation & FUTEX_CLOCK_REALTIME ? CLOCK_REALTIME : CLOCK_MONOTONIC;
-    thread->deadline = (operation & FUTEX_CMD_MASK) == FUTEX_WAIT ? deadline_after(time) : deadline_at(clock, time);
+    thread->deadline = command == FUTEX_WAIT ? deadline_after(time) : deadline_at(clock, time);
   }
   thread->futex.address = argument(thread, 0);
-  thread->futex.bits = bits;
-  thread->futex.shared = !(operation & FUTEX_PRIVATE_FLAG);
+  thread->futex.value = argument(thread, 2);
   thread->futex.ticket = next_ticket++;
   thread_wait(thread, WAITS_FOR_FUTEX);
 }
 
-static void finish_wait(Thread *thread) {
-  if (thread->wake == WAKE_SIGNAL && thread->deadline.at == NEVER)
+void on_futex(Thread *thread) {
+  if (thread->wake == WAKE_NONE)
+    start_wait(thread);
+  else if (thread->wake == WAKE_SIGNAL && thread->deadline.at == NEVER)
     call_interrupt(thread);
   else
     call_return(thread, thread->wake == WAKE_READY ? 0 : thread->wake == WAKE_TIMEOUT ? -ETIMEDOUT : -EINTR);
-}
-
-void on_futex(Thread *thread) {
-  if (thread->wake != WAKE_NONE) {
-    finish_wait(thread);
-    return;
-  }
-  Address address = argument(thread, 0);
-  int operation = (int)argument(thread, 1);
-  int command = operation & FUTEX_CMD_MASK;
-  int count = (int)argument(thread, 2);
-  bool shared = !(operation & FUTEX_PRIVATE_FLAG);
-  uint32_t bits = command == FUTEX_WAIT_BITSET || command == FUTEX_WAKE_BITSET ? argument(thread, 5) : UINT32_MAX;
-  switch (command) {
-  case FUTEX_WAIT:
-  case FUTEX_WAIT_BITSET:
-    start_wait(thread, operation, bits);
-    break;
-  case FUTEX_WAKE:
-  case FUTEX_WAKE_BITSET:
-    call_return(thread, futex_wake(thread->process, address, count > 0 ? count : 1, bits, shared));
-    break;
-  case FUTEX_REQUEUE:
-  case FUTEX_CMP_REQUEUE:
-    // Requeueing only saves wakeups, so all waiters are woken instead.
-    if (command == FUTEX_REQUEUE || has_value(thread, argument(thread, 5)))
-      call_return(thread, futex_wake(thread->process, address, INT_MAX, bits, shared));
-    break;
-  default:
-    unsupported("it uses the futex operation %d, which the supervisor does not emulate", command);
-  }
 }

@@ -84,7 +84,7 @@ void on_read(Thread *thread) {
   Descriptor descriptor = descriptor_find(thread, (int)argument(thread, 0));
   if (descriptor.kind == DESCRIPTOR_RANDOM)
     read_random(thread);
-  else if (descriptor.kind != DESCRIPTOR_OUTPUT && argument(thread, 2) != 0)
+  else if (argument(thread, 2) != 0)
     await_ready(thread, descriptor.copy, POLLIN, 0);
 }
 
@@ -92,14 +92,6 @@ void on_read(Thread *thread) {
 void on_receive(Thread *thread) {
   uint64_t flags = argument(thread, call_number(thread) == SYS_recvfrom ? 3 : 2);
   await_ready(thread, descriptor_find(thread, (int)argument(thread, 0)).copy, POLLIN, flags);
-}
-
-static void write_output(Thread *thread, int stream) {
-  Vector vector;
-  if (!read_vector(thread, &vector)) return;
-  if (!gather(thread, &vector, 0, streams_add_output(stream, vector.bytes), vector.bytes))
-    unsupported("it writes output from an invalid address");
-  call_return(thread, (long)vector.bytes);
 }
 
 // Writes until the pipe is full. Returns 0 if everything has been written, otherwise an errno.
@@ -138,7 +130,6 @@ static void write_pipe(Thread *thread, int copy, uint64_t flags) {
 // Handles write and writev.
 void on_write(Thread *thread) {
   Descriptor descriptor = descriptor_find(thread, (int)argument(thread, 0));
-  if (descriptor.kind == DESCRIPTOR_OUTPUT) write_output(thread, descriptor.stream);
   if (descriptor.kind == DESCRIPTOR_PIPE) write_pipe(thread, descriptor.copy, 0);
 }
 

@@ -1,6 +1,7 @@
 // Starts the main process of the program under ptrace, with settings that do not depend on the user's shell.
 #include "supervisor.h"
 
+#include <asm/prctl.h>
 #include <errno.h>
 #include <sys/mman.h>
 #include <sys/personality.h>
@@ -25,7 +26,7 @@ const char *launch_check(void) {
   enum { ALLOWED, NO_PTRACE, NO_SECCOMP };
   pid_t pid = fork();
   if (pid == 0) {
-    int result = ptrace(PTRACE_TRACEME, 0, 0, 0) != 0 ? NO_PTRACE : syscalls_install_filter() ? ALLOWED : NO_SECCOMP;
+    int result = ptrace(PTRACE_TRACEME, 0, 0, 0) != 0 ? NO_PTRACE : filter_install() ? ALLOWED : NO_SECCOMP;
     syscall(SYS_exit_group, result);
   }
   int status = 0;
@@ -35,6 +36,12 @@ const char *launch_check(void) {
   return WEXITSTATUS(status) == NO_SECCOMP ? "this process has no permission to install a seccomp filter" : NULL;
 }
 
+const char *launch_find_limitation(void) {
+  if (personality(ADDR_NO_RANDOMIZE) < 0) return "address randomization cannot be turned off";
+  if (syscall(SYS_arch_prctl, ARCH_SET_CPUID, 1) != 0) return "the CPU cannot hide its random number generator";
+  return NULL;
+}
+
 static void set_soft_limit(int resource, rlim_t value) {
   struct rlimit limit;
   if (getrlimit(resource, &limit) != 0) return;
@@ -42,9 +49,9 @@ static void set_soft_limit(int resource, rlim_t value) {
   setrlimit(resource, &limit);
 }
 
-static _Noreturn void become_program(const Launch *launch, const int ends[3]) {
+static _Noreturn void become_program(const Launch *launch, const int ends[STREAM_COUNT]) {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
-  for (int stream = 0; stream < 3; stream++) dup2(ends[stream], stream);
+  for (int stream = 0; stream < STREAM_COUNT; stream++) dup2(ends[stream], stream);
   setsid();
   umask(S_IWGRP | S_IWOTH);
   for (int number = 1; number < NSIG; number++) signal(number, SIG_DFL);
@@ -52,7 +59,7 @@ static _Noreturn void become_program(const Launch *launch, const int ends[3]) {
   set_soft_limit(RLIMIT_STACK, STACK_BYTES);
   set_soft_limit(RLIMIT_CORE, 0);
   personality(ADDR_NO_RANDOMIZE);
-  if (ptrace(PTRACE_TRACEME, 0, 0, 0) == 0 && raise(SIGSTOP) == 0 && syscalls_install_filter()) {
+  if (ptrace(PTRACE_TRACEME, 0, 0, 0) == 0 && raise(SIGSTOP) == 0 && filter_install()) {
     prctl(PR_SET_TSC, PR_TSC_SIGSEGV);
     execve(launch->arguments[0], launch->arguments, launch->variables);
   }
@@ -67,14 +74,13 @@ void launch_program(const Launch *launch) {
   prctl(PR_SET_CHILD_SUBREAPER, 1);
   set_soft_limit(RLIMIT_NOFILE, RLIM_INFINITY);
   directory_enter(launch->directory, launch->arguments[0]);
-  cpu_pin();
-  int ends[3];
+  int ends[STREAM_COUNT];
   streams_open(ends);
 
   pid_t pid = fork();
   if (pid < 0) fail("fork");
   if (pid == 0) become_program(launch, ends);
-  for (int stream = 0; stream < 3; stream++) close(ends[stream]);
+  for (int stream = 0; stream < STREAM_COUNT; stream++) close(ends[stream]);
   threads_start(pid);
   thread_await(threads[0]);
   if (ptrace(PTRACE_SETOPTIONS, pid, 0, TRACE_OPTIONS) != 0) fail("ptrace");

@@ -1,7 +1,8 @@
 // The launcher, which forks one supervisor per request.
 //
-// The command prints how to reach the launcher and exits, or prints why this machine cannot run it and exits with 1.
-// The launcher stays in the background until harness closes its channel.
+// The command prints how to reach the launcher, followed by a line if runs may not repeat here. If this machine cannot
+// run it, the command prints the cause and exits with 1. The launcher stays in the background until harness closes its
+// channel.
 #include "supervisor.h"
 
 #include <fcntl.h>
@@ -51,7 +52,12 @@ int main(void) {
   Pipes pipes;
   char offer[OFFER_BYTES];
   pid_t pid = fork_with_channel(&pipes, offer);
-  if (pid != 0) return pid < 0 || puts(offer) < 0;
+  if (pid < 0) return 1;
+  if (pid > 0) {
+    const char *limitation = launch_find_limitation();
+    printf("%s\n%s", offer, limitation == NULL ? "" : limitation);
+    return 0;
+  }
   // Leave the terminal's process group, so that harness decides what Ctrl-C stops.
   setsid();
   // Harness waits until standard output is closed. Standard input is /dev/null.

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <sys/select.h>
 #include <sys/syscall.h>
+#include <unistd.h>
 
 enum { MAX_WATCHES = 65536 };
 
@@ -39,19 +40,29 @@ void polling_wait_for(Thread *thread, int number, short events) {
   thread_wait(thread, WAITS_FOR_DESCRIPTORS);
 }
 
-void polling_wake_threads(void) {
+// Returns true if it has drained output, which may have made another descriptor ready.
+static bool poll_streams_and_threads(void) {
+  for (int stream = STDOUT_FILENO; stream < STREAM_COUNT; stream++) add_copy(streams_output_pipe(stream), POLLIN);
   for (size_t i = 0; i < thread_count; i++) {
     const Thread *thread = threads[i];
     for (size_t j = 0; thread->state == WAITS_FOR_DESCRIPTORS && j < thread->watch_count; j++)
       add_copy(descriptor_cached(thread->process, thread->watches[j].fd).copy, thread->watches[j].events);
   }
   const struct pollfd *result = poll_copies();
+  bool drained = false;
+  for (int stream = STDOUT_FILENO; stream < STREAM_COUNT; stream++, result++)
+    if (result->revents & POLLIN) drained |= streams_drain(stream);
   for (size_t i = 0; i < thread_count; i++) {
     Thread *thread = threads[i];
     if (thread->state != WAITS_FOR_DESCRIPTORS) continue;
     for (size_t j = 0; j < thread->watch_count; j++, result++)
       if (result->revents != 0) thread_wake(thread, WAKE_READY);
   }
+  return drained;
+}
+
+void polling_wake_threads(void) {
+  while (poll_streams_and_threads()) continue;
 }
 
 // Sets `revents` of the thread's watches, and returns how many have events.

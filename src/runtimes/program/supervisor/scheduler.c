@@ -9,7 +9,7 @@ enum {
   MAX_IDLE_CALLS = 16,
   // Threads that keep making system calls use up a millisecond with this many stops.
   STOPS_PER_MILLISECOND = 10000,
-  MAX_STOPS_WITHOUT_WAITING = 1000000,
+  MAX_STOPS_WITHOUT_WAITING = 500000,
 };
 
 // The program's clock may run this far ahead of harness before the step ends.
@@ -100,6 +100,7 @@ static void count_stop(void) {
 }
 
 static void run_turn(Thread *thread) {
+  placement_follow(thread);
   if (thread->wake != WAKE_NONE || thread->call_postponed) handle_call(thread);
   thread->call_postponed = false;
   int signal = 0;
@@ -143,7 +144,8 @@ static Time wake_threads(void) {
 }
 
 Time scheduler_run(void) {
-  // Waits are checked only when no thread can run or one has yielded, because the check takes a system call.
+  // Other waits than for futexes are checked only when no thread can run or one has yielded, because the check takes a
+  // system call.
   bool check_waits = true;
   while (clock_lead() < MAX_LEAD) {
     Time earliest = check_waits ? wake_threads() : NEVER;
@@ -151,6 +153,7 @@ Time scheduler_run(void) {
     if (thread == NULL) thread = pick_runnable();
     if (thread != NULL) {
       run_turn(thread);
+      futex_wake_threads();
       check_waits = thread->yields;
       threads_sweep();
     } else if (!check_waits) {

@@ -61,9 +61,12 @@ void session_run(void) {
   Time monotonic = 0;
   Time wall = 0;
   while (channel_receive(&monotonic, &wall)) {
+    placement_settle();
     clock_set(monotonic, wall);
     for (Event event; channel_next_event(&event);) handle(&event);
-    channel_respond(scheduler_run());
+    Time next = scheduler_run();
+    placement_release();
+    channel_respond(next);
   }
   threads_kill_all();
   _exit(0);
@@ -71,6 +74,7 @@ void session_run(void) {
 
 void session_end(EventKind kind, uint32_t number, const char *text) {
   threads_kill_all();
+  streams_finish();
   memcpy(channel_add_event(kind, number, strlen(text)), text, strlen(text));
   channel_respond(NEVER);
   _exit(0);

@@ -37,6 +37,11 @@ static uint64_t parse_set(const char *status, const char *field) {
   return line == NULL ? 0 : strtoull(line + strlen(field), NULL, 16);
 }
 
+static bool is_interruptible(const Thread *thread) {
+  return thread->state == WAITS_FOR_TIME || thread->state == WAITS_FOR_FUTEX ||
+         thread->state == WAITS_FOR_DESCRIPTORS || thread->state == WAITS_FOR_CHILD;
+}
+
 static bool has_signal_to_handle(const Thread *thread) {
   char status[8192];
   read_proc_file(thread->tid, "status", status, sizeof status);
@@ -47,13 +52,17 @@ static bool has_signal_to_handle(const Thread *thread) {
 }
 
 Thread *signals_wake_thread(void) {
-  for (size_t i = 0; may_be_pending && i < thread_count; i++) {
+  if (!may_be_pending) return NULL;
+  // A runnable thread may wait again before it has taken its signal.
+  bool all_wait = true;
+  for (size_t i = 0; i < thread_count; i++) {
     Thread *thread = threads[i];
-    if (thread->state == RUNNABLE || thread->state >= WAITS_FOR_VFORK || !has_signal_to_handle(thread)) continue;
+    if (thread->state == RUNNABLE) all_wait = false;
+    if (!is_interruptible(thread) || !has_signal_to_handle(thread)) continue;
     thread_wake(thread, WAKE_SIGNAL);
     return thread;
   }
-  may_be_pending = false;
+  may_be_pending = !all_wait;
   return NULL;
 }
 

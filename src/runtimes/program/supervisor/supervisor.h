@@ -38,15 +38,13 @@ typedef enum {
   DESCRIPTOR_UNKNOWN, // Not looked up yet, or not open.
   DESCRIPTOR_FILE,    // Never blocks.
   DESCRIPTOR_RANDOM,  // /dev/random or /dev/urandom.
-  DESCRIPTOR_OUTPUT,  // A stream to harness.
   DESCRIPTOR_PIPE,    // A pipe or a socket.
   DESCRIPTOR_EVENT,   // An eventfd, an epoll instance or the like.
 } DescriptorKind;
 
 typedef struct {
   DescriptorKind kind;
-  int copy;   // The supervisor's duplicate of a pipe or an event descriptor, otherwise -1.
-  int stream; // The number of an output stream.
+  int copy; // The supervisor's duplicate of a pipe or an event descriptor, otherwise -1.
 } Descriptor;
 
 typedef struct Thread Thread;
@@ -55,11 +53,11 @@ typedef struct {
   pid_t pid;
   pid_t id;        // The virtual id, which the program sees.
   pid_t parent_id; // The virtual id of the process that created it.
-  int pidfd;
   Address vdso;
   Descriptor *descriptors; // Indexed by the program's descriptor numbers.
   size_t descriptor_count;
   Thread *vfork_parent; // The thread that waits until this process calls exec or exits.
+  bool stops_at_output; // See filter_stop_at_output.
   bool gone;
 } Process;
 
@@ -87,6 +85,7 @@ struct Thread {
   bool yields;                       // Whether its turn ends after the current system call.
   bool call_postponed;               // Whether its turn has ended before the current system call was handled.
   int idle_calls;                    // Calls that found nothing to do since the thread last waited.
+  int cpu;                           // The CPU to which it is bound, or -1.
   pid_t clone_result;                // The virtual id that an unfinished clone must return, or 0.
   Address clear_tid;                 // See set_tid_address(2).
 
@@ -97,8 +96,7 @@ struct Thread {
   uint64_t awaited_signals; // See sigtimedwait(2).
   struct {
     Address address;
-    uint32_t bits;
-    bool shared;
+    uint32_t value;
     uint64_t ticket; // Orders the waiters.
   } futex;
   struct pollfd *watches; // With the program's descriptor numbers.
@@ -185,6 +183,8 @@ typedef struct {
   char *directory;
 } Launch;
 
+// Returns the cause of unrepeatable runs on this machine, or null.
+const char *launch_find_limitation(void);
 // Returns null if this machine lets the supervisor trace programs, otherwise the cause.
 const char *launch_check(void);
 void launch_program(const Launch *launch);
@@ -198,6 +198,9 @@ void directory_probe(void);
 void directory_enter(const char *directory, const char *program);
 
 // tracee.c
+
+// The value of the register cs in 64-bit mode.
+enum { CODE_SEGMENT_64 = 0x33 };
 
 uint64_t argument(const Thread *thread, int index);
 long call_number(const Thread *thread);
@@ -266,13 +269,25 @@ Handler on_sched_yield;
 void watchdog_start(Time cpu_limit);
 // Records that the running thread has stopped.
 void watchdog_reset(void);
-// Ends the session if the running thread will not stop, or if harness is gone.
+// Handles a tick while the supervisor waits for harness.
+void watchdog_slow_down(void);
+// Handles a tick while a thread runs. Ends the session if it will not stop, or if harness is gone.
 void watchdog_check(const Thread *thread);
 
 // syscalls.c
 
-bool syscalls_install_filter(void);
+// Later calls than epoll_pwait2 fail with ENOSYS, as on an older kernel.
+enum { LAST_KNOWN_CALL = 441 };
+
+// Returns what the seccomp filter does with a call.
+uint32_t syscalls_filter_action(unsigned number);
 void syscalls_handle(Thread *thread);
+
+// filter.c
+
+bool filter_install(void);
+// Makes writes to descriptors 1 and 2 stop the process and its future children, because they may lead elsewhere.
+void filter_stop_at_output(Thread *thread);
 
 // exec.c
 
@@ -294,7 +309,9 @@ typedef struct {
 Clocks *vdso_create(void);
 // Maps the vDSO into a process that has just called exec.
 void vdso_map(Thread *thread);
-// Copies a few bytes to shared memory, and returns their address in the program.
+// The address in the program of a small area for the arguments of injected calls.
+Address vdso_scratch(const Thread *thread);
+// Copies bytes to that area, and returns its address.
 Address vdso_share(const Thread *thread, const void *bytes, size_t length);
 
 // clock.c
@@ -332,7 +349,8 @@ Handler on_alarm, on_setitimer, on_getitimer, on_timer_create, on_timer_settime,
 
 // futex.c
 
-int futex_wake(const Process *process, Address address, int count, uint32_t bits, bool shared);
+// Wakes the threads whose futexes have changed.
+void futex_wake_threads(void);
 Handler on_futex;
 
 // signals.c
@@ -365,7 +383,7 @@ Handler on_close, on_dup2, on_close_range;
 // Makes the thread wait until a descriptor has one of the events.
 void polling_wait_for(Thread *thread, int number, short events);
 bool polling_is_ready(int copy, short events);
-// Wakes the threads whose descriptors are ready.
+// Drains the output streams, and wakes the threads whose descriptors are ready.
 void polling_wake_threads(void);
 Handler on_poll, on_select, on_epoll_wait;
 
@@ -375,16 +393,19 @@ Handler on_read, on_receive, on_write, on_sendto, on_sendmsg, on_connect;
 
 // streams.c
 
+enum { STREAM_COUNT = 3 };
+
 // Creates standard input, output and error, and returns the program's ends.
-void streams_open(int ends[3]);
+void streams_open(int ends[STREAM_COUNT]);
 void streams_limit_output(size_t max_bytes);
-// Returns the number of the output stream with this pipe, or -1.
-int streams_find_output(dev_t device, ino_t inode);
 void streams_add_input(const char *bytes, size_t length);
 // Writes as much input to the program's pipe as fits.
 void streams_feed(void);
-// Returns the space for bytes that the program writes to a stream.
-void *streams_add_output(int stream, size_t length);
+int streams_output_pipe(int stream);
+// Moves output from its pipe to the response. Returns false if there was none.
+bool streams_drain(int stream);
+// Moves the last output to the response, after the program has ended.
+void streams_finish(void);
 
 // random.c
 
@@ -398,8 +419,14 @@ Handler on_getrandom;
 
 // Emulates the instruction at which a thread has faulted. Returns false if it is not one that the supervisor traps.
 bool cpu_emulate(Thread *thread);
-// Keeps the supervisor and the program on one CPU.
-void cpu_pin(void);
+
+// placement.c
+
+// Called before and after the supervisor waits for a request.
+void placement_release(void);
+void placement_settle(void);
+// Moves a thread to the supervisor's CPU.
+void placement_follow(Thread *thread);
 
 // machine.c
 

@@ -1,14 +1,9 @@
-// The table of the system calls that stop a thread, and the seccomp filter made from it. The kernel executes all other
-// calls directly.
+// The table of the system calls that the supervisor handles or refuses. The kernel executes all other calls directly.
 #include "supervisor.h"
 
 #include <errno.h>
-#include <linux/audit.h>
-#include <linux/filter.h>
 #include <linux/seccomp.h>
-#include <sys/prctl.h>
 #include <sys/syscall.h>
-#include <unistd.h>
 
 // Calls that older C libraries do not name.
 #ifndef SYS_close_range
@@ -20,9 +15,6 @@
 #ifndef SYS_epoll_pwait2
 #define SYS_epoll_pwait2 441
 #endif
-
-// Later calls fail with ENOSYS, as on an older kernel.
-enum { LAST_KNOWN_CALL = SYS_epoll_pwait2 };
 
 typedef struct {
   const char *name;
@@ -167,36 +159,13 @@ static void on_unsupported(Thread *thread) {
 
 void syscalls_handle(Thread *thread) {
   unsigned long number = call_number(thread);
-  const unsigned long long code_segment_64 = 0x33;
-  if (thread->registers.cs != code_segment_64 || number >= COUNT(calls) || calls[number].handler == NULL)
+  if (thread->registers.cs != CODE_SEGMENT_64 || number >= COUNT(calls) || calls[number].handler == NULL)
     unsupported("it is not a program for x86-64");
   calls[number].handler(thread);
 }
 
-#define LOAD(field) ((struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, field)))
-#define RETURN(action) ((struct sock_filter)BPF_STMT(BPF_RET | BPF_K, action))
-// Skips the next instruction unless the comparison holds.
-#define IF(comparison, value) ((struct sock_filter)BPF_JUMP(BPF_JMP | (comparison) | BPF_K, value, 0, 1))
-#define UNLESS(comparison, value) ((struct sock_filter)BPF_JUMP(BPF_JMP | (comparison) | BPF_K, value, 1, 0))
-
-bool syscalls_install_filter(void) {
-  struct sock_filter filter[2 * COUNT(calls) + 8];
-  unsigned short length = 0;
-  filter[length++] = LOAD(arch);
-  filter[length++] = UNLESS(BPF_JEQ, AUDIT_ARCH_X86_64);
-  filter[length++] = RETURN(SECCOMP_RET_TRACE);
-  filter[length++] = LOAD(nr);
-  filter[length++] = IF(BPF_JGT, LAST_KNOWN_CALL);
-  filter[length++] = RETURN(SECCOMP_RET_ERRNO | ENOSYS);
-  for (unsigned number = 0; number < COUNT(calls); number++) {
-    const Call *call = &calls[number];
-    if (call->name == NULL) continue;
-    filter[length++] = IF(BPF_JEQ, number);
-    filter[length++] = RETURN(call->handler != NULL ? SECCOMP_RET_TRACE : SECCOMP_RET_ERRNO | call->error);
-  }
-  filter[length++] = RETURN(SECCOMP_RET_ALLOW);
-  // Without SPEC_ALLOW, some kernels slow down filtered processes with mitigations meant for sandboxes.
-  return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
-         syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW,
-                 &(struct sock_fprog){length, filter}) == 0;
+uint32_t syscalls_filter_action(unsigned number) {
+  const Call *call = &calls[number];
+  if (call->name == NULL) return SECCOMP_RET_ALLOW;
+  return call->handler != NULL ? SECCOMP_RET_TRACE : SECCOMP_RET_ERRNO | call->error;
 }

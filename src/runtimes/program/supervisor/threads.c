@@ -5,7 +5,6 @@
 #include "supervisor.h"
 
 #include <errno.h>
-#include <limits.h>
 #include <sched.h>
 #include <stdlib.h>
 #include <sys/ptrace.h>
@@ -27,7 +26,7 @@ static pid_t early_child;
 static Process *add_process(pid_t pid, pid_t parent_id) {
   if (process_count == MAX_PROCESSES) unsupported("it runs more than %d processes at once", MAX_PROCESSES);
   Process *process = resize(NULL, sizeof *process);
-  *process = (Process){.pid = pid, .id = id_assign(pid, true), .parent_id = parent_id, .pidfd = -1};
+  *process = (Process){.pid = pid, .id = id_assign(pid, true), .parent_id = parent_id};
   processes[process_count++] = process;
   return process;
 }
@@ -36,7 +35,7 @@ static Thread *add_thread(pid_t tid, Process *process) {
   if (thread_count == MAX_THREADS) unsupported("it runs more than %d threads at once", MAX_THREADS);
   Thread *thread = resize(NULL, sizeof *thread);
   pid_t id = tid == process->pid ? process->id : id_assign(tid, false);
-  *thread = (Thread){.tid = tid, .id = id, .process = process, .deadline = NO_DEADLINE};
+  *thread = (Thread){.tid = tid, .id = id, .process = process, .cpu = -1, .deadline = NO_DEADLINE};
   threads[thread_count++] = thread;
   return thread;
 }
@@ -100,9 +99,7 @@ static void await_process_death(const Thread *thread) {
   while (!thread->process->gone) await_any(thread, &status);
 }
 
-// The kernel has cleared the thread's id in memory, but the waiters are known only to the supervisor.
 static void finish_thread_exit(const Thread *thread) {
-  if (thread->clear_tid != 0) futex_wake(thread->process, thread->clear_tid, INT_MAX, UINT32_MAX, false);
   Thread *leader = find_thread(thread->process->pid);
   if (leader != NULL && leader->state == WAITS_FOR_SIBLINGS && count_threads(thread->process) == 1)
     thread_wake(leader, WAKE_READY);
@@ -157,6 +154,7 @@ void thread_cloned(Thread *parent) {
   CloneArguments clone = read_clone_arguments(parent);
   Process *process = clone.flags & CLONE_THREAD ? parent->process : add_process((pid_t)tid, parent->process->id);
   process->vdso = parent->process->vdso;
+  process->stops_at_output = parent->process->stops_at_output;
   Thread *child = add_thread((pid_t)tid, process);
   if (early_child != child->tid) thread_await(child);
   early_child = 0;
@@ -164,6 +162,7 @@ void thread_cloned(Thread *parent) {
   if (clone.flags & CLONE_PARENT_SETTID) memory_write(parent, clone.parent_tid, &child->id, sizeof child->id);
   if (clone.flags & CLONE_CHILD_SETTID) memory_write(child, clone.child_tid, &child->id, sizeof child->id);
   if (clone.flags & CLONE_CHILD_CLEARTID) child->clear_tid = clone.child_tid;
+  child->cpu = parent->cpu;
   parent->clone_result = child->id;
   if (clone.flags & CLONE_VFORK) {
     process->vfork_parent = parent;
@@ -217,7 +216,6 @@ void on_exit_thread(Thread *thread) {
   if (thread->tid != thread->process->pid || count_threads(thread->process) == 1) return;
   const pid_t zero = 0;
   if (thread->clear_tid != 0) memory_write(thread, thread->clear_tid, &zero, sizeof zero);
-  finish_thread_exit(thread);
   thread_wait(thread, WAITS_FOR_SIBLINGS);
 }
 

@@ -179,7 +179,8 @@ void on_timer_delete(Thread *thread) {
 void on_timerfd_create(Thread *thread) {
   // Both calls use the same values for their flags.
   long descriptor = call_inject(thread, SYS_eventfd2, (const uint64_t[6]){0, argument(thread, 1)});
-  if (descriptor >= 0) add_timer(thread->process, TIMER_DESCRIPTOR, (int)descriptor, (clockid_t)argument(thread, 0));
+  if (descriptor_find(thread, (int)descriptor).copy >= 0)
+    add_timer(thread->process, TIMER_DESCRIPTOR, (int)descriptor, (clockid_t)argument(thread, 0));
   call_return(thread, descriptor);
 }
 
@@ -191,7 +192,7 @@ static Timer *find_descriptor_timer(const Thread *thread) {
 
 void on_timerfd_settime(Thread *thread) {
   Timer *timer = find_descriptor_timer(thread);
-  int copy = descriptor_find(thread, timer->id).copy;
+  int copy = descriptor_cached(thread->process, timer->id).copy;
   eventfd_t discarded = 0;
   if (polling_is_ready(copy, POLLIN)) eventfd_read(copy, &discarded);
   set_timer(thread, timer, argument(thread, 1) & TFD_TIMER_ABSTIME, 2, 1);

@@ -1,7 +1,7 @@
 // A replacement for the kernel's vDSO, through which programs read the virtual clocks without a stop.
 //
-// It has two pages, which the supervisor and all processes share: a minimal ELF library that exports clock_gettime, and
-// the data. Programs make system calls for the functions that it lacks.
+// It has two pages, which the supervisor and all processes share: a minimal ELF library that exports three functions,
+// and the data. Programs make system calls for the functions that it lacks.
 #include "supervisor.h"
 
 #include <elf.h>
@@ -14,22 +14,40 @@
 
 #define PAGE_BYTES 4096
 #define CODE_OFFSET 2048
-#define SYMBOL "__vdso_clock_gettime"
+#define CLOCK_GETTIME "__vdso_clock_gettime"
+#define GETTIMEOFDAY "__vdso_gettimeofday"
+#define TIME "__vdso_time"
 #define LIBRARY "linux-vdso.so.1"
 #define VERSION "LINUX_2.6"
 #define VERSION_HASH 0x3ae75f6
 #define VERSION_INDEX 2
 
+// The offsets of the functions in the code.
+#define GETTIMEOFDAY_OFFSET 128
+#define TIME_OFFSET 192
+
+// Includes the null symbol.
+enum { SYMBOL_COUNT = 4 };
+
+typedef struct {
+  char empty[1];
+  char clock_gettime[sizeof CLOCK_GETTIME];
+  char gettimeofday[sizeof GETTIMEOFDAY];
+  char time[sizeof TIME];
+  char library[sizeof LIBRARY];
+  char version[sizeof VERSION];
+} Strings;
+
 typedef struct {
   Elf64_Ehdr header;
   Elf64_Phdr segments[2];
   Elf64_Dyn dynamic[10];
-  Elf64_Sym symbols[2];
-  uint32_t hash[5];
+  Elf64_Sym symbols[SYMBOL_COUNT];
+  uint32_t hash[3 + SYMBOL_COUNT];
   Elf64_Verdef version;
   Elf64_Verdaux version_name;
-  Elf64_Versym symbol_versions[2];
-  char strings[64];
+  Elf64_Versym symbol_versions[SYMBOL_COUNT];
+  Strings strings;
 } Library;
 
 typedef struct {
@@ -45,9 +63,9 @@ typedef struct {
 #define QUOTE(text) #text
 #define EXPAND(macro) QUOTE(macro)
 
-// int clock_gettime(clockid_t clock, struct timespec *time). It does the same as clock_read.
 // clang-format off
 __asm__(".pushsection .rodata\n"
+        // int clock_gettime(clockid_t clock, struct timespec *time), which does the same as clock_read
         "vdso_code:\n"
         "  lea vdso_code + " EXPAND(PAGE_BYTES - CODE_OFFSET) "(%rip), %r8\n" // &clocks
         "  decl 16(%r8)\n"                                                    // reads_left
@@ -71,11 +89,45 @@ __asm__(".pushsection .rodata\n"
         "3:mov $" EXPAND(SYS_clock_gettime) ", %eax\n"
         "  syscall\n"
         "  ret\n"
+
+        // int gettimeofday(struct timeval *time, struct timezone *ignored)
+        ".org vdso_code + " EXPAND(GETTIMEOFDAY_OFFSET) "\n"
+        "  mov %rdi, %rsi\n"
+        "  xor %eax, %eax\n"
+        "  test %rsi, %rsi\n"
+        "  jz 4f\n"
+        "  xor %edi, %edi\n"
+        "  call vdso_code\n"
+        "  mov 8(%rsi), %rax\n"
+        "  xor %edx, %edx\n"
+        "  mov $1000, %ecx\n"
+        "  div %rcx\n"
+        "  mov %rax, 8(%rsi)\n"
+        "  xor %eax, %eax\n"
+        "4:ret\n"
+
+        // time_t time(time_t *result)
+        ".org vdso_code + " EXPAND(TIME_OFFSET) "\n"
+        "  push %rdi\n"
+        "  sub $16, %rsp\n"
+        "  mov %rsp, %rsi\n"
+        "  xor %edi, %edi\n"
+        "  call vdso_code\n"
+        "  mov (%rsp), %rax\n"
+        "  add $16, %rsp\n"
+        "  pop %rdi\n"
+        "  test %rdi, %rdi\n"
+        "  jz 5f\n"
+        "  mov %rax, (%rdi)\n"
+        "5:ret\n"
         "vdso_code_end:\n"
         ".popsection\n");
 // clang-format on
 extern const char vdso_code[] __attribute__((visibility("hidden")));
 extern const char vdso_code_end[] __attribute__((visibility("hidden")));
+
+#define FUNCTION(name, offset)                                                                                         \
+  { offsetof(Strings, name), ELF64_ST_INFO(STB_GLOBAL, STT_FUNC), STV_DEFAULT, 1, CODE_OFFSET + (offset), 0 }
 
 static const Library library = {
     .header = {.e_ident = {ELFMAG0, ELFMAG1, ELFMAG2, ELFMAG3, ELFCLASS64, ELFDATA2LSB, EV_CURRENT},
@@ -103,23 +155,25 @@ static const Library library = {
                 {DT_SYMENT, {sizeof(Elf64_Sym)}},
                 {DT_STRTAB, {offsetof(Library, strings)}},
                 {DT_STRSZ, {sizeof library.strings}},
-                {DT_SONAME, {1 + sizeof SYMBOL}},
+                {DT_SONAME, {offsetof(Strings, library)}},
                 {DT_VERDEF, {offsetof(Library, version)}},
                 {DT_VERDEFNUM, {1}},
                 {DT_VERSYM, {offsetof(Library, symbol_versions)}},
                 {DT_NULL, {0}}},
     .symbols = {{0},
-                {.st_name = 1, .st_info = ELF64_ST_INFO(STB_GLOBAL, STT_FUNC), .st_shndx = 1, .st_value = CODE_OFFSET}},
-    // One bucket, two symbols, and a chain that consists of symbol 1.
-    .hash = {1, 2, 1, STN_UNDEF, STN_UNDEF},
+                FUNCTION(clock_gettime, 0),
+                FUNCTION(gettimeofday, GETTIMEOFDAY_OFFSET),
+                FUNCTION(time, TIME_OFFSET)},
+    // One bucket, whose chain links the symbols 1, 2 and 3.
+    .hash = {1, SYMBOL_COUNT, 1, STN_UNDEF, 2, 3, STN_UNDEF},
     .version = {.vd_version = VER_DEF_CURRENT,
                 .vd_ndx = VERSION_INDEX,
                 .vd_cnt = 1,
                 .vd_hash = VERSION_HASH,
                 .vd_aux = sizeof(Elf64_Verdef)},
-    .version_name = {.vda_name = 1 + sizeof SYMBOL + sizeof LIBRARY},
-    .symbol_versions = {VER_NDX_LOCAL, VERSION_INDEX},
-    .strings = "\0" SYMBOL "\0" LIBRARY "\0" VERSION,
+    .version_name = {.vda_name = offsetof(Strings, version)},
+    .symbol_versions = {VER_NDX_LOCAL, VERSION_INDEX, VERSION_INDEX, VERSION_INDEX},
+    .strings = {"", CLOCK_GETTIME, GETTIMEOFDAY, TIME, LIBRARY, VERSION},
 };
 
 static int file;
@@ -152,7 +206,9 @@ void vdso_map(Thread *thread) {
   thread->process->vdso = mapped;
 }
 
+Address vdso_scratch(const Thread *thread) { return thread->process->vdso + offsetof(Image, scratch); }
+
 Address vdso_share(const Thread *thread, const void *bytes, size_t length) {
   memcpy(image->scratch, bytes, length);
-  return thread->process->vdso + offsetof(Image, scratch);
+  return vdso_scratch(thread);
 }
