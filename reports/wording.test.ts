@@ -120,6 +120,20 @@ test('a transaction shows what it compared, wrote and read, and why it was refus
   );
 });
 
+test('a send and a poll show both their input and their result', () => {
+  const poll = { f: 'poll', input: { a: 3 } };
+  const calls = [
+    operation({ f: 'send', input: 7, output: 3 }),
+    operation({ ...poll, output: { a: [[3, 7]] } }),
+    operation({ ...poll, type: 'fail', output: null }),
+  ];
+  expect(calls.map((one) => formatOperation(one))).toEqual([
+    'send 7 → 3',
+    'poll {"a":3} → {"a":[[3,7]]}',
+    'poll {"a":3}',
+  ]);
+});
+
 test('formats an operation with its result', () => {
   const calls = [
     operation({ output: 41 }),

@@ -72,6 +72,8 @@ export function formatValue(value: Value, limit = 200): string {
 export const formatKey = (key: Value, limit = 60): string =>
   typeof key === 'string' && /^[\w.:/-]+$/.test(key) ? clip(key, limit) : formatValue(key, limit);
 
+const withInputAndResult: ReadonlySet<string> = new Set(['send', 'poll', 'list_committed_offsets']);
+
 /** Formats an operation with its result: `read 41`, `write 42`, `cas 3→4`, `cas 3→4 found 7`, `insert 4 found 7`. */
 export function formatOperation({ f, input, type, output }: Operation, limit = 40): string {
   const name = clip(printable(f), limit);
@@ -82,6 +84,8 @@ export function formatOperation({ f, input, type, output }: Operation, limit = 4
   if (f === 'insert') return `${name} ${formatValue(input, limit)}${formatRejection(output, limit)}`;
   if (f === 'txn' && Array.isArray(input)) return clip(`${name} ${formatTransaction(input, output)}`, limit);
   if (input === null && type !== 'ok') return name;
+  if (withInputAndResult.has(f) && input !== null && output !== null)
+    return `${name} ${formatValue(input, limit)} → ${formatValue(output, limit)}`;
   return `${name} ${formatValue(input === null ? output : input, limit)}`;
 }
 

@@ -117,7 +117,7 @@ export function operationLabeler(operations: readonly Operation[]): (operation: 
   const hasKeys = new Set(operations.map(keyId)).size > 1;
   return (operation) => {
     if (operation.f === 'txn') return `txn #${operation.id}`;
-    return hasKeys
+    return hasKeys && operation.key !== null
       ? `${formatOperation(operation, 18)} (${formatKey(operation.key, 12)})`
       : formatOperation(operation, 18);
   };

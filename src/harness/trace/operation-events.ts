@@ -151,7 +151,7 @@ function describeResult(operation: Operation): string {
   if (f === 'read') return `read ${key === null ? '' : `${showKey(key)} = `}${show(output, 80)}`;
   const call = describeCall(operation);
   if (isRefused(operation)) return `had its ${call} refused with ${show(output, 80)}`;
-  const hasResult = f !== 'txn' && writtenBy(operation).length === 0 && output !== null;
+  const hasResult = f !== 'txn' && (f === 'send' || writtenBy(operation).length === 0) && output !== null;
   return `completed a ${call}${hasResult ? ` with ${show(output, 80)}` : ''}`;
 }
 

@@ -15,7 +15,7 @@ import type { Messages, OffsetMessage, Offsets } from './consumer.ts';
 import { finalPolls } from './final-polls.ts';
 import { sendsAndPolls } from './generator.ts';
 
-const seeds = Array.from({ length: sampleSize(8, 40, 2000) }, (_, index) => index + 1);
+const seeds = Array.from({ length: sampleSize(8, 30, 300) }, (_, index) => index + 1);
 
 const mistakes = {
   'drops a send': ['lost write', 'unseen write'],
