@@ -64,6 +64,9 @@ function findMismatch(kind: Kind, sent: readonly Part<number>[], returned: Json 
   return null;
 }
 
+const toReplyPart = (part: Json): Json =>
+  isList(part) && typeof part[0] === 'string' ? part.with(0, part[0].replace(/^:/, '')) : part;
+
 /** Maelstrom records the function of each part as a keyword. */
 function makeConverter({ change }: Kind, workload: Pick<Workload, 'accepts'>): RecordedConverter {
   const toCallPart = (part: Json): Json => {
@@ -71,8 +74,6 @@ function makeConverter({ change }: Kind, workload: Pick<Workload, 'accepts'>): R
     const name = f === ':r' ? 'read' : f === `:${change.message}` ? change.call : null;
     return typeof key === 'number' ? [name, keyName(key), value] : null;
   };
-  const toReplyPart = (part: Json): Json =>
-    isList(part) && typeof part[0] === 'string' ? part.with(0, part[0].replace(/^:/, '')) : part;
   return {
     call({ f, value }) {
       const call = { f, key: noKey, value: isList(value) ? value.map(toCallPart) : null };

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { RunReport } from '../../report/run-report.ts';
 import type { FlagValues } from '../flag-values.ts';
-import type { Terminal } from '../terminal.ts';
 import { analyzeCommand } from './analyze.ts';
 
 // Loads the modules of the command here, so that the first test does not have to.
@@ -21,7 +20,7 @@ async function check(workload: string, events: readonly string[], flags: FlagVal
   writeFileSync(join(path, 'history.edn'), lines.join(''));
   let output = '';
   const terminal = { print: (text: string) => void (output += text), note: () => {}, colour: false };
-  const exitCode = await analyzeCommand({ path, json: true, ...flags }, terminal as unknown as Terminal);
+  const exitCode = await analyzeCommand({ path, json: true, ...flags }, terminal);
   return { exitCode, ...(JSON.parse(output) as Partial<RunReport>) };
 }
 

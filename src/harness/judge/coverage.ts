@@ -193,13 +193,14 @@ function transactionsCommitted(operations: readonly Operation[]): CoverageItem {
   return { name, met: false, text };
 }
 
+function readsOtherWrite(operation: Operation): boolean {
+  const own = new Set(writtenBy(operation).map(({ key, value }) => pairId(key, value)));
+  return seenBy(operation).some(({ key, value }) => value !== null && !own.has(pairId(key, value)));
+}
+
 /** Reports if no transaction read a write of another one. The weak isolation levels then hold trivially. */
 function readsFoundValues(operations: readonly Operation[]): readonly CoverageItem[] {
-  const isExternal = (operation: Operation): boolean => {
-    const own = new Set(writtenBy(operation).map(({ key, value }) => pairId(key, value)));
-    return seenBy(operation).some(({ key, value }) => value !== null && !own.has(pairId(key, value)));
-  };
-  if (operations.some(isExternal)) return [];
+  if (operations.some(readsOtherWrite)) return [];
   const text =
     "No transaction read another transaction's write, so isolation was not tested. Check that writes are stored.";
   return [{ name: 'reads observed writes', met: false, text }];

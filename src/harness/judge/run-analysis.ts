@@ -77,12 +77,7 @@ export async function analyze(
   const end = marks.findLast(({ mark }) => isEnd(mark))?.mark as MarkOf<'phase'> | undefined;
   const isComplete = end !== undefined && end.interrupted !== true;
   const finalFrom = marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final')?.index ?? Infinity;
-  const onlyCompare = !hasTraceableReads(keyType(test.workload) ?? '');
-  const replicas = checkConvergence(operations, marks, plan.nodes, { isComplete, onlyCompare });
-  const eventual =
-    replicas === null
-      ? checkSettlement(test.workload, operations, isComplete, finalFrom)
-      : { eventual: replicas.found };
+  const { replicas, ...eventual } = checkEventual(test, operations, marks, { isComplete, finalFrom });
   const { property, ...figures } = checkProperty(test.workload, operations, isComplete ? finite(finalFrom) : null);
   // A script that stops after its last call gives the replicas no time to converge.
   const models = (await modelReports({ test, events, faults, limits, property, ...eventual })).filter(
@@ -105,7 +100,7 @@ export async function analyze(
     likelyCause: (violation) => test.system.likelyCause?.(violation, systemOptionsOf(plan)),
     dataType: keyType(test.workload),
   });
-  const hasResults = operations.some(({ type }) => type === 'ok');
+  const subject = describeTest(test, operations, replicas !== null);
   const { anomaly } = incidents.find((one) => one.promised && one.models.length > 0) ?? {};
   return {
     schema: 1,
@@ -114,15 +109,7 @@ export async function analyze(
     versions: recording.versions,
     plan: summarizePlan(plan, bugDefaults(test)),
     ...describeRepeat(recording),
-    outcome: judge({
-      ...describeTest(test, replicas !== null),
-      models,
-      anomaly,
-      findings,
-      coverage,
-      notes,
-      hasResults,
-    }),
+    outcome: judge({ ...subject, models, anomaly, findings, coverage, notes }),
     incidents,
     roles,
     ...(shrunk === undefined ? {} : { shrunk }),
@@ -142,6 +129,19 @@ export async function analyze(
     trace: end?.trace ?? null,
     files: [],
   };
+}
+
+/** Checks convergence from the nodes' final values if they were read, and otherwise from the final reads. */
+function checkEventual(
+  { workload, plan }: Test,
+  operations: readonly Operation[],
+  marks: readonly MarkEvent[],
+  { isComplete, finalFrom }: { readonly isComplete: boolean; readonly finalFrom: number },
+): { readonly replicas: ReturnType<typeof checkConvergence> } & ReturnType<typeof checkSettlement> {
+  const onlyCompare = !hasTraceableReads(keyType(workload) ?? '');
+  const replicas = checkConvergence(operations, marks, plan.nodes, { isComplete, onlyCompare });
+  if (replicas !== null) return { replicas, eventual: replicas.found };
+  return { replicas, ...checkSettlement(workload, operations, isComplete, finalFrom) };
 }
 
 const finite = (index: number): number | null => (index === Infinity ? null : index);
@@ -310,8 +310,9 @@ const systemTitle = ({ name, title }: Test['system']): string => title ?? capita
 /** Returns what the outcome needs to know about the test. `hasReplicas` means that the nodes' final values were read. */
 function describeTest(
   test: Test,
+  operations: readonly Operation[],
   hasReplicas: boolean,
-): Pick<OutcomeInput, 'subject' | 'bug' | 'decidable' | 'unclaimed' | 'isScript'> {
+): Pick<OutcomeInput, 'subject' | 'bug' | 'decidable' | 'unclaimed' | 'isScript' | 'hasResults'> {
   const { bug, script } = test.plan;
   const title = systemTitle(test.system);
   return {
@@ -322,6 +323,7 @@ function describeTest(
     ),
     unclaimed: unclaimedFunctions(test),
     isScript: script !== undefined,
+    hasResults: operations.some(({ type }) => type === 'ok'),
   };
 }
 
