@@ -3,7 +3,7 @@
  * exits with 1 if one is missed. Needs Linux for virtual time, and Go for `raft`.
  */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -12,7 +12,6 @@ import { programCatalogue } from '../../src/cli/catalogue.ts';
 import { chooseEnvironment } from '../../src/cli/execution/environments.ts';
 import { savingSettings } from '../../src/cli/execution/run-test.ts';
 import { formatCount } from '../../src/core/format.ts';
-import { findDescendants, ownIdentity } from '../../src/environments/real/process-table.ts';
 import { type PlanRequest, expand } from '../../src/harness/plan/expand.ts';
 import { type FinishedRun, type RunSettings, run } from '../../src/harness/run.ts';
 import type { ProgramSystem } from '../../src/protocol/system.ts';
@@ -106,17 +105,30 @@ async function latency(): Promise<void> {
   }
 }
 
-/** The CPU seconds of all running descendants: `utime` and `stime` of proc(5), which are in hundredths of a second. */
-function descendantCpuSeconds(): number {
-  let ticks = 0;
-  for (const { pid } of findDescendants(ownIdentity())) {
-    const fields = readFileSync(`/proc/${pid}/stat`, 'utf8')
-      .replace(/^.*\) /, '')
-      .split(' ');
-    ticks += Number(fields[11]) + Number(fields[12]);
+/** Returns a file of a process in /proc, or an empty string if the process is gone. */
+function readProc(pid: string, file: string): string {
+  try {
+    return readFileSync(`/proc/${pid}/${file}`, 'utf8');
+  } catch {
+    return '';
   }
-  if (ticks === 0) throw new Error('The CPU time of the nodes could not be measured.');
-  return ticks / 100;
+}
+
+/** The fields of a process's `stat` from the third one on, as in proc(5). */
+const readStat = (pid: string): readonly string[] =>
+  readProc(pid, 'stat')
+    .replace(/^.*\) /, '')
+    .split(' ');
+
+/**
+ * The CPU seconds of the program's running processes and of their parents, the supervisors. They are not descendants of
+ * the harness. Returns NaN if there are none.
+ */
+function programCpuSeconds(program: string): number {
+  const nodes = readdirSync('/proc').filter((pid) => readProc(pid, 'cmdline') === `${program}\0`);
+  const stats = nodes.map(readStat).flatMap((stat) => [stat, readStat(stat[1] ?? '')]);
+  const ticks = stats.reduce((sum, stat) => sum + Number(stat[11]) + Number(stat[12]), 0);
+  return nodes.length === 0 ? Number.NaN : ticks / 100;
 }
 
 /** The example Raft on virtual time, including the start of the nodes and the checks. */
@@ -131,7 +143,7 @@ async function raft(): Promise<void> {
   let nodeSeconds = Number.NaN;
   const { count, cpuSeconds } = await measure('raft', 'virtual seconds', async () => {
     const { report } = await runTest(command, 'sim', { ...request, timeLimit: 60 }, ({ phase }) => {
-      if (phase === 'end') nodeSeconds = descendantCpuSeconds();
+      if (phase === 'end') nodeSeconds = programCpuSeconds(program);
     });
     return report.durations.run;
   });
