@@ -11,7 +11,7 @@ import type { PropertyViolation } from '../../../src/generators/workload.ts';
 import { locate } from '../../remarks.ts';
 import type { LogHistory, Poll } from './logs.ts';
 
-export interface LogAnalysis {
+interface LogAnalysis {
   readonly anomalies: readonly PropertyViolation[];
   /** The number of acknowledged sends. */
   readonly acknowledged: number;

@@ -3,7 +3,7 @@
  * the keys, and take a few at a time to keep each poll short. A program need not deliver a message promptly, so polls
  * are repeated while some acknowledged message has reached no client, until a timeout.
  */
-import { type Instant, milliseconds, plus, seconds } from '../../../src/core/time.ts';
+import { type Instant, milliseconds, plus, seconds, since } from '../../../src/core/time.ts';
 import type { Generator, GeneratorContext, GeneratorEvent, GeneratorStep } from '../../../src/generators/generator.ts';
 import type { Call } from '../../../src/protocol/client.ts';
 import {
@@ -19,7 +19,9 @@ import {
 /** Maelstrom waits for 10 s and then polls for 10 s. */
 const timeout = seconds(20);
 const backoff = milliseconds(200);
-const keysPerBatch = 8;
+/** A reader takes one key at a time, or `maxBatchSize` keys after a poll this fast, so that polls do not time out. */
+const fastPoll = milliseconds(50);
+const maxBatchSize = 8;
 
 type Completion = Extract<GeneratorEvent, { kind: 'complete' }>;
 
@@ -51,6 +53,8 @@ interface Reader {
   /** `empty` means that the last poll advanced no position. */
   readonly last: 'progress' | 'empty' | 'failure';
   readonly invokedAt: Instant;
+  /** The number of keys to take next. */
+  readonly batchSize: number;
 }
 
 const raise = (offsets: Map<string, number>, key: string, offset: number): unknown =>
@@ -73,7 +77,7 @@ function startPolls(completions: Completions | null, { now, threads }: Generator
     const peers = threads.filter(({ home }) => home === thread.home);
     const rank = peers.indexOf(thread);
     const queue = keys.filter((_, index) => index % peers.length === rank);
-    return { consumer: newConsumer, queue, last: 'progress', invokedAt: now };
+    return { consumer: newConsumer, queue, last: 'progress', invokedAt: now, batchSize: 1 };
   });
   return { deadline: plus(now, timeout), ends, undelivered, readers };
 }
@@ -121,11 +125,19 @@ class FinalPolls implements Generator {
     const delivered = highest.filter(([key, offset]) => undelivered.has(key) && offset >= (ends.get(key) ?? -1));
     const remaining = delivered.length === 0 ? null : new Set(undelivered);
     for (const [key] of delivered) remaining?.delete(key);
-    return this.#with(thread, { ...reader, consumer, last: advanced ? 'progress' : 'empty' }, remaining ?? undelivered);
+    const batchSize = since(reader.invokedAt, event.at) < fastPoll ? maxBatchSize : 1;
+    const last = advanced ? 'progress' : 'empty';
+    return this.#with(thread, { ...reader, consumer, last, batchSize }, remaining ?? undelivered);
   }
 
   /** Returns the next call of a reader, or null if it has finished. */
-  #plan({ consumer, queue, last, invokedAt }: Reader): { readonly call: Call; readonly isRetry: boolean } | null {
+  #plan({
+    consumer,
+    queue,
+    last,
+    invokedAt,
+    batchSize,
+  }: Reader): { readonly call: Call; readonly isRetry: boolean } | null {
     const { deadline, undelivered } = this.#state;
     if (consumer.commit !== null) return { call: consumer.commit, isRetry: false };
     const unfinished = this.#unfinished(consumer);
@@ -134,7 +146,7 @@ class FinalPolls implements Generator {
     if (isLate && (last === 'failure' || !(unfinished.some(isNeeded) || queue.some(isNeeded)))) return null;
     const isRetry = last === 'failure';
     if (unfinished.length > 0 && last !== 'empty') return { call: pollCall(consumer), isRetry };
-    if (queue.length > 0) return { call: listCall([...unfinished, ...queue.slice(0, keysPerBatch)]), isRetry };
+    if (queue.length > 0) return { call: listCall([...unfinished, ...queue.slice(0, batchSize)]), isRetry };
     return isLate || !unfinished.some(isNeeded) ? null : { call: pollCall(consumer), isRetry: true };
   }
 

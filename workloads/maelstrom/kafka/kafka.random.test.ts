@@ -185,6 +185,22 @@ test('each client commits what it has polled before its next call, and polls fro
   }
 });
 
+test('the final polls of a slow broker request one key at a time', () => {
+  let offset = 0;
+  const played = play({
+    main: sendsAndPolls(3, 1),
+    final: finalPolls(),
+    maxCalls: 20,
+    answer: ({ f, value }) =>
+      ok(f === 'send' ? offset++ : Object.fromEntries(Object.keys(value as Offsets).map((key) => [key, [[99, 0]]]))),
+    latency: () => microseconds(200_000),
+  });
+  const polls = invoked(played).filter(({ phase, call }) => phase === 'final' && call.f === 'poll');
+  expect(polls.map(({ call }) => Object.keys(call.value as Offsets).length)).toEqual(
+    Array.from({ length: offset }, () => 1),
+  );
+});
+
 test.each(Object.keys(mistakes) as Mistake[])('a broker that %s is caught', (mistake) => {
   const found = seeds.slice(0, Math.ceil(seeds.length / 3)).map((seed) => {
     const result = check(run(seed, new Broker(seed, mistake)));

@@ -13,7 +13,7 @@ export interface Poll {
   readonly isEmpty: boolean;
 }
 
-export interface OffsetOperation {
+interface OffsetOperation {
   readonly operation: Operation;
   readonly offset: number;
 }
