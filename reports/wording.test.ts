@@ -1,5 +1,6 @@
 import { type Operation, type Value, printable } from 'knossos-ts';
 import { describe, expect, test } from 'vitest';
+import { markNumber } from '../src/core/json.ts';
 import { formatCount, formatPercent } from '../src/core/format.ts';
 import {
   formatOperation,
@@ -77,6 +78,10 @@ describe('a value from the system under test', () => {
   test('is truncated between characters, with a count of the omitted characters', () => {
     expect(clip('x'.repeat(2100), 2000)).toBe(`${'x'.repeat(2000)}… (100 more characters)`);
     expect(clip('ab🙂cd', 3)).toBe('ab…');
+  });
+
+  test('is shown with its digits if it is a marked number', () => {
+    expect(formatValue(markNumber('4611686018427387906'), 20)).toBe('4611686018427387906');
   });
 
   test('is shown as JSON, with big integers as digits', () => {

@@ -104,3 +104,29 @@ test('--model turns the detection of the workload off, and conflicts with --work
     '--workload and --model cannot be used together. Remove one of them.',
   );
 });
+
+const final = (process: number, result: string): readonly string[] =>
+  operation(process, 'read', 'nil, :final? true', `${result}, :final? true`);
+
+test.for([
+  ['echo', operation(0, 'echo', '"a"', '{:type "echo_ok", :echo "a"}'), 'passed: the history satisfies echo integrity'],
+  ['echo', operation(0, 'echo', '"a"', '{:type "echo_ok", :echo "b"}'), 'violated echo integrity: wrong reply'],
+  [
+    'unique-ids',
+    ['9223372036854775801', '9223372036854775802'].flatMap((id) => operation(0, 'generate', 'nil', id)),
+    'passed: the history satisfies uniqueness',
+  ],
+  ['g-set', [...operation(0, 'add', '0'), ...final(0, 'nil')], 'violated eventual consistency: lost element'],
+  ['g-counter', [...operation(0, 'add', '2'), ...final(0, '2')], 'passed: the history satisfies eventual consistency'],
+  ['pn-counter', [...operation(0, 'add', '-2'), ...final(0, '2')], 'violated eventual consistency: wrong final count'],
+] as const)('a history of %s is checked against its own property', async ([workload, events, verdict]) => {
+  expect((await check(workload, events)).outcome?.headline).toBe(`The program ${verdict}.`);
+});
+
+test('a missing broadcast is an incident from its broadcast to the final read, with figures', async () => {
+  const events = [...operation(0, 'broadcast', '0'), ...final(1, '[]'), ...final(0, '[0]')];
+  const { exitCode, incidents, workloadFigures } = await check('broadcast', events);
+  expect(exitCode).toBe(1);
+  expect(incidents).toMatchObject([{ anomaly: 'missing message', keys: [], window: { from: 0, to: 3e6 } }]);
+  expect(workloadFigures?.values).toMatchObject({ attempted: 1, stable: 1, stale: 1, lost: 0 });
+});

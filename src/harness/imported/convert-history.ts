@@ -3,6 +3,7 @@
  * node's reply, so that the workload checks and interprets it as in a run.
  */
 import { type EdnEvent, HistoryError, type HistoryEvent, type Value } from 'knossos-ts';
+import { noKey } from '../../core/ids.ts';
 import { type Json, brief, markNumber } from '../../core/json.ts';
 import { instant, seconds } from '../../core/time.ts';
 import type { ProgramWorkload, RecordedConverter, RecordedEvent } from '../../generators/workload.ts';
@@ -108,7 +109,7 @@ class ConvertedHistory {
       time,
       process: this.#renamed.get(process) ?? process,
       f,
-      key,
+      key: key === noKey ? null : key,
       ...rest,
     });
   }
