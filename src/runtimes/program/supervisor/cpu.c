@@ -1,5 +1,7 @@
 // The instructions that reveal the real machine. rdtsc follows the virtual clock. cpuid hides the current core and the
 // instructions that cannot be trapped, such as rdrand.
+//
+// Both instructions trap with SIGSEGV. If a thread has blocked that signal, the kernel also removes its handler.
 #include "supervisor.h"
 
 #include <cpuid.h>

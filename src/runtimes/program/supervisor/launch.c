@@ -52,7 +52,7 @@ static void set_soft_limit(int resource, rlim_t value) {
 static _Noreturn void become_program(const Launch *launch, const int ends[STREAM_COUNT]) {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   for (int stream = 0; stream < STREAM_COUNT; stream++) dup2(ends[stream], stream);
-  setsid();
+  setpgid(0, 0);
   umask(S_IWGRP | S_IWOTH);
   for (int number = 1; number < NSIG; number++) signal(number, SIG_DFL);
   // The stack limit determines where the kernel puts memory mappings.

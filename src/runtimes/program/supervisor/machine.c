@@ -45,7 +45,7 @@ static bool is_hidden(const char *path) {
   if (strstr(path, "/__pycache__/") != NULL) return strstr(path, "/lib/") == NULL && strstr(path, "/lib64/") == NULL;
   for (size_t i = 0; i < COUNT(visible_prefixes); i++)
     if (starts_with(path, visible_prefixes[i])) return false;
-  return starts_with(path, "/proc/") || starts_with(path, "/sys/");
+  return starts_with(path, "/proc/") || starts_with(path, "/sys/") || strcmp(path, "/dev/tty") == 0;
 }
 
 static void open_fixed_file(Thread *thread, int path_index, const char *content) {

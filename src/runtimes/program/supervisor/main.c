@@ -59,7 +59,7 @@ int main(void) {
     return 0;
   }
   // Leave the terminal's process group, so that harness decides what Ctrl-C stops.
-  setsid();
+  setpgid(0, 0);
   // Harness waits until standard output is closed. Standard input is /dev/null.
   dup2(STDIN_FILENO, STDOUT_FILENO);
   if (chdir("/") == 0 && channel_accept(&pipes)) serve_launches();

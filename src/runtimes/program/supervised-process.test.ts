@@ -1,0 +1,29 @@
+import { describe, expect, it } from 'vitest';
+import { supervisedEnvironment } from './supervised-environment.ts';
+import { describeProcesses, describeTime, useSupervisor } from './testing/supervisor-suite.ts';
+
+describe.runIf(process.platform === 'linux' && process.arch === 'x64')('the supervisor', () => {
+  const runner = useSupervisor([]);
+  describeTime(runner);
+  describeProcesses(runner);
+});
+
+describe('the environment of a supervised program', () => {
+  const launch = { path: '/node', args: [], directory: '/' };
+
+  it('keeps only the variables that locate a runtime, and the folders of PATH that exist', () => {
+    const own = { PWD: '/a', SHLVL: '2', LANG: 'de_DE', GEM_PATH: '/gems', PATH: '/bin:.:/no/such/folder:/bin' };
+    expect(supervisedEnvironment(launch, own).slice(0, -1)).toEqual([
+      'GEM_PATH=/gems',
+      'LANG=C.UTF-8',
+      'PATH=/bin',
+      'PYTHONDONTWRITEBYTECODE=1',
+      'TZ=UTC',
+    ]);
+  });
+
+  it('has the same size for every user', () => {
+    const [one, other] = ['/root', '/home/zoë'].map((HOME) => supervisedEnvironment(launch, { HOME }).join(''));
+    expect(Buffer.byteLength(one ?? '')).toBe(Buffer.byteLength(other ?? ''));
+  });
+});
