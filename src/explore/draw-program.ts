@@ -30,9 +30,13 @@ const consistent: Style = { nodeCounts: [3, 3, 3, 3, 3, 3, 3, 3, 4, 5], churn: 0
 
 /**
  * Gossip needs no quorum, but some bugs need several hops. The nodes have a fixed time to converge, so neither late
- * messages nor the backoff after a long fault may use it up.
+ * messages nor the backoff after a long fault may use it up. Quorum churn sends the next calls as soon as the last have
+ * completed, which makes tens of thousands of operations if nodes answer on their own.
  */
-const eventual: Style = { nodeCounts: [3, 3, 4, 5, 5], churn: 0.2, maxPace: 2, maxLateness: 0.3 };
+const quorumless: Style = { nodeCounts: [3, 3, 4, 5, 5], churn: 0, maxPace: 2, maxLateness: 0.3 };
+
+/** The guarantees that a node can keep without waiting for other nodes. */
+const quorumlessGuarantees: ReadonlySet<string> = new Set(['eventual', 'uniqueness', 'echo-integrity']);
 
 /** The timeout that is assumed if the program's is unknown, in milliseconds. */
 export const defaultTimeout = 1000;
@@ -53,7 +57,7 @@ type Faults = Pick<PlanRequest, 'nemesis' | 'strikes' | 'shifts' | 'nemesisInter
 /** Returns the request for one seed. See `drawSwarm`. */
 export function drawProgramRun(base: PlanRequest, widest: Test, seed: number, search: Search): PlanRequest {
   const random = seeded(seed).fork('program');
-  const style = claimsOf(widest).every(({ model }) => model === 'eventual') ? eventual : consistent;
+  const style = claimsOf(widest).every(({ model }) => quorumlessGuarantees.has(model)) ? quorumless : consistent;
   const timeout = (longestTimeout(widest.system.options, widest.plan.systemOptions) || defaultTimeout) / 1000;
   const pace = base.strikes ?? Math.min(style.maxPace, Math.max(minPace, timeout));
   const nodeCount = base.nodeCount ?? random.fork('nodes').pick(style.nodeCounts);

@@ -49,6 +49,10 @@ describe('the swarm of a node program', () => {
     expect(new Set(plans.map(({ systemOptions }) => systemOptions['timeout']))).toEqual(new Set([3000]));
   });
 
+  it('nodes that answer on their own get no quorum churn', () => {
+    expect(drawTests({ workload: 'unique-ids' }).filter(({ plan }) => plan.shifts !== undefined)).toEqual([]);
+  });
+
   it('leaves gossip enough time to converge', () => {
     const holds = drawTests({ workload: 'broadcast' }).map(({ plan }) => plan.weather.longestHold ?? 0);
     expect(Math.max(...holds)).toBe(milliseconds(300));
