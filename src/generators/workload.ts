@@ -2,8 +2,7 @@
 import type { Operation } from 'knossos-ts';
 import type { Json } from '../core/json.ts';
 import type { Call } from '../protocol/client.ts';
-import type { ProgramApi } from '../protocol/maelstrom/api.ts';
-import type { AnyConsistencyModel, Guarantee, OptionDefinition } from '../protocol/system.ts';
+import type { AnyConsistencyModel, Guarantee, OptionDefinition, ProgramApi } from '../protocol/system.ts';
 import type { Generator } from './generator.ts';
 import type { Duration } from '../core/time.ts';
 

@@ -5,7 +5,7 @@
 import { type Json, brief } from '../../src/core/json.ts';
 import { keyName, keyNumber } from '../../src/generators/key-rotation.ts';
 import type { ProgramWorkload, RecordedConverter } from '../../src/generators/workload.ts';
-import type { ProgramApi } from '../../src/protocol/maelstrom/api.ts';
+import type { ProgramApi } from '../../src/protocol/system.ts';
 import { register } from '../register.ts';
 
 const keyDoesNotExist = 20;

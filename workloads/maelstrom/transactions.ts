@@ -5,7 +5,7 @@ import { type Json, brief, unmarkNumbers } from '../../src/core/json.ts';
 import { keyName, keyNumber } from '../../src/generators/key-rotation.ts';
 import type { ProgramWorkload, RecordedConverter, Workload } from '../../src/generators/workload.ts';
 import type { Call } from '../../src/protocol/client.ts';
-import type { ProgramApi } from '../../src/protocol/maelstrom/api.ts';
+import type { ProgramApi } from '../../src/protocol/system.ts';
 import { transactionsOver } from '../transactions.ts';
 
 /** The properties in which the two workloads differ. */

@@ -1,6 +1,6 @@
 /** Checks the replies of node programs against the requests that clients are waiting for. */
 import type { RequestBody, ResponseBody } from '../wire.ts';
-import type { ProgramApi } from './api.ts';
+import type { ProgramApi } from '../system.ts';
 import type { JsonObject } from './envelope.ts';
 
 /** All nodes of a cluster share one instance, because any node may answer a request. */

@@ -2,9 +2,8 @@
 import type { Now } from '../../core/time.ts';
 import type { Call, ClientContext, ClientEffects, ClientInput, ClientMachine } from '../client.ts';
 import { type Outcome, classifyCode } from '../outcomes.ts';
-import type { OptionDefinition, ProgramSystem } from '../system.ts';
+import type { OptionDefinition, ProgramSystem, ProgramApi } from '../system.ts';
 import type { ResponseBody } from '../wire.ts';
-import type { ProgramApi } from './api.ts';
 import { topologyNames } from './topologies.ts';
 
 const options: readonly OptionDefinition[] = [
