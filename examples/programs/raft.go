@@ -17,6 +17,7 @@ import (
 	"log"
 	"math/big"
 	"os"
+	"strings"
 	"time"
 )
 
@@ -186,7 +187,6 @@ func (n *node) onDeadline() {
 // enterTerm makes the node a follower in a later term.
 func (n *node) enterTerm(term int) {
 	if n.role == leader {
-		log.Printf("stepped down as leader of term %d", n.currentTerm)
 		n.resetElectionTimeout()
 	}
 	n.role, n.currentTerm, n.votedFor, n.leaderID = follower, term, "", ""
@@ -235,7 +235,7 @@ func (n *node) countVote(voter string) {
 	if !n.isMajority(len(n.votes)) {
 		return
 	}
-	log.Printf("became leader of term %d, last index %d", n.currentTerm, n.lastIndex())
+	log.Printf("won the election with last index %d", n.lastIndex())
 	n.role, n.nextIndex, n.matchIndex = leader, map[string]int{}, map[string]int{}
 	for _, peer := range n.peers {
 		n.nextIndex[peer] = n.lastIndex() + 1
@@ -297,7 +297,7 @@ func (n *node) onAppendEntries(src string, b body) {
 	for _, e := range b.Entries {
 		index++
 		if index <= n.lastIndex() && n.log[index].Term != e.Term {
-			log.Printf("dropped entries %d to %d, which conflict with the log of %s", index, n.lastIndex(), src)
+			log.Printf("discarded its log from entry %d, which conflicts with the log of %s", index, src)
 			n.log = n.log[:index]
 		}
 		if index > n.lastIndex() {
@@ -335,7 +335,7 @@ func (n *node) advanceCommitIndex() {
 			}
 		}
 		if n.isMajority(len(replicas)) {
-			log.Printf("committed up to entry %d in term %d, replicas %v", index, n.currentTerm, replicas)
+			log.Printf("committed entry %d of term %d, counting copies on %s", index, n.currentTerm, strings.Join(replicas, " "))
 			for n.commitIndex < index {
 				n.commitNext()
 			}

@@ -1,6 +1,6 @@
 /** Usage errors exit with 254 and print a message that includes the fix. */
 import { afterAll, describe, expect, it, vi } from 'vitest';
-import { catalogue } from '../../src/cli/catalogue.ts';
+import { catalogue, maelstromWorkloads } from '../../src/cli/catalogue.ts';
 import { reporters } from '../../src/cli/reporters.ts';
 import { stores } from '../../stores/index.ts';
 import { workloads } from '../../workloads/index.ts';
@@ -31,7 +31,7 @@ describe('bad arguments', () => {
     ],
     [
       ['list', 'rfat'],
-      `Unknown name "rfat". Did you mean raft? Known: ${[...Object.values(catalogue), reporters, stores].flatMap(Object.keys).toSorted().join(', ')}.`,
+      `Unknown name "rfat". Did you mean raft? Known: ${[...Object.values(catalogue), maelstromWorkloads, reporters, stores].flatMap(Object.keys).toSorted().join(', ')}.`,
     ],
     [
       ['list', 'rfat', '--claims'],
@@ -150,7 +150,7 @@ describe('bad arguments', () => {
     ],
     [
       test('--system raft --network storm=1'),
-      'Unknown network setting "storm". Did you mean slow? Known: delay, duplicate, exponential, late, late-duplicate, late-duplicate-max, late-max, late-request, late-request-max, loss, replay, replay-max-age, slow, slow-max.',
+      'Unknown network setting "storm". Did you mean slow? Known: delay, duplicate, exponential, hold, hold-max, late-duplicate, late-duplicate-max, late-request, late-request-max, loss, replay, replay-max-age, slow, slow-max.',
     ],
     [
       ['test', '--system', 'raft', '--env', 'local', '--network', 'loss=0.1'],

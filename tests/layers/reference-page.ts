@@ -1,6 +1,6 @@
 /** Generates docs/generated/reference.md, and the tables in each system's README, from the commands and registries. */
 import { stores } from '../../stores/index.ts';
-import { catalogue } from '../../src/cli/catalogue.ts';
+import { catalogue, programCatalogue } from '../../src/cli/catalogue.ts';
 import { commands } from '../../src/cli/commands.ts';
 import { loadChoices, visibleFlags } from '../../src/cli/flag-definitions.ts';
 import { reporters } from '../../src/cli/reporters.ts';
@@ -39,6 +39,7 @@ export async function referencePage(): Promise<string> {
     ...(await commandSections()),
     ...systemSections(),
     ...workloadSections(),
+    ...programSections(),
     ...nemesisSections(),
     '## Reports',
     rows(['report', 'output'], Object.values(reporters), ({ name, summary }) => [code(name), summary]),
@@ -122,6 +123,19 @@ const workloadSections = (): readonly string[] => [
   ...workloads.flatMap(optionSection),
 ];
 
+function programSections(): readonly string[] {
+  const parts = programCatalogue('program', { path: '', args: [] });
+  const all = Object.values(parts.workloads);
+  return [
+    '## Node programs',
+    '`--bin` selects a [node program](../node-programs.md), which has its own workloads.',
+    rows(['workload', 'description'], all, ({ name, summary }) => [code(name), summary]),
+    '### Options of a program',
+    optionTable(Object.values(parts.systems).flatMap(({ options }) => options)),
+    ...all.filter(({ options }) => options.length > 0).flatMap(optionSection),
+  ];
+}
+
 const nemesisSections = (): readonly string[] => [
   '## Nemeses',
   rows(['nemesis', 'description', 'environments'], nemeses, ({ name, summary }) => [
@@ -135,6 +149,7 @@ const nemesisSections = (): readonly string[] => [
     '- `--nemesis all` selects every fault that the environment and the system support and that the claims allow.',
     `- If a system has roles, as craq does, a fault can target a role: \`kill:tail\`, \`partition:head\`.`,
     '- In containers, `packets` needs kernel support; `harness doctor` checks for it.',
+    '- The environments in these tables are those of the built-in systems. Node programs support [other faults](../node-programs.md#latency-and-faults).',
   ].join('\n'),
   '### Variants',
   rows(
@@ -179,7 +194,7 @@ const optionTable = (options: readonly OptionDefinition[]): string =>
   rows(['`--set`', 'description', 'values'], options, ({ name, summary, fallback, choices, range }) => [
     code(`${name}=${fallback}`),
     summary,
-    choices?.join(', ') ?? range?.join(' to ') ?? 'true, false',
+    choices?.join(', ') ?? range?.join(' to ') ?? (typeof fallback === 'boolean' ? 'true, false' : 'any text'),
   ]);
 
 function defaultClaims(system: System): string {

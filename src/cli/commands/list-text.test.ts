@@ -18,6 +18,7 @@ const listing: Listing = {
     { ...system, name: 'mykv', summary: 'A key-value store.' },
   ],
   workloads: [{ name: 'set', summary: 'Adds elements to sets.', options: [keys], decides: ['eventual'] }],
+  programWorkloads: [{ name: 'echo', summary: 'Echoes.', options: [], decides: ['echo-integrity'] }],
   nemeses: [
     {
       name: 'kill',
@@ -41,6 +42,9 @@ test('the overview has one line per name', () => {
 
     Workloads (--workload):
       set    Adds elements to sets.
+
+    Workloads of node programs (--bin FILE --workload):
+      echo   Echoes.
 
     Nemeses (--nemesis):
       kill   Kills nodes.
@@ -79,6 +83,10 @@ test('the details show claims, options, planted bugs and variants', () => {
 
     Options (--set), with their defaults:
       keys=5  Number of keys. (1 to 9)
+
+    echo (workload of node programs)
+      Echoes.
+      Can check: echo-integrity
 
     kill (nemesis)
       Kills nodes.

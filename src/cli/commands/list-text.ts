@@ -20,6 +20,8 @@ export interface Listing {
     /** The consistency models that can be checked with the workload. */
     readonly decides: readonly string[];
   })[];
+  /** The workloads of node programs. */
+  readonly programWorkloads: Listing['workloads'];
   readonly nemeses: readonly (Pick<Nemesis, 'name' | 'summary'> & {
     readonly variants: readonly Pick<NemesisVariant, 'name' | 'summary' | 'minimumNodes'>[];
   })[];
@@ -35,13 +37,14 @@ const toRows = (entries: readonly Entry[]): Section['rows'] => entries.map(({ na
 
 /** Formats one line per name. `isStore` distinguishes external stores from protocols that can be simulated. */
 export function formatOverview(
-  { systems, workloads, nemeses, reports }: Listing,
+  { systems, workloads, programWorkloads, nemeses, reports }: Listing,
   isStore: (system: string) => boolean,
 ): string {
   const sections = [
     { title: 'Systems (--system):', rows: toRows(systems.filter(({ name }) => !isStore(name))) },
     { title: 'Stores (--system; real nodes only):', rows: toRows(systems.filter(({ name }) => isStore(name))) },
     { title: 'Workloads (--workload):', rows: toRows(workloads) },
+    { title: 'Workloads of node programs (--bin FILE --workload):', rows: toRows(programWorkloads) },
     { title: 'Nemeses (--nemesis):', rows: toRows(nemeses) },
     { title: 'Reports:', rows: toRows(reports) },
   ];
@@ -51,19 +54,23 @@ export function formatOverview(
 }
 
 /** Formats the details of everything in the listing. */
-export function formatDetails({ systems, workloads, nemeses, reports }: Listing, width: number): string {
+export function formatDetails(
+  { systems, workloads, programWorkloads, nemeses, reports }: Listing,
+  width: number,
+): string {
   const format = (kind: string, { name, summary }: Entry, facts: readonly string[], sections: readonly Section[]) =>
     [
       [`${name} (${kind})`, ...[summary, ...facts].flatMap((line) => wrap(line, 2, width))].join('\n'),
       ...formatSections(sections, width),
     ].join('\n\n');
+  const formatWorkload = (kind: string, workload: Listing['workloads'][number]) =>
+    format(kind, workload, [`Can check: ${workload.decides.join(', ')}`], [optionSection(workload.options)]);
   return [
     ...systems.map((system) =>
       format('system', system, systemFacts(system), [optionSection(system.options), bugSection(system.bugs)]),
     ),
-    ...workloads.map((workload) =>
-      format('workload', workload, [`Can check: ${workload.decides.join(', ')}`], [optionSection(workload.options)]),
-    ),
+    ...workloads.map((workload) => formatWorkload('workload', workload)),
+    ...programWorkloads.map((workload) => formatWorkload('workload of node programs', workload)),
     ...nemeses.map((nemesis) => format('nemesis', nemesis, [], [variantSection(nemesis)])),
     ...reports.map((report) => format('report', report, [], [])),
   ].join('\n\n');

@@ -4,9 +4,10 @@
 import { UsageError } from '../../core/errors.ts';
 import { nodeNames } from '../../core/ids.ts';
 import { unknownName } from '../../core/suggest.ts';
+import type { Workload } from '../../generators/workload.ts';
 import { defaultsOf } from '../../harness/plan/plan.ts';
 import type { OptionDefinition } from '../../protocol/system.ts';
-import { catalogue as own } from '../catalogue.ts';
+import { catalogue as own, maelstromWorkloads } from '../catalogue.ts';
 import { terminalWidth } from '../columns.ts';
 import { type Configured, configure } from '../configuration.ts';
 import { type FlagValues, readString } from '../flag-values.ts';
@@ -43,16 +44,19 @@ async function loadAvailable(note: Terminal['note']): Promise<Available> {
   }
 }
 
-function filterByName(name: string, { systems, workloads, nemeses, reports }: Listing): Listing {
+function filterByName(name: string, { systems, workloads, programWorkloads, nemeses, reports }: Listing): Listing {
   const isNamed = (part: { readonly name: string }): boolean => part.name === name;
   const found = {
     systems: systems.filter(isNamed),
     workloads: workloads.filter(isNamed),
+    programWorkloads: programWorkloads.filter(isNamed),
     nemeses: nemeses.filter(isNamed),
     reports: reports.filter(isNamed),
   };
   if (Object.values(found).some((parts) => parts.length > 0)) return found;
-  const known = [systems, workloads, nemeses, reports].flatMap((parts) => parts.map((part) => part.name));
+  const known = [systems, workloads, programWorkloads, nemeses, reports].flatMap((parts) =>
+    parts.map((part) => part.name),
+  );
   throw unknownName('name', name, known);
 }
 
@@ -76,12 +80,8 @@ function buildListing({ catalogue: { systems, workloads, nemeses }, reports }: A
         workload: bug.workload,
       })),
     })),
-    workloads: Object.values(workloads).map(({ name, summary, options, decides, property }) => ({
-      name,
-      summary,
-      decides: [...decides.map(({ model }) => model), ...(property === undefined ? [] : [property.name])],
-      options,
-    })),
+    workloads: Object.values(workloads).map(listWorkload),
+    programWorkloads: Object.values(maelstromWorkloads).map(listWorkload),
     nemeses: Object.values(nemeses).map(({ name, summary, variants }) => ({
       name,
       summary,
@@ -94,6 +94,13 @@ function buildListing({ catalogue: { systems, workloads, nemeses }, reports }: A
     reports: [...Object.values(reporters), ...reports].map(({ name, summary }) => ({ name, summary })),
   };
 }
+
+const listWorkload = ({ name, summary, options, decides, property }: Workload): Listing['workloads'][number] => ({
+  name,
+  summary,
+  decides: [...decides.map(({ model }) => model), ...(property === undefined ? [] : [property.name])],
+  options,
+});
 
 const defaultOptions = (options: readonly OptionDefinition[]) => ({
   bug: null,

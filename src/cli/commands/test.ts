@@ -49,6 +49,8 @@ export async function testCommand(
   const rows = createCommandRows('test', flags, terminal);
   const announce = json ? terminal.note : (text: string) => rows.print(text);
   announce(`Environment: ${choice.name}, because ${choice.reason}. Seed: ${request.seed}.`);
+  if (source?.flag === 'bin' && request.workload === undefined)
+    announce(`Workload: ${plan.workload}, because no --workload was given.`);
   if (request.nemesis?.trim() === 'all') announce(describeSelection(plan, catalogue));
   // A single run prints these remarks in its summary instead.
   if (count > 1) for (const remark of bugRemarks(planned)) announce(remark);
