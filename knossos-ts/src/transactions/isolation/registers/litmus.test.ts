@@ -61,6 +61,35 @@ test.each([
     [['G1b', 2, true]],
   ],
   [
+    "a read of the transaction's own later write",
+    history([
+      [
+        1,
+        [
+          ['r', 'x', 1],
+          ['w', 'x', 1],
+        ],
+      ],
+    ]),
+    ['read-committed'],
+    [['future-read', 1, true]],
+  ],
+  [
+    "a read of the transaction's own overwritten value",
+    history([
+      [
+        1,
+        [
+          ['w', 'x', 1],
+          ['w', 'x', 2],
+          ['r', 'x', 1],
+        ],
+      ],
+    ]),
+    ['snapshot-isolation'],
+    [['internal', 1, true]],
+  ],
+  [
     'two transactions that read from each other',
     history([
       [

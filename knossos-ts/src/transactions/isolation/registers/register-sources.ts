@@ -70,8 +70,10 @@ export class RegisterSources {
     else if (outcome.cells[writer] === Outcome.failed) this.#report('G1a', read, writer);
     else {
       this.happened[writer] = 1;
-      if (writer === reader) this.#report('future-read', read);
-      else if (later.cells[write]! >= 0) this.#report('G1b', read, writer);
+      if (writer === reader) {
+        // If the write came before the read, the mismatch is an internal anomaly.
+        if (write > read) this.#report('future-read', read);
+      } else if (later.cells[write]! >= 0) this.#report('G1b', read, writer);
       else this.from[read] = write;
     }
   }

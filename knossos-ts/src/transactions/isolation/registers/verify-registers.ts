@@ -109,7 +109,10 @@ export function isShown(
   const writers = [...all].filter((one) => writesTo(one, key).some((value) => sameValue(value, element)));
   if (anomaly === 'garbage') return writers.length === 0;
   if (anomaly === 'G1a') return writers.length > 0 && writers.every(({ type }) => type === 'fail');
-  if (anomaly === 'future-read') return writers.every(({ id }) => id === reader.id);
+  if (anomaly === 'future-read') {
+    const first = onKey.find(({ value }) => sameValue(value ?? null, element));
+    return first?.f === 'r' && writers.every(({ id }) => id === reader.id);
+  }
   return writers.some((one) => !sameValue(writesTo(one, key).at(-1) ?? null, element));
 }
 
