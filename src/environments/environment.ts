@@ -129,6 +129,8 @@ export interface Cluster extends AsyncDisposable {
    * not count against the system. The first one ends the run as inconclusive.
    */
   failures?(): readonly string[];
+  /** Returns the problems of the environment that do not end the run, in whole sentences. */
+  warnings?(): readonly string[];
   /** Queries the nodes of a store for their version. Absent or null for systems that are implemented as a protocol. */
   storeVersion?(signal: AbortSignal): Promise<StoreVersion | null>;
   /** Returns the number of simulated events and the hash of their trace, or null outside the simulation. */

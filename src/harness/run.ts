@@ -279,6 +279,7 @@ async function record(
         onProgress?.(progress);
       },
     });
+    warnings.push(...(cluster.warnings?.() ?? []));
     return {
       test,
       events: journal.events,

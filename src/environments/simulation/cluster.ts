@@ -140,6 +140,10 @@ export class SimulatedCluster implements Cluster {
     return this.#failures;
   }
 
+  warnings(): readonly string[] {
+    return this.#loop instanceof RealTime ? this.#loop.warnings() : [];
+  }
+
   trace(): { readonly events: number; readonly hash: string } | null {
     return this.#loop instanceof RealTime ? null : { events: this.#timeline.events, hash: this.#timeline.hash() };
   }

@@ -26,6 +26,7 @@ test('events wait for the clock, and a posted event gets the time of its arrival
   await vi.advanceTimersByTimeAsync(200);
   await done;
   expect(seen).toHaveLength(3);
+  expect(time.warnings()).toEqual([]);
 });
 
 test('a stall of the harness does not make a waiting reply miss its timeout', async () => {
@@ -36,4 +37,5 @@ test('a stall of the harness does not make a waiting reply miss its timeout', as
   await vi.advanceTimersByTimeAsync(1000);
   await done;
   expect(seen).toEqual(['tick at 10', 'reply at 110', 'timeout at 1000']);
+  expect(time.warnings()).toEqual([expect.stringContaining('fell 5 s behind the real clock')]);
 });
