@@ -9,7 +9,27 @@ export interface Seeds {
   readonly count: number;
   /** Whether to continue after a seed has failed. */
   readonly keepGoing?: boolean;
+  /**
+   * Whether to try a few more seeds after a node has exited. An exit ends the run of a node program, and may thereby
+   * hide a violation. The totals then list the other kinds of failure first.
+   */
+  readonly looksPastExits?: boolean;
 }
+
+/** The search past exits ends this many seeds after the first one, or once this many seeds have had one. */
+export const pastExits = { seeds: 30, exits: 5 } as const;
+
+/** Whether the seed failed only because a node exited. */
+export const isOnlyExit = ({ kind, findings }: SeedResult): boolean =>
+  kind === 'finding' && findings.length > 0 && findings.every((finding) => finding === 'exit');
+
+const hasLookedPastExits = ({ failures, last }: SeedTotals): boolean =>
+  failures.length >= pastExits.exits || last - (failures[0]?.seed ?? last) >= pastExits.seeds;
+
+const withExitsLast = (totals: SeedTotals): SeedTotals => ({
+  ...totals,
+  failures: totals.failures.toSorted((one, other) => Number(isOnlyExit(one)) - Number(isOnlyExit(other))),
+});
 
 /** The maximum number of seeds that may start ahead of the slowest one. This bounds the number of buffered results. */
 const maxAhead = 1_000;
@@ -35,6 +55,9 @@ export async function runSeeds(
   let wake: (() => void) | undefined;
   const waitForProgress = (): Promise<void> => new Promise((resolve) => (wake = resolve));
   let progress = waitForProgress();
+  const looksPastExits = seeds.looksPastExits === true && seeds.keepGoing !== true;
+  const isLast = (result: SeedResult): boolean =>
+    isFailing(result) && seeds.keepGoing !== true && !(looksPastExits && isOnlyExit(result));
 
   const flush = (): void => {
     const before = due;
@@ -43,6 +66,7 @@ export async function runSeeds(
       if (result === null) continue;
       totals = mergeTotals(totals, toTotals(result));
       onResult(result);
+      if (looksPastExits && hasLookedPastExits(totals)) end = due;
     }
     if (due === before) return;
     wake?.();
@@ -61,10 +85,10 @@ export async function runSeeds(
         throw error;
       });
       waiting.set(seed, result);
-      if (result !== null && isFailing(result) && seeds.keepGoing !== true) end = Math.min(end, seed + 1);
+      if (result !== null && isLast(result)) end = Math.min(end, seed + 1);
       flush();
     }
   };
   await Promise.all(workers.map(work));
-  return totals;
+  return looksPastExits ? withExitsLast(totals) : totals;
 }

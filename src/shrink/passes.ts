@@ -28,26 +28,26 @@ import type { Search } from './search.ts';
 export type Pass = (search: Search) => Promise<void>;
 
 /** A list of parts that can be removed from a candidate. */
-interface Parts<Part> {
+export interface Parts<Part> {
   readonly list: (candidate: Candidate) => readonly Part[];
-  readonly remove: (candidate: Candidate, parts: readonly Part[]) => Candidate;
+  readonly remove: (candidate: Candidate, parts: readonly Part[]) => Candidate | null;
 }
 
-const faults: Parts<InjectAction> = { list: ({ script }) => faultsIn(script), remove: removeFaults };
+export const faults: Parts<InjectAction> = { list: ({ script }) => faultsIn(script), remove: removeFaults };
 
 /** The calls of a liveness phase are not removed one by one, since a few failed calls prove no stall. */
-const calls: Parts<CallAction> = {
+export const calls: Parts<CallAction> = {
   list: ({ script }) => callsIn(script).filter(({ at }) => at <= script.end.at),
   remove: removeCalls,
 };
 
-const disturbances: Parts<Candidate['script']['disturbances'][number]> = {
+export const disturbances: Parts<Candidate['script']['disturbances'][number]> = {
   list: ({ script }) => script.disturbances,
   remove: removeDisturbances,
 };
 
 /** Removes ever smaller chunks, from the whole list down to chunks of which the list has `maxChunks`. */
-async function removeChunks<Part>(search: Search, parts: Parts<Part>, maxChunks = Infinity): Promise<void> {
+export async function removeChunks<Part>(search: Search, parts: Parts<Part>, maxChunks: number = Infinity): Promise<void> {
   const count = (): number => parts.list(search.best).length;
   for (let size = count(); size > 0 && count() / size <= maxChunks && !search.problem.trials.isOver;) {
     await removeEach(search, parts, size);
@@ -56,7 +56,7 @@ async function removeChunks<Part>(search: Search, parts: Parts<Part>, maxChunks 
 }
 
 /** Tries to remove each chunk of this size, from the last to the first. */
-async function removeEach<Part>(search: Search, { list, remove }: Parts<Part>, size: number): Promise<void> {
+export async function removeEach<Part>(search: Search, { list, remove }: Parts<Part>, size: number): Promise<void> {
   for (let end = list(search.best).length; end > 0;) {
     const { best } = search;
     const all = list(best);
@@ -81,10 +81,10 @@ async function tryEach(search: Search, list: (best: Candidate) => readonly (() =
 }
 
 /** The system's longest timeout, or a guess. */
-const paceOf = (search: Search): number => search.problem.plan.strikes ?? seconds(1);
+export const paceOf = (search: Search): number => search.problem.plan.strikes ?? search.problem.timeout ?? seconds(1);
 
 /** Removes what comes after the failure. If that time is unknown, removes ever smaller parts of the end. */
-async function trimEnd(search: Search): Promise<void> {
+export async function trimEnd(search: Search): Promise<void> {
   const { best, result } = search;
   if (result.visibleAt !== null) {
     if (result.visibleAt + 1 < best.script.end.at) await search.attempt(cutEnd(best, result.visibleAt));
@@ -137,7 +137,7 @@ const periods: Parts<readonly [from: number, to: number]> = {
 };
 
 /** Moves the last write of each key before `to` to `from`, where it survives a cut. */
-function keepState(search: Search, from: number, to: number): Candidate {
+export function keepState(search: Search, from: number, to: number): Candidate {
   const { best, result } = search;
   const all = callsIn(best.script);
   const later = new Set(all.filter(({ at }) => at >= to).map(({ key }) => key));
@@ -155,7 +155,7 @@ const asWrite = (call: CallAction): CallAction =>
   call.f === 'cas' ? { ...call, f: 'write', value: (call.value as readonly Json[])[1] ?? null } : call;
 
 /** Removes whole classes of calls that are unlikely to matter: those on other keys, and those without an effect. */
-async function removeUnrelatedCalls(search: Search): Promise<void> {
+export async function removeUnrelatedCalls(search: Search): Promise<void> {
   const select = (isRemoved: (call: CallAction, role: string | undefined) => boolean): Candidate | null => {
     const { best, result } = search;
     const removed = calls.list(best).filter((call, index) => isRemoved(call, result.calls[index]));

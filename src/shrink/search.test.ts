@@ -17,6 +17,7 @@ const failedWith = (fields: Partial<FailedTrial> = {}): FailedTrial => ({
   visibleAt: null,
   calls: [],
   unconfirmed: [],
+  elections: [],
   ...fields,
 });
 

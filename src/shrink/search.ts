@@ -23,6 +23,13 @@ export class Trials {
     return this.#timeUsed() >= this.timeLimit;
   }
 
+  /** Runs one trial, whatever the time. */
+  async run(request: TrialRequest): Promise<TrialResult> {
+    const result = (await this.#runners[0]?.(request)) ?? { steps: 0, failed: null };
+    this.steps += result.steps;
+    return result;
+  }
+
   /**
    * Returns the first request, in the order given, whose result is accepted. Later requests run ahead on the other
    * runners. Returns null if there is none, or if time is up.
@@ -59,6 +66,8 @@ export class Trials {
 export interface Problem {
   readonly plan: RunPlan;
   readonly failure: Failure;
+  /** The longest timeout of a node program in nanoseconds, if it is known. */
+  readonly timeout?: number | undefined;
   /** Whether the claims are the same with these nodes as in the original run. */
   readonly allows: (candidate: Candidate) => boolean;
   readonly trials: Trials;

@@ -4,7 +4,8 @@
  * same failure in short runs with the same options, and shrinks those too.
  */
 import { UsageError } from '../core/errors.ts';
-import { inSeconds, nanoseconds } from '../core/time.ts';
+import { inSeconds, milliseconds, nanoseconds } from '../core/time.ts';
+import { longestTimeout } from '../harness/plan/options.ts';
 import { type RunPlan, type Test, claimsOf } from '../harness/plan/plan.ts';
 import { callsIn, faultsIn } from '../harness/script/script.ts';
 import type { RunSize, Shrinkage } from '../report/shrinkage.ts';
@@ -18,6 +19,7 @@ import {
   removeIncidentalCauses,
   removeSingleCauses,
 } from './passes.ts';
+import { programPasses } from './program-passes.ts';
 import { type Problem, Search, Trials, candidatePlan } from './search.ts';
 import type { FailedTrial, RunTrial, TrialRequest } from './trial.ts';
 
@@ -60,7 +62,9 @@ export async function shrinkSimulation(options: ShrinkOptions): Promise<RunPlan 
     onProgress?.(measure(best));
   };
   const trials = new Trials(runners, timeUsed);
-  const problem: Problem = { plan, failure, allows: claimsChecker(test), trials, onChange };
+  const isProgram = test.system.kind === 'program';
+  const timeout = (isProgram && milliseconds(longestTimeout(test.system.options, plan.systemOptions))) || undefined;
+  const problem: Problem = { plan, failure, timeout, allows: claimsChecker(test), trials, onChange };
   // The first recording is not subject to the time limit, so that there is always a result.
   const original = await trials.findFirst([{ plan, failure }]);
   if (original === null) return null;
@@ -71,7 +75,7 @@ export async function shrinkSimulation(options: ShrinkOptions): Promise<RunPlan 
   if (first === null) return null;
   const before = plan.shrunk?.before ?? measure(replayed?.best ?? { ...plan, script: original.failed.script });
   onChange(first);
-  const best = await findSmallest(first, others);
+  const best = await findSmallest(first, others, isProgram ? [...programPasses, ...coarsePasses] : coarsePasses);
   await best.apply(removeIncidentalCauses);
   await reduceFinely(best);
   await runPasses(best, finalPasses);
@@ -97,12 +101,12 @@ async function startSearch(problem: Problem, { script, flatScript }: FailedTrial
 }
 
 /** Reduces the original run and, while the result is large, other runs with the same failure. */
-async function findSmallest(first: Search, others: OtherRuns): Promise<Search> {
+async function findSmallest(first: Search, others: OtherRuns, firstPasses: readonly Pass[]): Promise<Search> {
   const { trials } = first.problem;
   let best = first;
   const reduce = async (search: Search): Promise<void> => {
     trials.timeLimit = reduceTime;
-    await runPasses(search, coarsePasses);
+    await runPasses(search, firstPasses);
     if (measure(search.best).faults <= maxFineFaults) await reduceFinely(search);
     if (cost(search.best) < cost(best.best)) best = search;
   };

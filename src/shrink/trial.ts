@@ -7,6 +7,7 @@ import { isRefused, isWrite } from '../harness/judge/observed.ts';
 import type { Catalogue } from '../harness/plan/catalogue.ts';
 import { resolve, resolveToRun } from '../harness/plan/expand.ts';
 import type { RunPlan } from '../harness/plan/plan.ts';
+import { marksOf } from '../harness/results/marks.ts';
 import { run } from '../harness/run.ts';
 import { ScriptRecorder } from '../harness/script/recorder.ts';
 import type { Script } from '../harness/script/script.ts';
@@ -27,6 +28,14 @@ export interface TrialResult {
   readonly steps: number;
   /** Null if the run did not have the failure. */
   readonly failed: FailedTrial | null;
+  /** Set if the run did not have the failure. */
+  readonly elections?: readonly Election[];
+}
+
+/** A new leader, and when it was first seen. */
+export interface Election {
+  readonly node: string;
+  readonly at: number;
 }
 
 export interface FailedTrial {
@@ -42,6 +51,7 @@ export interface FailedTrial {
   readonly calls: readonly CallRole[];
   /** The indexes of the faults that did not take effect, in the order of injection. */
   readonly unconfirmed: readonly number[];
+  readonly elections: readonly Election[];
 }
 
 /** `evidence`: part of the counterexample. `effect`: may have changed the state. `inert`: a read, or a refused write. */
@@ -66,7 +76,8 @@ export async function runTrial(
   const settings = { test, environment, resultsFolder: null, version: '', program: '', limits, recorder, signal };
   const { report, history } = await run(settings);
   const steps = report.trace?.events ?? 0;
-  if (!showsFailure(report, failure)) return { steps, failed: null };
+  const elections = marksOf(history).flatMap(({ at, mark }) => (mark.mark === 'leader' ? [{ node: mark.node, at }] : []));
+  if (!showsFailure(report, failure)) return { steps, failed: null, elections };
   const evidence = findEvidence(report, failure);
   const offending = new Set(evidence.operations.map(({ id }) => id));
   const failed: FailedTrial = {
@@ -78,6 +89,7 @@ export async function runTrial(
       offending.has(operation.id) ? 'evidence' : roleOf(operation, test.workload),
     ),
     unconfirmed: report.faults.flatMap(({ proof }, index) => (proof.held ? [] : [index])),
+    elections,
   };
   return { steps, failed };
 }

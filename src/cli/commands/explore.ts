@@ -11,8 +11,8 @@ import { describeUnrepeatable, repeatCommand } from '../../harness/plan/command.
 import type { PlanRequest } from '../../harness/plan/expand.ts';
 import { faultNemesisNames, randomPrimaryRemarks } from '../../harness/plan/plan.ts';
 import { formatShard, seedRange } from '../../harness/plan/shard.ts';
-import type { Seeds } from '../../harness/run-seeds.ts';
-import { isFailing } from '../../harness/seed-result.ts';
+import { type Seeds, isOnlyExit, pastExits } from '../../harness/run-seeds.ts';
+import { type SeedResult, isFailing } from '../../harness/seed-result.ts';
 import type { RunSummary, Shard } from '../../report/run-summary.ts';
 import { type Campaign, type CampaignResult, type SavedRun, logProgress, runCampaign } from '../execution/campaign.ts';
 import {
@@ -95,8 +95,10 @@ export async function exploreCommand(given: FlagValues, terminal: Terminal): Pro
     verbose: flags['verbose'] === true || rows.isQuiet,
   };
   const work = async (signal: AbortSignal): Promise<number> => {
-    const draw = isProgram ? swarmFor(await withProgramTimeout(command, announce, signal)) : uncalibrated;
-    return await explore(command, { ...options, draw }, signal);
+    if (!isProgram) return await explore(command, { ...options, draw: uncalibrated }, signal);
+    const calibrated = await withProgramTimeout(command, announce, signal);
+    const seeds = { ...options.seeds, looksPastExits: !calibrated.hasFailed };
+    return await explore(command, { ...options, seeds, draw: swarmFor(calibrated.request) }, signal);
   };
   return interruptible(terminal.note, work, 'Interrupted: reporting the results so far.');
 }
@@ -117,7 +119,7 @@ const simulatedSystems = ({ systems }: Catalogue): readonly string[] =>
 
 interface ExploreOptions {
   /** The seeds that this machine runs. */
-  readonly seeds: Required<Seeds>;
+  readonly seeds: Seeds & { readonly keepGoing: boolean };
   /** The number of seeds over all shards. */
   readonly totalSeeds: number;
   readonly shard: Shard | null;
@@ -147,7 +149,7 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
     judge: (totals) => judgeExploration(totals, seeds.count),
     determinism: checkDeterminism(command, options),
     selectSeedsToSave: ({ failures }) => failures.slice(0, maxSavedRuns),
-    onResult: logProgress(terminal.note, rows.progressEvery, seeds.count),
+    onResult: followSeeds(command, seeds),
     onVerdict: (verdict, elapsed) => {
       // The JSON and the log of a CI job wait for the shrunk run, so they cannot show the verdict at once.
       if (willShrink(verdict) && (json || rows.isQuiet)) terminal.note(verdict.outcome.headline);
@@ -186,6 +188,21 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
   }
   const record = await rows.end(report.outcome.exitCode, (whole) => (shard === null ? whole : { ...whole, shard }));
   return record.exitCode;
+}
+
+/** Returns an `onResult` callback that logs the progress, and explains why the search goes on after an exit. */
+function followSeeds({ terminal, rows }: TestCommand, seeds: Seeds): (result: SeedResult) => void {
+  const log = logProgress(terminal.note, rows.progressEvery, seeds.count);
+  let explains = seeds.looksPastExits === true && seeds.keepGoing !== true;
+  return (result) => {
+    log(result);
+    const left = Math.min(pastExits.seeds, seeds.first + seeds.count - 1 - result.seed);
+    if (!explains || left === 0 || !isOnlyExit(result)) return;
+    explains = false;
+    terminal.note(
+      `Seed ${result.seed}: ${result.headline} That ends a run early, so up to ${pluralize(left, 'more seed')} will be checked for a violation (Ctrl-C skips this).`,
+    );
+  };
 }
 
 const checkDeterminism = (

@@ -8,7 +8,6 @@ import type { BatchReport } from '../../harness/batch.ts';
 import type { FinishedRun } from '../../harness/run.ts';
 import type { SeedResult } from '../../harness/seed-result.ts';
 import type { ShrunkSummary } from '../../report/run-summary.ts';
-import type { SavedRun } from './campaign.ts';
 
 const maxReasons = 5;
 const maxFailures = 20;
@@ -188,7 +187,7 @@ function formatStatistics(
     ),
     ...extra.faults,
     field('leaders', pluralize(leaderChanges, 'change')),
-    field('speed', `${(seeds / seconds).toFixed(1)} seeds/s${eventRate}, ${formatDuration(seconds * 1e9)} in total`),
+    field('speed', `${formatSeedRate(seeds / seconds)}${eventRate}, ${formatDuration(seconds * 1e9)} in total`),
   ];
 }
 
@@ -208,7 +207,11 @@ export function formatSaveWarnings({
   result,
   run,
   error,
-}: SavedRun<{ readonly report: Pick<SeedResult, 'trace'> }>): readonly string[] {
+}: {
+  readonly result: SeedResult;
+  readonly run: { readonly report: Pick<SeedResult, 'trace'> } | null;
+  readonly error: string | null;
+}): readonly string[] {
   const { seed, trace } = result;
   return [
     ...(error === null ? [] : [`The run of seed ${seed} could not be saved: ${error}`]),
@@ -219,6 +222,9 @@ export function formatSaveWarnings({
         ]),
   ];
 }
+
+/** A seed of a node program takes seconds, so a low rate gets another digit. */
+export const formatSeedRate = (perSecond: number): string => `${perSecond.toFixed(perSecond < 1 ? 2 : 1)} seeds/s`;
 
 const countSeeds = ({ kinds }: BatchReport): number => Object.values(kinds).reduce((sum, seeds) => sum + seeds, 0);
 

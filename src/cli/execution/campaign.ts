@@ -13,6 +13,7 @@ import { type Seeds, runSeeds } from '../../harness/run-seeds.ts';
 import { type SeedResult, isFailing, seedResult } from '../../harness/seed-result.ts';
 import type { SeedTotals } from '../../harness/seed-totals.ts';
 import { reporters, reportersOfBatches } from '../reporters.ts';
+import { formatSeedRate } from './campaign-text.ts';
 import type { SeedPool } from './seed-pool.ts';
 import { type RunCommand, runTest, showRun, planTest } from './run-test.ts';
 
@@ -208,6 +209,6 @@ export function logProgress(
     const now = performance.now();
     if (now < next) return;
     next = now + interval;
-    note(`${done} of ${total} seeds, ${((1000 * done) / (now - start)).toFixed(1)} seeds/s, ${failed} failed`);
+    note(`${done} of ${total} seeds, ${formatSeedRate((1000 * done) / (now - start))}, ${failed} failed`);
   };
 }

@@ -44,18 +44,18 @@ const evidenceTexts: { readonly [Kind in Calibration['evidence']]: string } = {
 };
 
 /**
- * Returns the request with the timeout of its node program, which is measured unless the user has set it. Throws a
- * UsageError if the simulation cannot run the program.
+ * Returns the request with the timeout of its node program, which is measured unless the user has set it.
+ * `hasFailed` is true if the program failed during the measurement. Throws a UsageError if the simulation cannot run the program.
  */
 export async function withProgramTimeout(
   command: RunCommand,
   announce: (text: string) => void,
   signal: AbortSignal,
-): Promise<PlanRequest> {
+): Promise<{ readonly request: PlanRequest; readonly hasFailed: boolean }> {
   const { request, chosen } = command;
   const probe = calibrationRequest(request);
   const test = planTest({ ...command, request: probe }, probe.seed);
-  if (Object.hasOwn(userSettings(request, test).system, 'timeout')) return request;
+  if (Object.hasOwn(userSettings(request, test).system, 'timeout')) return { request, hasFailed: false };
   const { timeout, evidence, findings } = await calibrate(test, chosen.environment, signal).catch((error: unknown) => {
     if (!(error instanceof UnsupportedError)) throw error;
     const realTime = realTimeCommand(planTest(command, request.seed), programName());
@@ -64,5 +64,6 @@ export async function withProgramTimeout(
   for (const text of findings) announce(`The calibration run failed: ${text}`);
   if (findings.length === 0 && !signal.aborted)
     announce(`Timeout of the program: ${timeout} ms, ${evidenceTexts[evidence]}. To change it, use --set timeout=MS.`);
-  return { ...request, set: [...(request.set ?? []), `system.timeout=${timeout}`] };
+  const set = [...(request.set ?? []), `system.timeout=${timeout}`];
+  return { request: { ...request, set }, hasFailed: findings.length > 0 };
 }
