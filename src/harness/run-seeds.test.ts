@@ -33,7 +33,9 @@ describe('runSeeds', () => {
     ['gives up after 5 exits', [2, 3, 4, 5, 6, 7], 9, [2, 3, 4, 5, 6], 6],
   ])('looks past the exit of a node, and %s', async (_title, exits, violation, failures, last) => {
     const run = async (seed: number) =>
-      exits.includes(seed) ? fakeSeedResult(seed, { kind: 'finding', findings: ['exit'] }) : worker(() => seed % 3, [violation])(seed);
+      exits.includes(seed)
+        ? fakeSeedResult(seed, { kind: 'finding', findings: ['exit'] })
+        : worker(() => seed % 3, [violation])(seed);
     const totals = await runSeeds({ first: 1, count: 50, looksPastExits: true }, [run, run], () => {}, never);
     expect([totals.failures.map(({ seed }) => seed), totals.last]).toEqual([failures, last]);
   });

@@ -47,7 +47,11 @@ export const disturbances: Parts<Candidate['script']['disturbances'][number]> = 
 };
 
 /** Removes ever smaller chunks, from the whole list down to chunks of which the list has `maxChunks`. */
-export async function removeChunks<Part>(search: Search, parts: Parts<Part>, maxChunks: number = Infinity): Promise<void> {
+export async function removeChunks<Part>(
+  search: Search,
+  parts: Parts<Part>,
+  maxChunks: number = Infinity,
+): Promise<void> {
   const count = (): number => parts.list(search.best).length;
   for (let size = count(); size > 0 && count() / size <= maxChunks && !search.problem.trials.isOver;) {
     await removeEach(search, parts, size);

@@ -5,7 +5,15 @@
  */
 import { instant, milliseconds } from '../core/time.ts';
 import { type Action, type CallAction, callsIn } from '../harness/script/script.ts';
-import { type Candidate, cutTime, healingTimes, insertTime, permuteNodes, removeDisturbances, withScript } from './edits.ts';
+import {
+  type Candidate,
+  cutTime,
+  healingTimes,
+  insertTime,
+  permuteNodes,
+  removeDisturbances,
+  withScript,
+} from './edits.ts';
 import {
   type Parts,
   type Pass,
@@ -43,7 +51,10 @@ async function startAtEvidence(search: Search): Promise<void> {
   const pace = paceOf(search);
   const evidence = callsIn(best.script).filter((_, index) => result.calls[index] === 'evidence');
   const [offending] = result.visibleAt === null ? [] : evidence.slice(-1);
-  const anchors = pickAnchors(evidence.filter((call) => call !== offending), pace);
+  const anchors = pickAnchors(
+    evidence.filter((call) => call !== offending),
+    pace,
+  );
   if (anchors.length === 0) return;
   const first = await findFirstElection(search);
   const start = first?.at ?? 0;

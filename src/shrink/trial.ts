@@ -76,7 +76,9 @@ export async function runTrial(
   const settings = { test, environment, resultsFolder: null, version: '', program: '', limits, recorder, signal };
   const { report, history } = await run(settings);
   const steps = report.trace?.events ?? 0;
-  const elections = marksOf(history).flatMap(({ at, mark }) => (mark.mark === 'leader' ? [{ node: mark.node, at }] : []));
+  const elections = marksOf(history).flatMap(({ at, mark }) =>
+    mark.mark === 'leader' ? [{ node: mark.node, at }] : [],
+  );
   if (!showsFailure(report, failure)) return { steps, failed: null, elections };
   const evidence = findEvidence(report, failure);
   const offending = new Set(evidence.operations.map(({ id }) => id));

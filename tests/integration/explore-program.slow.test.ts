@@ -54,8 +54,14 @@ it.runIf(isSupported)('does not blame a program whose runs differ', async () => 
   using project = new TempProject();
   // The file grows from run to run, and the simulation does not control it.
   const file = JSON.stringify(project.path('count'));
-  write(project, 'node.py', broadcastNode(`sorted(seen), 'size': open(${file}, 'a').write('x') + os.stat(${file}).st_size`));
+  write(
+    project,
+    'node.py',
+    broadcastNode(`sorted(seen), 'size': open(${file}, 'a').write('x') + os.stat(${file}).st_size`),
+  );
   const { code, out } = await project.harness('explore', '--bin', './node.py', '--seeds', '1', ...flags);
-  expect(out).toMatch(/a limit of harness .* test --bin \.\/node\.py --workload broadcast .* --env local\n.*first differ at step/);
+  expect(out).toMatch(
+    /a limit of harness .* test --bin \.\/node\.py --workload broadcast .* --env local\n.*first differ at step/,
+  );
   expect(code).toBe(2);
 });

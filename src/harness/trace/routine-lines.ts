@@ -39,6 +39,13 @@ export function findRoutineLines<T extends NodeLine>(lines: readonly T[], startU
   return new Set(lines.filter(isRoutine));
 }
 
+/**
+ * Whether the line only repeats a message, as the libraries for Maelstrom's protocol do for everything that a node sends
+ * or receives. The diagram already shows the message.
+ */
+export const repeatsMessage = (text: string): boolean =>
+  (/\bsrc\b/.test(text) && /\bdest\b/.test(text)) || /^(?:Received|Sent|Sending)\b[^{]*\{.*"type"/.test(text);
+
 const mainClause = (text: string): string => text.split('; ', 1)[0] ?? '';
 
 /** Returns the main clause up to its first closing parenthesis, or else the whole line. */

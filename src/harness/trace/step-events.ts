@@ -14,7 +14,7 @@ import { type Classify, templateOf, wordsOf } from '../judge/incidents/line-topi
 import { seenBy, writtenBy, valueId } from '../judge/observed.ts';
 import type { Focus } from './focus.ts';
 import { describeArrival, isIrregular, isNeeded, scoreArrivals } from './message-events.ts';
-import { findRoutineLines } from './routine-lines.ts';
+import { findRoutineLines, repeatsMessage } from './routine-lines.ts';
 import { type StoryEvent, lineScores, scores } from './story-event.ts';
 
 interface Step {
@@ -103,6 +103,7 @@ function collectSteps(
     return step;
   };
   for (const { node, at, text } of log) {
+    if (repeatsMessage(text)) continue;
     if (!isLifecycleLine(text)) getStep(node, at).lines.push(text);
     else if (text === 'ready' && at > 0) getStep(node, at).isRestart = true;
   }

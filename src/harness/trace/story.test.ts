@@ -163,3 +163,13 @@ test('a story says which operations overlap, and dates each by its completion', 
     '50 Process 3 wrote k1 = 3.',
   ]);
 });
+
+test('a story omits log lines that only repeat a message', () => {
+  const log = [
+    line(100, n1, 'Received {:src=>"n2", :dest=>"n1", :body=>{:key=>"k1"}}'),
+    line(200, n1, 'Received {n2 n1 {"type":"write","key":"k1"}}'),
+    line(300, n1, 'dropped k1'),
+  ];
+  const text = tell({ log }).map((sentence) => sentence.text);
+  expect(text.slice(0, -1)).toEqual(['n1 dropped k1.']);
+});
