@@ -42,6 +42,7 @@ it("the Raft's bug passes a partition test, is found and shrunk, and is gone aft
   fixRaft(project);
   expect(await follow(project, afterFix)).toEqual([
     expect.stringMatching(/^exit 0\n.*✓ raft passed/s),
-    expect.stringMatching(/^exit 0\n/),
+    // The number of inconclusive seeds depends on the Go version.
+    expect.stringMatching(/Ran 50 seeds in [^:]*: \d+ valid(?:, \d+ inconclusive)?\./),
   ]);
 });
