@@ -1,5 +1,4 @@
 /** The environment variables of a supervised program, chosen so that a seed repeats from another shell and folder. */
-import { existsSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
 import type { ProgramLaunch } from './program-process.ts';
 
@@ -22,23 +21,31 @@ const fixed = {
   PYTHONDONTWRITEBYTECODE: '1',
 };
 
-const paddingName = 'HARNESS_PADDING';
-const paddingUnitBytes = 8192;
+const pathUnitBytes = 2048;
+const totalUnitBytes = 8192;
 
 /**
  * Returns the variables as `NAME=value`. They are padded to a fixed size together with the arguments, because the size
  * determines the addresses on the stack, which some runtimes mix into their random seeds.
  */
 export function supervisedEnvironment({ path, args }: ProgramLaunch, own: NodeJS.ProcessEnv): readonly string[] {
-  const folders = (own['PATH'] ?? '/usr/bin:/bin').split(':');
   const variables = Object.entries({
     ...Object.fromEntries(Object.entries(own).filter(([name]) => inherited.test(name))),
     ...fixed,
-    PATH: [...new Set(folders)].filter((folder) => isAbsolute(folder) && existsSync(folder)).join(':'),
+    PATH: padSearchPath(own['PATH'] ?? '/usr/bin:/bin'),
   })
     .map(([name, value]) => `${name}=${value}`)
     .toSorted();
   // Each string also takes a terminator and a pointer.
   const size = [path, ...args, ...variables].reduce((sum, text) => sum + Buffer.byteLength(text) + 9, 0);
-  return [...variables, `${paddingName}=${'.'.repeat(paddingUnitBytes - (size % paddingUnitBytes))}`];
+  return [...variables, `HARNESS_PADDING=${'.'.repeat(totalUnitBytes - (size % totalUnitBytes))}`];
+}
+
+/**
+ * PATH often differs between shells, and runtimes copy it to the heap. A last folder that does not exist gives it a fixed
+ * length. Relative folders are dropped, because the program has another working directory.
+ */
+function padSearchPath(path: string): string {
+  const kept = [...path.split(':').filter((folder) => isAbsolute(folder)), '/nonexistent'].join(':');
+  return kept + '/'.repeat(pathUnitBytes - (Buffer.byteLength(kept) % pathUnitBytes));
 }

@@ -11,12 +11,12 @@ describe.runIf(process.platform === 'linux' && process.arch === 'x64')('the supe
 describe('the environment of a supervised program', () => {
   const launch = { path: '/node', args: [], directory: '/' };
 
-  it('keeps only the variables that locate a runtime, and the folders of PATH that exist', () => {
-    const own = { PWD: '/a', SHLVL: '2', LANG: 'de_DE', GEM_PATH: '/gems', PATH: '/bin:.:/no/such/folder:/bin' };
+  it('keeps only the variables that locate a runtime', () => {
+    const own = { PWD: '/a', SHLVL: '2', LANG: 'de_DE', GEM_PATH: '/gems', PATH: '/bin:.' };
     expect(supervisedEnvironment(launch, own).slice(0, -1)).toEqual([
       'GEM_PATH=/gems',
       'LANG=C.UTF-8',
-      'PATH=/bin',
+      `PATH=${'/bin:/nonexistent'.padEnd(2048, '/')}`,
       'PYTHONDONTWRITEBYTECODE=1',
       'TZ=UTC',
     ]);
