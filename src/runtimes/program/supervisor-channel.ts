@@ -17,7 +17,7 @@ export const eventKinds = {
   unsupported: 9,
 } as const;
 
-export interface SupervisorEvent {
+interface SupervisorEvent {
   readonly kind: number;
   /** The number of a stream, an exit code, a signal or an error, depending on the kind. */
   readonly number: number;

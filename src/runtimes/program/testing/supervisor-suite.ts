@@ -65,7 +65,7 @@ export function useSupervisor(flags: readonly string[]): Runner {
   return { probe, start, run };
 }
 
-export const exited = (stdout: string, code = 0): Result => ({
+const exited = (stdout: string, code = 0): Result => ({
   stdout,
   stderr: '',
   end: { kind: 'exit', code, signal: null },
