@@ -166,8 +166,8 @@ export class SimulatedCluster implements Cluster {
   async #runUntil(isDone: () => boolean): Promise<void> {
     const loop = this.#loop;
     if (loop instanceof RealTime) return await loop.runUntil(isDone);
-    // A step of a program takes about a hundred times as long as a step of a protocol.
-    const yieldEvery = this.#programs === undefined ? loop.yieldEvery : Math.ceil(loop.yieldEvery / 100);
+    // A step of a program that spins can take seconds, and signals are handled only between steps.
+    const yieldEvery = this.#programs === undefined ? loop.yieldEvery : 1;
     for (let events = 1; !isDone(); events++) {
       if (!this.#timeline.advance())
         throw new HarnessError('The simulation ran out of events before the run was finished.');
