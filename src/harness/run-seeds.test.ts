@@ -30,7 +30,7 @@ describe('runSeeds', () => {
   it.each([
     ['lists a later violation first', [2], 9, [9, 2], 9],
     ['gives up after 30 more seeds', [2], 40, [2], 32],
-    ['gives up after 5 exits', [2, 3, 4, 5, 6, 7], 9, [2, 3, 4, 5, 6], 6],
+    ['gives up after 8 exits', [1, 2, 3, 4, 5, 6, 7, 8, 9], 10, [1, 2, 3, 4, 5, 6, 7, 8], 8],
   ])('looks past the exit of a node, and %s', async (_title, exits, violation, failures, last) => {
     const run = async (seed: number) =>
       exits.includes(seed)

@@ -17,7 +17,7 @@ export interface Seeds {
 }
 
 /** The search past exits ends this many seeds after the first one, or once this many seeds have had one. */
-export const pastExits = { seeds: 30, exits: 5 } as const;
+export const pastExits = { seeds: 30, exits: 8 } as const;
 
 /** Whether the seed failed only because a node exited. */
 export const isOnlyExit = ({ kind, findings }: SeedResult): boolean =>

@@ -46,7 +46,7 @@ const waits = [0.1, 0.107, 0.123, 0.139, 0.151, 0.163];
  * Removes everything up to shortly before a call of the counterexample. The node that wins the first election takes the
  * part of the node that led at that call.
  */
-async function startAtEvidence(search: Search): Promise<void> {
+export async function startAtEvidence(search: Search): Promise<void> {
   const { best, result } = search;
   const pace = paceOf(search);
   const evidence = callsIn(best.script).filter((_, index) => result.calls[index] === 'evidence');

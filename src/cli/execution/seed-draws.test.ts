@@ -64,5 +64,7 @@ describe('the swarm of a node program', () => {
     { timeLimit: 3 },
     { nemesis: 'none' },
     { strikes: 0.1 },
-  ])('draws valid runs with %o', (more) => void expect(() => drawTests(more)).not.toThrow());
+  ])('draws valid runs with %o', (more) => {
+    expect(() => drawTests(more)).not.toThrow();
+  });
 });

@@ -71,7 +71,7 @@ function checkResults(input: CoverageInput, tallyFor: (f: string) => FunctionTal
     ...(functions.includes('cas') ? [casSwapped(tallyFor('cas'))] : []),
     ...(functions.includes('insert') ? [insertsConflicted(tallyFor('insert'))] : []),
     ...(functions.includes('txn') ? [transactionsCommitted(operations)] : []),
-    ...(functions.every((f) => f === 'txn') ? readsFoundValues(operations) : []),
+    ...(functions.every((f) => f === 'txn') ? [readsFoundValues(operations)] : []),
     ...(functions.some((f) => ['read', 'elements', 'dequeue'].includes(f)) ? [readsObservedWrites(input)] : []),
     ...(functions.includes('count') ? [incrementsObserved(tallyFor('count'))] : []),
     ...(functions.includes('acquire') ? [locksChanged(tallyFor('acquire'), tallyFor('release'))] : []),
@@ -198,12 +198,14 @@ function readsOtherWrite(operation: Operation): boolean {
   return seenBy(operation).some(({ key, value }) => value !== null && !own.has(pairId(key, value)));
 }
 
-/** Reports if no transaction read a write of another one. The weak isolation levels then hold trivially. */
-function readsFoundValues(operations: readonly Operation[]): readonly CoverageItem[] {
-  if (operations.some(readsOtherWrite)) return [];
+/** Requires a transaction that read a write of another one. Otherwise, the weak isolation levels hold trivially. */
+function readsFoundValues(operations: readonly Operation[]): CoverageItem {
+  const name = 'reads observed writes';
+  if (operations.some(readsOtherWrite))
+    return { name, met: true, text: "A transaction read another transaction's write." };
   const text =
     "No transaction read another transaction's write, so isolation was not tested. Check that writes are stored.";
-  return [{ name: 'reads observed writes', met: false, text }];
+  return { name, met: false, text };
 }
 
 function readsObservedWrites({ functions, operations }: CoverageInput): CoverageItem {

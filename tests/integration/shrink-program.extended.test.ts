@@ -1,0 +1,15 @@
+/** `shrink` for a node program on virtual time. */
+import { expect, it } from 'vitest';
+import { broadcastNode, flags, isSupported, writeProgram } from './gossip-program.ts';
+import { TempProject } from './temp-project.ts';
+
+it.runIf(isSupported)('reduces a lost message to one fault and one operation', async () => {
+  using project = new TempProject();
+  writeProgram(project, 'node.py', broadcastNode('sorted(fresh)'));
+  writeProgram(project, 'fixed.py', broadcastNode('sorted(seen)'));
+  await project.harness('explore', '--bin', './node.py', '--no-shrink', ...flags);
+  const { code, out } = await project.harness('shrink');
+  expect([code, out]).toEqual([1, expect.stringMatching(/to +1 fault, .*1 operation,/)]);
+  const fixed = await project.inProcess('replay', '--bin', './fixed.py');
+  expect([fixed.code, fixed.out]).toEqual([0, expect.stringContaining('as expected if the program has changed')]);
+});
