@@ -28,15 +28,15 @@ describe('runSeeds', () => {
   });
 
   it.each([
-    ['lists a later violation first', [2], 9, [9, 2], 9],
-    ['gives up after 30 more seeds', [2], 40, [2], 32],
-    ['gives up after 8 exits', [1, 2, 3, 4, 5, 6, 7, 8, 9], 10, [1, 2, 3, 4, 5, 6, 7, 8], 8],
+    ['lists a later violation first', [2, 4], 9, [9, 2], 9],
+    ['gives up after 60 more seeds', [2], 70, [2], 62],
+    ['gives up if most seeds have one', [1, 2, 3, 4, 5, 6, 7, 8, 9], 10, [1], 8],
   ])('looks past the exit of a node, and %s', async (_title, exits, violation, failures, last) => {
     const run = async (seed: number) =>
       exits.includes(seed)
         ? fakeSeedResult(seed, { kind: 'finding', findings: ['exit'] })
         : worker(() => seed % 3, [violation])(seed);
-    const totals = await runSeeds({ first: 1, count: 50, looksPastExits: true }, [run, run], () => {}, never);
+    const totals = await runSeeds({ first: 1, count: 80, looksPastExits: true }, [run, run], () => {}, never);
     expect([totals.failures.map(({ seed }) => seed), totals.last]).toEqual([failures, last]);
   });
 

@@ -11,24 +11,24 @@ export interface Seeds {
   readonly keepGoing?: boolean;
   /**
    * Whether to try a few more seeds after a node has exited. An exit ends the run of a node program, and may thereby
-   * hide a violation. The totals then list the other kinds of failure first.
+   * hide a violation. The totals then list any other failure first, followed by the first exit.
    */
   readonly looksPastExits?: boolean;
 }
 
-/** The search past exits ends this many seeds after the first one, or once this many seeds have had one. */
-export const pastExits = { seeds: 30, exits: 8 } as const;
+/** The search past exits ends this many seeds after the first one, or if this many seeds, and at least half, have one. */
+export const pastExits = { seeds: 60, exits: 8 } as const;
 
 /** Whether the seed failed only because a node exited. */
 export const isOnlyExit = ({ kind, findings }: SeedResult): boolean =>
   kind === 'finding' && findings.length > 0 && findings.every((finding) => finding === 'exit');
 
-const hasLookedPastExits = ({ failures, last }: SeedTotals): boolean =>
-  failures.length >= pastExits.exits || last - (failures[0]?.seed ?? last) >= pastExits.seeds;
+const hasLookedPastExits = ({ failures, count, last }: SeedTotals): boolean =>
+  failures.length >= Math.max(pastExits.exits, count / 2) || last - (failures[0]?.seed ?? last) >= pastExits.seeds;
 
-const withExitsLast = (totals: SeedTotals): SeedTotals => ({
+const withFirstExitLast = ({ failures, ...totals }: SeedTotals): SeedTotals => ({
   ...totals,
-  failures: totals.failures.toSorted((one, other) => Number(isOnlyExit(one)) - Number(isOnlyExit(other))),
+  failures: [...failures.filter((one) => !isOnlyExit(one)), ...failures.filter(isOnlyExit).slice(0, 1)],
 });
 
 /** The maximum number of seeds that may start ahead of the slowest one. This bounds the number of buffered results. */
@@ -90,5 +90,5 @@ export async function runSeeds(
     }
   };
   await Promise.all(workers.map(work));
-  return looksPastExits ? withExitsLast(totals) : totals;
+  return looksPastExits ? withFirstExitLast(totals) : totals;
 }
