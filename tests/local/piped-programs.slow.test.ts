@@ -9,7 +9,9 @@ import { TempProject, program } from '../integration/temp-project.ts';
 
 const node = fileURLToPath(new URL('../fixtures/echo-node.js', import.meta.url));
 const command = (flags: string, ...args: readonly string[]): string[] => [
-  ...['test', '--bin', node, ...args.map((arg) => `--bin-arg=${arg}`)],
+  'test',
+  `--bin=${node}`,
+  ...args.map((arg) => `--bin-arg=${arg}`),
   ...`--workload echo --seed 1 --operation-timeout 60 ${flags}`.split(' '),
 ];
 const readPids = (project: TempProject): number[] =>

@@ -35,7 +35,7 @@ test('each kind of malformed line has its own explanation', () => {
     '{"src":null,"dest":"c1","body":{}}',
     '{"src":"n0","dest":"c1","body":"{}"}',
   ];
-  const explained = lines.map((line) => [line, parseLine(line)].join(' => '));
+  const explained = lines.map((line) => [line, parseLine(line) as string].join(' => '));
   expect(explained).toMatchInlineSnapshot(`
     [
       "got a message => wrote a line to standard output that is not JSON; print debugging output to standard error instead",
