@@ -34,7 +34,7 @@ import type { Election } from './trial.ts';
 const detectionTime = milliseconds(200);
 /** The number of calls of the counterexample that are tried as the new start. */
 const maxAnchors = 3;
-/** The attempts often fail, so they must save at least this fraction of the run. */
+/** The attempts often fail, so they must save an election or at least this fraction of the run. */
 const minSaving = 0.25;
 /**
  * Each attempt waits for another time before the first action, as a fraction of the program's timeout. Its periodic
@@ -62,12 +62,13 @@ export async function startAtEvidence(search: Search): Promise<void> {
     for (const [attempt, wait] of waits.entries())
       for (const anchor of anchors) {
         const [from, to] = [Math.round(start + wait * pace), Math.round(anchor - pace / 2)];
-        if (to - from < minSaving * best.script.end.at) continue;
+        const leader = result.elections.findLast(({ at }) => at <= anchor + detectionTime);
+        const savesElection = leader !== undefined && (leader !== result.elections[0] || leader.node !== first?.node);
+        if (to - from <= (savesElection ? 0 : minSaving * best.script.end.at)) continue;
         const cut = skipTo(search, start, from, to);
         // Another election may take longer than the recorded one, so most attempts delay the offending call.
         const isDelayed = offending !== undefined && attempt % 3 !== 2;
         const rest = isDelayed ? insertTime(cut, offending.at - (to - from) - 1, pace) : cut;
-        const leader = result.elections.findLast(({ at }) => at <= anchor + detectionTime);
         yield first === null || leader === undefined ? rest : swapNodes(rest, first, leader);
       }
   }
@@ -177,6 +178,7 @@ export const programPasses: readonly Pass[] = [
   removeDisturbedTypes,
   (search) => removeChunks(search, someDisturbances, 8),
   (search) => removeChunks(search, faults, 8),
+  trimEnd,
   keepCallsNearDisturbances,
   removeUnrelatedCalls,
   (search) => removeChunks(search, calls, 4),
