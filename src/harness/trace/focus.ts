@@ -9,6 +9,8 @@ import { seenBy, writtenBy } from '../judge/observed.ts';
 export interface Focus {
   readonly incident: Incident;
   readonly isShrunk: boolean;
+  /** Set if shrinking ended before it had tested which disturbances are needed. */
+  readonly hasUntestedCauses?: boolean;
   readonly window: Interval;
   readonly keys: readonly string[];
   /** When the first operation that matters was invoked. In a shrunk run, every operation matters. */
@@ -44,6 +46,7 @@ export function findFocus(
   return {
     incident,
     isShrunk: shrunk !== undefined,
+    hasUntestedCauses: shrunk?.isComplete === false && shrunk.after.disturbances > disturbances.length,
     window: { from: shrunk === undefined ? Math.max(0, start - leadTime) : 0, to },
     keys: findKeys(incident).filter((key) => typeof key === 'string'),
     firstInvocation: ((shrunk === undefined ? evidence[0] : undefined) ?? operations[0])?.invokedAt ?? 0,

@@ -51,6 +51,8 @@ export function isIrregular(message: TracedMessage | undefined, { isShrunk }: Fo
   return (message.receivedAt ?? 0) - message.sentAt > (isShrunk ? minNotableDelay.shrunk : minNotableDelay.other);
 }
 
+const maxUntestedArrivals = 5;
+
 /**
  * Returns the messages whose arrival matters even if the recipient logged nothing: the needed disturbances, and the
  * duplicates and old messages that a node received while it served an operation of the evidence.
@@ -58,6 +60,9 @@ export function isIrregular(message: TracedMessage | undefined, { isShrunk }: Fo
 export function scoreArrivals(focus: Focus, messages: readonly TracedMessage[]): ReadonlyMap<TracedMessage, number> {
   const unusual = messages.filter(({ fate }) => fate === 'late' || fate === 'duplicate');
   const found = new Map(unusual.filter((one) => isNeeded(one, focus)).map((one) => [one, disturbanceScore(focus)]));
+  // The few late messages that have survived an incomplete shrinking are likely to matter.
+  const untested = focus.hasUntestedCauses === true ? unusual.filter((one) => isIrregular(one, focus)) : [];
+  if (untested.length <= maxUntestedArrivals) for (const one of untested) found.set(one, scores.disturbance);
   const latest = focus.evidence
     .filter(({ type }) => type === 'ok')
     .slice(-3)
