@@ -266,7 +266,7 @@ function outputLines({ findings: [first] }: RunReport): readonly string[] {
 /** Describes the first incident, and counts the other affected keys and incidents. */
 function incidentLines(run: RunReport): readonly string[] {
   const [first, ...others] = getIncidents(run);
-  if (first === undefined) return [];
+  if (first === undefined) return listFirst(run.findings[0]?.details ?? [], 6, (line) => sanitize(line), { files: [] });
   const { sentence, keyCount, models, count, evidence } = first;
   const weakest = run.models.find(({ model, valid }) => model === models[0] && valid === false)?.impliedBy;
   return [
@@ -282,7 +282,7 @@ function incidentLines(run: RunReport): readonly string[] {
 
 function hintLines(run: RunReport): readonly string[] {
   const hint = getIncidents(run)[0]?.likelyCause;
-  return hint === undefined ? [] : [sanitize(hint), "(from the store's definition; this run did not verify it)"];
+  return hint === undefined ? [] : [sanitize(hint), '(this run did not verify the hint)'];
 }
 
 /**

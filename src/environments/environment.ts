@@ -131,6 +131,8 @@ export interface Cluster extends AsyncDisposable {
   failures?(): readonly string[];
   /** Returns the problems of the environment that do not end the run, in whole sentences. */
   warnings?(): readonly string[];
+  /** Whether the run has fallen far behind the real clock, because the machine is overloaded. */
+  fellBehind?(): boolean;
   /** Queries the nodes of a store for their version. Absent or null for systems that are implemented as a protocol. */
   storeVersion?(signal: AbortSignal): Promise<StoreVersion | null>;
   /** Returns the number of simulated events and the hash of their trace, or null outside the simulation. */

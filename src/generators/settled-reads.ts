@@ -3,6 +3,7 @@
  * guarantees than linearizability may need this time for its replicas to converge. An update that is still missing
  * afterwards counts as lost.
  */
+import { groupBy } from '../core/group-by.ts';
 import type { Json } from '../core/json.ts';
 import { type Duration, type Instant, milliseconds, nanoseconds, plus, seconds, since } from '../core/time.ts';
 import type { Call } from '../protocol/client.ts';
@@ -22,27 +23,54 @@ export interface SettledReadsPlan extends FinalReadsPlan {
 }
 
 export const settledReads = (plan: SettledReadsPlan): Generator =>
+  repeatReads({
+    f: plan.f,
+    firstPass: finalReads(plan),
+    expect(completions) {
+      const updates = completions.filter(({ call, outcome }) => call.f !== plan.f && outcome.type === 'ok');
+      const byKey = groupBy(
+        updates.map(({ call }) => call),
+        ({ key }) => key,
+      );
+      return (read, key) => plan.shows(read, byKey.get(key) ?? []);
+    },
+  });
+
+export type Completion = Extract<GeneratorEvent, { kind: 'complete' }>;
+
+/** Whether the result of a read of `key` is final. */
+export type IsSettled = (read: Json, key: string) => boolean;
+
+interface RepeatPlan {
+  readonly f: string;
+  /** Any wait before its first read counts toward the timeout. */
+  readonly firstPass: Generator;
+  /** Called before each pass with all completions so far, newest first. */
+  readonly expect: (completions: readonly Completion[]) => IsSettled;
+}
+
+/** Runs the first pass, and then reads the unsettled keys at every node until none is left. */
+export const repeatReads = (plan: RepeatPlan): Generator =>
   new SettledReads({
     plan,
     done: null,
-    reads: finalReads(plan),
+    reads: plan.firstPass,
     startedAt: null,
     backoff: initialBackoff,
     resumeAt: null,
-    expected: null,
+    isSettled: null,
     unsettled: new Set(),
   });
 
-/** An immutable linked list, so that adding a call takes constant time. */
-interface CallList {
-  readonly call: Call;
-  readonly before: CallList | null;
+/** An immutable linked list, so that adding a completion takes constant time. */
+interface Completions {
+  readonly event: Completion;
+  readonly before: Completions | null;
 }
 
 interface State {
-  readonly plan: SettledReadsPlan;
-  /** The successful calls of the main phase. */
-  readonly done: CallList | null;
+  readonly plan: RepeatPlan;
+  readonly done: Completions | null;
   /** The reads of the current pass. */
   readonly reads: Generator;
   /** When the first pass started. Null in the main phase. */
@@ -50,8 +78,8 @@ interface State {
   readonly backoff: Duration;
   /** When the next pass starts. Null during a pass. */
   readonly resumeAt: Instant | null;
-  /** The successful calls by key. Null in the main phase. */
-  readonly expected: ReadonlyMap<string, readonly Call[]> | null;
+  /** Judges the reads of the current pass. Null in the main phase. */
+  readonly isSettled: IsSettled | null;
   /** The keys for which a read in this pass failed or missed an update. */
   readonly unsettled: ReadonlySet<string>;
 }
@@ -64,13 +92,14 @@ class SettledReads implements Generator {
   }
 
   next(context: GeneratorContext): GeneratorStep {
-    const { done, startedAt, resumeAt, unsettled, plan, expected } = this.#state;
-    if (startedAt === null || expected === null)
-      return this.#with({ startedAt: context.now, expected: callsByKey(done) }).next(context);
+    const { done, startedAt, resumeAt, unsettled, plan } = this.#state;
+    if (startedAt === null)
+      return this.#with({ startedAt: context.now, isSettled: plan.expect(toArray(done)) }).next(context);
     if (resumeAt !== null) {
       if (context.now < resumeAt) return { kind: 'wait', until: resumeAt, rest: this };
       const calls = [...unsettled].map((key): Call => ({ f: plan.f, key, value: null }));
-      return this.#with({ resumeAt: null, unsettled: new Set(), reads: readEverywhere(calls, 0) }).next(context);
+      const [reads, isSettled] = [readEverywhere(calls, 0), plan.expect(toArray(done))];
+      return this.#with({ resumeAt: null, unsettled: new Set(), reads, isSettled }).next(context);
     }
     const step = this.#state.reads.next(context);
     if (step.kind !== 'done') return { ...step, rest: this.#with({ reads: step.rest }) };
@@ -80,18 +109,18 @@ class SettledReads implements Generator {
   }
 
   update(event: GeneratorEvent): Generator {
-    const { plan, done, reads, expected, unsettled } = this.#state;
+    const { plan, done, reads, isSettled, unsettled } = this.#state;
     const next = reads.update?.(event) ?? reads;
-    if (event.kind === 'complete' && event.outcome.type === 'ok') {
-      const { call, outcome } = event;
-      if (expected === null && call.f !== plan.f) return this.#with({ reads: next, done: { call, before: done } });
-      if (expected !== null && call.f === plan.f && !plan.shows(outcome.value, expected.get(call.key) ?? []))
-        return this.#with({ reads: next, unsettled: new Set(unsettled).add(call.key) });
-    }
+    if (event.kind !== 'complete') return next === reads ? this : this.#with({ reads: next });
+    const { call, outcome } = event;
     // Retry after a failed read too. Otherwise an earlier stale read would count as that node's last one.
-    if (event.kind === 'complete' && event.outcome.type !== 'ok' && expected !== null && event.call.f === plan.f)
-      return this.#with({ reads: next, unsettled: new Set(unsettled).add(event.call.key) });
-    return next === reads ? this : this.#with({ reads: next });
+    const mustRepeat =
+      isSettled !== null && call.f === plan.f && (outcome.type !== 'ok' || !isSettled(outcome.value, call.key));
+    return this.#with({
+      reads: next,
+      done: { event, before: done },
+      unsettled: mustRepeat ? new Set(unsettled).add(call.key) : unsettled,
+    });
   }
 
   #with(change: Partial<State>): SettledReads {
@@ -99,12 +128,8 @@ class SettledReads implements Generator {
   }
 }
 
-function callsByKey(last: CallList | null): ReadonlyMap<string, readonly Call[]> {
-  const calls = new Map<string, Call[]>();
-  for (let done = last; done !== null; done = done.before) {
-    const known = calls.get(done.call.key);
-    if (known === undefined) calls.set(done.call.key, [done.call]);
-    else known.push(done.call);
-  }
-  return calls;
+function toArray(last: Completions | null): readonly Completion[] {
+  const events: Completion[] = [];
+  for (let done = last; done !== null; done = done.before) events.push(done.event);
+  return events;
 }

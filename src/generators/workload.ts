@@ -126,7 +126,16 @@ export interface PropertyViolation {
   readonly others: readonly Operation[];
   /** Set if only the final phase can show this anomaly, so that shrinking must keep that phase. */
   readonly needsFinalPhase?: true;
+  /** Set if the anomaly is only that an update had not arrived by the end of the run, so more time might resolve it. */
+  readonly isOverdue?: true;
 }
+
+/** Returns the unknown result for an overdue update. `reason` is a clause that says why it may just have been late. */
+export const excuseOverdue = ({ summary, figures }: PropertyResult, reason: string): PropertyResult => ({
+  valid: 'unknown',
+  summary: `${summary}, but ${reason}, so the nodes may only need more time. Use a lower --rate or, if the machine is busy, --env sim`,
+  ...(figures === undefined ? {} : { figures }),
+});
 
 export type OptionValues = { readonly [name: string]: string | number | boolean };
 

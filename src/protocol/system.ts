@@ -297,6 +297,8 @@ export interface ProgramApi {
    * Returns the result that the error code 20, 21 or 22 reveals. If there is none, the call counts as failed.
    */
   observation?(call: Call, code: number): Json | undefined;
+  /** Returns a common mistake that would explain the violation. */
+  likelyCause?(violation: Violation): string | undefined;
 }
 
 /** An executable that speaks Maelstrom's protocol on its standard input and output (`--bin`). */
@@ -328,6 +330,8 @@ export interface Violation {
   readonly faults: readonly string[];
   /** Whether the leader changed around the time of the violation. */
   readonly failover: boolean;
+  /** Set if an operation read a value that was never written: all the values that this operation read. */
+  readonly garbageRead?: readonly unknown[];
 }
 
 /**

@@ -303,4 +303,6 @@ export interface FindingReport {
   /** Nanoseconds since the start of the run. */
   readonly at: number;
   readonly text: string;
+  /** For missed availability: the calls that did not succeed, one line per function, node and outcome. */
+  readonly details?: readonly string[];
 }

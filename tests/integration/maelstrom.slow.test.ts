@@ -32,6 +32,7 @@ it('reports a shortfall in availability and the message counts, also when the ru
   using project = new TempProject();
   const { code, out, err } = await runNode(project, 'refuse --availability total --log-stderr --log-net-send');
   expect([code, out]).toEqual([1, expect.stringMatching(/1 of \d+ calls did not succeed.* generate on alpha at/)]);
+  expect(out).toMatch(/incident +generate on alpha \(fail\): 1 call did not succeed, at /);
   expect(err).toMatch(/alpha stderr started\n/);
   expect(err).toMatch(/alpha send \{"src":"alpha","dest":"lin-tso"/);
   expect(err).not.toContain(' recv ');

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { seconds } from '../../src/core/time.ts';
-import { invoked, play } from '../../src/generators/testing/play.ts';
+import { invoked, ok, play } from '../../src/generators/testing/play.ts';
+import type { Call } from '../../src/protocol/client.ts';
 import { type Step, operationsOf } from '../testing/operations.ts';
 import { gCounter, pnCounter } from './counters.ts';
 
@@ -50,6 +51,19 @@ test('nothing is decided without a final read, without an acknowledged add, or w
 });
 
 test.for([
+  ['approaches the sum', [1, 1, 1, 2, 3], 'unknown'],
+  ['oscillates', [1, 2, 1, 2, 1], false],
+  ['is too high', [9, 9, 8, 7, 6], false],
+  ['reaches the sum', [1, 4], true],
+] as const)('the verdict on a counter that %s in repeated final reads', ([, outputs, valid]) => {
+  const reads = outputs.map((output, pass) => ({ f: 'read', from: finalFrom + 1 + 4000 * pass, output }));
+
+  expect(gCounter.property?.check(operationsOf([{ f: 'add', from: 0, input: 4 }, ...reads]), finalFrom).valid).toBe(
+    valid,
+  );
+});
+
+test.for([
   [gCounter, 1 / 3, [0, 1, 2, 3, 4]],
   [pnCounter, 1 / 2, [-5, -4, -3, -2, -1, 0, 1, 2, 3, 4]],
 ] as const)(
@@ -57,7 +71,16 @@ test.for([
   ([workload, fraction, deltas]) => {
     const plan = { values: {}, rate: 100, timeLimit: seconds(1), nodeCount: 3, concurrency: 6 };
 
-    const events = play({ ...plan, main: workload.generator(plan), final: workload.final(plan), maxCalls: 2000 });
+    let sum = 0;
+    const answer = ({ value }: Call) => ok((sum += Number(value)));
+
+    const events = play({
+      ...plan,
+      main: workload.generator(plan),
+      final: workload.final(plan),
+      answer,
+      maxCalls: 2000,
+    });
 
     const values = invoked(events).flatMap(({ call }) => (call.f === 'add' ? [call.value] : []));
     const end = events.findLast(({ phase }) => phase === 'main')?.at ?? 0;
@@ -69,3 +92,16 @@ test.for([
     );
   },
 );
+
+test('final reads of a wrong sum are repeated for 15 s more', () => {
+  const plan = { values: {}, rate: 100, timeLimit: seconds(1), nodeCount: 1, concurrency: 1 };
+
+  const events = play({
+    main: gCounter.generator(plan),
+    final: gCounter.final(plan),
+    answer: () => ok(0),
+    maxCalls: 50,
+  });
+
+  expect((events.at(-1)?.at ?? 0) / 1e9).toBeCloseTo(25, 0);
+});

@@ -6,13 +6,16 @@ import { type Operation, showValue } from 'knossos-ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import { brief } from '../../src/core/json.ts';
 import { integerInput, keylessCallsWith, noInput } from '../../src/generators/inputs.ts';
+import type { Completion, IsSettled } from '../../src/generators/settled-reads.ts';
 import type { ProgramWorkload, PropertyResult } from '../../src/generators/workload.ts';
 import type { ResponseBody } from '../../src/protocol/wire.ts';
 import { formatRatio, locate } from '../remarks.ts';
 import {
+  allowForBacklog,
   finalReadsIn,
+  lateConvergenceRemarks,
   noFinalRead,
-  readAfterConvergence,
+  readUntilSettled,
   recordedUpdatesAndReads,
   updatesAndReads,
 } from './eventual.ts';
@@ -33,13 +36,14 @@ const counterWorkload = (name: string, summary: string, minDelta: number, fracti
   }),
   decides: [],
   property: { name: 'eventual', check: checkCounter },
+  remarks: (history, _values, finalFrom) => lateConvergenceRemarks(history, finalFrom ?? null, checkCounter),
   generator: () =>
     updatesAndReads({
       f: 'add',
       fraction,
       input: (_count, random) => minDelta + random.below(maxDelta - minDelta + 1),
     }),
-  final: () => readAfterConvergence,
+  final: () => readUntilSettled(expectSum),
   recorded: recordedUpdatesAndReads('add', 'value'),
   api: {
     claim: { model: 'eventual', operations, assumes: {}, live: () => [] },
@@ -95,6 +99,18 @@ function mergeRanges(ranges: readonly Range[]): readonly Range[] {
   return merged;
 }
 
+/** Returns how far a value is from the nearest range, or 0 if it is in one. */
+const distance = (ranges: readonly Range[], value: number): number =>
+  Math.min(...ranges.map(([min, max]) => Math.max(0, min - value, value - max)));
+
+function expectSum(completions: readonly Completion[]): IsSettled {
+  const deltas = (type: 'ok' | 'info'): readonly number[] =>
+    completions.flatMap(({ call, outcome }) => (call.f === 'add' && outcome.type === type ? Number(call.value) : []));
+  const sum = deltas('ok').reduce((total, delta) => total + delta, 0);
+  const allowed = possibleSums(sum, deltas('info'));
+  return (read) => allowed === null || distance(allowed, Number(read)) === 0;
+}
+
 const maxListed = 8;
 
 const listSome = (items: readonly string[], separator: string): string =>
@@ -128,10 +144,11 @@ function checkCounter(history: readonly Operation[], finalFrom: number | null): 
       )}; allowed: ${formatRanges(allowed)}`,
     ],
   };
-  const wrong = reads.filter(
-    ({ output }) => !allowed.some(([min, max]) => min <= Number(output) && Number(output) <= max),
-  );
-  const [offending] = wrong;
+  const wrong = reads.filter(({ output }) => distance(allowed, Number(output)) > 0);
+  // Without negative adds, waiting cannot correct a count that is too high.
+  const limit = adds.some(({ input }) => Number(input) < 0) ? Infinity : (allowed.at(-1)?.[1] ?? sum);
+  const excessive = wrong.find(({ output }) => Number(output) > limit);
+  const offending = excessive ?? wrong[0];
   if (offending === undefined) {
     if (acknowledged.length === 0)
       return { valid: 'unknown', summary: 'no add other than 0 was acknowledged', figures };
@@ -142,10 +159,12 @@ function checkCounter(history: readonly Operation[], finalFrom: number | null): 
   const sentence = `The final read ${locate(offending)} returned ${showValue(offending.output)}, but the acknowledged adds total ${sum}${leeway}.`;
   // The history does not show which add is at fault, unless there are so few that all can be shown.
   const others = adds.length <= maxListed ? adds : [];
-  return {
+  const overdue = excessive === undefined ? ({ isOverdue: true } as const) : {};
+  const result: PropertyResult = {
     valid: false,
     summary: `${formatRatio(wrong.length, reads.length, 'final read')} returned an impossible sum`,
-    violation: { name: 'wrong final count', sentence, offending, others, needsFinalPhase: true },
+    violation: { name: 'wrong final count', sentence, offending, others, needsFinalPhase: true, ...overdue },
     figures,
   };
+  return allowForBacklog(result, history, finalFrom, ({ output }) => -distance(allowed, Number(output)));
 }

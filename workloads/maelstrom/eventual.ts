@@ -1,14 +1,22 @@
-/** What Maelstrom's eventually consistent workloads share: one object, updates mixed with reads, and one final read. */
+/** What Maelstrom's eventually consistent workloads share: one object, updates mixed with reads, and final reads. */
 import type { Operation } from 'knossos-ts';
+import { groupBy } from '../../src/core/group-by.ts';
 import { noKey } from '../../src/core/ids.ts';
 import type { Json } from '../../src/core/json.ts';
 import type { Random } from '../../src/core/random.ts';
-import { type Instant, plus, seconds } from '../../src/core/time.ts';
+import { type Instant, inSeconds, plus, seconds } from '../../src/core/time.ts';
 import { readEverywhere } from '../../src/generators/final-reads.ts';
 import type { Generator } from '../../src/generators/generator.ts';
 import { integerInput } from '../../src/generators/inputs.ts';
-import type { ProgramWorkload, PropertyResult } from '../../src/generators/workload.ts';
+import { type Completion, type IsSettled, repeatReads } from '../../src/generators/settled-reads.ts';
+import {
+  type ProgramWorkload,
+  type Property,
+  type PropertyResult,
+  excuseOverdue,
+} from '../../src/generators/workload.ts';
 import type { Call } from '../../src/protocol/client.ts';
+import { locate } from '../remarks.ts';
 
 const read: Call = { f: 'read', key: noKey, value: null };
 
@@ -36,10 +44,16 @@ export const updatesAndReads = (mix: Mix, count: number = 0): Generator => ({
  */
 const convergenceTime = seconds(10);
 
-/** Waits for the nodes to converge, and then reads at each node. */
-export const readAfterConvergence: Generator = {
-  next: (context) => readAt(plus(context.now, convergenceTime)).next(context),
-};
+/**
+ * Waits for the nodes to converge, and then reads at each node. Eventual consistency has no deadline, so the reads are
+ * repeated for a while if one of them is not settled.
+ */
+export const readUntilSettled = (expect: (completions: readonly Completion[]) => IsSettled): Generator =>
+  repeatReads({
+    f: read.f,
+    firstPass: { next: (context) => readAt(plus(context.now, convergenceTime)).next(context) },
+    expect,
+  });
 
 const readAt = (time: Instant): Generator => ({
   next: (context) =>
@@ -59,7 +73,65 @@ export const recordedUpdatesAndReads = (update: string, field: string): ProgramW
 export const successfulReads = (history: readonly Operation[]): readonly Operation[] =>
   history.filter(({ f, type }) => f === 'read' && type === 'ok');
 
+/** Returns the final reads of each process, including failed ones. harness reads each node with one process. */
+const finalAttempts = (history: readonly Operation[], finalFrom: number | null): readonly (readonly Operation[])[] => [
+  ...groupBy(
+    history.filter(({ f, called }) => f === 'read' && called > (finalFrom ?? Infinity)),
+    ({ process }) => process,
+  ).values(),
+];
+
+/** Returns the last successful final read of each process, sorted by invocation. */
 export const finalReadsIn = (history: readonly Operation[], finalFrom: number | null): readonly Operation[] =>
-  successfulReads(history).filter(({ called }) => called > (finalFrom ?? Infinity));
+  finalAttempts(history, finalFrom)
+    .flatMap((attempts) => successfulReads(attempts).slice(-1))
+    .toSorted((one, other) => one.called - other.called);
+
+/**
+ * Turns an overdue update into an unknown result if the repeated final reads show that the nodes were still catching up.
+ * `progress` scores a read: higher is closer to convergence.
+ */
+export function allowForBacklog(
+  result: PropertyResult,
+  history: readonly Operation[],
+  finalFrom: number | null,
+  progress: (read: Operation) => number,
+): PropertyResult {
+  if (result.valid !== false || result.violation.isOverdue !== true) return result;
+  const repeated = finalAttempts(history, finalFrom).filter((attempts) => attempts.length > 1);
+  const last = repeated.flatMap((attempts) => attempts.slice(-1));
+  const failed = last.find(({ type }) => type !== 'ok');
+  if (failed !== undefined) return excuseOverdue(result, `the last read ${locate(failed)} failed`);
+  const since = Math.max(...last.map(({ invokedAt }) => invokedAt)) - convergenceTime;
+  const closer = repeated
+    .flatMap((attempts) => lastImprovement(successfulReads(attempts), progress) ?? [])
+    .find(({ invokedAt }) => invokedAt > since);
+  return closer === undefined ? result : excuseOverdue(result, `the read ${locate(closer)} still showed progress`);
+}
+
+/** Returns the first read with the best score, unless that is the first of all. Oscillating values are no progress. */
+function lastImprovement(reads: readonly Operation[], progress: (read: Operation) => number): Operation | undefined {
+  const scores = reads.map(progress);
+  const best = scores.indexOf(Math.max(...scores));
+  return best > 0 ? reads[best] : undefined;
+}
+
+/** Returns a remark if the history passes `check`, but would not if each process had made only one final read. */
+export function lateConvergenceRemarks(
+  history: readonly Operation[],
+  finalFrom: number | null,
+  check: Property['check'],
+): readonly string[] {
+  const repeats = new Set(finalAttempts(history, finalFrom).flatMap((attempts) => successfulReads(attempts).slice(1)));
+  const last = finalReadsIn(history, finalFrom).at(-1);
+  if (repeats.size === 0 || last === undefined || check(history, finalFrom).valid !== true) return [];
+  const unrepeated = history.filter((operation) => !repeats.has(operation));
+  const first = finalReadsIn(unrepeated, finalFrom)[0];
+  if (first === undefined || check(unrepeated, finalFrom).valid !== false) return [];
+  const extra = ((last.invokedAt - first.invokedAt) / 1e9).toPrecision(3);
+  return [
+    `The nodes had not converged after ${inSeconds(convergenceTime)} s, but had ${extra} s later. Maelstrom does not repeat its final reads, so it may fail this program.`,
+  ];
+}
 
 export const noFinalRead: PropertyResult = { valid: 'unknown', summary: 'there is no successful final read' };

@@ -1,5 +1,6 @@
 import type { Value } from 'knossos-ts';
 import { describe, expect, test } from 'vitest';
+import { checkProperty } from '../../src/harness/judge/property.ts';
 import { type Step, operationsOf } from '../testing/operations.ts';
 import { broadcast } from './sets.ts';
 
@@ -48,6 +49,44 @@ describe('the verdict', () => {
   test('nothing is decided without a final read or without an acknowledged message', () => {
     expect(check(add(0, 0), read([], 20))).toEqual({ valid: 'unknown', summary: 'there is no successful final read' });
     expect(check(add(0, 0, { type: 'info' }), ...finalReads([]))?.valid).toBe('unknown');
+  });
+});
+
+describe('repeated final reads', () => {
+  /** Passes that are 4 s apart. n0 has everything, and n1 returns `outputs`. Null is a failed read. */
+  const passes = (...outputs: readonly Value[]): Step[] => [
+    add(0, 0),
+    add(1, 10),
+    ...outputs.flatMap((output, pass) => [
+      read([0, 1], finalFrom + 10 + 4000 * pass, { node: 0 }),
+      read(output, finalFrom + 20 + 4000 * pass, { node: 1, type: output === null ? 'fail' : 'ok' }),
+    ]),
+  ];
+  const remarks = (steps: readonly Step[]) => broadcast.remarks?.(operationsOf(steps), {}, finalFrom);
+
+  test('a node that converges late passes with a remark', () => {
+    expect(check(...passes([], [0, 1]))?.valid).toBe(true);
+    expect(remarks(passes([], [0, 1]))).toEqual([
+      'The nodes had not converged after 10 s, but had 4.01 s later. Maelstrom does not repeat its final reads, so it may fail this program.',
+    ]);
+    expect(remarks(passes(null, [0, 1]))).toEqual([]);
+    expect(remarks(passes([], [0]))).toEqual([]);
+  });
+
+  test.for([
+    ['never changes', [[0], [0], [0], [0], [0]], false],
+    ['stopped changing more than 10 s ago', [[], [0], [0], [0], [0]], false],
+    ['is still gaining messages', [[], [], [], [0], [0]], 'unknown'],
+    ['has stopped answering', [[0], [0], [0], [0], null], 'unknown'],
+  ] as const)('the verdict on an incomplete node that %s', ([, outputs, valid]) => {
+    expect(check(...passes(...outputs))?.valid).toBe(valid);
+  });
+
+  test('a run that fell behind the real clock excuses a missing message, but not an invented one', () => {
+    const verdict = (output: Value) =>
+      checkProperty(broadcast, operationsOf(passes(output, output)), finalFrom, true).property?.valid;
+
+    expect([verdict([0]), verdict([0, 7])]).toEqual(['unknown', false]);
   });
 });
 

@@ -5,16 +5,19 @@
  */
 import type { Operation } from 'knossos-ts';
 import { capitalize, formatCount, pluralize } from '../../src/core/format.ts';
-import { brief } from '../../src/core/json.ts';
+import { type Json, brief } from '../../src/core/json.ts';
 import { integerInput, keylessCallsWith, noInput } from '../../src/generators/inputs.ts';
-import type { ProgramWorkload, PropertyResult } from '../../src/generators/workload.ts';
+import type { Completion, IsSettled } from '../../src/generators/settled-reads.ts';
+import type { ProgramWorkload, Property, PropertyResult } from '../../src/generators/workload.ts';
 import type { ResponseBody } from '../../src/protocol/wire.ts';
 import { formatRatio, locate, showReplied } from '../remarks.ts';
 import { type ElementHistory, splitReads, traceElements } from '../set-elements.ts';
 import {
+  allowForBacklog,
   finalReadsIn,
+  lateConvergenceRemarks,
   noFinalRead,
-  readAfterConvergence,
+  readUntilSettled,
   recordedUpdatesAndReads,
   successfulReads,
   updatesAndReads,
@@ -31,6 +34,7 @@ interface Names {
 
 function setWorkload(name: string, summary: string, names: Names, more: { hasTopology?: true } = {}): ProgramWorkload {
   const operations = [names.add, 'read'];
+  const check: Property['check'] = (history, finalFrom) => checkSet(history, finalFrom, names);
   return {
     name,
     summary,
@@ -38,9 +42,10 @@ function setWorkload(name: string, summary: string, names: Names, more: { hasTop
     functions: () => operations,
     accepts: keylessCallsWith({ [names.add]: integerInput, read: noInput }),
     decides: [],
-    property: { name: 'eventual', check: (history, finalFrom) => checkSet(history, finalFrom, names) },
+    property: { name: 'eventual', check },
+    remarks: (history, _values, finalFrom) => lateConvergenceRemarks(history, finalFrom ?? null, check),
     generator: () => updatesAndReads({ f: names.add, fraction: 0.5, input: (count) => count }),
-    final: () => readAfterConvergence,
+    final: () => readUntilSettled(expectElements),
     recorded: recordedUpdatesAndReads(names.add, names.elements),
     api: {
       ...more,
@@ -73,6 +78,23 @@ function checkList(reply: ResponseBody, field: string): string | null {
   return list === null || Array.isArray(list) ? null : `the field "${field}" must be an array, but is ${brief(list)}`;
 }
 
+/** A final read must have the acknowledged elements, and the indeterminate ones that some read has returned. */
+function expectElements(completions: readonly Completion[]): IsSettled {
+  const added = (type: 'ok' | 'info'): readonly Json[] =>
+    completions.flatMap(({ call, outcome }) => (call.f !== 'read' && outcome.type === type ? [call.value] : []));
+  const expected = new Set(added('ok'));
+  const indeterminate = new Set(added('info'));
+  for (const { call, outcome } of completions)
+    if (indeterminate.size > 0 && call.f === 'read' && outcome.type === 'ok')
+      for (const element of outcome.value as readonly Json[]) if (indeterminate.delete(element)) expected.add(element);
+  return (read) => {
+    const present = new Set(read as readonly Json[]);
+    return [...expected].every((element) => present.has(element));
+  };
+}
+
+const countElements = ({ output }: Operation): number => new Set(output as readonly Json[] | null).size;
+
 function checkSet(history: readonly Operation[], finalFrom: number | null, names: Names): PropertyResult {
   const adds = history.filter(({ f }) => f === names.add);
   const elements = traceElements(adds, successfulReads(history));
@@ -80,7 +102,9 @@ function checkSet(history: readonly Operation[], finalFrom: number | null, names
   const invented = findInvented(elements, names);
   // Without a final read, the figures would count elements that are still on their way as lost.
   if (finalReads.length === 0) return invented ?? noFinalRead;
-  return { ...(invented ?? checkFinalReads(elements, finalReads, names)), figures: measure(elements, names) };
+  const result =
+    invented ?? allowForBacklog(checkFinalReads(elements, finalReads, names), history, finalFrom, countElements);
+  return { ...result, figures: measure(elements, names) };
 }
 
 /** Finds the elements that a read returned although no add could have inserted them by then. */
@@ -139,6 +163,7 @@ function checkFinalReads(
       offending,
       others: [known],
       needsFinalPhase: true,
+      isOverdue: true,
     },
   };
 }

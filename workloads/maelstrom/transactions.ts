@@ -14,6 +14,8 @@ interface Kind {
   readonly change: { readonly call: 'append' | 'write'; readonly message: string };
   /** What a read returns for a key that exists. */
   readonly value: { readonly description: string; readonly matches: (value: Json) => boolean };
+  /** The hint for a read of 0, which is never written. */
+  readonly zeroHint?: string;
 }
 
 type Part<Key> = readonly [f: string, key: Key, value: Json];
@@ -38,6 +40,7 @@ const makeApi = (kind: Kind): ProgramApi => ({
   isReadOnly: (call) => partsOfCall(call).every(([f]) => f === 'read'),
   checkReply: (request, { txn }) =>
     findMismatch(kind, request['txn'] as readonly Part<number>[], txn && withIntegers(txn)),
+  likelyCause: ({ garbageRead = [] }) => (garbageRead.includes(0) ? kind.zeroHint : undefined),
   result(call, reply) {
     const returned = withIntegers(reply['txn'] ?? null) as readonly Part<number>[];
     return { committed: true, parts: partsOfCall(call).map(([f, key], at) => [f, key, returned[at]?.[2] ?? null]) };
@@ -101,6 +104,8 @@ const lists: Kind = {
 const registers: Kind = {
   change: { call: 'write', message: 'w' },
   value: { description: 'an integer', matches: Number.isInteger },
+  zeroHint:
+    'A read of a missing key must return null, not 0. In Go, a map returns 0 for a missing key, so use v, ok := m[k].',
 };
 
 export const txnListAppend: ProgramWorkload = {

@@ -105,7 +105,7 @@ const contextList = (nodes: Markup, fault: Markup, hint?: string): Markup =>
     ${
       hint !== undefined &&
       html`<div class="hint" data-context="hint">
-        <dt>Hint from the store's definition, not verified by this run</dt>
+        <dt>Hint, not verified by this run</dt>
         <dd>${clip(printable(hint), 600)}</dd>
       </div>`
     }

@@ -120,7 +120,7 @@ test("the summary labels the store's likely cause as a hint, and escapes it", ()
   const incidents = run.incidents!.map((incident) => ({ ...incident, likelyCause: 'A <b>lease</b> ran out.' }));
   const [hint] = byClass(parseStrictly(page({ ...run, incidents }, history)), 'div', 'hint');
   expect([...texts(hint!, 'dt'), ...texts(hint!, 'dd')]).toEqual([
-    "Hint from the store's definition, not verified by this run",
+    'Hint, not verified by this run',
     'A <b>lease</b> ran out.',
   ]);
 });

@@ -130,3 +130,12 @@ test('a missing broadcast is an incident from its broadcast to the final read, w
   expect(incidents).toMatchObject([{ anomaly: 'missing message', keys: [], window: { from: 0, to: 3e6 } }]);
   expect(workloadFigures?.values).toMatchObject({ attempted: 1, stable: 1, stale: 1, lost: 0 });
 });
+
+test('a read of 0 from a missing register gets a hint, and another unwritten value does not', async () => {
+  const hint = async (value: number) => {
+    const events = operation(0, 'txn', '[[:r 1 nil]]', `[[:r 1 ${value}]]`);
+    return (await check('txn-rw-register', events)).incidents?.[0]?.likelyCause;
+  };
+
+  expect([await hint(0), await hint(7)]).toEqual([expect.stringContaining('must return null, not 0'), undefined]);
+});

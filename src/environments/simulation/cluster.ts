@@ -144,6 +144,10 @@ export class SimulatedCluster implements Cluster {
     return this.#loop instanceof RealTime ? this.#loop.warnings() : [];
   }
 
+  fellBehind(): boolean {
+    return this.#loop instanceof RealTime && this.#loop.fellBehind();
+  }
+
   trace(): { readonly events: number; readonly hash: string } | null {
     return this.#loop instanceof RealTime ? null : { events: this.#timeline.events, hash: this.#timeline.hash() };
   }

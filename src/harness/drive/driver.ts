@@ -154,7 +154,8 @@ class Driver {
     this.#events.report();
     const counters = this.#cluster.counters?.() ?? this.#watch.counters;
     if (counters !== null) this.#mark({ mark: 'counters', counters });
-    this.#mark({ mark: 'phase', phase: 'end', interrupted: this.#interrupted, trace: this.#cluster.trace() });
+    const lag = this.#cluster.fellBehind?.() === true ? { fellBehind: true } : {};
+    this.#mark({ mark: 'phase', phase: 'end', interrupted: this.#interrupted, trace: this.#cluster.trace(), ...lag });
     this.#journal.flush();
     if (this.#journal.failure !== null)
       this.#mark({ mark: 'note', text: `The saved history is incomplete. ${this.#journal.failure}` });

@@ -32,6 +32,7 @@ it('names the call that misses total availability', () => {
       node: '',
       at: 1e9,
       text: "1 of 2 calls did not succeed, but --availability total requires that all do: process 1's read on n1 at 1.00 s (info).",
+      details: ['read on n1 (info): 1 call did not succeed, at 1.00 s'],
     },
   ]);
 });

@@ -1,6 +1,6 @@
 /**
  * Checks the fraction of calls that succeeded against `--availability`. A shortfall is a finding about the whole run,
- * so it has no incident.
+ * so it has no `Incident`.
  */
 import type { Operation } from 'knossos-ts';
 import { formatCount, formatPercentFloor, pluralize } from '../../core/format.ts';
@@ -31,11 +31,22 @@ export function checkAvailability(
   const rest = failed.slice(maxNamedCalls);
   const others = rest.length === 0 ? '' : `; and ${formatCount(rest.length)} more (${countByFunction(rest)})`;
   const text = `${shortfall}: ${named.join('; ')}${others}.`;
-  return [{ kind: 'availability', node: '', at: failed[0]?.invokedAt ?? 0, text }];
+  const details = Array.from(
+    groupBy(failed, ({ f, node, type }) => `${f}${node === undefined ? '' : ` on ${node}`} (${type})`),
+    ([name, calls]) => `${name}: ${pluralize(calls.length, 'call')} did not succeed, ${describeSpan(calls)}`,
+  );
+  return [{ kind: 'availability', node: '', at: failed[0]?.invokedAt ?? 0, text, details }];
 }
 
 const describeCall = ({ process, f, node, type, invokedAt }: Operation): string =>
-  `process ${process}'s ${f}${node === undefined ? '' : ` on ${node}`} at ${(invokedAt / 1e9).toFixed(2)} s (${type})`;
+  `process ${process}'s ${f}${node === undefined ? '' : ` on ${node}`} at ${formatSeconds(invokedAt)} (${type})`;
+
+const formatSeconds = (time: number): string => `${(time / 1e9).toFixed(2)} s`;
+
+function describeSpan(calls: readonly Operation[]): string {
+  const [first, last] = [calls[0], calls.at(-1)].map((call) => formatSeconds(call?.invokedAt ?? 0));
+  return first === last ? `at ${first}` : `from ${first} to ${last}`;
+}
 
 const countByFunction = (operations: readonly Operation[]): string =>
   Array.from(

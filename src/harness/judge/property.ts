@@ -1,17 +1,23 @@
 /** Checks the guarantees that a workload judges itself: its own property, and convergence of its final reads. */
 import type { Operation } from 'knossos-ts';
-import type { PropertyResult, Workload } from '../../generators/workload.ts';
+import { type PropertyResult, type Workload, excuseOverdue } from '../../generators/workload.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { type ModelResult, noKeys, undecided } from './model-result.ts';
 
-/** `finalFrom` is the history index at which the final reads started, or null if they did not start or finish. */
+/**
+ * `finalFrom` is the history index at which the final reads started, or null if they did not start or finish.
+ * `fellBehind` means that the machine was too slow for the run, so a late update is not the system's fault.
+ */
 export function checkProperty(
   { property }: Pick<Workload, 'property'>,
   operations: readonly Operation[],
   finalFrom: number | null,
+  fellBehind: boolean,
 ): { readonly property?: ModelResult } & Pick<RunReport, 'workloadFigures'> {
   if (property === undefined) return {};
-  const result = property.check(operations, finalFrom);
+  const checked = property.check(operations, finalFrom);
+  const isExcused = fellBehind && checked.valid === false && checked.violation.isOverdue === true;
+  const result = isExcused ? excuseOverdue(checked, 'the run fell far behind the real clock') : checked;
   const { figures } = result;
   return { property: toModelResult(result), ...(figures === undefined ? {} : { workloadFigures: figures }) };
 }
@@ -19,7 +25,7 @@ export function checkProperty(
 function toModelResult(result: PropertyResult): ModelResult {
   const verdict = { valid: result.valid, summary: result.summary, keys: noKeys, counterexamples: [] };
   if (result.valid !== false) return verdict;
-  const { offending, others, ...description } = result.violation;
+  const { offending, others, isOverdue: _, ...description } = result.violation;
   const operations = [...new Set([offending, ...others])].toSorted((one, other) => one.called - other.called);
   return {
     ...verdict,

@@ -78,7 +78,8 @@ export async function analyze(
   const isComplete = end !== undefined && end.interrupted !== true;
   const finalFrom = marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final')?.index ?? Infinity;
   const { replicas, ...eventual } = checkEventual(test, operations, marks, { isComplete, finalFrom });
-  const { property, ...figures } = checkProperty(test.workload, operations, isComplete ? finite(finalFrom) : null);
+  const judgedFrom = isComplete ? finite(finalFrom) : null;
+  const { property, ...figures } = checkProperty(test.workload, operations, judgedFrom, end?.fellBehind === true);
   // A script that stops after its last call gives the replicas no time to converge.
   const models = (await modelReports({ test, events, faults, limits, property, ...eventual })).filter(
     ({ model }) => model !== 'eventual' || plan.script?.ending.kind !== 'stop',
@@ -94,6 +95,7 @@ export async function analyze(
   const { incidents, roles } = await findIncidents({
     ...found,
     findings: recorded,
+    onlyClaims: findings.some(({ kind }) => kind === 'availability'),
     divergence: replicas?.found.refutation?.sentence,
     shrunk,
     readLogs,

@@ -46,6 +46,8 @@ export type Mark =
       readonly violated?: boolean | undefined;
       /** For `end`: whether the run was stopped before its time limit. */
       readonly interrupted?: boolean | undefined;
+      /** For `end`: whether the run fell far behind the real clock. */
+      readonly fellBehind?: boolean | undefined;
       /** For `end`, in simulation: the number of simulated events and their hash. */
       readonly trace?: { readonly events: number; readonly hash: string } | null | undefined;
     }
@@ -120,6 +122,7 @@ const markSchema: v.GenericSchema<unknown, Mark> = v.variant('mark', [
     phase: v.picklist(['main', 'liveness', 'heal', 'quiesce', 'final', 'converge', 'end']),
     violated: v.optional(v.boolean()),
     interrupted: v.optional(v.boolean()),
+    fellBehind: v.optional(v.boolean()),
     trace: v.nullish(v.object({ events: number, hash: text })),
   }),
   v.object({ mark: v.literal('leader'), node: text, term: v.nullable(number) }),

@@ -38,6 +38,7 @@ export const programSystem = (name: string, command: ProgramSystem['command'], a
   withApi: (other) => programSystem(name, command, other),
   client: (context) => new ProgramClient(api, context),
   claims: () => [api.claim],
+  likelyCause: (violation) => api.likelyCause?.(violation),
   options,
   bugs: [],
   operations: api.claim.operations,

@@ -48,7 +48,7 @@ export function explainEnd(node: NodeId, end: ProgramEnd, stderr: string): Progr
     case 'unsupported':
       return new ProgramError(
         'unsupported',
-        `The simulation cannot run the program, because ${end.reason}. Test it on real time with --env local.`,
+        `The simulation cannot run the program on ${node}, because ${end.reason}. Test it on real time with --env local.`,
       );
     case 'exec':
       return new ProgramError(

@@ -44,7 +44,7 @@ export type ProgramEnd =
   | { readonly kind: 'unread' }
   /**
    * The supervisor cannot run the program, which is not the program's fault. `reason` completes the sentence "The
-   * simulation cannot run the program, because ...".
+   * simulation cannot run the program on n0, because ...".
    */
   | { readonly kind: 'unsupported'; readonly reason: string };
 

@@ -22,8 +22,14 @@ interface Seeds {
   readonly pid: number;
 }
 
-/** The CPU time that a thread may use between two system calls. */
-const defaultCpuLimitMs = 5000;
+interface Limits {
+  /** The CPU time that a thread may use between two system calls. The program may use twice that without waiting. */
+  readonly cpuLimitMs: number;
+  /** The resident memory of each process. */
+  readonly memoryLimitMib: number;
+}
+
+const defaultLimits: Limits = { cpuLimitMs: 5000, memoryLimitMib: 2048 };
 
 const streams = { stdin: 0, stdout: 1, stderr: 2 } as const;
 
@@ -51,7 +57,7 @@ export function describeSupervisor(): string {
 
 /** Prepares a program to run on virtual time. It starts in the first step. */
 export const startSupervised = (launch: ProgramLaunch, seeds: Seeds): ProgramProcess =>
-  new SupervisedProcess(ownLauncher(), launch, { ...seeds, cpuLimitMs: defaultCpuLimitMs });
+  new SupervisedProcess(ownLauncher(), launch, { ...seeds, ...defaultLimits });
 
 export class SupervisedProcess implements ProgramProcess {
   readonly #stdout = new StringDecoder();
@@ -61,13 +67,13 @@ export class SupervisedProcess implements ProgramProcess {
   #startEvents: Request['events'];
   #end: ProgramEnd | null = null;
 
-  constructor(from: Launcher, launch: ProgramLaunch, settings: Seeds & { readonly cpuLimitMs: number }) {
-    const { random, pid, cpuLimitMs } = settings;
+  constructor(from: Launcher, launch: ProgramLaunch, settings: Seeds & Limits) {
+    const { random, pid, cpuLimitMs, memoryLimitMib } = settings;
     this.#startEvents = [
       ...[launch.path, ...launch.args].map((text) => event(eventKinds.argument, text)),
       ...supervisedEnvironment(launch, process.env).map((text) => event(eventKinds.variable, text)),
       event(eventKinds.directory, launch.directory),
-      event(eventKinds.start, `${random >>> 0} ${pid} ${cpuLimitMs} ${maxOutputBytes}`),
+      event(eventKinds.start, `${random >>> 0} ${pid} ${cpuLimitMs} ${memoryLimitMib} ${maxOutputBytes}`),
     ];
     this.#channel = from.launch();
     if (this.#channel === null) this.#end = { kind: 'unsupported', reason: 'its supervisor could not be started' };

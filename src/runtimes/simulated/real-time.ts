@@ -49,9 +49,13 @@ export class RealTime {
     }
   }
 
+  fellBehind(): boolean {
+    return this.#stalled >= Math.max(notableStall.duration, notableStall.fraction * this.#timeline.now());
+  }
+
   /** The clocks of the processes keep running while the timeline stands still, which can distort a run's figures. */
   warnings(): readonly string[] {
-    if (this.#stalled < Math.max(notableStall.duration, notableStall.fraction * this.#timeline.now())) return [];
+    if (!this.fellBehind()) return [];
     const lag = formatCount(Math.round(inSeconds(this.#stalled as Duration)));
     return [
       `The harness fell ${lag} s behind the real clock, so the nodes saw longer delays than the history shows. Latencies and message counts may be distorted. Use a less busy machine, a lower --rate, or --env sim.`,

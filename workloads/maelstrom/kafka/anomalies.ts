@@ -19,6 +19,8 @@ interface LogAnalysis {
   readonly unpolled: number;
   /** The longest time, in nanoseconds, for which a message had been known to exist when an empty poll missed it. */
   readonly maxLag: number;
+  /** A poll that shows that the nodes were still catching up toward the end of the final phase. */
+  readonly lateDelivery: Operation | undefined;
 }
 
 export interface FinalPhase {
@@ -30,6 +32,8 @@ export interface FinalPhase {
 
 /** How long the final polls must have lasted for a message to count as unseen. Maelstrom's last just under 10 s. */
 const minFinalWait = seconds(9);
+/** A message that first appears this far into the final phase shows that the nodes have a backlog. */
+const lateAfter = seconds(10);
 
 /** A message at an offset. */
 interface Entry {
@@ -76,7 +80,13 @@ export function analyzeLog(history: LogHistory, final: FinalPhase | null): LogAn
     ...findUncommittedOffsets(log),
     ...(final === null ? [] : findUnseen(log, unpolled, final)),
   ];
-  return { anomalies, acknowledged: acknowledged.length, unpolled: unpolled.length, maxLag: measureLag(log) };
+  return {
+    anomalies,
+    acknowledged: acknowledged.length,
+    unpolled: unpolled.length,
+    maxLag: measureLag(log),
+    lateDelivery: final === null ? undefined : findLateDelivery(log, final),
+  };
 }
 
 function findDeliveries(polls: readonly Poll[]): ReadonlyMap<number, Operation> {
@@ -227,8 +237,22 @@ function findUnseen(log: Log, unpolled: readonly Entry[], final: FinalPhase): re
     .filter(({ offset }) => lastByNode.every((poll) => lowerBound(poll) <= offset))
     .map((entry) => {
       const clause = `${describe(entry)}, but no poll returned it: after ${waited} s of final polls, a poll ${locate(last.operation)} still found nothing from offset ${last.from} on`;
-      return { ...anomaly(log, 'unseen write', clause, [last.operation, entry.source]), needsFinalPhase: true };
+      return {
+        ...anomaly(log, 'unseen write', clause, [last.operation, entry.source]),
+        needsFinalPhase: true,
+        isOverdue: true,
+      };
     });
+}
+
+/** Finds a late poll that was the first to return a message which an earlier final poll had not found. */
+function findLateDelivery(log: Log, { startedAt }: FinalPhase): Operation | undefined {
+  const empty = log.polls.filter(({ operation, isEmpty }) => isEmpty && operation.invokedAt >= startedAt);
+  return [...log.deliveries].find(
+    ([offset, { invokedAt, called }]) =>
+      invokedAt >= startedAt + lateAfter &&
+      empty.some(({ operation, from }) => operation.returned < called && from !== null && from <= offset),
+  )?.[1];
 }
 
 const measureLag = (log: Log): number =>

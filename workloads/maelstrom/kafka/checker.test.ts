@@ -66,6 +66,14 @@ describe('anomalies', () => {
     );
   });
 
+  test('a message is not unseen while others are still arriving', () => {
+    const late = [
+      { ...poll(0, [first]), from: 15_000 },
+      { ...poll(1, []), from: 21_000 },
+    ];
+    expect(judge(two, [poll(0, []), ...late])).toMatch(/^unknown: 1 unseen write, but the poll on n1 at 15.00 s still/);
+  });
+
   test('a message has one offset, and an offset has one message', () => {
     expect(judge([send(7, 0), poll(0, [first, [1, 7]])])).toMatchInlineSnapshot(
       `"1 duplicate message. In log "a", a send on n0 at 0.10 s got offset 0 for message 7, but a poll on n1 at 0.20 s returned message 7 at offset 1."`,

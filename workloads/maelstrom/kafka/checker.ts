@@ -2,8 +2,8 @@
 import type { Operation } from 'knossos-ts';
 import { pluralize } from '../../../src/core/format.ts';
 import { groupBy } from '../../../src/core/group-by.ts';
-import type { PropertyResult } from '../../../src/generators/workload.ts';
-import { formatRatio } from '../../remarks.ts';
+import { type PropertyResult, excuseOverdue } from '../../../src/generators/workload.ts';
+import { formatRatio, locate } from '../../remarks.ts';
 import { type FinalPhase, analyzeLog } from './anomalies.ts';
 import { splitIntoLogs } from './logs.ts';
 
@@ -23,10 +23,12 @@ export function checkLogs(operations: readonly Operation[], finalFrom: number | 
   const anomalies = logs
     .flatMap((log) => log.anomalies)
     .toSorted((one, other) => one.offending.returned - other.offending.returned);
-  const [violation] = anomalies;
+  const violation = anomalies.find(({ isOverdue }) => isOverdue !== true) ?? anomalies[0];
   if (violation !== undefined) {
     const counts = [...groupBy(anomalies, ({ name }) => name)].map(([name, same]) => pluralize(same.length, name));
-    return { valid: false, summary: counts.join(', '), violation, figures };
+    const result: PropertyResult = { valid: false, summary: counts.join(', '), violation, figures };
+    const [late] = violation.isOverdue === true ? logs.flatMap(({ lateDelivery }) => lateDelivery ?? []) : [];
+    return late === undefined ? result : excuseOverdue(result, `the poll ${locate(late)} still showed progress`);
   }
   const irregular = logs.filter(({ isRegular }) => !isRegular).length;
   if (irregular > 0) {

@@ -5,6 +5,7 @@
  */
 import { type Instant, milliseconds, plus, seconds, since } from '../../../src/core/time.ts';
 import type { Generator, GeneratorContext, GeneratorEvent, GeneratorStep } from '../../../src/generators/generator.ts';
+import type { Completion } from '../../../src/generators/settled-reads.ts';
 import type { Call } from '../../../src/protocol/client.ts';
 import {
   type Consumer,
@@ -22,8 +23,6 @@ const backoff = milliseconds(200);
 /** A reader takes one key at a time, or `maxBatchSize` keys after a poll this fast, so that polls do not time out. */
 const fastPoll = milliseconds(50);
 const maxBatchSize = 8;
-
-type Completion = Extract<GeneratorEvent, { kind: 'complete' }>;
 
 /** An immutable linked list, so that adding a completion takes constant time. */
 interface Completions {

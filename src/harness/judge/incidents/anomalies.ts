@@ -7,7 +7,7 @@ import type { Refutation } from '../../../report/run-report.ts';
 import { attemptedWrites, isRefused, valueId, writtenBy } from '../observed.ts';
 
 export const lostWrite = 'lost write';
-const neverWritten = 'read of a value never written';
+export const neverWritten = 'read of a value never written';
 const staleRead = 'stale read';
 
 /** The history of the offending operation's key. */

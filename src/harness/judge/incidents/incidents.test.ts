@@ -216,6 +216,19 @@ it('names the nodes that made no progress, but not the other healthy nodes', asy
   expect(incidents).toMatchObject([{ sentence: text, nodes: ['n2'], evidence: { kind: 'progress' } }]);
 });
 
+it('omits the violations of unclaimed models on request', async () => {
+  const given = failures(
+    [stale(operation('a', 'write', 2, 4, 4.1, 'n2'), operation('a', 'read', 1, 6, 6.1, 'n1'))],
+    [],
+  );
+  const models = given.models.map((model) => ({ ...model, claimed: false, judged: false }));
+  const count = async (more: object) => (await findIncidents({ ...given, ...more })).incidents.length;
+
+  expect(await count({ models })).toBe(1);
+  expect(await count({ models, onlyClaims: true })).toBe(0);
+  expect(await count({ onlyClaims: true })).toBe(1);
+});
+
 it("passes the model, functions and faults to the system's likelyCause hook", async () => {
   const one = stale(operation('a', 'write', 2, 4, 4.1, 'n2'), operation('a', 'read', 1, 6, 6.1, 'n1'));
   const faults = [...faultMarks(1, cut, 'n1 | n2', 2, 9), ...faultMarks(2, kill, 'n1', 20, 21)];
@@ -224,7 +237,7 @@ it("passes the model, functions and faults to the system's likelyCause hook", as
     likelyCause: (violation) => JSON.stringify(violation),
   });
   expect(incidents.map(({ likelyCause }) => likelyCause)).toEqual([
-    '{"model":"linearizable","functions":["write","read"],"faults":["partition"],"failover":false}',
+    '{"model":"linearizable","functions":["write","read"],"faults":["partition"],"failover":false,"garbageRead":[1]}',
   ]);
 });
 

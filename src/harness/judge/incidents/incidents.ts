@@ -17,8 +17,8 @@ import type { Shrinkage } from '../../../report/shrinkage.ts';
 import type { MarkEvent } from '../../results/marks.ts';
 import type { ReadLogs } from '../../results/node-logs.ts';
 import type { LoggedFault } from '../fault-log.ts';
-import { valueId } from '../observed.ts';
-import { type KeyHistory, lostWrite } from './anomalies.ts';
+import { transactionParts, valueId } from '../observed.ts';
+import { type KeyHistory, lostWrite, neverWritten } from './anomalies.ts';
 import { withCircumstances, withLateReturn } from './circumstances.ts';
 import { withActiveFaults, isActiveIn, affectsAny, findNearbyFaults, findDeposed, hasTakeover } from './context.ts';
 import { lineClassifier } from './line-topics.ts';
@@ -41,6 +41,8 @@ export interface Failures {
   /** The model reports, with the counterexamples of all violated keys. */
   readonly models: readonly ModelReport[];
   readonly findings: readonly FindingReport[];
+  /** Omits violations of unclaimed models, which would be mistaken for the failure of a run that has no incident. */
+  readonly onlyClaims?: boolean;
   readonly faults: readonly LoggedFault[];
   readonly operations: readonly Operation[];
   readonly marks: readonly MarkEvent[];
@@ -72,7 +74,8 @@ export async function findIncidents(
   const leaders = logged.some(({ leads }) => leads) ? logged : leadersFromHistory(marks);
   const context = { ...failures, roles: logged, leaders, operationsOn };
   const roles = logged.length > 0 ? logged : leaders;
-  const episodes = buildEpisodes(collectGroups(failures, operationsOn), context, limits.incidents);
+  const groups = collectGroups(failures, operationsOn).filter(([first]) => first.promised || !failures.onlyClaims);
+  const episodes = buildEpisodes(groups, context, limits.incidents);
   if (episodes.length === 0) return { incidents: [], roles };
   const { shrunk, models } = failures;
   const built = episodes.map((episode, index) => ({
@@ -360,7 +363,7 @@ function findFaultsBefore(
  * operations.
  */
 function toViolation(
-  { models: [model], evidence }: Symptom,
+  { models: [model], evidence, anomaly, at }: Symptom,
   faults: readonly LoggedFault[],
   failover: boolean,
 ): Violation | undefined {
@@ -370,8 +373,14 @@ function toViolation(
     functions: [...new Set(evidence.operations.map(({ f }) => f))],
     faults: [...new Set(faults.map(({ begin }) => begin.nemesis))],
     failover,
+    ...(anomaly === neverWritten && typeof at !== 'number' ? { garbageRead: valuesRead(at) } : {}),
   };
 }
+
+const valuesRead = (operation: Operation): readonly Value[] =>
+  operation.f === 'txn'
+    ? transactionParts(operation).flatMap(([f, , value = null]) => (f === 'read' ? [value] : []))
+    : [operation.output];
 
 const pointInTime = (time: number): Interval => ({ from: time, to: time });
 

@@ -25,6 +25,7 @@ static long stops_without_waiting;
 void thread_wait(Thread *thread, ThreadState state) {
   if (thread->state == GONE) return;
   thread->state = state;
+  thread->is_throttled = false;
   if (thread->wake == WAKE_NONE && deadline_remaining(thread->deadline) < MIN_WAIT)
     thread->deadline = deadline_after(MIN_WAIT);
 }
@@ -39,6 +40,7 @@ bool thread_throttle(Thread *thread, ThreadState state) {
   if (++thread->idle_calls < MAX_IDLE_CALLS) return false;
   thread->deadline = deadline_after(MILLISECOND / 2);
   thread_wait(thread, state);
+  thread->is_throttled = true;
   return true;
 }
 
@@ -115,6 +117,7 @@ static void run_turn(Thread *thread) {
     if (thread->state == GONE) return;
     signal = handle_stop(thread, status);
     count_stop();
+    watchdog_check_usage(thread);
   }
 }
 
@@ -143,6 +146,12 @@ static Time wake_threads(void) {
   return earliest;
 }
 
+static bool is_any_throttled(void) {
+  for (size_t i = 0; i < thread_count; i++)
+    if (threads[i]->is_throttled) return true;
+  return false;
+}
+
 Time scheduler_run(void) {
   // Other waits than for futexes are checked only when no thread can run or one has yielded, because the check takes a
   // system call.
@@ -162,10 +171,11 @@ Time scheduler_run(void) {
       clock_advance_to(earliest);
     } else {
       stops_without_waiting = 0;
+      if (!is_any_throttled()) watchdog_idle();
       return clock_step_for(earliest);
     }
   }
-  // A thread that spins on the clock is waiting too.
+  // A thread that spins on the clock lets time pass, so only the watchdog limits it.
   if (stops_without_waiting < STOPS_PER_MILLISECOND) stops_without_waiting = 0;
   return clock_step_for(clock_now());
 }

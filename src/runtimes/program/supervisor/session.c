@@ -26,7 +26,8 @@ static void start(const Event *event) {
   char *rest = settings;
   random_start(strtoul(rest, &rest, 10));
   ids_start((int)strtol(rest, &rest, 10));
-  watchdog_start(strtol(rest, &rest, 10) * MILLISECOND);
+  Time cpu_limit = strtol(rest, &rest, 10) * MILLISECOND;
+  watchdog_start(cpu_limit, strtol(rest, &rest, 10));
   streams_limit_output(strtoul(rest, &rest, 10));
   free(settings);
   append_string(&arguments, NULL);

@@ -49,11 +49,18 @@ typedef struct {
 
 typedef struct Thread Thread;
 
+// The last reading of a process's CPU time. See watchdog.c.
+typedef struct {
+  Time time;
+  uint64_t busy_period;
+} CpuSample;
+
 typedef struct {
   pid_t pid;
   pid_t id;        // The virtual id, which the program sees.
   pid_t parent_id; // The virtual id of the process that created it.
   Address vdso;
+  CpuSample cpu_sample;
   Descriptor *descriptors; // Indexed by the program's descriptor numbers.
   size_t descriptor_count;
   Thread *vfork_parent; // The thread that waits until this process calls exec or exits.
@@ -85,6 +92,7 @@ struct Thread {
   bool yields;                       // Whether its turn ends after the current system call.
   bool call_postponed;               // Whether its turn has ended before the current system call was handled.
   int idle_calls;                    // Calls that found nothing to do since the thread last waited.
+  bool is_throttled;                 // Whether it waits only because it made too many such calls.
   int cpu;                           // The CPU to which it is bound, or -1.
   pid_t clone_result;                // The virtual id that an unfinished clone must return, or 0.
   Address clear_tid;                 // See set_tid_address(2).
@@ -129,7 +137,7 @@ typedef enum {
   EVENT_ARGUMENT,    // The program's path, or its next argument.
   EVENT_VARIABLE,    // An environment variable.
   EVENT_DIRECTORY,   // The working directory.
-  EVENT_START,       // "SEED PID_OFFSET CPU_LIMIT_MS MAX_OUTPUT_BYTES"
+  EVENT_START,       // "SEED PID_OFFSET CPU_LIMIT_MS MEMORY_LIMIT_MIB MAX_OUTPUT_BYTES"
   EVENT_EXIT,        // The number is the exit code. This kind and the following ones end the program.
   EVENT_SIGNAL,      // The number is the fatal signal.
   EVENT_EXEC_ERROR,  // The number is an errno.
@@ -170,7 +178,7 @@ bool channel_is_closed(void);
 _Noreturn void session_run(void);
 // Kills the program, sends a last response with this event, and exits.
 _Noreturn void session_end(EventKind kind, uint32_t number, const char *text);
-// Ends the session with a reason that completes "The simulation cannot run the program, because ...".
+// Ends the session with a reason that completes "The simulation cannot run the program on n0, because ...".
 _Noreturn void unsupported(const char *format, ...) __attribute__((format(printf, 1, 2)));
 // Ends the session because a system call of the supervisor has failed with errno.
 _Noreturn void fail(const char *call);
@@ -266,7 +274,11 @@ Handler on_sched_yield;
 
 // watchdog.c
 
-void watchdog_start(Time cpu_limit);
+void watchdog_start(Time max_cpu_time, long max_memory_mib);
+// Records that all threads are waiting of their own accord.
+void watchdog_idle(void);
+// Must be called after each stop. Ends the session if the program has not been idle for too long, or is too large.
+void watchdog_check_usage(const Thread *thread);
 // Records that the running thread has stopped.
 void watchdog_reset(void);
 // Handles a tick while the supervisor waits for harness.

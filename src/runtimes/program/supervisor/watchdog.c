@@ -1,5 +1,6 @@
-// Looks after a thread that does not stop by itself. A periodic signal interrupts the supervisor while it waits for the
-// thread. The limit on computing does not use wall time, because the machine may be busy.
+// Looks after a thread that does not stop by itself, and a program that never waits or keeps growing. A periodic signal
+// interrupts the supervisor while it waits for a thread. The limits on computing do not use wall time, because the
+// machine may be busy.
 #include "supervisor.h"
 
 #include <stdlib.h>
@@ -15,14 +16,26 @@
 #define MAX_BLOCKED_TIME (2 * SECOND)
 // The CPU time that a pipe full of output adds to the limit, so that an endless writer reaches the output limit first.
 #define OUTPUT_ALLOWANCE (100 * MILLISECOND)
+// A program that keeps stopping may compute this many times longer than a thread that does not, as a JVM does on start.
+#define BUSY_FACTOR 2
 
 static Time cpu_limit;
+static long memory_limit_mib;
 static Time tick;
 // The CPU time of the process at which the running thread exceeds the limit. NEVER until the first tick.
 static Time cpu_deadline = NEVER;
 static Time blocked_time;
 
-static void on_tick(int signal) { (void)signal; }
+static volatile sig_atomic_t has_ticked;
+// The CPU time that the program and the supervisor have used since the program was last idle, sampled at the ticks.
+static Time busy_time;
+// Counts the times that the program was idle. Starts at 1, so that a new CpuSample is out of date.
+static uint64_t busy_period = 1;
+
+static void on_tick(int signal) {
+  (void)signal;
+  has_ticked = true;
+}
 
 static void set_tick(Time period) {
   if (period == tick) return;
@@ -33,8 +46,9 @@ static void set_tick(Time period) {
 
 void watchdog_slow_down(void) { set_tick(2 * tick < MAX_TICK ? 2 * tick : MAX_TICK); }
 
-void watchdog_start(Time limit) {
-  cpu_limit = limit;
+void watchdog_start(Time max_cpu_time, long max_memory_mib) {
+  cpu_limit = max_cpu_time;
+  memory_limit_mib = max_memory_mib;
   sigaction(SIGALRM, &(struct sigaction){.sa_handler = on_tick}, NULL);
   set_tick(MAX_TICK);
 }
@@ -44,11 +58,43 @@ void watchdog_reset(void) {
   blocked_time = 0;
 }
 
-static Time read_cpu_time(const Process *process) {
+void watchdog_idle(void) {
+  busy_time = 0;
+  busy_period++;
+}
+
+// 0 stands for the supervisor.
+static Time read_cpu_time(pid_t pid) {
   clockid_t clock = 0;
   struct timespec time = {0};
-  if (clock_getcpuclockid(process->pid, &clock) == 0) clock_gettime(clock, &time);
+  if (clock_getcpuclockid(pid, &clock) == 0) clock_gettime(clock, &time);
   return time.tv_sec * SECOND + time.tv_nsec;
+}
+
+static void add_busy_time(pid_t pid, CpuSample *last) {
+  Time time = read_cpu_time(pid);
+  if (last->busy_period == busy_period && time > last->time) busy_time += time - last->time;
+  *last = (CpuSample){time, busy_period};
+}
+
+static void check_memory(const Thread *thread) {
+  char statm[128];
+  read_proc_file(thread->tid, "statm", statm, sizeof statm);
+  const char *resident = strchr(statm, ' ');
+  if (resident != NULL && strtol(resident, NULL, 10) * sysconf(_SC_PAGESIZE) > memory_limit_mib << 20)
+    unsupported("it uses more than %ld MiB of memory", memory_limit_mib);
+}
+
+void watchdog_check_usage(const Thread *thread) {
+  static CpuSample own_sample;
+  if (!has_ticked || thread->state == GONE) return;
+  has_ticked = false;
+  add_busy_time(0, &own_sample);
+  add_busy_time(thread->process->pid, &thread->process->cpu_sample);
+  if (busy_time > BUSY_FACTOR * cpu_limit)
+    unsupported("it never waits: it has used %.3g s of CPU time without a pause, as an endless loop would",
+                (double)(BUSY_FACTOR * cpu_limit) / SECOND);
+  check_memory(thread);
 }
 
 // Whether the thread is in an interruptible sleep. Waiting for a disk or for a CPU does not count.
@@ -89,11 +135,12 @@ static void handle_blocked(const Thread *thread) {
 
 void watchdog_check(const Thread *thread) {
   if (channel_is_closed()) unsupported("harness has exited");
-  Time cpu_time = read_cpu_time(thread->process);
+  Time cpu_time = read_cpu_time(thread->process->pid);
   if (cpu_deadline == NEVER) cpu_deadline = cpu_time + cpu_limit;
   if (cpu_time > cpu_deadline)
     unsupported("its thread \"%s\" used %.3g s of CPU time without waiting or reading a clock", read_name(thread),
                 (double)cpu_limit / SECOND);
+  check_memory(thread);
   watchdog_slow_down();
   if (is_blocked(thread))
     handle_blocked(thread);

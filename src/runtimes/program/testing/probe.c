@@ -211,6 +211,18 @@ static void compute(void) {
   while (!done) continue;
 }
 
+static void never_wait(void) {
+  while (now(CLOCK_MONOTONIC) > 0) sched_yield();
+}
+
+static void grow(void) {
+  static char *volatile block;
+  while ((block = malloc(1 << 16)) != NULL) {
+    memset(block, 1, 1 << 16);
+    usleep(1000);
+  }
+}
+
 // Returns a socket that is bound to a free local port.
 static int bind_socket(struct sockaddr_in *address) {
   int bound = socket(AF_INET, SOCK_STREAM, 0);
@@ -249,6 +261,8 @@ int main(int count, char **arguments) {
   SCENARIO(processes);
   SCENARIO(fault);
   SCENARIO(compute);
+  SCENARIO(never_wait);
+  SCENARIO(grow);
   SCENARIO(network);
   SCENARIO(server);
   SCENARIO(many_processes);

@@ -18,6 +18,7 @@ interface Settings {
   readonly random?: number;
   readonly pid?: number;
   readonly cpuLimitMs?: number;
+  readonly memoryLimitMib?: number;
 }
 
 interface Result {
@@ -46,9 +47,10 @@ export function useSupervisor(flags: readonly string[]): Runner {
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  const start: Runner['start'] = ([path = '', ...args], { random = 1, pid = 0, cpuLimitMs = 60_000 } = {}) => {
+  const start: Runner['start'] = ([path = '', ...args], settings = {}) => {
     const directory = mkdtempSync(join(folder, 'node-'));
-    return new SupervisedProcess(launcher, { path, args, directory }, { random, pid, cpuLimitMs });
+    const defaults = { random: 1, pid: 0, cpuLimitMs: 60_000, memoryLimitMib: 2048 };
+    return new SupervisedProcess(launcher, { path, args, directory }, { ...defaults, ...settings });
   };
   const run: Runner['run'] = (command, settings = {}) => {
     const program = start(command, settings);
@@ -149,11 +151,18 @@ export function describeProcesses({ probe, run }: Runner): void {
 
     it.each([
       ['compute', 'its thread "probe" used 0.1 s of CPU time without waiting or reading a clock'],
+      ['never_wait', 'it never waits: it has used 0.2 s of CPU time without a pause, as an endless loop would'],
       ['network', 'it uses a network socket'],
       ['server', 'it uses the system call listen, which the supervisor does not emulate'],
       ['many_processes', 'it runs more than 128 processes at once'],
     ])('is unsupported in the scenario %s', (scenario, reason) => {
       expect(run([probe(), scenario], { cpuLimitMs: 100 }).end).toEqual({ kind: 'unsupported', reason });
+    });
+
+    it('is unsupported beyond the memory limit, even if it waits', () => {
+      const { end } = run([probe(), 'grow'], { memoryLimitMib: 16 });
+
+      expect(end).toEqual({ kind: 'unsupported', reason: 'it uses more than 16 MiB of memory' });
     });
   });
 }
