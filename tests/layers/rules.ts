@@ -65,7 +65,12 @@ export const layers: readonly Layer[] = [
   { path: 'src/report', allowed: ['src/core', 'knossos-ts'], external: true },
   { path: 'src/harness', allowed: [...engine, ...interfaces], external: true },
   { path: 'src/shrink', allowed: [...engine, ...interfaces, 'src/harness'], external: true },
-  { path: 'src/explore', allowed: ['src/core', 'src/harness'], types: ['src/report', ...interfaces], external: true },
+  {
+    path: 'src/explore',
+    allowed: ['src/core', 'src/harness'],
+    types: ['src/report', 'src/environments'],
+    external: true,
+  },
   {
     path: 'src/matrix',
     allowed: ['src/core', 'src/harness', 'src/report', ...interfaces, rows, 'reports/wording.ts', 'knossos-ts'],
