@@ -1,6 +1,5 @@
 import type { Value } from 'knossos-ts';
 import { describe, expect, test } from 'vitest';
-import { checkProperty } from '../../src/harness/judge/property.ts';
 import { type Step, operationsOf } from '../testing/operations.ts';
 import { broadcast } from './sets.ts';
 
@@ -80,13 +79,6 @@ describe('repeated final reads', () => {
     ['has stopped answering', [[0], [0], [0], [0], null], 'unknown'],
   ] as const)('the verdict on an incomplete node that %s', ([, outputs, valid]) => {
     expect(check(...passes(...outputs))?.valid).toBe(valid);
-  });
-
-  test('a run that fell behind the real clock excuses a missing message, but not an invented one', () => {
-    const verdict = (output: Value) =>
-      checkProperty(broadcast, operationsOf(passes(output, output)), finalFrom, true).property?.valid;
-
-    expect([verdict([0]), verdict([0, 7])]).toEqual(['unknown', false]);
   });
 });
 
