@@ -45,7 +45,7 @@ describe('bad arguments', () => {
     [['test', '--system'], '--system needs a value. See harness test --help.'],
     [
       ['test', '--env', 'sim'],
-      'Choose a system to test: --system craq | quorum | raft | two-phase-commit | etcd | galera | nats | postgres | redis | zookeeper.',
+      'Choose a system to test: --system craq | quorum | raft | two-phase-commit | etcd | galera | nats | postgres | redis | zookeeper. For a node program, use --bin FILE.',
     ],
     [
       test('--system rfat'),

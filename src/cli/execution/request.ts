@@ -24,7 +24,7 @@ export function readRequest(flags: FlagValues, systems: readonly string[]): Plan
   const system = readString(flags, 'system');
   if (system === undefined)
     throw new UsageError(
-      `Choose a system to test: --system ${systems.length === 1 ? systems[0] : systems.join(' | ')}.`,
+      `Choose a system to test: --system ${systems.length === 1 ? systems[0] : systems.join(' | ')}. For a node program, use --bin FILE.`,
     );
   const cluster = readCluster(flags);
   const nodeNames = readProgramFlag(flags, 'node-names')?.split(',');

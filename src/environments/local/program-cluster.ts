@@ -6,7 +6,7 @@ import { PipedProcess } from '../../runtimes/program/piped-process.ts';
 import type { ProgramLaunch } from '../../runtimes/program/program-process.ts';
 import type { Cluster, Deployment } from '../environment.ts';
 import { requireOpenFiles } from '../real/open-files.ts';
-import { identify } from '../real/process-table.ts';
+import { findDescendants, identify, killProcess } from '../real/process-table.ts';
 import { Supervisor } from '../real/supervisor.ts';
 import { SimulatedCluster } from '../simulation/cluster.ts';
 import type { ProgramLauncher } from '../simulation/programs.ts';
@@ -18,22 +18,29 @@ export function deployPrograms(deployment: Deployment, signal: AbortSignal): Pro
   return SimulatedCluster.deploy(deployment, { kind: 'real', launcher: new PipedLauncher() }, signal);
 }
 
+/** Also kills the descendants that have left the program's process group. */
+class ProcessTree extends PipedProcess {
+  readonly identity = this.pid === undefined ? null : identify(this.pid);
+
+  override stop(): void {
+    const descendants = this.identity === null ? [] : findDescendants(this.identity);
+    super.stop();
+    for (const descendant of descendants) killProcess(descendant);
+  }
+}
+
 class PipedLauncher implements ProgramLauncher {
   readonly #supervisor = new Supervisor(new URL('./supervisor-program.js', import.meta.url));
   readonly #exits: Promise<void>[] = [];
 
   start(launch: ProgramLaunch, _seeds: unknown, wake: () => void): PipedProcess {
-    const piped = new PipedProcess(launch, wake);
-    const process = piped.pid === undefined ? null : identify(piped.pid);
+    const piped = new ProcessTree(launch, wake);
+    const process = piped.identity;
     if (process === null) return piped;
     const name = String(process.pid);
     this.#supervisor.register(name, { kind: 'started', process });
     this.#exits.push(piped.exited.then(() => this.#supervisor.forget(name, { kind: 'gone', process })));
     return piped;
-  }
-
-  own(path: string): void {
-    this.#supervisor.register(path, { kind: 'remove', path });
   }
 
   async close(): Promise<void> {

@@ -141,7 +141,8 @@ export class SimulatedCluster implements Cluster {
   }
 
   warnings(): readonly string[] {
-    return this.#loop instanceof RealTime ? this.#loop.warnings() : [];
+    const ignored = this.#findings.length + this.#failures.length > 0 ? [] : (this.#programs?.warnings() ?? []);
+    return [...ignored, ...(this.#loop instanceof RealTime ? this.#loop.warnings() : [])];
   }
 
   fellBehind(): boolean {

@@ -54,3 +54,8 @@ describe('InputCount', () => {
     expect(machine.inspect()).toEqual({ role: 'leader' });
   });
 });
+
+it('a service is not among the nodes of a step, so that no fault targets it', () => {
+  const input = { kind: 'message', from: 'lin-kv', message: { type: 'read_ok' } };
+  expect(involvedNodes({ node: 'n1', input } as never)).toEqual(['n1']);
+});

@@ -1,6 +1,7 @@
 /** Lets watchers observe the steps of simulated nodes. */
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
+import { isService } from '../../protocol/maelstrom/services.ts';
 import type { ProtocolTypes, Input, Protocol } from '../../protocol/protocol.ts';
 
 export interface NodeStep {
@@ -53,10 +54,10 @@ function inputName(input: Input<ProtocolTypes>): string {
 
 const unscoped = (input: Input<ProtocolTypes>): Input<ProtocolTypes> => (input.kind === 'scoped' ? input.input : input);
 
-/** Returns the node that handled the input and, for a message, its sender. */
+/** Returns the node that handled the input and, for a message from a node, its sender. */
 export function involvedNodes({ node, input }: NodeStep): readonly NodeId[] {
   const inner = unscoped(input);
-  return inner.kind === 'message' ? [node, inner.from] : [node];
+  return inner.kind === 'message' && !isService(inner.from) ? [node, inner.from] : [node];
 }
 
 /**

@@ -195,7 +195,10 @@ function createDetector(effect: SimulatedInterference, normal: SimulatedProfile,
     // Far enough apart that normal frames keep their order.
     const spacing = nanoseconds(delay[1] - delay[0]);
     const seen = effect.share * Math.max(0, 1 - spacing / effect.within) * (1 - effect.share / 2);
-    return fractionDetector('overtaken', [slowShare, seen], spacing, links);
+    const detector = fractionDetector('overtaken', [slowShare, seen], spacing, links);
+    // With a constant delay, probes need a gap to have an order at all, and each link needs several of them.
+    if (spacing > 0) return detector;
+    return { ...detector, plan: { perLink: Math.max(minProbes, detector.plan.perLink), spacing: microseconds(1) } };
   }
   const plan: ProbePlan = { perLink: Math.ceil(minProbes / links), spacing: atOnce };
   if (effect.type === 'hold')

@@ -1,4 +1,5 @@
 /** Runs the nodes of a simulated cluster as node programs, and provides the services that they may use. */
+import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -24,8 +25,6 @@ export interface ProgramLauncher {
     seeds: { readonly random: number; readonly pid: number },
     wake: () => void,
   ): ProgramProcess;
-  /** Takes over the removal of a temporary folder, in case the harness is killed. */
-  own?(folder: string): void;
   /** Resolves when all stopped processes have exited. */
   close?(): Promise<void>;
 }
@@ -49,6 +48,9 @@ export class Programs {
   readonly #requests: OpenRequests;
   /** The parent of the nodes' working directories. */
   readonly #folder: string;
+  readonly #remover: ChildProcess;
+  /** The latest incarnation of each node. */
+  readonly #machines = new Map<NodeId, ProgramNode>();
   readonly #processes = new Map<NodeId, ProgramProcess>();
   readonly #ready = new Set<NodeId>();
 
@@ -58,7 +60,7 @@ export class Programs {
     this.#services = new Services(random);
     this.#requests = new OpenRequests(system.api);
     this.#folder = makeTemporary(tmpdir(), 'harness-programs-');
-    launcher.own?.(this.#folder);
+    this.#remover = startRemover(this.#folder);
     this.protocol = {
       name: system.name,
       start: (now, context, _records, effects) => {
@@ -68,7 +70,7 @@ export class Programs {
         const seeds = { random: context.random.below(2 ** 32), pid: 100 * (life % 100) + nodes.indexOf(self) };
         const process = launcher.start({ ...system.command, directory }, seeds, () => wake(self));
         this.#processes.set(self, process);
-        return new ProgramNode(now, context, effects, {
+        const machine = new ProgramNode(now, context, effects, {
           process,
           requests: this.#requests,
           counters: this.counters,
@@ -76,6 +78,8 @@ export class Programs {
           hasTopology: system.api.hasTopology === true,
           onReady: () => void this.#ready.add(self),
         });
+        this.#machines.set(self, machine);
+        return machine;
       },
     };
   }
@@ -83,6 +87,12 @@ export class Programs {
   /** The number of nodes that have answered their setup requests. */
   get readyCount(): number {
     return this.#ready.size;
+  }
+
+  /** Explains the first node that has ignored all requests. Returns nothing if some node has answered. */
+  warnings(): readonly string[] {
+    const reasons = [...this.#machines.values()].flatMap((machine) => machine.explainIgnoredRequests() ?? []);
+    return this.#requests.hasAnswer ? [] : reasons.slice(0, 1);
   }
 
   /** Makes the node's processes follow its state. */
@@ -110,5 +120,15 @@ export class Programs {
   async close(): Promise<void> {
     await this.#options.launcher.close?.();
     rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 });
+    this.#remover.stdin?.end();
   }
+}
+
+/** Starts a shell that removes the folder when its input ends, which also happens if the harness is killed. */
+function startRemover(folder: string): ChildProcess {
+  const script = 'read line; rm -rf -- "$0"';
+  const shell = spawn('/bin/sh', ['-c', script, folder], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
+  // Without the shell, the folder is still removed at the end of the run.
+  for (const emitter of [shell, shell.stdin]) emitter?.on('error', () => {});
+  return shell;
 }

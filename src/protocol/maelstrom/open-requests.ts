@@ -6,11 +6,17 @@ import type { JsonObject } from './envelope.ts';
 /** All nodes of a cluster share one instance, because any node may answer a request. */
 export class OpenRequests {
   readonly #api: ProgramApi;
-  /** The latest unanswered request of each client. */
-  readonly #requests = new Map<string, RequestBody>();
+  /** The latest request of each client, or null once it has been answered. */
+  readonly #requests = new Map<string, RequestBody | null>();
+  #hasAnswer = false;
 
   constructor(api: ProgramApi) {
     this.#api = api;
+  }
+
+  /** Whether any request has been answered. */
+  get hasAnswer(): boolean {
+    return this.#hasAnswer;
   }
 
   open(client: string, request: RequestBody): void {
@@ -23,11 +29,14 @@ export class OpenRequests {
    */
   answer(client: string, reply: JsonObject): boolean | string {
     const request = this.#requests.get(client);
-    if (request === undefined) return false;
+    if (request === undefined)
+      return `sent a message to the client ${client}, which does not exist; reply to the "src" of the request`;
+    if (request === null) return false;
     const mistake = findReplyMistake(request, reply);
     if (mistake !== null) return mistake;
     if (reply['in_reply_to'] !== request['msg_id']) return false;
-    this.#requests.delete(client);
+    this.#requests.set(client, null);
+    this.#hasAnswer = true;
     const problem = reply['type'] === 'error' ? null : this.#api.checkReply(request, reply as ResponseBody);
     return problem === null ? true : `answered ${request.type} with a reply in which ${problem}`;
   }
@@ -38,6 +47,9 @@ export function findReplyMistake(request: RequestBody, { type, in_reply_to: id }
   const expected = `${request.type}_ok`;
   if (typeof id !== 'number' && type === expected)
     return `sent ${expected} without a number in "in_reply_to"; copy the request's "msg_id" into the body of the reply`;
+  // A client numbers its requests from 1, so a lower number may belong to a request that has timed out.
+  if (typeof id === 'number' && type === expected && (id < 1 || id > (request['msg_id'] as number)))
+    return `answered ${request.type} with an "in_reply_to" that is not the request's "msg_id"`;
   if (id !== request['msg_id'] || type === expected || type === 'error') return null;
   const given = type === undefined ? 'no "type"' : `the type ${JSON.stringify(type)}`;
   return `answered ${request.type} with ${given} instead of "${expected}"`;

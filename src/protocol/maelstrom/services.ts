@@ -8,6 +8,10 @@ import { errorBody, type RequestBody, type ResponseBody } from '../wire.ts';
 
 export const serviceNames: readonly string[] = ['lin-kv', 'seq-kv', 'lww-kv', 'lin-tso'];
 
+const services: ReadonlySet<string> = new Set(serviceNames);
+
+export const isService = (name: string): boolean => services.has(name);
+
 const codes = { nodeNotFound: 1, notSupported: 10, malformed: 12, keyMissing: 20, preconditionFailed: 22 } as const;
 
 export class Services {

@@ -129,6 +129,8 @@ test('a mistake in a message names the node and quotes the line', () => {
   const messages = [
     line('n2', { type: 'gossip' }),
     line('n1', { type: 'gossip' }, ''),
+    line('c5', { type: 'read_ok', in_reply_to: 9, value: 1 }),
+    line('c4', { type: 'read_ok', in_reply_to: 10, value: 1 }),
     line('c4', { type: 'read', in_reply_to: 9 }),
     line('c4', { type: 'read_ok', value: 1 }),
     line('c4', { type: 'read_ok', in_reply_to: 9 }),
@@ -141,6 +143,10 @@ test('a mistake in a message names the node and quotes the line', () => {
     The line was: {"src":"n0","dest":"n2","body":{"type":"gossip"}}",
       "n0 sent a message with the "src" ""; use the "node_id" from the init message.
     The line was: {"src":"","dest":"n1","body":{"type":"gossip"}}",
+      "n0 sent a message to the client c5, which does not exist; reply to the "src" of the request.
+    The line was: {"src":"n0","dest":"c5","body":{"type":"read_ok","in_reply_to":9,"value":1}}",
+      "n0 answered read with an "in_reply_to" that is not the request's "msg_id".
+    The line was: {"src":"n0","dest":"c4","body":{"type":"read_ok","in_reply_to":10,"value":1}}",
       "n0 answered read with the type "read" instead of "read_ok".
     The line was: {"src":"n0","dest":"c4","body":{"type":"read","in_reply_to":9}}",
       "n0 sent read_ok without a number in "in_reply_to"; copy the request's "msg_id" into the body of the reply.

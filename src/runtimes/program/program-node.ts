@@ -17,7 +17,7 @@ import {
 } from '../../protocol/maelstrom/envelope.ts';
 import { type OpenRequests, findReplyMistake } from '../../protocol/maelstrom/open-requests.ts';
 import { RoleInference } from '../../protocol/maelstrom/roles.ts';
-import { serviceNames } from '../../protocol/maelstrom/services.ts';
+import { isService, serviceNames } from '../../protocol/maelstrom/services.ts';
 import { type TopologyName, buildTopology } from '../../protocol/maelstrom/topologies.ts';
 import type { Effects, Input, Machine, NodeContext, ProtocolTypes } from '../../protocol/protocol.ts';
 import type { RequestBody } from '../../protocol/wire.ts';
@@ -56,8 +56,6 @@ const stderrTailLength = 16_384;
 /** Programs seed their generators and ids from the clock, so no two nodes may read exactly the same time. */
 const maxClockOffset = 1_000_000;
 
-const services: ReadonlySet<string> = new Set(serviceNames);
-
 export class ProgramNode implements Machine<ProtocolTypes> {
   readonly #context: NodeContext;
   readonly #options: ProgramNodeOptions;
@@ -79,6 +77,8 @@ export class ProgramNode implements Machine<ProtocolTypes> {
   #stderrTail = '';
   #logged = 0;
   #wakeAt: Instant | null = null;
+  /** Whether the program has written a line since the first request of a client. Null before that request. */
+  #hasReacted: boolean | null = null;
   #rate = { since: -Infinity, messages: 0 };
 
   constructor(now: Now, context: NodeContext, effects: Effects<ProtocolTypes>, options: ProgramNodeOptions) {
@@ -104,10 +104,11 @@ export class ProgramNode implements Machine<ProtocolTypes> {
     const dest = this.#context.self;
     if (input.kind === 'message') {
       const envelope = fromNetwork(input.from, dest, input.message as RequestBody);
-      if (!services.has(input.from) && input.from !== dest) this.#roles.received(envelope.body);
+      if (!isService(input.from) && input.from !== dest) this.#roles.received(envelope.body);
       if (this.#early === null) this.#input += this.#format(envelope);
       else this.#early += this.#format(envelope);
     } else if (input.kind === 'request') {
+      this.#hasReacted ??= false;
       this.#options.requests.open(input.client, input.body);
       this.#options.counters.clientMessages++;
       const line = this.#format({ src: input.client, dest, body: input.body });
@@ -126,6 +127,16 @@ export class ProgramNode implements Machine<ProtocolTypes> {
   /** A program offers no access to its state. */
   peek(): null {
     return null;
+  }
+
+  /** Returns the likely cause if the program has sent nothing although it has received requests, and otherwise null. */
+  explainIgnoredRequests(): string | null {
+    if (this.#hasReacted !== false || this.#setup.length > 0) return null;
+    const silence = `${this.#context.self} sent no message after its first request`;
+    if (this.#partial.stdout !== '')
+      return `${silence}; end each message with a newline. The line was: ${quoteLine(this.#partial.stdout)}`;
+    if (this.#logged > maxLogLength) return `${silence}, and flooded standard error; look for an endless loop.`;
+    return `${silence}; check that it handles this workload's requests, and flushes standard output after each message.`;
   }
 
   #format(envelope: Envelope): string {
@@ -202,6 +213,7 @@ export class ProgramNode implements Machine<ProtocolTypes> {
     const { self, nodes } = this.#context;
     this.#options.counters[isClient(dest) ? 'clientMessages' : 'serverMessages']++;
     if (dest === setupClient) return this.#handleSetupReply(body, effects);
+    if (this.#hasReacted === false) this.#hasReacted = true;
     if (isClient(dest)) {
       const isAnswer = this.#options.requests.answer(dest, body);
       if (typeof isAnswer === 'string') return isAnswer;
@@ -212,13 +224,13 @@ export class ProgramNode implements Machine<ProtocolTypes> {
       return `sent a message to "${quoteLine(dest)}", which does not exist; the nodes are ${nodes.join(', ')} and the services are ${serviceNames.join(', ')}`;
     if (!this.#isServer(src) && !isClient(src))
       return `sent a message with the "src" "${quoteLine(src)}"; use the "node_id" from the init message`;
-    if (!services.has(dest)) this.#roles.sent(body);
+    if (!isService(dest)) this.#roles.sent(body);
     effects.send(dest as NodeId, toNetwork(envelope, self));
     return null;
   }
 
   #isServer(name: string): boolean {
-    return this.#context.nodes.includes(name as NodeId) || services.has(name);
+    return this.#context.nodes.includes(name as NodeId) || isService(name);
   }
 
   #handleSetupReply(reply: JsonObject, effects: Effects<ProtocolTypes>): string | null {
@@ -226,10 +238,7 @@ export class ProgramNode implements Machine<ProtocolTypes> {
     if (request === undefined) return null;
     const mistake = findReplyMistake(request, reply);
     if (mistake !== null) return mistake;
-    if (reply['in_reply_to'] !== request['msg_id'])
-      return reply['type'] === `${request.type}_ok`
-        ? `answered ${request.type} with an "in_reply_to" that is not the request's "msg_id"`
-        : null;
+    if (reply['in_reply_to'] !== request['msg_id']) return null;
     if (reply['type'] === 'error')
       return `answered ${request.type} with an error; check that --workload matches the program`;
     this.#setup.shift();

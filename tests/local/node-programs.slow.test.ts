@@ -1,4 +1,4 @@
-/** Node programs on real time: their messages, their mistakes and their processes. */
+/** Node programs: their messages, their mistakes and their processes. */
 import { readFileSync, readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
@@ -37,6 +37,32 @@ it.each([
   expect([code, out]).toEqual([1, expect.stringMatching(message)]);
   expect(out).not.toContain('coverage');
 });
+
+it('a node that answers no request gets a hint', async () => {
+  using project = new TempProject();
+  const words = [
+    'test',
+    '--bin',
+    node,
+    '--bin-arg=ignores',
+    ...'--workload echo --env sim --node-count 1 --time-limit 1'.split(' '),
+  ];
+  const { code, err } = await project.inProcess(...words);
+  expect([code, err]).toEqual([
+    2,
+    expect.stringMatching(/Warning: n0 sent no message after its first request; .* flushes/),
+  ]);
+});
+
+it.each(['delay', 'loss', 'reorder', 'hold'])(
+  'packets:%s is confirmed on a network with a constant delay',
+  async (variant) => {
+    using project = new TempProject();
+    const flags = `--env sim --node-count 2 --rate 10 --time-limit 6 --nemesis packets:${variant}`;
+    const { code, out } = await project.inProcess(...command(flags));
+    expect([code, out]).toEqual([0, expect.stringContaining('confirmed and healed')]);
+  },
+);
 
 it('an endless writer is stopped', async () => {
   using project = new TempProject();
