@@ -55,10 +55,10 @@ it('a node that answers no request gets a hint', async () => {
 });
 
 it.each(['delay', 'loss', 'reorder', 'hold'])(
-  'packets:%s is confirmed on a network with a constant delay',
+  'packets:%s is confirmed on a network with a wide range of delays',
   async (variant) => {
     using project = new TempProject();
-    const flags = `--env sim --node-count 2 --rate 10 --time-limit 6 --nemesis packets:${variant}`;
+    const flags = `--env sim --node-count 2 --rate 10 --time-limit 6 --network delay=0-200 --nemesis packets:${variant}`;
     const { code, out } = await project.inProcess(...command(flags));
     expect([code, out]).toEqual([0, expect.stringContaining('confirmed and healed')]);
   },

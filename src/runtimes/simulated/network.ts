@@ -30,6 +30,8 @@ export interface SimulatedProfile {
   readonly longestHold?: Duration;
   /** The mean of an exponentially distributed delay, which is added to the normal one. */
   readonly exponential?: Duration;
+  /** Whether probes always take the longest normal delay, so that a wide range of delays cannot hide a fault. */
+  readonly hasSteadyProbes?: true;
 }
 
 export const defaultProfile: SimulatedProfile = {
@@ -49,6 +51,7 @@ export const reliableProfile: SimulatedProfile = {
   slowShare: 0,
   loss: 0,
   duplication: 0,
+  hasSteadyProbes: true,
 };
 
 type Deliver = (to: NodeId, frame: string, transit?: Transit) => void;
@@ -80,7 +83,9 @@ interface FaultyLink {
 const maxHeldFrames = 10_000;
 
 export class SimulatedNetwork {
+  /** The conditions that apply to probes. */
   readonly profile: SimulatedProfile;
+  readonly #frameDelay: SimulatedProfile['delay'];
   readonly #timeline: Timeline;
   readonly #random: Random;
   /** A separate stream for link faults, so that they do not change the random numbers of normal network behavior. */
@@ -112,7 +117,9 @@ export class SimulatedNetwork {
     this.#random = random;
     this.#faultRandom = random.fork('trouble');
     this.#lateDuplicateRandom = random.fork('old');
-    this.profile = profile;
+    const [, longest] = profile.delay;
+    this.profile = profile.hasSteadyProbes === true ? { ...profile, delay: [longest, longest] } : profile;
+    this.#frameDelay = profile.delay;
     this.#deliver = deliver;
   }
 
@@ -223,8 +230,8 @@ export class SimulatedNetwork {
 
   #carry({ from, to, frame, transit, arrive }: Packet, extraDelay: number): void {
     const { choices } = this.#hooks;
-    const normal = this.profile.delay;
-    const draw = (): Transmission => (frame === null ? this.#draw() : this.#addTail(this.#draw()));
+    const normal = frame === null ? this.profile.delay : this.#frameDelay;
+    const draw = (): Transmission => (frame === null ? this.#draw(normal) : this.#addTail(this.#draw(normal)));
     const { delay, duplicates } =
       choices === undefined || frame === null
         ? draw()
@@ -237,15 +244,15 @@ export class SimulatedNetwork {
     for (const later of duplicates) this.#timeline.after((extraDelay + later) as Duration, arrive, frame !== null);
   }
 
-  #draw(): Transmission {
+  #draw(normal: SimulatedProfile['delay']): Transmission {
     const { loss, duplication, oldShare, oldest } = this.profile;
     const late =
       oldShare > 0 && this.#lateDuplicateRandom.chance(oldShare)
         ? [Math.floor(this.#lateDuplicateRandom.unit() * oldest)]
         : noDuplicates;
     if (this.#random.chance(loss)) return { delay: null, duplicates: late };
-    const delay = this.#drawDelay();
-    return { delay, duplicates: this.#random.chance(duplication) ? [...late, this.#drawDelay()] : late };
+    const delay = this.#drawDelay(normal);
+    return { delay, duplicates: this.#random.chance(duplication) ? [...late, this.#drawDelay(normal)] : late };
   }
 
   /** Adds the delays that have no useful bound. Probes are exempt, so that faults can be confirmed quickly. */
@@ -256,8 +263,8 @@ export class SimulatedNetwork {
     return { ...drawn, delay: drawn.delay + Math.floor(held - exponential * Math.log(1 - this.#random.unit())) };
   }
 
-  #drawDelay(): number {
-    const { delay, slowShare, slowest } = this.profile;
+  #drawDelay(delay: SimulatedProfile['delay']): number {
+    const { slowShare, slowest } = this.profile;
     const max = this.#random.chance(slowShare) ? slowest : delay[1];
     return delay[0] + Math.floor(this.#random.unit() * (max - delay[0]));
   }
