@@ -11,7 +11,9 @@ import { historyFileFlags, maelstromFlags } from './analyze-flags.ts';
 
 /** Imports the code for runs lazily, because loading it takes longer than checking most history files. */
 export async function analyzeCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
-  const path = readString(flags, 'path') ?? latestRun(readString(flags, 'store') ?? defaultResultsFolder);
+  const given = readString(flags, 'path');
+  const isLatest = given === undefined || (given === 'latest' && !existsSync(given));
+  const path = isLatest ? latestRun(readString(flags, 'store') ?? defaultResultsFolder) : given;
   if (path !== '-' && !isStandaloneHistory(path))
     return (await import('./analyze-run.ts')).analyzeRun(path, flags, terminal);
   if (flags['config'] !== undefined)
