@@ -54,3 +54,12 @@ test("the offsets of Maelstrom's polls are reconstructed, unless a failed poll m
   expect(perform('assign', ['a'], ['a'], { 'seek-to-beginning?': true })).toBe('skip');
   expect(poll({})).toEqual({ a: 0 });
 });
+
+test("Maelstrom's final poll may have integer keys and no recorded messages", () => {
+  const converter = new KafkaConverter();
+  expect(converter.call({ process: 0, f: 'assign', value: [7], fields: { 'seek-to-beginning?': true } })).toBe('skip');
+  const poll = { process: 0, f: 'poll', value: [[':poll']], fields: {} };
+  const call = { f: 'poll', key: '', value: { 7: 0 } };
+  expect(converter.call(poll)).toEqual(call);
+  expect(converter.reply(poll, call)).toEqual({ msgs: {} });
+});

@@ -34,7 +34,8 @@ export class KafkaConverter implements RecordedConverter {
       const [, key, message] = microOperation(invocation);
       return typeof key === 'string' && typeof message === 'number' ? { f, key, value: message } : null;
     }
-    const keys = items(value);
+    // The final assignment names its keys as integers.
+    const keys = items(value).map((key) => (typeof key === 'number' ? String(key) : key));
     if (f !== 'assign' || !keys.every((key) => typeof key === 'string')) return null;
     if (fields['seek-to-beginning?'] !== true) return listCall(keys);
     client.positions = new Map(keys.map((key) => [key, 0]));
@@ -51,7 +52,8 @@ export class KafkaConverter implements RecordedConverter {
       return { offsets: {} };
     }
     client.hasFailedPoll = false;
-    const [, msgs = null] = microOperation(completion);
+    // Some versions of Maelstrom record no messages for an empty final poll.
+    const [, msgs = {}] = microOperation(completion);
     for (const [key, pairs] of Object.entries(msgs ?? {}))
       for (const [offset] of items(pairs as Json).map(items))
         if (typeof offset === 'number') positions.set(key, Math.max(positions.get(key) ?? 0, offset + 1));
