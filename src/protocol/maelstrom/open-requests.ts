@@ -8,6 +8,7 @@ export class OpenRequests {
   readonly #api: ProgramApi;
   /** The latest request of each client, or null once it has been answered. */
   readonly #requests = new Map<string, RequestBody | null>();
+  readonly #latestIds = new Map<string, number>();
   #hasAnswer = false;
 
   constructor(api: ProgramApi) {
@@ -19,7 +20,11 @@ export class OpenRequests {
     return this.#hasAnswer;
   }
 
+  /** Ignores a request that a later one of the same client has overtaken, for example at a paused node. */
   open(client: string, request: RequestBody): void {
+    const id = request['msg_id'] as number;
+    if (id < (this.#latestIds.get(client) ?? 0)) return;
+    this.#latestIds.set(client, id);
     this.#requests.set(client, request);
   }
 
