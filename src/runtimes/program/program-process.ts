@@ -8,6 +8,8 @@ export interface ProgramLaunch {
   readonly args: readonly string[];
   /** The working directory. It is empty at first, and keeps its files when the node restarts. */
   readonly directory: string;
+  /** Further environment variables. Only a supervised program gets them. */
+  readonly variables?: { readonly [name: string]: string };
 }
 
 /** A running program with all its child processes. Either the supervisor runs it on virtual time, or it runs freely. */

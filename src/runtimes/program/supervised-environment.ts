@@ -28,11 +28,15 @@ const totalUnitBytes = 8192;
  * Returns the variables as `NAME=value`. They are padded to a fixed size together with the arguments, because the size
  * determines the addresses on the stack, which some runtimes mix into their random seeds.
  */
-export function supervisedEnvironment({ path, args }: ProgramLaunch, own: NodeJS.ProcessEnv): readonly string[] {
+export function supervisedEnvironment(
+  { path, args, variables: added }: ProgramLaunch,
+  own: NodeJS.ProcessEnv,
+): readonly string[] {
   const variables = Object.entries({
     ...Object.fromEntries(Object.entries(own).filter(([name]) => inherited.test(name))),
     ...fixed,
     PATH: padSearchPath(own['PATH'] ?? '/usr/bin:/bin'),
+    ...added,
   })
     .map(([name, value]) => `${name}=${value}`)
     .toSorted();

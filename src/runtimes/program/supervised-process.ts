@@ -3,7 +3,7 @@ import { constants } from 'node:os';
 import { StringDecoder } from 'node:string_decoder';
 import { getSystemErrorName } from 'node:util';
 import { UnsupportedError } from '../../core/errors.ts';
-import { type Now, instant } from '../../core/time.ts';
+import { type Instant, type Now, instant } from '../../core/time.ts';
 import {
   type ProgramEnd,
   type ProgramLaunch,
@@ -13,7 +13,14 @@ import {
 } from './program-process.ts';
 import { supervisedEnvironment } from './supervised-environment.ts';
 import { buildSupervisor } from './supervisor-build.ts';
-import { type Channel, Launcher, type Request, type Response, eventKinds } from './supervisor-channel.ts';
+import {
+  type Channel,
+  Launcher,
+  type RequestEvent,
+  type ResponseEvent,
+  eventKinds,
+  standardStreams,
+} from './supervisor-channel.ts';
 
 interface Seeds {
   /** A 32-bit seed for the program's random bytes and for the schedule of its threads. */
@@ -30,8 +37,6 @@ interface Limits {
 }
 
 const defaultLimits: Limits = { cpuLimitMs: 5000, memoryLimitMib: 2048 };
-
-const streams = { stdin: 0, stdout: 1, stderr: 2 } as const;
 
 /** The launcher of this thread. It exits when the thread ends. */
 let launcher: Launcher | undefined;
@@ -55,52 +60,61 @@ export function describeSupervisor(): string {
   }
 }
 
-/** Prepares a program to run on virtual time. It starts in the first step. */
+/** Prepares a node program to run on virtual time. It starts in the first step. */
 export const startSupervised = (launch: ProgramLaunch, seeds: Seeds): ProgramProcess =>
   new SupervisedProcess(ownLauncher(), launch, { ...seeds, ...defaultLimits });
 
-export class SupervisedProcess implements ProgramProcess {
-  readonly #stdout = new StringDecoder();
-  readonly #stderr = new StringDecoder();
+/** Prepares a server or its clients to run on virtual time. The `settings` are sent before the program starts. */
+export const supervise = (launch: ProgramLaunch, seeds: Seeds, settings: readonly RequestEvent[]): Supervisor =>
+  new Supervisor(ownLauncher(), launch, { ...seeds, ...defaultLimits }, settings);
+
+export interface SupervisorStep {
+  readonly events: readonly ResponseEvent[];
+  /** The time on the monotonic clock at which the next step is due, or null if only an event can wake the program. */
+  readonly next: Instant | null;
+  /** Null while the program is running. */
+  readonly end: ProgramEnd | null;
+}
+
+/** One supervisor with its program. */
+export class Supervisor {
   #channel: Channel | null;
   /** The events that start the program, until the first step has sent them. */
-  #startEvents: Request['events'];
+  #startEvents: readonly RequestEvent[] | null;
   #end: ProgramEnd | null = null;
 
-  constructor(from: Launcher, launch: ProgramLaunch, settings: Seeds & Limits) {
-    const { random, pid, cpuLimitMs, memoryLimitMib } = settings;
+  constructor(from: Launcher, launch: ProgramLaunch, numbers: Seeds & Limits, settings: readonly RequestEvent[] = []) {
+    const { random, pid, cpuLimitMs, memoryLimitMib } = numbers;
     this.#startEvents = [
       ...[launch.path, ...launch.args].map((text) => event(eventKinds.argument, text)),
       ...supervisedEnvironment(launch, process.env).map((text) => event(eventKinds.variable, text)),
       event(eventKinds.directory, launch.directory),
+      ...settings,
       event(eventKinds.start, `${random >>> 0} ${pid} ${cpuLimitMs} ${memoryLimitMib} ${maxOutputBytes}`),
     ];
     this.#channel = from.launch();
     if (this.#channel === null) this.#end = { kind: 'unsupported', reason: 'its supervisor could not be started' };
   }
 
-  step({ monotonic, wall }: Now, input: string): ProgramOutput {
-    if (this.#channel === null) return { stdout: '', stderr: '', next: null, end: this.#end };
-    const events =
-      input === ''
-        ? this.#startEvents
-        : [...this.#startEvents, { kind: eventKinds.data, number: streams.stdin, text: input }];
-    this.#startEvents = [];
-    const response = this.#channel.exchange({ monotonic, wall, events });
+  /** Sets the program's clocks, delivers the events, and blocks until all its threads are waiting. */
+  step({ monotonic, wall }: Now, input: readonly RequestEvent[]): SupervisorStep {
+    if (this.#channel === null) return { events: [], next: null, end: this.#end };
+    const sent = this.#startEvents === null ? input : [...this.#startEvents, ...input];
+    this.#startEvents = null;
+    const response = this.#channel.exchange({ monotonic, wall, events: sent });
     if (response === null) this.#end = { kind: 'unsupported', reason: 'its supervisor ended unexpectedly' };
-
-    let stdout = '';
-    let stderr = '';
-    for (const received of response?.events ?? []) {
-      if (received.kind !== eventKinds.data) this.#end = decodeEnd(received);
-      else if (received.number === streams.stdout) stdout += this.#stdout.write(received.bytes);
-      else stderr += this.#stderr.write(received.bytes);
+    let events = response?.events ?? [];
+    const last = events.at(-1);
+    if (last !== undefined && last.kind >= eventKinds.exit && last.kind <= eventKinds.unsupported) {
+      this.#end = decodeEnd(last);
+      // Closing the channel may overwrite the bytes.
+      events = events.slice(0, -1).map(({ kind, number, bytes }) => ({ kind, number, bytes: Buffer.from(bytes) }));
     }
     if (this.#end !== null) this.stop();
-    const next = response === null || response.next < 0 ? null : instant(response.next);
-    return { stdout, stderr, next, end: this.#end };
+    return { events, next: response === null || response.next < 0 ? null : instant(response.next), end: this.#end };
   }
 
+  /** Kills the program and its child processes. May be called more than once. */
   stop(): void {
     this.#channel?.close();
     this.#channel = null;
@@ -108,9 +122,37 @@ export class SupervisedProcess implements ProgramProcess {
   }
 }
 
-const event = (kind: number, text: string): Request['events'][number] => ({ kind, number: 0, text });
+/** A supervised program that uses only its standard streams. */
+export class SupervisedProcess implements ProgramProcess {
+  readonly #stdout = new StringDecoder();
+  readonly #stderr = new StringDecoder();
+  readonly #supervisor: Supervisor;
 
-function decodeEnd({ kind, number, bytes }: Response['events'][number]): ProgramEnd {
+  constructor(from: Launcher, launch: ProgramLaunch, numbers: Seeds & Limits) {
+    this.#supervisor = new Supervisor(from, launch, numbers);
+  }
+
+  step(now: Now, input: string): ProgramOutput {
+    const sent = input === '' ? [] : [{ kind: eventKinds.data, number: standardStreams.stdin, data: input }];
+    const { events, next, end } = this.#supervisor.step(now, sent);
+    let stdout = '';
+    let stderr = '';
+    for (const { kind, number, bytes } of events) {
+      if (kind !== eventKinds.data) continue;
+      if (number === standardStreams.stdout) stdout += this.#stdout.write(bytes);
+      else stderr += this.#stderr.write(bytes);
+    }
+    return { stdout, stderr, next, end };
+  }
+
+  stop(): void {
+    this.#supervisor.stop();
+  }
+}
+
+const event = (kind: number, data: string): RequestEvent => ({ kind, number: 0, data });
+
+function decodeEnd({ kind, number, bytes }: ResponseEvent): ProgramEnd {
   switch (kind) {
     case eventKinds.exit:
       return { kind: 'exit', code: number, signal: null };

@@ -15,7 +15,20 @@ export const eventKinds = {
   execError: 7,
   flood: 8,
   unsupported: 9,
+  network: 10,
+  listen: 11,
+  connect: 12,
+  connected: 13,
+  accept: 14,
+  shutdown: 15,
+  close: 16,
+  reset: 17,
+  executed: 18,
+  disk: 19,
 } as const;
+
+/** The numbers of the standard streams. Higher numbers are sockets. */
+export const standardStreams = { stdin: 0, stdout: 1, stderr: 2 } as const;
 
 interface SupervisorEvent {
   readonly kind: number;
@@ -23,17 +36,25 @@ interface SupervisorEvent {
   readonly number: number;
 }
 
-export interface Request {
-  readonly monotonic: number;
-  readonly wall: number;
-  readonly events: readonly (SupervisorEvent & { readonly text: string })[];
+export interface RequestEvent extends SupervisorEvent {
+  readonly data: string | Buffer;
 }
 
-export interface Response {
+export interface ResponseEvent extends SupervisorEvent {
+  /** Valid until the next exchange on any channel. */
+  readonly bytes: Buffer;
+}
+
+interface Request {
+  readonly monotonic: number;
+  readonly wall: number;
+  readonly events: readonly RequestEvent[];
+}
+
+interface Response {
   /** The next deadline on the monotonic clock, or -1. */
   readonly next: number;
-  /** The bytes are valid until the next exchange on any channel. */
-  readonly events: readonly (SupervisorEvent & { readonly bytes: Buffer })[];
+  readonly events: readonly ResponseEvent[];
 }
 
 const requestHeaderBytes = 24;
@@ -102,11 +123,14 @@ export class Channel {
 
 function encode({ monotonic, wall, events }: Request): Buffer {
   // A UTF-16 code unit takes at most three bytes in UTF-8.
-  const bound = events.reduce((sum, { text }) => sum + eventHeaderBytes + 3 * text.length, requestHeaderBytes);
+  const bound = events.reduce((sum, { data }) => sum + eventHeaderBytes + 3 * data.length, requestHeaderBytes);
   const message = bound <= scratch.length ? scratch : Buffer.allocUnsafe(bound);
   let end = requestHeaderBytes;
-  for (const { kind, number, text } of events) {
-    const length = message.write(text, end + eventHeaderBytes);
+  for (const { kind, number, data } of events) {
+    const length =
+      typeof data === 'string'
+        ? message.write(data, end + eventHeaderBytes)
+        : data.copy(message, end + eventHeaderBytes);
     message.writeUInt32LE(kind, end);
     message.writeUInt32LE(number, end + 4);
     message.writeUInt32LE(length, end + 8);
@@ -119,7 +143,7 @@ function encode({ monotonic, wall, events }: Request): Buffer {
 }
 
 function decode(message: Buffer): Response {
-  const events: Response['events'][number][] = [];
+  const events: ResponseEvent[] = [];
   for (let start = responseHeaderBytes; start < message.length;) {
     const end = start + eventHeaderBytes + message.readUInt32LE(start + 8);
     const bytes = message.subarray(start + eventHeaderBytes, end);

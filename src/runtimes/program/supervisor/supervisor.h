@@ -133,16 +133,29 @@ void buffer_append(Buffer *buffer, const void *bytes, size_t length);
 // channel.c
 
 typedef enum {
-  EVENT_DATA,        // Bytes of the stream with the event's number. The only kind that goes in both directions.
+  EVENT_DATA,        // Bytes of the stream with the event's number. It goes in both directions.
   EVENT_ARGUMENT,    // The program's path, or its next argument.
   EVENT_VARIABLE,    // An environment variable.
   EVENT_DIRECTORY,   // The working directory.
   EVENT_START,       // "SEED PID_OFFSET CPU_LIMIT_MS MEMORY_LIMIT_MIB MAX_OUTPUT_BYTES"
-  EVENT_EXIT,        // The number is the exit code. This kind and the following ones end the program.
+  EVENT_EXIT,        // The number is the exit code. This kind and the next four end the program.
   EVENT_SIGNAL,      // The number is the fatal signal.
   EVENT_EXEC_ERROR,  // The number is an errno.
   EVENT_FLOOD,       // The program exceeded the output limit.
   EVENT_UNSUPPORTED, // The bytes are the reason.
+
+  // The remaining kinds are for servers and their clients. A socket is a stream whose number is odd and at least 3 if
+  // the supervisor has chosen it, and even and at least 4 if harness has. Addresses are IPv4, in dotted notation.
+  EVENT_NETWORK,   // To the supervisor, before EVENT_START: "ADDRESS HOST_NAME". Gives the program a network.
+  EVENT_LISTEN,    // From the supervisor: "ADDRESS PORT". The address is 0.0.0.0 if the socket accepts any.
+  EVENT_CONNECT,   // From the supervisor: "ADDRESS PORT LOCAL_PORT". EVENT_CONNECTED answers it.
+  EVENT_CONNECTED, // To the supervisor: "ERRNO", which is 0 on success.
+  EVENT_ACCEPT,    // To the supervisor, for a new socket: "LISTENER LOCAL_ADDRESS PEER_ADDRESS PEER_PORT".
+  EVENT_SHUTDOWN,  // In both directions: the sender will send no more data.
+  EVENT_CLOSE,     // From the supervisor: the program has closed the socket. Later events for it are ignored.
+  EVENT_RESET,     // To the supervisor: the peer has reset the connection. No further event follows for it.
+  EVENT_EXECUTED,  // From the supervisor: the path of an executable that a process has started.
+  EVENT_DISK,      // In both directions: a change to the files in the working directory.
 } EventKind;
 
 typedef struct {
