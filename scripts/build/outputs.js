@@ -8,7 +8,9 @@ import { listFiles, listSources, projects } from './inputs.js';
  */
 export const commandLine = {
   folder: 'dist/program',
-  sources: ['main', 'index', 'knossos', 'cli/completion', 'cli/seed-program'].map((name) => `src/${name}.ts`),
+  sources: ['main', 'index', 'knossos', 'cli/completion', 'cli/seed-program', 'cli/store-client'].map(
+    (name) => `src/${name}.ts`,
+  ),
   chunks: 'chunk-',
 };
 

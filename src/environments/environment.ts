@@ -35,6 +35,8 @@ export interface Environment {
 
 export interface Deployment {
   readonly system: System;
+  /** The user's file that defines the system, and the flag that loads it. A simulated store is loaded from it again. */
+  readonly source?: { readonly flag: string; readonly path: string } | undefined;
   readonly options: SystemOptions;
   readonly bug: Bug | null;
   readonly nodes: readonly NodeId[];

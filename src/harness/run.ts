@@ -217,6 +217,7 @@ function toDeployment(planned: Test, folder: RunFolder | null, choices: Choices 
   const { plan, system, bug } = planned;
   return {
     system,
+    source: plan.source ?? undefined,
     options: systemOptionsOf(plan),
     bug,
     nodes: plan.nodes,

@@ -224,7 +224,7 @@ export interface ProtocolSystem<D extends ProtocolTypes> extends SystemBase {
 export type AnyProtocolSystem = ProtocolSystem<any>;
 
 /**
- * An existing service, run in containers or as local processes. Its client machine sends requests like any other;
+ * An existing service, run in containers, as local processes or under the supervisor. Its client machine sends requests like any other;
  * `connect` translates them to the protocol of the service.
  */
 export interface ServiceSystem extends SystemBase {
@@ -236,6 +236,8 @@ export interface ServiceSystem extends SystemBase {
   /** How long a node may take to start. Default 30 s. */
   readonly startWithin?: Duration;
   launch(context: LaunchContext): ServiceLaunch;
+  /** Replaces `operations` with those that `connect` has found in another process. */
+  setOperations?(operations: readonly string[]): void;
   /**
    * Opens a connection. A rejection means that no byte of a request was sent. A UsageError, thrown here or by the first
    * inspection, aborts the cluster's startup because the user has to fix something.

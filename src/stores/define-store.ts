@@ -48,6 +48,7 @@ export function defineStore<C extends StoreClient>(store: StoreDefinition<C>): S
     startFirst: store.order ?? [],
     ...(store.status === undefined ? { leadership: 'unreported' } : {}),
     launch: (place) => buildLaunch(store, place),
+    setOperations: (found) => void (operations = found),
     async connect(host, port, place) {
       const address = toStoreAddress(host, port, place);
       const opened = StoreConnection.open((given) => store.client(given), address, `${place.run}-`, numbers);

@@ -2,7 +2,7 @@
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import type { Json } from '../../core/json.ts';
-import type { Instant } from '../../core/time.ts';
+import { type Cancel, type Instant, milliseconds } from '../../core/time.ts';
 import type { Attempt } from '../../protocol/client.ts';
 import type { ServiceNode } from '../../protocol/service.ts';
 import type { ClientId, ErrorBody, RequestBody, ResponseBody } from '../../protocol/wire.ts';
@@ -17,6 +17,7 @@ const changeTimeoutMs = 3_000;
 type Inspected = (node: NodeId, inspection: Inspection | null) => void;
 
 export class Control {
+  readonly #world: World;
   readonly #connection: ClientConnection;
   readonly #pending = new Map<
     Attempt,
@@ -26,6 +27,7 @@ export class Control {
   #attempts = 0;
 
   constructor(world: World, inspected: Inspected = () => {}) {
+    this.#world = world;
     this.#inspected = inspected;
     this.#connection = world.connect('harness' as ClientId, {
       reply: (attempt, body) => {
@@ -102,15 +104,16 @@ export class Control {
 
   async #request(node: NodeId, body: RequestBody, within: number = timeoutMs): Promise<ResponseBody> {
     const attempt = ++this.#attempts;
-    let timer: NodeJS.Timeout | undefined;
+    let cancelTimer: Cancel | undefined;
     try {
       return await new Promise<ResponseBody>((resolve, reject) => {
         this.#pending.set(attempt, { resolve, reject });
-        timer = setTimeout(() => reject(new Error(`${node} did not respond within ${within} ms`)), within);
+        const giveUp = (): void => reject(new Error(`${node} did not respond within ${within} ms`));
+        cancelTimer = this.#world.after(milliseconds(within), giveUp, true);
         this.#connection.request(attempt, node, body);
       });
     } finally {
-      clearTimeout(timer);
+      cancelTimer?.();
       this.#pending.delete(attempt);
     }
   }

@@ -22,17 +22,21 @@ const logPath = (folder: string): string => join(folder, 'node.log');
  */
 export function withLog(sentence: string, folder: string, isExplained = false): string {
   try {
-    const log = readTail(folder);
-    const why = isExplained ? null : lastError(log);
-    const lines = log.trimEnd().split('\n').slice(-tailLines);
-    return [
-      why === null ? `${sentence}.` : `${sentence}: ${why}`,
-      'Its log ends with',
-      ...lines.map((line) => `    ${line}`),
-    ].join('\n');
+    return withOutput(sentence, readTail(folder), isExplained);
   } catch (error) {
     return `${sentence}. It has no log: ${messageOf(error)}`;
   }
+}
+
+/** Like `withLog`, for the end of a log that is at hand. */
+export function withOutput(sentence: string, log: string, isExplained = false): string {
+  const why = isExplained ? null : lastError(log);
+  const lines = log.trimEnd().split('\n').slice(-tailLines);
+  return [
+    why === null ? `${sentence}.` : `${sentence}: ${why}`,
+    'Its log ends with',
+    ...lines.map((line) => `    ${line}`),
+  ].join('\n');
 }
 
 /** Returns the cause of the node's crash as one line, or null if the log does not contain it. */

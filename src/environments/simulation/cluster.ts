@@ -21,7 +21,7 @@ import {
 import { SimulatedNode } from '../../runtimes/simulated/node.ts';
 import { RealTime } from '../../runtimes/simulated/real-time.ts';
 import { type StepObserver, Timeline } from '../../runtimes/simulated/timeline.ts';
-import type { Cluster, Deployment, Finding, NetworkProfile, Sequencer, World } from '../environment.ts';
+import type { Cluster, Deployment, Finding, NetworkProfile, Sequencer, StoreVersion, World } from '../environment.ts';
 import { Membership } from '../membership.ts';
 import { TriggerDetector } from './triggers.ts';
 import { Echoes, ScriptedEchoes } from './echoes.ts';
@@ -32,6 +32,7 @@ import { MessageLog } from './message-log.ts';
 import { NodeLogs } from './node-logs.ts';
 import { type StepWatcher, withWatchers } from './node-step.ts';
 import { type ProgramLauncher, Programs } from './programs.ts';
+import { Servers, type ServersOptions } from './servers.ts';
 import { StormDetector } from './storm.ts';
 
 /** Settings of the event loop. On virtual time, they do not affect the simulated events. */
@@ -60,15 +61,19 @@ export class SimulatedCluster implements Cluster {
   readonly #nodes: ReadonlyMap<NodeId, SimulatedNode>;
   /** Undefined unless the system is a node program. */
   readonly #programs: Programs | undefined;
+  /** Undefined unless the system is a store. */
+  readonly #servers: Servers | undefined;
+  #version: StoreVersion | null = null;
   /** Null if the deployment has no directory. */
   readonly #logs: NodeLogs | null;
   readonly #messages: MessageLog | undefined;
 
-  /** Starts the nodes. Rejects with a StartupError if a node program does not complete its setup. */
+  /** Starts the nodes. Rejects with a UsageError if a node program or a store does not complete its setup. */
   static async deploy(deployment: Deployment, options: LoopOptions, signal: AbortSignal): Promise<SimulatedCluster> {
     const cluster = new SimulatedCluster(deployment, options);
     try {
       if (cluster.#programs !== undefined) await cluster.#awaitSetup(cluster.#programs, signal);
+      if (cluster.#servers !== undefined) await cluster.#startServers(cluster.#servers, signal);
       return cluster;
     } catch (error) {
       await cluster[Symbol.asyncDispose]();
@@ -105,8 +110,11 @@ export class SimulatedCluster implements Cluster {
       });
     const [inputWaiter, triggers] = [new InputWaiter(), new TriggerDetector(random.fork('cues'))];
     const watchers = [this.#inputs, inputWaiter, triggers, ...echoWatchers];
+    const world = createWorld(timeline, clients);
+    const servers = this.#createServers(deployment, { random, watchers, clock: world });
+    this.#servers = servers;
     this.#nodes = new Map(nodes.map((self) => [self, this.#createNode(self, deployment, random, watchers)]));
-    this.world = createWorld(timeline, clients);
+    this.world = servers?.world ?? world;
     // Membership requests are never delayed. A late one could revert a newer change, through no fault of the system.
     const operators: World = { ...this.world, connect: (client, receiver) => clients.connect(client, receiver, true) };
     this.faults = new SimulatedFaults(
@@ -115,13 +123,14 @@ export class SimulatedCluster implements Cluster {
         network,
         clients,
         nodes: this.#nodes,
+        servers,
         inputWaiter,
         triggers,
         quickChecks: deployment.quickChecks === true,
       },
       (faults) => new Membership({ system, nodes, world: operators, faults }),
     );
-    for (const node of this.#nodes.values()) node.start();
+    if (servers === undefined) for (const node of this.#nodes.values()) node.start();
   }
 
   async run(start: (finish: () => void) => void): Promise<void> {
@@ -142,7 +151,15 @@ export class SimulatedCluster implements Cluster {
 
   warnings(): readonly string[] {
     const ignored = this.#findings.length + this.#failures.length > 0 ? [] : (this.#programs?.warnings() ?? []);
-    return [...ignored, ...(this.#loop instanceof RealTime ? this.#loop.warnings() : [])];
+    return [
+      ...ignored,
+      ...(this.#servers?.warnings() ?? []),
+      ...(this.#loop instanceof RealTime ? this.#loop.warnings() : []),
+    ];
+  }
+
+  async storeVersion(): Promise<StoreVersion | null> {
+    return this.#version;
   }
 
   fellBehind(): boolean {
@@ -165,14 +182,16 @@ export class SimulatedCluster implements Cluster {
     this.#messages?.close();
     for (const node of this.#nodes.values()) node.close();
     this.#logs?.flush();
+    this.#servers?.close();
     await this.#programs?.close();
   }
 
   async #runUntil(isDone: () => boolean): Promise<void> {
     const loop = this.#loop;
     if (loop instanceof RealTime) return await loop.runUntil(isDone);
-    // A step of a program that spins can take seconds, and signals are handled only between steps.
-    const yieldEvery = this.#programs === undefined ? loop.yieldEvery : 1;
+    // A step of a program that spins can take seconds, and signals are handled only between steps. The control
+    // requests of a store are promises, which must settle before the next event.
+    const yieldEvery = (this.#programs ?? this.#servers) === undefined ? loop.yieldEvery : 1;
     for (let events = 1; !isDone(); events++) {
       if (!this.#timeline.advance())
         throw new HarnessError('The simulation ran out of events before the run was finished.');
@@ -194,12 +213,44 @@ export class SimulatedCluster implements Cluster {
     if (finding !== undefined) throw new StartupError(finding.text);
   }
 
+  async #startServers(servers: Servers, signal: AbortSignal): Promise<void> {
+    const state = { isSettled: false };
+    const started = servers.start(signal);
+    const settle = (): void => void (state.isSettled = true);
+    started.then(settle, settle);
+    await new Promise((resume) => setImmediate(resume));
+    await this.#runUntil(() => state.isSettled || this.#failures.length > 0 || signal.aborted);
+    if (signal.aborted) throw new Interruption('Interrupted while the nodes were starting.');
+    if (this.#failures[0] !== undefined) throw new UnsupportedError(this.#failures[0]);
+    this.#version = await started;
+  }
+
+  #createServers(
+    deployment: Deployment,
+    parts: Pick<ServersOptions, 'random' | 'watchers' | 'clock'>,
+  ): Servers | undefined {
+    const [{ system }, logs] = [deployment, this.#logs];
+    if (system.kind !== 'service') return undefined;
+    return new Servers({
+      ...parts,
+      system,
+      deployment,
+      timeline: this.#timeline,
+      network: this.#network,
+      messages: this.#messages,
+      node: (id) => this.#nodes.get(id) as SimulatedNode,
+      logClient: logs === null ? undefined : (line) => logs.addClientLine(line),
+      onFailure: (text) => void this.#failures.push(text),
+    });
+  }
+
   #createNode(self: NodeId, deployment: Deployment, random: Random, watchers: readonly StepWatcher[]): SimulatedNode {
-    const [logs, program] = [this.#logs, this.#programs];
+    const [logs, program] = [this.#logs, this.#programs ?? this.#servers];
     return new SimulatedNode({
       self,
       nodes: deployment.nodes,
-      protocol: withWatchers(program?.protocol ?? asProtocol(deployment.system).protocol, watchers),
+      protocol:
+        this.#servers?.protocol ?? withWatchers(program?.protocol ?? asProtocol(deployment.system).protocol, watchers),
       options: deployment.options,
       sync: deployment.bug?.sync ?? 'always',
       timeline: this.#timeline,
@@ -234,7 +285,8 @@ export class SimulatedCluster implements Cluster {
     if (error instanceof ProgramError) {
       if (error.kind !== 'unsupported') this.#findings.push({ kind: error.kind, node, at, text: error.message });
       else if (this.#failures.length === 0) this.#failures.push(error.message);
-    } else if (this.#programs !== undefined) this.#failures.push(`harness could not run ${node}: ${messageOf(error)}`);
+    } else if ((this.#programs ?? this.#servers) !== undefined)
+      this.#failures.push(`harness could not run ${node}: ${messageOf(error)}`);
     else if (finding) this.#findings.push({ kind: 'crash', node, at, text: crashDetails(error) });
   }
 }
@@ -290,7 +342,7 @@ function createNetwork({ timeline, random, profile, hooks, receive }: NetworkPar
 /** Applies the defaults, and ensures that slow frames are never faster than normal ones. */
 function resolveProfile(deployment: Deployment): NetworkProfile {
   const punctual = { lateShare: 0, latest: milliseconds(0), echoShare: 0, echoWithin: milliseconds(0) };
-  const defaults = deployment.system.kind === 'program' ? reliableProfile : defaultProfile;
+  const defaults = deployment.system.kind === 'protocol' ? defaultProfile : reliableProfile;
   const profile = { ...defaults, ...punctual, ...deployment.networkProfile };
   return { ...profile, slowest: Math.max(profile.slowest, profile.delay[1]) as Duration };
 }

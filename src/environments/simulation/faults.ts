@@ -71,7 +71,10 @@ export class SimulatedFaults implements Faults {
   }
 
   inspect(node: NodeId, done: Done<Inspection>): void {
-    this.#nodes.query(node, (it) => it.inspect(), done, true);
+    const { servers } = this.#parts;
+    const report: Done<Inspection> = (result) =>
+      done(result.ok && servers !== undefined ? servers.status(node) : result);
+    this.#nodes.query(node, (it) => it.inspect(), report, true);
   }
 
   awaitInput(random: Random, done: (nodes: readonly NodeId[]) => void): void {
@@ -87,6 +90,7 @@ export class SimulatedFaults implements Faults {
   }
 
   peek(node: NodeId, key: string, done: Done<Json>): void {
+    if (this.#parts.servers !== undefined) return this.#parts.servers.peek(node, key, done);
     // Null is also the value of a key that was never written, so a node that is down needs a separate check.
     const held = (it: SimulatedNode): { readonly value: Json } | null =>
       it.inspect() === null ? null : { value: it.peek(key) };

@@ -25,6 +25,11 @@ export class NodeLogs {
     this.#buffers.set(node, buffer.length < bufferLength ? buffer : this.#write(node, buffer));
   }
 
+  /** Writes a line of a store's clients. They rarely print, so it is not buffered. */
+  addClientLine(line: string): void {
+    ignoreErrors(() => appendFileSync(join(this.#directory, 'client.log'), `${line}\n`));
+  }
+
   /** Writes all buffered lines. */
   flush(): void {
     for (const [node, buffer] of this.#buffers) this.#buffers.set(node, this.#write(node, buffer));

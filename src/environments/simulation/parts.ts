@@ -6,6 +6,7 @@ import type { SimulatedNode } from '../../runtimes/simulated/node.ts';
 import type { Timeline } from '../../runtimes/simulated/timeline.ts';
 import { combineResults, type Result, type Done, type FaultId } from '../faults.ts';
 import type { InputWaiter } from './input-waiter.ts';
+import type { Servers } from './servers.ts';
 import type { TriggerDetector } from './triggers.ts';
 
 export interface SimulatedParts {
@@ -13,6 +14,8 @@ export interface SimulatedParts {
   readonly network: SimulatedNetwork;
   readonly clients: SimulatedClients;
   readonly nodes: ReadonlyMap<NodeId, SimulatedNode>;
+  /** Set if the nodes are the servers of a store. */
+  readonly servers?: Servers | undefined;
   readonly inputWaiter: InputWaiter;
   readonly triggers: TriggerDetector;
   /** Whether faults are confirmed with brief checks. By default a check waits for the longest possible frame delay. */

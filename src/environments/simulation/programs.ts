@@ -1,8 +1,4 @@
 /** Runs the nodes of a simulated cluster as node programs, and provides the services that they may use. */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
 import { fromNetwork, isClient } from '../../protocol/maelstrom/envelope.ts';
@@ -15,7 +11,7 @@ import { type MessageCounters, ProgramNode } from '../../runtimes/program/progra
 import type { ProgramLaunch, ProgramProcess } from '../../runtimes/program/program-process.ts';
 import type { NodeState } from '../../runtimes/simulated/node.ts';
 import type { ProgramLine } from '../environment.ts';
-import { makeTemporary } from '../real/temporary-folder.ts';
+import { ScratchFolder } from './scratch-folder.ts';
 
 /** Starts the processes of programs, either supervised or on real time. */
 export interface ProgramLauncher {
@@ -47,8 +43,7 @@ export class Programs {
   readonly #services: Services;
   readonly #requests: OpenRequests;
   /** The parent of the nodes' working directories. */
-  readonly #folder: string;
-  readonly #remover: ChildProcess;
+  readonly #folder = new ScratchFolder();
   /** The latest incarnation of each node. */
   readonly #machines = new Map<NodeId, ProgramNode>();
   readonly #processes = new Map<NodeId, ProgramProcess>();
@@ -59,14 +54,11 @@ export class Programs {
     this.#options = options;
     this.#services = new Services(random);
     this.#requests = new OpenRequests(system.api);
-    this.#folder = makeTemporary(tmpdir(), 'harness-programs-');
-    this.#remover = startRemover(this.#folder);
     this.protocol = {
       name: system.name,
       start: (now, context, _records, effects) => {
         const { self, nodes, life } = context;
-        const directory = join(this.#folder, self);
-        mkdirSync(directory, { recursive: true });
+        const directory = this.#folder.subfolder(self);
         const seeds = { random: context.random.below(2 ** 32), pid: 100 * (life % 100) + nodes.indexOf(self) };
         const process = launcher.start({ ...system.command, directory }, seeds, () => wake(self));
         this.#processes.set(self, process);
@@ -119,16 +111,6 @@ export class Programs {
   /** Must be called after all nodes are down. */
   async close(): Promise<void> {
     await this.#options.launcher.close?.();
-    rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 });
-    this.#remover.stdin?.end();
+    this.#folder.remove();
   }
-}
-
-/** Starts a shell that removes the folder when its input ends, which also happens if the harness is killed. */
-function startRemover(folder: string): ChildProcess {
-  const script = 'read line; rm -rf -- "$0"';
-  const shell = spawn('/bin/sh', ['-c', script, folder], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
-  // Without the shell, the folder is still removed at the end of the run.
-  for (const emitter of [shell, shell.stdin]) emitter?.on('error', () => {});
-  return shell;
 }

@@ -30,7 +30,7 @@ export const simulation = ({
   faults: simulatedFaultKinds,
   limitations: new Map([['packets:rate', 'The simulation cannot limit bandwidth. Use --env docker for packets:rate.']]),
   deploy: async (deployment, signal) => {
-    if (deployment.system.kind === 'program') requireSupervisor();
+    if (deployment.system.kind !== 'protocol') requireSupervisor();
     const launcher = { start: startSupervised };
     return await SimulatedCluster.deploy(
       deployment,

@@ -182,13 +182,11 @@ const select = (
 /** Returns the faults that the environment supports for this system, and the reason for each unsupported one. */
 function faultSupport(system: System, environment: EnvironmentChoice): NemesisContext['environment'] {
   if (system.kind === 'program') return programFaultSupport(environment.name);
+  if (system.kind === 'service' && environment.name === 'sim') return simulatedStoreFaultSupport(environment);
   const all = new Map(environment.limitations);
   if (system.kind === 'service') {
     for (const [part, reason] of environment.serviceLimitations?.() ?? []) all.set(part, reason);
-    all.set(
-      'partition:one-way',
-      'Stores do not support one-way partitions, because their connections carry data in both directions. Choose another partition.',
-    );
+    all.set('partition:one-way', noOneWayPartitions);
   }
   if (system.kind === 'protocol' || environment.name !== 'local')
     all.set(
@@ -212,6 +210,21 @@ function faultSupport(system: System, environment: EnvironmentChoice): NemesisCo
   const more = system.kind === 'service' ? (environment.serviceFaults ?? []) : [];
   const faults = new Set([...environment.faults, ...more].filter((kind) => !all.has(kind)));
   return { name: environment.name, faults, limitations: all };
+}
+
+const noOneWayPartitions =
+  'Stores do not support one-way partitions, because their connections carry data in both directions. Choose another partition.';
+
+function simulatedStoreFaultSupport({ name, faults, limitations }: EnvironmentChoice): NemesisContext['environment'] {
+  const all = new Map<FaultKind | FaultVariant, string>([
+    ...(limitations ?? []),
+    ['partition:one-way', noOneWayPartitions],
+    ['membership', 'The membership of a store can be changed only on real nodes. Use --env local or --env docker.'],
+    ['packets:duplicate', 'TCP discards duplicates before a store sees them. Choose another variant of packets.'],
+    ['disk', 'Disk faults are supported only for stores that run as local processes (--env local).'],
+    ['kill:power', 'Power loss is supported only for stores that run as local processes (--env local).'],
+  ]);
+  return { name, faults: new Set([...faults].filter((kind) => !all.has(kind))), limitations: all };
 }
 
 function programFaultSupport(name: EnvironmentName): NemesisContext['environment'] {
@@ -299,10 +312,6 @@ function validate(test: Test, environment: EnvironmentChoice): void {
     throw new UsageError(
       `--attempt-timeout ${inSeconds(plan.attemptTimeout)} must not be longer than --operation-timeout ` +
         `${inSeconds(plan.operationTimeout)}, or clients never try a second node. Lower --attempt-timeout.`,
-    );
-  if (system.kind === 'service' && environment.name === 'sim')
-    throw new UnsupportedError(
-      `The simulation cannot run ${system.name}, which is a separate program. Use --env docker or --env local.`,
     );
   if (system.kind !== 'service' && environment.name === 'attached')
     throw new UnsupportedError(

@@ -23,6 +23,7 @@ import type { Effects, Input, Machine, NodeContext, ProtocolTypes } from '../../
 import type { RequestBody } from '../../protocol/wire.ts';
 import { maxFrameBytes } from '../real/lines.ts';
 import { ProgramError, explainEnd, quoteErrors, quoteLine } from './program-error.ts';
+import { ProgramLog } from './program-log.ts';
 import type { ProgramProcess } from './program-process.ts';
 
 /** The numbers of messages that were sent. Services count as servers, and setup requests as requests of clients. */
@@ -51,10 +52,8 @@ const setupClient = 'c1000000000';
 const setupTimeout = (nodeCount: number): Duration => seconds(Math.max(10, nodeCount));
 
 const maxMessagesPerSecond = 100_000;
-const maxLogLength = 16 * 2 ** 20;
-const stderrTailLength = 16_384;
 /** Programs seed their generators and ids from the clock, so no two nodes may read exactly the same time. */
-const maxClockOffset = 1_000_000;
+export const maxClockOffset = 1_000_000;
 
 export class ProgramNode implements Machine<ProtocolTypes> {
   readonly #context: NodeContext;
@@ -72,10 +71,9 @@ export class ProgramNode implements Machine<ProtocolTypes> {
   #early: string | null = '';
   #input = '';
   #lines = 0;
-  /** The incomplete last lines of standard output and standard error. */
-  #partial = { stdout: '', stderr: '' };
-  #stderrTail = '';
-  #logged = 0;
+  /** The incomplete last line of standard output. */
+  #partial = '';
+  readonly #stderr = new ProgramLog();
   #wakeAt: Instant | null = null;
   /** Whether the program has written a line since the first request of a client. Null before that request. */
   #hasReacted: boolean | null = null;
@@ -133,9 +131,9 @@ export class ProgramNode implements Machine<ProtocolTypes> {
   explainIgnoredRequests(): string | null {
     if (this.#hasReacted !== false || this.#setup.length > 0) return null;
     const silence = `${this.#context.self} sent no message after its first request`;
-    if (this.#partial.stdout !== '')
-      return `${silence}; end each message with a newline. The line was: ${quoteLine(this.#partial.stdout)}`;
-    if (this.#logged > maxLogLength) return `${silence}, and flooded standard error; look for an endless loop.`;
+    if (this.#partial !== '')
+      return `${silence}; end each message with a newline. The line was: ${quoteLine(this.#partial)}`;
+    if (this.#stderr.isFull) return `${silence}, and flooded standard error; look for an endless loop.`;
     return `${silence}; check that it handles this workload's requests, and flushes standard output after each message.`;
   }
 
@@ -154,7 +152,7 @@ export class ProgramNode implements Machine<ProtocolTypes> {
       const { stdout, stderr, next, end } = this.#options.process.step(clocks, input);
       if (stderr !== '') this.#readErrors(stderr, effects);
       if (stdout !== '') this.#readOutput(stdout, now.monotonic, effects);
-      if (end !== null) throw explainEnd(this.#context.self, end, this.#stderrTail);
+      if (end !== null) throw explainEnd(this.#context.self, end, this.#stderr.tail);
       if (next === this.#wakeAt) continue;
       this.#wakeAt = next;
       if (next === null) effects.clearTimer(wakeTimer);
@@ -170,23 +168,14 @@ export class ProgramNode implements Machine<ProtocolTypes> {
   }
 
   #readErrors(text: string, effects: Effects<ProtocolTypes>): void {
-    this.#stderrTail = (this.#stderrTail + text).slice(-stderrTailLength);
-    if (effects.log === undefined || this.#logged > maxLogLength) return;
-    const lines = (this.#partial.stderr + text.slice(0, maxLogLength)).split('\n');
-    this.#partial.stderr = lines.pop() ?? '';
-    for (const line of lines) {
-      if (line !== '') effects.log(line);
-      this.#options.onLine?.('stderr', line);
-    }
-    // The time and the node's name make each line about 20 characters longer.
-    this.#logged += text.length + 20 * lines.length;
-    if (this.#logged > maxLogLength) effects.log(`further output is omitted after ${maxLogLength / 2 ** 20} MiB`);
+    const log = effects.log && ((line: string) => effects.log?.(line));
+    this.#stderr.add(text, log, (line) => this.#options.onLine?.('stderr', line));
   }
 
   #readOutput(text: string, now: Instant, effects: Effects<ProtocolTypes>): void {
     const lines = text.split('\n');
-    lines[0] = this.#partial.stdout + lines[0];
-    this.#partial.stdout = lines.pop() ?? '';
+    lines[0] = this.#partial + lines[0];
+    this.#partial = lines.pop() ?? '';
     if (now - this.#rate.since >= seconds(1)) this.#rate = { since: now, messages: 0 };
     for (const line of lines) {
       const mistake =
@@ -195,11 +184,8 @@ export class ProgramNode implements Machine<ProtocolTypes> {
           : this.#handleLine(line, effects);
       if (mistake !== null) throw this.#mistake(mistake, line);
     }
-    if (this.#partial.stdout.length > maxFrameBytes)
-      throw this.#mistake(
-        `wrote a line of more than ${maxFrameBytes / 2 ** 20} MiB and was stopped`,
-        this.#partial.stdout,
-      );
+    if (this.#partial.length > maxFrameBytes)
+      throw this.#mistake(`wrote a line of more than ${maxFrameBytes / 2 ** 20} MiB and was stopped`, this.#partial);
   }
 
   /** Returns the mistake in the line, as a sentence that continues after the node's name, or null if it has none. */
@@ -267,9 +253,8 @@ export class ProgramNode implements Machine<ProtocolTypes> {
     const { self, nodes } = this.#context;
     const type = this.#setup[0]?.type ?? 'init';
     const silence = `did not answer ${type} within ${inSeconds(setupTimeout(nodes.length))} s`;
-    if (this.#partial.stdout !== '')
-      return this.#mistake(`${silence}; end each message with a newline`, this.#partial.stdout);
+    if (this.#partial !== '') return this.#mistake(`${silence}; end each message with a newline`, this.#partial);
     const advice = `reply to its "src" with ${type}_ok, and flush standard output after each message (in Python, print with flush=True)`;
-    return new ProgramError('protocol', `${self} ${silence}; ${advice}.${quoteErrors(this.#stderrTail)}`);
+    return new ProgramError('protocol', `${self} ${silence}; ${advice}.${quoteErrors(this.#stderr.tail)}`);
   }
 }

@@ -10,6 +10,11 @@ export interface ProgramLaunch {
   readonly directory: string;
   /** Further environment variables. Only a supervised program gets them. */
   readonly variables?: { readonly [name: string]: string };
+  /**
+   * Whether reading a virtual clock takes no time. The program's timers then do not depend on how often its runtime
+   * reads the clock, for example to collect garbage.
+   */
+  readonly hasFreeClock?: boolean;
 }
 
 /** A running program with all its child processes. Either the supervisor runs it on virtual time, or it runs freely. */

@@ -85,12 +85,17 @@ export class Supervisor {
 
   constructor(from: Launcher, launch: ProgramLaunch, numbers: Seeds & Limits, settings: readonly RequestEvent[] = []) {
     const { random, pid, cpuLimitMs, memoryLimitMib } = numbers;
+    // In nanoseconds. By default, no two readings are equal even in microseconds.
+    const clockReadTime = launch.hasFreeClock === true ? 0 : 1000;
     this.#startEvents = [
       ...[launch.path, ...launch.args].map((text) => event(eventKinds.argument, text)),
       ...supervisedEnvironment(launch, process.env).map((text) => event(eventKinds.variable, text)),
       event(eventKinds.directory, launch.directory),
       ...settings,
-      event(eventKinds.start, `${random >>> 0} ${pid} ${cpuLimitMs} ${memoryLimitMib} ${maxOutputBytes}`),
+      event(
+        eventKinds.start,
+        `${random >>> 0} ${pid} ${cpuLimitMs} ${memoryLimitMib} ${maxOutputBytes} ${clockReadTime}`,
+      ),
     ];
     this.#channel = from.launch();
     if (this.#channel === null) this.#end = { kind: 'unsupported', reason: 'its supervisor could not be started' };

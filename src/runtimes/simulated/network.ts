@@ -124,11 +124,19 @@ export class SimulatedNetwork {
   }
 
   send(from: NodeId, to: NodeId, frame: string): void {
-    const number = ++this.#sent;
     const transit = this.#hooks.messages?.sent(from, to, frame);
+    this.#send(from, to, frame, transit, () => this.#deliver(to, frame, transit));
+  }
+
+  /** Sends a segment of a stream like a frame of this type. Only `transit` learns what becomes of it. */
+  sendSegment(from: NodeId, to: NodeId, type: string, transit: Transit): void {
+    this.#send(from, to, `{"type":"${type}"}`, transit, () => transit.handled());
+  }
+
+  #send(from: NodeId, to: NodeId, frame: string, transit: Transit | undefined, deliver: () => void): void {
+    const number = ++this.#sent;
     const arrive = (): void => {
-      if (number > this.#lastSevered || number > (this.#severed.get(linkName(from, to)) ?? 0))
-        this.#deliver(to, frame, transit);
+      if (number > this.#lastSevered || number > (this.#severed.get(linkName(from, to)) ?? 0)) deliver();
       else transit?.dropped('cut');
     };
     this.#transmit({ from, to, frame, transit, arrive });

@@ -33,7 +33,7 @@ export interface SimulatedNodeOptions {
   /** Receives the node's log lines. Default: no logging. */
   readonly log?: ((text: string) => void) | undefined;
   onCrash(self: NodeId, crash: Crash): void;
-  /** Set if the node is a program. It has no simulated disk, and its clock starts without an offset. */
+  /** Set if the node is a program or a server. It has no simulated disk, and its clock starts without an offset. */
   readonly program?: { follow(node: NodeId, state: NodeState): void } | undefined;
 }
 

@@ -27,6 +27,8 @@ void clock_start(void) {
   if (clocks == NULL) _exit(1);
 }
 
+void clock_set_read_time(Time time) { clocks->read_time = time; }
+
 void clock_set(Time monotonic, Time wall) {
   Time last_wall_reading = clocks->monotonic + clocks->wall_offset;
   step_monotonic = MONOTONIC_START + monotonic;
@@ -46,7 +48,7 @@ static bool is_wall_clock(clockid_t clock) {
 }
 
 Time clock_read(clockid_t clock) {
-  clocks->monotonic += CLOCK_READ_NANOSECONDS;
+  clocks->monotonic += clocks->read_time;
   return clocks->monotonic + (is_wall_clock(clock) ? clocks->wall_offset : 0);
 }
 

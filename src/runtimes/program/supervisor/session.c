@@ -29,6 +29,7 @@ static void start(const Event *event) {
   Time cpu_limit = strtol(rest, &rest, 10) * MILLISECOND;
   watchdog_start(cpu_limit, strtol(rest, &rest, 10));
   streams_limit_output(strtoul(rest, &rest, 10));
+  clock_set_read_time(strtol(rest, &rest, 10));
   free(settings);
   append_string(&arguments, NULL);
   append_string(&variables, NULL);

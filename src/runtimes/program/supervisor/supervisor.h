@@ -137,7 +137,7 @@ typedef enum {
   EVENT_ARGUMENT,    // The program's path, or its next argument.
   EVENT_VARIABLE,    // An environment variable.
   EVENT_DIRECTORY,   // The working directory.
-  EVENT_START,       // "SEED PID_OFFSET CPU_LIMIT_MS MEMORY_LIMIT_MIB MAX_OUTPUT_BYTES"
+  EVENT_START,       // "SEED PID_OFFSET CPU_LIMIT_MS MEMORY_LIMIT_MIB MAX_OUTPUT_BYTES CLOCK_READ_NS"
   EVENT_EXIT,        // The number is the exit code. This kind and the next four end the program.
   EVENT_SIGNAL,      // The number is the fatal signal.
   EVENT_EXEC_ERROR,  // The number is an errno.
@@ -326,10 +326,8 @@ typedef struct {
   Time monotonic;
   Time wall_offset;
   int32_t reads_left; // The vDSO makes a system call when this runs out.
+  Time read_time;     // The time that passes with each reading.
 } Clocks;
-
-// The time that passes with each reading of a clock, so that no two readings are equal even in microseconds.
-#define CLOCK_READ_NANOSECONDS 1000
 
 Clocks *vdso_create(void);
 // Maps the vDSO into a process that has just called exec.
@@ -342,6 +340,7 @@ Address vdso_share(const Thread *thread, const void *bytes, size_t length);
 // clock.c
 
 void clock_start(void);
+void clock_set_read_time(Time time);
 // Starts a step at these times of harness.
 void clock_set(Time monotonic, Time wall);
 // The program's monotonic clock.

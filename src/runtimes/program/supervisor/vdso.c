@@ -70,8 +70,9 @@ __asm__(".pushsection .rodata\n"
         "  lea vdso_code + " EXPAND(PAGE_BYTES - CODE_OFFSET) "(%rip), %r8\n" // &clocks
         "  decl 16(%r8)\n"                                                    // reads_left
         "  js 3f\n"
-        "  addq $" EXPAND(CLOCK_READ_NANOSECONDS) ", (%r8)\n"                 // monotonic
-        "  mov (%r8), %rax\n"
+        "  mov 24(%r8), %rax\n"                                              // read_time
+        "  add (%r8), %rax\n"                                                // monotonic
+        "  mov %rax, (%r8)\n"
         "  cmp $0, %edi\n"                                                    // CLOCK_REALTIME
         "  je 1f\n"
         "  cmp $5, %edi\n"                                                    // CLOCK_REALTIME_COARSE

@@ -1,0 +1,30 @@
+/** The entry point of the supervised process that runs the clients of a simulated store. */
+import { stores } from '../../stores/index.ts';
+import { UsageError } from '../core/errors.ts';
+import { type HostSettings, serveClients } from '../environments/simulation/client-host.ts';
+import type { ServiceSystem, System } from '../protocol/system.ts';
+import { reportToOwner } from '../runtimes/real/isolation.ts';
+
+async function loadSystems({ source }: HostSettings): Promise<{ readonly [name: string]: System }> {
+  if (source === undefined) return stores;
+  // Loaded here, because every run pays for the start of this process.
+  const { configure } = await import('./configuration.ts');
+  return (await configure({ [source.flag]: source.path }, { systems: {}, workloads: {}, nemeses: {} })).catalogue
+    .systems;
+}
+
+async function loadStore(settings: HostSettings): Promise<ServiceSystem> {
+  const system = (await loadSystems(settings))[settings.system];
+  if (system?.kind === 'service') return system;
+  throw new UsageError(`The simulation loads ${settings.system} from its file, but found no store with that name.`);
+}
+
+function fail(error: unknown): void {
+  if (reportToOwner(error)) return;
+  console.error(error);
+  process.exit(1);
+}
+
+process.on('uncaughtException', fail);
+process.on('unhandledRejection', fail);
+serveClients(loadStore);

@@ -1,0 +1,32 @@
+/** A temporary folder for the files of supervised programs. It is removed even if harness is killed. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { mkdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { makeTemporary } from '../real/temporary-folder.ts';
+
+export class ScratchFolder {
+  readonly #path = makeTemporary(tmpdir(), 'harness-programs-');
+  readonly #remover = startRemover(this.#path);
+
+  /** Returns the path of a subfolder, which is created if necessary. */
+  subfolder(name: string): string {
+    const path = join(this.#path, name);
+    mkdirSync(path, { recursive: true });
+    return path;
+  }
+
+  remove(): void {
+    rmSync(this.#path, { recursive: true, force: true, maxRetries: 3 });
+    this.#remover.stdin?.end();
+  }
+}
+
+/** Starts a shell that removes the folder when its input ends, which also happens if the harness is killed. */
+function startRemover(folder: string): ChildProcess {
+  const script = 'read line; rm -rf -- "$0"';
+  const shell = spawn('/bin/sh', ['-c', script, folder], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
+  // Without the shell, the folder is still removed at the end of the run.
+  for (const emitter of [shell, shell.stdin]) emitter?.on('error', () => {});
+  return shell;
+}

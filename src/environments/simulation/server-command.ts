@@ -1,0 +1,23 @@
+/** Turns the command of a store's definition into the launch of a supervised program. */
+import { existsSync } from 'node:fs';
+import { isAbsolute } from 'node:path';
+import type { ServiceLaunch } from '../../protocol/service.ts';
+import type { ProgramLaunch } from '../../runtimes/program/program-process.ts';
+
+/**
+ * A shell looks up the program. Local processes start in the working directory of harness, but a server that sees that
+ * path may not repeat from another one. It therefore starts in its own folder, unless its command needs the other.
+ */
+export function toProgramLaunch({ command, environment = {} }: ServiceLaunch, directory: string): ProgramLaunch {
+  const words = [...command, ...Object.values(environment)].flatMap((text) => String(text).split(/[\s'"=:,]+/));
+  const start = words.some((word) => isRelativePath(word)) ? process.cwd() : '.';
+  const args = ['-c', 'cd "$0" && unset OLDPWD && exec "$@"', start, ...command.map(String)];
+  return { path: '/bin/sh', args, directory, variables: environment };
+}
+
+/** Whether the word names a file in the working directory, perhaps without its extension or as a Python module. */
+function isRelativePath(word: string): boolean {
+  if (word === '' || isAbsolute(word)) return false;
+  const stems = [word, word.replaceAll('.', '/')].filter((stem) => !isAbsolute(stem));
+  return stems.some((stem) => ['', '.py', '.js', '.class'].some((extension) => existsSync(stem + extension)));
+}
