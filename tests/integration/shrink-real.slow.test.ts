@@ -4,18 +4,33 @@ import { expect, it } from 'vitest';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { TempProject } from './temp-project.ts';
 
-/** With quorums of one, the two sides of a partition miss each other's writes. */
-const test = 'test --env local --system quorum --node-count 2 --set read=1,write=1,keys=1 --claim linearizable';
-const cut = [
-  ['n1', 'n2'],
-  ['n2', 'n1'],
-];
-const schedule = { timesFrom: 'main-phase', faults: [{ fault: { kind: 'partition', cut }, begunAt: 2e8 }] };
+/**
+ * After a restart, this server answers reads with a value that was never written. A run therefore fails if and only if
+ * it has a kill, however slow the machine is, because the final reads follow the restart.
+ */
+const server = `
+  import { existsSync, writeFileSync } from 'node:fs';
+  import { createServer } from 'node:http';
+  const [host, port] = process.argv[2].split(':');
+  const marker = new URL('started', import.meta.url);
+  const isRestarted = existsSync(marker);
+  writeFileSync(marker, '');
+  const data = new Map();
+  createServer(async (request, response) => {
+    let body = '';
+    for await (const chunk of request) body += chunk;
+    if (request.method === 'PUT') data.set(request.url, body);
+    response.end(isRestarted ? '-1' : (data.get(request.url) ?? 'null'));
+  }).listen(Number(port), host);`;
+const test = 'test --env local --node-count 1 --schedule faults.json --time-limit 1 --json';
+const schedule = { timesFrom: 'main-phase', faults: [{ fault: { kind: 'kill', nodes: ['n1'] }, begunAt: 2e8 }] };
 
 it('an interrupted shrink saves only its smallest failing run, which can be replayed', async () => {
   using project = new TempProject();
+  await project.inProcess('init');
+  writeFileSync(project.path('store.mjs'), server);
   writeFileSync(project.path('faults.json'), JSON.stringify(schedule));
-  const found = await project.inProcess(...`${test} --schedule faults.json --time-limit 2 --json`.split(' '));
+  const found = await project.inProcess(...test.split(' '));
   const original = JSON.parse(found.out) as RunReport;
   expect(original.outcome.kind).toBe('violated');
 
