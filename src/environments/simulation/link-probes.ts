@@ -16,6 +16,8 @@ export interface ProbeCounts {
   readonly duplicated: number;
   /** Number of probes that arrived after a later probe on the same link. */
   readonly overtaken: number;
+  /** Number of probes that took longer than the longest normal delay. */
+  readonly late: number;
   /** The median delay of the probes that arrived, in nanoseconds. It is 0 if none arrived. */
   readonly median: number;
 }
@@ -63,6 +65,7 @@ export class LinkProbes {
       lost: probes.filter(({ arrivals }) => arrivals.length === 0).length,
       duplicated: probes.filter(({ arrivals }) => arrivals.length > 1).length,
       overtaken: probes.filter((probe) => this.#isOvertaken(probe)).length,
+      late: took.filter((time) => time > network.profile.delay[1]).length,
       median: took[Math.floor(took.length / 2)] ?? 0,
     };
   }

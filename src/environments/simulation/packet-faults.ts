@@ -5,7 +5,7 @@
  */
 import { seeded } from '../../core/random.ts';
 import type { Duration } from '../../core/time.ts';
-import { microseconds, milliseconds, nanoseconds } from '../../core/time.ts';
+import { microseconds, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
 import { type LinkFault, noLinkFault } from '../../runtimes/simulated/link-fault.ts';
 import type { SimulatedProfile } from '../../runtimes/simulated/network.ts';
 import type { Result, Done, Fault, FaultId, Link, PacketInterference, MessageFilter } from '../faults.ts';
@@ -185,21 +185,15 @@ function createFilter(only: MessageFilter | undefined, link: Link): LinkFault['c
 }
 
 const minProbes = 40;
+const atOnce = nanoseconds(0);
+/** A confirmation sends two series of probes, and must end before the nemesis gives up on it. */
+const maxSendDuration = seconds(12);
 
 function createDetector(effect: SimulatedInterference, normal: SimulatedProfile, links: number): Detector {
-  const { loss, duplication, slowShare, delay } = normal;
-  const atOnce = nanoseconds(0);
+  const { loss, duplication } = normal;
   if (effect.type === 'loss') return fractionDetector('lost', [loss, effect.share], atOnce, links);
   if (effect.type === 'duplicate') return fractionDetector('duplicated', [duplication, effect.share], atOnce, links);
-  if (effect.type === 'reorder') {
-    // Far enough apart that normal frames keep their order.
-    const spacing = nanoseconds(delay[1] - delay[0]);
-    const seen = effect.share * Math.max(0, 1 - spacing / effect.within) * (1 - effect.share / 2);
-    const detector = fractionDetector('overtaken', [slowShare, seen], spacing, links);
-    // With a constant delay, probes need a gap to have an order at all, and each link needs several of them.
-    if (spacing > 0) return detector;
-    return { ...detector, plan: { perLink: Math.max(minProbes, detector.plan.perLink), spacing: microseconds(1) } };
-  }
+  if (effect.type === 'reorder') return reorderDetector(effect, normal, links);
   const plan: ProbePlan = { perLink: Math.ceil(minProbes / links), spacing: atOnce };
   if (effect.type === 'hold')
     return {
@@ -218,12 +212,33 @@ function createDetector(effect: SimulatedInterference, normal: SimulatedProfile,
   };
 }
 
+function reorderDetector(
+  { share, within }: Extract<SimulatedInterference, { type: 'reorder' }>,
+  { slowShare, delay }: SimulatedProfile,
+  links: number,
+): Detector {
+  // Far enough apart that normal frames keep their order.
+  const spacing = nanoseconds(delay[1] - delay[0]);
+  if (spacing < within) {
+    const overtaken = share * (1 - spacing / within) * (1 - share / 2);
+    const detector = fractionDetector('overtaken', [slowShare, overtaken], spacing, links);
+    // With a constant delay, probes need a gap to have an order at all, and each link needs several of them.
+    if (spacing === 0)
+      return { ...detector, plan: { perLink: Math.max(minProbes, detector.plan.perLink), spacing: microseconds(1) } };
+    if (sendDuration(detector.plan) <= maxSendDuration) return detector;
+  }
+  // The normal delays vary so much that probes this far apart rarely swap, so the added delay is detected instead.
+  const late = share * (spacing < within ? 1 - spacing / (2 * within) : within / (2 * spacing));
+  return fractionDetector('late', [slowShare, late], atOnce, links);
+}
+
 const deviation = (share: number): number => Math.sqrt(share * (1 - share));
 
 const outcomeText = {
   lost: 'were lost',
   duplicated: 'were duplicated',
   overtaken: 'were reordered',
+  late: 'exceeded the normal delay',
 } as const satisfies { readonly [count in keyof ProbeCounts]?: string };
 
 /**
@@ -258,5 +273,6 @@ const baselineCounts = ({ delay }: SimulatedProfile): ProbeCounts => ({
   lost: 0,
   duplicated: 0,
   overtaken: 0,
+  late: 0,
   median: (delay[0] + delay[1]) / 2,
 });
