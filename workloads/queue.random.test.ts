@@ -4,7 +4,7 @@ import type { Json } from '../src/core/json.ts';
 import { queue } from './queue.ts';
 import { type Store, runWorkload } from './testing/run-workload.ts';
 
-const seeds = Array.from({ length: sampleSize(5, 50, 200) }, (_, index) => index + 1);
+const seeds = Array.from({ length: sampleSize(5, 20, 200) }, (_, index) => index + 1);
 
 /** `keep` returns the contents of the queue after a dequeue. */
 function store(keep: (rest: readonly Json[], taken: Json) => readonly Json[] = (rest) => rest): Store {

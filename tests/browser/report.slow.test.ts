@@ -21,6 +21,8 @@ function crowded(): Fixture {
   return { run: { ...run, faults: repeat(run.faults, 30), incidents: repeat(run.incidents ?? [], 6) }, history };
 }
 
+const background = 'getComputedStyle(document.body).backgroundColor';
+
 let pages: Pages;
 
 const open = (name: string, query = ''): Promise<Visit> => pages.visit(name, query);
@@ -31,13 +33,6 @@ describe.skipIf(executable === null)('the page of a run, opened from disk', () =
   });
   afterAll(async () => {
     await pages?.[Symbol.asyncDispose]();
-  });
-
-  test.each(names)('%s: makes no requests and logs no errors', async (name) => {
-    const { page, errors, requests } = await open(name);
-    await page.locator('body').click({ position: { x: 5, y: 5 } });
-    expect({ errors, requests }).toEqual({ errors: [], requests: [] });
-    await page.close();
   });
 
   test('hostile values do not execute on load, focus or click', async () => {
@@ -173,23 +168,12 @@ describe.skipIf(executable === null)('the page of a run, opened from disk', () =
     });
   });
 
-  describe.each(['light', 'dark'])('with the theme %s', (theme) => {
-    test('uses that theme', async () => {
-      const { page } = await open('violated', `?theme=${theme}`);
-      const background = await page.evaluate<string>('getComputedStyle(document.body).backgroundColor');
-      expect(background).toBe(theme === 'light' ? 'rgb(251, 251, 250)' : 'rgb(13, 14, 16)');
-      await page.close();
-    });
-
-    test.each(names)('%s: every text has enough contrast to its background', async (name) => {
-      const { page } = await open(name, `?theme=${theme}`);
-      expect(await page.evaluate(lowContrast)).toEqual([]);
-      await page.close();
-    });
-  });
-
-  test.each(names)('%s: nothing overflows the window at any width', async (name) => {
-    const { page } = await open(name);
+  // Loading a page takes longer than most checks, so each test makes several.
+  test.each(names)('%s: loads without requests or errors, has enough contrast, and fits any width', async (name) => {
+    const { page, errors, requests } = await open(name, '?theme=light');
+    await page.locator('body').click({ position: { x: 5, y: 5 } });
+    expect(await page.evaluate(background)).toBe('rgb(251, 251, 250)');
+    expect(await page.evaluate(lowContrast)).toEqual([]);
     const widths: number[] = [1280, 1000, 720, 360];
     const found: unknown[] = [];
     for (const width of widths) {
@@ -197,21 +181,27 @@ describe.skipIf(executable === null)('the page of a run, opened from disk', () =
       found.push(await page.evaluate('document.documentElement.scrollWidth'));
     }
     expect(found).toEqual(widths);
+    expect({ errors, requests }).toEqual({ errors: [], requests: [] });
     await page.close();
   });
 
-  test.each(names)('%s: in print, nothing overflows the sheet and the controls are hidden', async (name) => {
-    const { page } = await open(name, '?theme=dark');
-    await page.emulateMedia({ media: 'print' });
-    // A4 minus its margins, at 96 pixels per inch.
-    await page.setViewportSize({ width: 703, height: 1000 });
-    expect(await page.evaluate('document.documentElement.scrollWidth <= document.documentElement.clientWidth')).toBe(
-      true,
-    );
-    expect(await page.locator('button:visible, select:visible, header:visible').count()).toBe(0);
-    expect(await page.evaluate('getComputedStyle(document.body).backgroundColor')).toBe('rgb(255, 255, 255)');
-    await page.close();
-  });
+  test.each(names)(
+    '%s: has enough contrast in the dark theme, and prints on white without controls or overflow',
+    async (name) => {
+      const { page } = await open(name, '?theme=dark');
+      expect(await page.evaluate(background)).toBe('rgb(13, 14, 16)');
+      expect(await page.evaluate(lowContrast)).toEqual([]);
+      await page.emulateMedia({ media: 'print' });
+      // A4 minus its margins, at 96 pixels per inch.
+      await page.setViewportSize({ width: 703, height: 1000 });
+      expect(await page.evaluate('document.documentElement.scrollWidth <= document.documentElement.clientWidth')).toBe(
+        true,
+      );
+      expect(await page.locator('button:visible, select:visible, header:visible').count()).toBe(0);
+      expect(await page.evaluate(background)).toBe('rgb(255, 255, 255)');
+      await page.close();
+    },
+  );
 
   test('on a phone, long lists are collapsed and the navigation reaches the last section', async () => {
     const { page } = await open('crowded');

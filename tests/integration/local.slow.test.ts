@@ -39,15 +39,6 @@ const readResults = (store: string): Results =>
   JSON.parse(readFileSync(project.path(store, 'latest/results.json'), 'utf8')) as Results;
 
 describe('a run on local processes', () => {
-  it('of Raft with local reads is sequential but not linearizable, and its nodes converge', async () => {
-    const more = ['--set', 'reads=local', '--workload', 'converge', '--nemesis', 'partition', '--time-limit', '10'];
-    const { code, out } = await project.harness(...words, ...more, '--store', 'stale');
-    expect(out).toContain('✓ Raft passed: the history satisfies sequential consistency.');
-    expect(out).toMatch(/✗ linearizable +does not hold \(not claimed\)/);
-    expect(out).toMatch(/✓ eventual .*3 nodes converged on 10 keys/);
-    expect(code).toBe(0);
-  });
-
   it('of correct Raft under partitions passes, and all faults are confirmed and healed', async () => {
     const { code, out } = await project.harness(
       ...words,

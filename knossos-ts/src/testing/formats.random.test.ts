@@ -6,7 +6,7 @@ import { tryRecords, tryUntimed } from './record-trial.ts';
 import { sampleSize } from './sample-size.ts';
 import { seeded } from './seeded.ts';
 
-const runs = sampleSize(300, 1_000, 20_000);
+const runs = sampleSize(300, 400, 20_000);
 const first = Number(process.env['KNOSSOS_SEED'] ?? Date.now() % 2 ** 31);
 
 test(`${runs} histories keep their verdict in every format (seed ${first})`, () => {

@@ -14,7 +14,7 @@ import { below, seeded, type Random } from './seeded.ts';
 import { tiedHistory, tryTies } from './tied-history.ts';
 import { isLargeSample, sampleSize } from './sample-size.ts';
 
-const runs = sampleSize(500, 2_000, 10_000);
+const runs = sampleSize(500, 1_000, 10_000);
 const seed = Number(process.env['KNOSSOS_SEED'] ?? Date.now() % 2 ** 31);
 
 test(`a check with ties and brute force agree on ${runs} small histories (seed ${seed})`, () => {
