@@ -23,7 +23,7 @@ export function facts(run: RunReport): Markup {
     ${fact('Succeeded during faults', during === 0 ? '–' : formatCount(counts.okDuringFaults), during === 0 ? 'no fault was active' : `${formatPercent(counts.ok, counts.operations)} of all operations succeeded`)}
     ${fact('Coverage', `${met} of ${coverage.length} met`, 'requirements for a conclusive run')}
     ${fact('Leader changes', leaderChanges === null ? '–' : formatCount(leaderChanges), trace === null ? '' : `trace ${trace.hash.slice(0, 12)} of ${pluralize(trace.events, 'event')}`)}
-    ${messageFacts(run)} ${availabilityFact(run)}
+    ${messageFacts(run)} ${availabilityFact(run)} ${binariesFact(run)}
     ${
       plan.bugDefaults !== undefined &&
       html`<div class="wide">
@@ -61,6 +61,14 @@ function availabilityFact({ availability, counts }: RunReport): Content {
     formatAvailability(okFraction),
     required === null ? succeeded : `${succeeded} · ${formatRequirement(required)}`,
   );
+}
+
+function binariesFact({ versions: { binaries = [] } }: RunReport): Content {
+  if (binaries.length === 0) return null;
+  return html`<div class="wide">
+    <dt>Binaries (SHA-256)</dt>
+    <dd>${binaries.map(({ path, sha256 }) => html`<code title="${sha256}">${path} ${sha256.slice(0, 12)}</code> `)}</dd>
+  </div>`;
 }
 
 const fact = (name: string, value: string, detail: string): Markup =>

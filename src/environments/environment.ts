@@ -137,6 +137,8 @@ export interface Cluster extends AsyncDisposable {
   fellBehind?(): boolean;
   /** Queries the nodes of a store for their version. Absent or null for systems that are implemented as a protocol. */
   storeVersion?(signal: AbortSignal): Promise<StoreVersion | null>;
+  /** Returns the paths of the programs and scripts that the nodes of a simulated store have run so far. */
+  executables?(): readonly string[] | undefined;
   /** Returns the number of simulated events and the hash of their trace, or null outside the simulation. */
   trace(): { readonly events: number; readonly hash: string } | null;
   /**

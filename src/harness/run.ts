@@ -17,6 +17,7 @@ import type { CheckLimits } from './judge/model-reports.ts';
 import { type Recording, analyze } from './judge/run-analysis.ts';
 import { describeUnrepeatable, repeatCommand } from './plan/command.ts';
 import { type Test, hasShortFaults, runName, simulationSeed, systemOptionsOf } from './plan/plan.ts';
+import { hashBinaries } from './results/binaries.ts';
 import { Journal, fileSink } from './results/journal.ts';
 import { marksOf } from './results/marks.ts';
 import { listLogFiles, createLogReader } from './results/node-logs.ts';
@@ -91,16 +92,17 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
   const log = folder === null ? silentLog : fileLog(() => folder?.path ?? '');
   try {
     const { plan } = settings.test;
-    if (plan.script !== undefined)
-      folder?.write(
-        scriptFile,
-        formatScriptFile({ schema: 1, startedAt, versions, command, plan }, plan.script, folder.path),
-      );
+    const saveScript = (): void => {
+      const stored = { schema: 1, startedAt, versions, command, plan } as const;
+      if (plan.script !== undefined) folder?.write(scriptFile, formatScriptFile(stored, plan.script, folder.path));
+    };
+    saveScript();
     log.write(`harness ${version}, node ${process.version}: ${command}`);
-    // Save the version immediately, so that it is available to the analysis even if the run is killed.
-    const onVersion = (found: string | null): void => {
-      versions = { ...versions, store: found };
+    // Save the versions immediately, so that they are available to the analysis even if the run is killed.
+    const onVersion = (found: Partial<RunReport['versions']>): void => {
+      versions = { ...versions, ...found };
       folder?.write('test.json', formatPlan(settings.test));
+      saveScript();
     };
     const { test, events, setup, inputs, warnings, saveError } = await record(settings, folder, log, onVersion);
     const name = runName(test.plan);
@@ -182,7 +184,7 @@ export async function finish(
   const analyzed = await analyze(recording, limits, logs);
   const messageTrace =
     folder &&
-    (await buildMessageTrace(analyzed, events, logs, messages).catch((error: unknown) => {
+    (await buildMessageTrace(analyzed, recording, logs, messages).catch((error: unknown) => {
       warnings.push(`The report has no message diagram: ${messageOf(error)}`);
       return null;
     }));
@@ -239,7 +241,7 @@ async function record(
   { test: planned, completed, environment, resultsFolder, recorder, signal, onProgress, onProgramLine }: RunSettings,
   folder: RunFolder | null,
   log: RunLog,
-  onVersion: (version: string | null) => void,
+  onVersion: (found: Partial<RunReport['versions']>) => void,
 ): Promise<{
   readonly test: Test;
   readonly events: readonly HistoryEvent[];
@@ -261,7 +263,7 @@ async function record(
   const cluster = await environment.deploy({ ...toDeployment(planned, folder, choices), onProgramLine }, signal);
   try {
     const found = (await cluster.storeVersion?.(signal)) ?? null;
-    if (found !== null) onVersion(found.version);
+    if (found !== null) onVersion({ store: found.version });
     warnings.push(...(found?.warnings ?? []));
     const setup = (performance.now() - startTime) / 1000;
     const test = completed?.() ?? planned;
@@ -281,6 +283,11 @@ async function record(
       },
     });
     warnings.push(...(cluster.warnings?.() ?? []));
+    const executables = cluster.executables?.();
+    if (executables !== undefined && folder !== null && journal.failure === null)
+      onVersion({
+        binaries: await hashBinaries([...executables, ...(plan.source === null ? [] : [plan.source.path])]),
+      });
     return {
       test,
       events: journal.events,

@@ -14,6 +14,8 @@ export interface MessageTrace {
   readonly leftOut: number;
   /** At most 15 sentences, in time order. */
   readonly story: readonly StorySentence[];
+  /** Set if the nodes are the servers of a store. Their messages are TCP segments, and their roles are polled. */
+  readonly isStore?: true;
 }
 
 /** One copy of a message. A duplicated message appears once per copy. */
@@ -24,12 +26,27 @@ export interface TracedMessage {
   readonly from: string;
   readonly to: string;
   readonly type: string;
-  /** The message as JSON, truncated if it is very long. */
+  /** The message as JSON, truncated if it is very long, or the description of a segment. */
   readonly body: string;
+  /** Set between the servers of a store. `type` is then connect, accept, refuse, data, close or reset. */
+  readonly segment?: Segment;
   readonly sentAt: number;
   /** When the recipient handled the message. Null if it never did. */
   readonly receivedAt: number | null;
   readonly fate: MessageFate;
+}
+
+/** A segment of a TCP connection. A segment that the network drops is retransmitted, and appears once per attempt. */
+export interface Segment {
+  /** Unique within the run. */
+  readonly connection: number;
+  /** The port that the connection was opened to. */
+  readonly port: number;
+  /** The size of the data. */
+  readonly bytes: number;
+  readonly isBinary: boolean;
+  /** The start of the data on one line or, if it is binary, the strings in it. */
+  readonly text: string;
 }
 
 /**
@@ -55,6 +72,10 @@ export interface StorySentence {
   readonly operations: readonly number[];
   readonly faults: readonly number[];
 }
+
+/** Returns a text that is the same for segments that differ only in their numbers, such as heartbeats. */
+export const segmentShape = ({ port, bytes, isBinary, text }: Segment): string =>
+  `${port} ${isBinary ? Math.round(Math.log2(bytes)) : text.replaceAll(/\w*\d\w*/g, '#').slice(0, 40)}`;
 
 /** Whether the message is the copy that the disturbance lost, delayed or added. */
 export function isDisturbed(message: Omit<TracedMessage, 'id'>, disturbance: Disturbance): boolean {

@@ -8,6 +8,14 @@ import type { Incident, RoleChange } from './incident.ts';
 import type { MessageTrace } from './message-trace.ts';
 import type { Shrinkage } from './shrinkage.ts';
 
+/** A file that a run depends on. */
+export interface Binary {
+  /** Absolute, or starting with `./` within the directory in which the harness was started. */
+  readonly path: string;
+  /** In hexadecimal. */
+  readonly sha256: string;
+}
+
 export interface RunReport {
   readonly schema: 1;
   /** The run's path in the results folder, such as `raft-register-partition/20261120T134502.123Z`. */
@@ -22,6 +30,8 @@ export interface RunReport {
      * and in older reports.
      */
     readonly store?: string | null;
+    /** The programs, scripts and definition of a store that ran in simulation. Set only if the run was saved. */
+    readonly binaries?: readonly Binary[];
   };
   readonly plan: RunPlanSummary;
   /** The command that repeats this run. */

@@ -10,7 +10,7 @@ import { getIncidents } from '../../incidents.ts';
 import { clip, formatDuration } from '../../wording.ts';
 import { laneName } from '../incidents/node-lanes.ts';
 import { type Detail, type Diagram, type DiagramLane, type DiagramMessage, details, logTime } from './diagram.ts';
-import { findRepeats } from './repeats.ts';
+import { findRepeatedSegments, findRepeats } from './repeats.ts';
 import { withContext } from './story-context.ts';
 import { Timeline, clientOf, findSentences } from './timeline.ts';
 
@@ -35,7 +35,7 @@ export function buildDiagram(run: RunReport, trace: MessageTrace, history: reado
   const { lanes, laneOf } = chooseLanes(run, trace, inStory, incident);
   const detailOf = rateMessages(run, trace, inStory, served);
   const messages = trace.messages.map((message): DiagramMessage => {
-    const { id, ...traced } = message;
+    const { id, segment: _segment, ...traced } = message;
     return {
       ...traced,
       from: laneName(traced.from),
@@ -88,14 +88,12 @@ export function buildDiagram(run: RunReport, trace: MessageTrace, history: reado
 /** Returns a function that maps a message to its level of detail. */
 function rateMessages(
   { shrunk }: RunReport,
-  { messages, story }: MessageTrace,
+  { messages, story, isStore }: MessageTrace,
   inStory: readonly Operation[],
   served: ReadonlyMap<number, Operation>,
 ): (message: TracedMessage) => Detail {
-  const repeats = findRepeats(
-    messages,
-    inStory.map((one) => ({ from: one.invokedAt, to: one.completedAt })),
-  );
+  const during = inStory.map((one) => ({ from: one.invokedAt, to: one.completedAt }));
+  const repeats = isStore === true ? findRepeatedSegments(messages) : findRepeats(messages, during);
   const referred = new Set(story.flatMap((sentence) => sentence.messages));
   const chosen = messages.filter((message) => {
     const operation = served.get(message.id);

@@ -1,6 +1,6 @@
 /** Finds routine traffic, such as heartbeats and retransmissions, which the diagram hides by default. */
 import type { Interval } from '../../../src/report/incident.ts';
-import type { TracedMessage } from '../../../src/report/message-trace.ts';
+import { type TracedMessage, segmentShape } from '../../../src/report/message-trace.ts';
 import { parseBody } from './message-text.ts';
 
 /** Numeric fields that only pair a request with its reply, and therefore differ between two heartbeats. */
@@ -24,6 +24,31 @@ export function findRepeats(messages: readonly TracedMessage[], operations: read
       (during) => last.sentAt < during.from && during.from <= sentAt && sentAt <= during.to,
     );
     if (!isFirst) repeats.add(id);
+  }
+  return repeats;
+}
+
+/** A segment repeats only the segments of this many nanoseconds before it. */
+const repeatWindow = 2e9;
+
+/**
+ * Returns the ids of the segments that resemble a recent one on their link in type, port, fate and content. The first
+ * segments after a partition are not repeats, and neither is the opening of a connection whose answer is not.
+ */
+export function findRepeatedSegments(messages: readonly TracedMessage[]): ReadonlySet<number> {
+  const links = new Map<string, { readonly isCut: boolean; readonly sentAt: Map<string, number> }>();
+  const openings = new Map<number, number>();
+  const repeats = new Set<number>();
+  for (const { id, from, to, type, fate, sentAt, segment } of messages) {
+    if (segment === undefined) continue;
+    const [known, isCut] = [links.get(`${from} ${to}`), fate === 'cut'];
+    const link = known?.isCut === isCut ? known : { isCut, sentAt: new Map<string, number>() };
+    links.set(`${from} ${to}`, link);
+    const kind = `${type} ${fate} ${segmentShape(segment)}`;
+    if (type === 'connect') openings.set(segment.connection, id);
+    if (sentAt - (link.sentAt.get(kind) ?? -Infinity) <= repeatWindow) repeats.add(id);
+    else if (type === 'accept' || type === 'refuse') repeats.delete(openings.get(segment.connection) ?? id);
+    link.sentAt.set(kind, sentAt);
   }
   return repeats;
 }

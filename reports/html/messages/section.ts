@@ -57,9 +57,12 @@ export function messagesSection(run: RunReport, history: readonly HistoryEvent[]
   </section>`;
 }
 
-function describeTrace({ window, messages, leftOut }: MessageTrace): string {
+const storeNote =
+  ' Arrows between nodes are TCP segments, which are retransmitted if they are dropped. Roles are polled, so they appear after they change.';
+
+function describeTrace({ window, messages, leftOut, isStore }: MessageTrace): string {
   const omitted = leftOut === 0 ? '' : ` The report omits ${pluralize(leftOut, 'other message')} of this period.`;
-  return `${pluralize(messages.length, 'message')} from ${formatTime(window.from)} to ${formatTime(window.to)}, in order and not to scale.${omitted}`;
+  return `${pluralize(messages.length, 'message')} from ${formatTime(window.from)} to ${formatTime(window.to)}, in order and not to scale.${omitted}${isStore === true ? storeNote : ''}`;
 }
 
 const detailButtons = [

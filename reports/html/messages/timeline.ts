@@ -1,5 +1,6 @@
 /** Collects the events and periods of the message diagram: operations, faults, roles, log lines and the failure. */
 import { type Operation, printable } from 'knossos-ts';
+import { logMessage } from '../../../src/core/log-message.ts';
 import type { Incident, LogLine, RoleChange } from '../../../src/report/incident.ts';
 import type { MessageTrace, StorySentence } from '../../../src/report/message-trace.ts';
 import type { FaultReport, FindingReport } from '../../../src/report/run-report.ts';
@@ -98,7 +99,7 @@ export class Timeline {
       // A short label covers fewer arrows, so only a leader's label has both the role and the term.
       const [role = '', term = role] = whole.split(', ');
       const label = change.leads ? whole : held[index - 1]?.role === change.role ? term : role;
-      const text = `${plain(change.node)} is ${whole}`;
+      const text = `${plain(change.node)} ${this.#trace.isStore === true && change.role !== '' ? 'reports that it is' : 'is'} ${whole}`;
       return this.#addAt(change.node, { kind: 'role', at: change.at, label, text, color: change.leads ? 'leads' : '' });
     });
     for (const [index, change] of held.entries()) {
@@ -116,7 +117,8 @@ export class Timeline {
   }
 
   /** Adds a log line. It is part of the story if a sentence quotes it, or if `isWithStoryMessage`. */
-  addLogLine({ at, node, text }: LogLine, isWithStoryMessage: boolean): void {
+  addLogLine({ at, node, text: whole }: LogLine, isWithStoryMessage: boolean): void {
+    const text = this.#trace.isStore === true ? logMessage(whole) : whole;
     const quoting = findSentences(
       this.#trace,
       (one) => one.actors.includes(node) && one.text.includes(text.slice(0, minQuoteLength)),

@@ -37,7 +37,7 @@ test('the overview has one line per name', () => {
     "Systems (--system):
       chain  Chain replication.
 
-    Stores (--system; real nodes only):
+    Stores (--system):
       mykv   A key-value store.
 
     Workloads (--workload):

@@ -35,14 +35,14 @@ interface Entry {
 
 const toRows = (entries: readonly Entry[]): Section['rows'] => entries.map(({ name, summary }) => [name, summary]);
 
-/** Formats one line per name. `isStore` distinguishes external stores from protocols that can be simulated. */
+/** Formats one line per name. `isStore` distinguishes external stores from protocols. */
 export function formatOverview(
   { systems, workloads, programWorkloads, nemeses, reports }: Listing,
   isStore: (system: string) => boolean,
 ): string {
   const sections = [
     { title: 'Systems (--system):', rows: toRows(systems.filter(({ name }) => !isStore(name))) },
-    { title: 'Stores (--system; real nodes only):', rows: toRows(systems.filter(({ name }) => isStore(name))) },
+    { title: 'Stores (--system):', rows: toRows(systems.filter(({ name }) => isStore(name))) },
     { title: 'Workloads (--workload):', rows: toRows(workloads) },
     { title: 'Workloads of node programs (--bin FILE --workload):', rows: toRows(programWorkloads) },
     { title: 'Nemeses (--nemesis):', rows: toRows(nemeses) },

@@ -15,6 +15,7 @@ import { writeAtomically } from '../../harness/results/atomic-write.ts';
 import { formatScriptFile } from '../../harness/results/stored-plan.ts';
 import { run } from '../../harness/run.ts';
 import { ScriptRecorder } from '../../harness/script/recorder.ts';
+import type { System } from '../../protocol/system.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { scriptedPlan } from '../../shrink/search.ts';
 import { type FlagValues, readCount, readString } from '../flag-values.ts';
@@ -22,6 +23,7 @@ import { programName, harnessVersion } from '../program.ts';
 import { requireFile } from '../results/writable.ts';
 import { type Terminal, interruptible } from '../terminal.ts';
 import { savingSettings, showRun } from '../execution/run-test.ts';
+import { findChangedBinaries, formatBinariesRow } from './changed-binaries.ts';
 import { type SavedRun, findOriginal, openSavedRun, resolveSimulated } from './saved-run.ts';
 
 export async function replayCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
@@ -64,7 +66,9 @@ async function replaySimulation(
     const { report } = finished;
     await showRun({ terminal, reports: saved.reports, json }, finished);
     if (signal.aborted) return report.outcome.exitCode;
-    print(`  steps       ${compareSteps({ ...saved, plan: before }, report, test.system.kind === 'program')}`);
+    const changed = findChangedBinaries(saved.versions, report.versions);
+    for (const line of formatBinariesRow(changed?.length === 0 ? ['the same as before'] : (changed ?? []))) print(line);
+    print(`  steps       ${compareSteps({ ...saved, plan: before }, report, test.system.kind, changed)}`);
     if (file !== undefined && recorder !== undefined) {
       writeScript(file, test.plan, recorder, report);
       print(`  script      ${file}`);
@@ -108,10 +112,12 @@ function parsePlanAndScript(content: string): unknown {
   return { plan: { ...plan, shrunk: undefined }, script };
 }
 
+/** `changedBinaries` is null if they were not compared. */
 function compareSteps(
   { plan, report, versions }: SavedRun,
   { plan: { bug }, trace: now }: RunReport,
-  isProgram: boolean,
+  kind: System['kind'],
+  changedBinaries: readonly string[] | null,
 ): string {
   const before = report?.trace ?? null;
   const hash = before?.hash ?? plan.shrunk?.trace;
@@ -120,7 +126,11 @@ function compareSteps(
   if (hash === now.hash) return `the same ${formatCount(now.events)} events as before`;
   if (bug !== plan.bug) return `different from the original run, which had the planted bug ${plan.bug}`;
   const isSameVersion = versions.harness === harnessVersion();
-  if (isProgram && isSameVersion)
+  if (changedBinaries !== null && changedBinaries.length > 0)
+    return 'DIFFERENT from the recorded run, which used other binaries.';
+  if (kind === 'service' && isSameVersion)
+    return `DIFFERENT from the recorded run. Either ${plan.script === undefined ? '' : 'the script, '}a library or another file that the store uses has changed, or the simulation cannot repeat this store exactly.`;
+  if (kind === 'program' && isSameVersion)
     return 'different from the recorded run, as expected if the program has changed. If it has not, the simulation cannot repeat it exactly.';
   const other = isSameVersion ? 'The code has changed since that run' : `That run used harness ${versions.harness}`;
   if (plan.script !== undefined || before === null)

@@ -11,6 +11,7 @@ import { shrinkBudget, shrinkRun } from '../execution/shrink-run.ts';
 import type { FlagValues } from '../flag-values.ts';
 import { linkShrunkRun } from '../results/update-verdict.ts';
 import { type Terminal, interruptible } from '../terminal.ts';
+import { findChangedBinaries, formatBinariesRow } from './changed-binaries.ts';
 import { displayPath } from './real-runs.ts';
 import { type SavedRun, findOriginal, nameInStore, resolveSimulated } from './saved-run.ts';
 import { describeNextSteps } from './shrink-advice.ts';
@@ -55,7 +56,7 @@ export async function shrinkSimulatedRun(
     const result = await shrinkRun({ plan, failure, from, catalogue, store, pool, timeLimit, progressEvery }, signal);
     if (result.kind === 'gone')
       return giveUp(
-        `${path} no longer shows ${describeFailure(failure)}, so there is nothing to shrink. The code may have changed since that run. ${replay}`,
+        `${path} no longer shows ${describeFailure(failure)}, so there is nothing to shrink. The ${test.system.kind === 'service' ? 'store' : 'code'} may have changed since that run. ${replay}`,
       );
     if (result.kind === 'unrepeatable') return giveUp(result.reason);
     if (result.kind === 'unfinished')
@@ -65,6 +66,8 @@ export async function shrinkSimulatedRun(
           : `Repeating the run takes over ${limit}, so nothing was saved. Raise --time-limit.`,
       );
     await showRun({ terminal, reports, json }, result.run);
+    const changed = findChangedBinaries(saved.versions, result.run.report.versions) ?? [];
+    for (const line of formatBinariesRow(changed)) (json ? terminal.note : terminal.print)(line);
     linkShrunkRun(store, result.run, terminal.note);
     if (result.run.saveError !== null) terminal.note(`The shrunk run could not be saved: ${result.run.saveError}`);
     for (const line of describeNextSteps(result.run, store)) (json ? terminal.note : terminal.print)(line);

@@ -107,7 +107,12 @@ const shrinkage: v.GenericSchema<unknown, Shrinkage> = v.object({
 const schema: v.GenericSchema<unknown, PlanFile> = v.object({
   schema: v.literal(1, 'expected 1; a newer version of harness may have written this file'),
   startedAt: v.string(),
-  versions: v.object({ harness: v.string(), node: v.string(), store: v.exactOptional(v.nullable(v.string())) }),
+  versions: v.object({
+    harness: v.string(),
+    node: v.string(),
+    store: v.exactOptional(v.nullable(v.string())),
+    binaries: v.exactOptional(v.array(v.object({ path: v.string(), sha256: v.string() }))),
+  }),
   command: v.string(),
   plan: v.object({
     system: v.string(),
@@ -249,7 +254,7 @@ const toStoredSource = ({ args, ...source }: Source, runFolder: string): StoredS
 });
 
 /** Turns an absolute path within the working directory into one that starts with `./`. Leaves other text unchanged. */
-const toLocalPath = (text: string): string =>
+export const toLocalPath = (text: string): string =>
   text.startsWith(`${resolve('.')}${sep}`) && existsSync(text) ? `./${relative('.', text)}` : text;
 
 /** Looks for each file at its original position relative to the run, and then relative to the working directory. */

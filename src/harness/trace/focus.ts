@@ -1,14 +1,18 @@
 /** Determines which period, keys, operations and faults of a failed run its message trace is about. */
 import type { Operation, Value } from 'knossos-ts';
 import type { Incident, Interval } from '../../report/incident.ts';
+import type { TracedMessage } from '../../report/message-trace.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { Disturbance } from '../../report/shrinkage.ts';
 import type { LoggedFault } from '../judge/fault-log.ts';
 import { seenBy, writtenBy } from '../judge/observed.ts';
+import { findKeyInSegment } from './segments.ts';
 
 export interface Focus {
   readonly incident: Incident;
   readonly isShrunk: boolean;
+  /** Set if the nodes are the servers of a store. */
+  readonly isStore?: boolean;
   /** Set if shrinking ended before it had tested which disturbances are needed. */
   readonly hasUntestedCauses?: boolean;
   readonly window: Interval;
@@ -112,6 +116,9 @@ function findEvidence({ evidence }: Incident, operations: readonly Operation[]):
   );
 }
 
-/** Returns the first key of the focus that occurs in a message body as a JSON string. */
-export const findKeyIn = (body: string, { keys }: Pick<Focus, 'keys'>): string | undefined =>
-  keys.find((key) => body.includes(JSON.stringify(key)));
+/** Returns the first key of the focus that occurs in a message body as a JSON string, or in the data of a segment. */
+export const findKeyIn = (
+  { body, segment }: Pick<TracedMessage, 'body' | 'segment'>,
+  { keys }: Pick<Focus, 'keys'>,
+): string | undefined =>
+  segment === undefined ? keys.find((key) => body.includes(JSON.stringify(key))) : findKeyInSegment(segment, keys);

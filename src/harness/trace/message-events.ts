@@ -4,6 +4,8 @@ import { formatElapsed } from '../../environments/faults.ts';
 import { type TracedMessage, isDisturbed } from '../../report/message-trace.ts';
 import { joinNames } from '../judge/incidents/circumstances.ts';
 import { type Focus, findKeyIn } from './focus.ts';
+import { segmentEvents } from './segment-events.ts';
+import { describeData } from './segments.ts';
 import { type StoryEvent, scores, shorten } from './story-event.ts';
 
 type Group = readonly [TracedMessage, ...TracedMessage[]];
@@ -19,8 +21,10 @@ export function messageEvents(
   isKeyLogged: boolean,
 ): readonly StoryEvent[] {
   const lost = messages.filter((one) => one.fate === 'lost' && isNeeded(one, focus));
-  const between = messages.filter(({ from, to }) => nodes.includes(from) && nodes.includes(to));
-  const keyed = between.filter((one) => findKeyIn(one.body, focus) !== undefined && !lost.includes(one));
+  const between = messages.filter(
+    ({ from, to, segment }) => nodes.includes(from) && nodes.includes(to) && segment === undefined,
+  );
+  const keyed = between.filter((one) => findKeyIn(one, focus) !== undefined && !lost.includes(one));
   const { kind } = focus.incident.evidence;
   return [
     ...lost.map((one) => ({
@@ -31,6 +35,7 @@ export function messageEvents(
       action: `lost ${describeMessage(one)} to ${one.to}`,
     })),
     ...keyedEvents(isKeyLogged ? keyed.filter(({ fate }) => fate !== 'delivered') : keyed, focus),
+    ...segmentEvents(focus, messages),
     ...(kind === 'progress' ? errorEvents(messages, focus) : []),
     ...(kind === 'progress' || kind === 'replicas' ? ongoingEvents(between, focus) : []),
   ];
@@ -86,7 +91,10 @@ export function describeArrival(message: TracedMessage): string {
 }
 
 /** Returns a noun phrase such as `n2's vote-reply {term: 1, granted: true}`. */
-const describeMessage = ({ from, type, body }: TracedMessage): string => `${from}'s ${type}${formatFields(body)}`;
+function describeMessage({ from, type, body, segment }: TracedMessage): string {
+  if (segment === undefined) return `${from}'s ${type}${formatFields(body)}`;
+  return `${from}'s ${type} segment (${segment.bytes === 0 ? '' : `${describeData(segment, [])}, `}port ${segment.port})`;
+}
 
 function formatFields(body: string): string {
   const fields = body
@@ -126,7 +134,7 @@ function keyedEvents(keyed: readonly TracedMessage[], focus: Focus): readonly St
   const since = focus.isShrunk ? 0 : (focus.evidence[0]?.invokedAt ?? 0);
   const relevant = keyed.filter(({ fate, sentAt }) => sentAt >= since && (fate === 'delivered' || fate in dropReasons));
   return groups(relevant, ({ from, type, fate }) => `${from} ${type} ${fate}`).map((group, index) => {
-    const [{ from, type, fate, body, sentAt }] = group;
+    const [{ from, type, fate, sentAt }] = group;
     const first = group.filter((one) => one.sentAt === sentAt);
     const reason = dropReasons[fate];
     const recipients = joinNames([...new Set(first.map(({ to }) => to))]);
@@ -135,7 +143,7 @@ function keyedEvents(keyed: readonly TracedMessage[], focus: Focus): readonly St
       at: sentAt,
       score: (reason === undefined ? scores.sentWithKey : scores.droppedWithKey) - 2 * index,
       subject: from,
-      action: `sent ${type} for ${findKeyIn(body, focus)} to ${recipients}${reason === undefined ? '' : ` (${reason})`}`,
+      action: `sent ${type} for ${findKeyIn(group[0], focus)} to ${recipients}${reason === undefined ? '' : ` (${reason})`}`,
     };
   });
 }

@@ -1,13 +1,14 @@
 /** Selects a bounded number of messages from those in the window of a failure. */
 import type { ObservedMessage } from '../../environments/environment.ts';
 import { type Body, decodeFrame } from '../../protocol/wire.ts';
-import { type MessageTrace, type TracedMessage, isDisturbed } from '../../report/message-trace.ts';
+import { type MessageTrace, type TracedMessage, isDisturbed, segmentShape } from '../../report/message-trace.ts';
 import type { RoleChange } from '../../report/incident.ts';
 import { type Focus, findKeyIn } from './focus.ts';
+import { formatSegment, toSegment } from './segments.ts';
 import { shorten } from './story-event.ts';
 
 /** A trace without its story. */
-export type CapturedMessages = Omit<MessageTrace, 'story'>;
+export type CapturedMessages = Omit<MessageTrace, 'story' | 'isStore'>;
 
 const defaultMaxMessages = 3_000;
 const maxBodyLength = 600;
@@ -50,21 +51,28 @@ export class MessageSample {
   }
 
   add({ frame, ...observed }: ObservedMessage): void {
-    const { window, disturbances } = this.#focus;
+    const { window, disturbances, isStore, keys } = this.#focus;
     const { sentAt, receivedAt } = observed;
     if (sentAt > window.to || (receivedAt ?? sentAt) < window.from) return;
     const content = unwrap(decodeFrame(frame).body);
     const { type } = content;
     // The harness's own requests, such as inspections, are not part of the protocol.
     if (type.startsWith('harness/')) return;
-    const json = JSON.stringify(content);
-    const body = shorten(json, maxBodyLength);
+    const segment = isStore === true ? toSegment(content, keys) : null;
+    const whole = segment === null ? { body: JSON.stringify(content) } : { body: formatSegment(segment), segment };
+    const body = shorten(whole.body, maxBodyLength);
     const isPending = receivedAt !== null && receivedAt > window.to;
-    const message = { ...observed, type, body, ...(isPending ? ({ receivedAt: null, fate: 'pending' } as const) : {}) };
-    const signature = `${type} ${message.fate} ${json.includes('[{')}`;
+    const message = {
+      ...observed,
+      type,
+      ...whole,
+      body,
+      ...(isPending ? ({ receivedAt: null, fate: 'pending' } as const) : {}),
+    };
+    const signature = `${type} ${message.fate} ${segment === null ? whole.body.includes('[{') : segmentShape(segment)}`;
     this.#counts.set(signature, (this.#counts.get(signature) ?? 0) + 1);
     const isNeeded = disturbances.some((one) => isDisturbed(message, one));
-    const tier = isNeeded ? 0 : findKeyIn(json, this.#focus) === undefined ? 2 : 1;
+    const tier = isNeeded ? 0 : findKeyIn(whole, this.#focus) === undefined ? 2 : 1;
     const distance = Math.min(this.#distanceOf(sentAt), this.#distanceOf(receivedAt ?? sentAt));
     this.#total++;
     if (this.#kept.push({ message, tier, signature, distance }) >= 4 * this.#maxMessages) this.#prune();

@@ -1,7 +1,7 @@
 /** Builds the message trace of a failed simulation, and keeps its messages in the run's folder for `analyze`. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type HistoryEvent, operationsIn } from 'knossos-ts';
+import { operationsIn } from 'knossos-ts';
 import * as v from 'valibot';
 import type { RoleChange } from '../../report/incident.ts';
 import type { MessageTrace } from '../../report/message-trace.ts';
@@ -10,6 +10,7 @@ import { faultLog } from '../judge/fault-log.ts';
 import { lineClassifier } from '../judge/incidents/line-topics.ts';
 import { readExcerpts } from '../judge/incidents/run-logs.ts';
 import { withoutTeardown } from '../judge/incidents/teardown.ts';
+import type { Recording } from '../judge/run-analysis.ts';
 import { marksOf } from '../results/marks.ts';
 import type { ReadLogs } from '../results/node-logs.ts';
 import { type Focus, findFocus, fitFocus } from './focus.ts';
@@ -27,7 +28,7 @@ const maxLines = 1_500;
 /** Returns null unless the run is a failed simulation whose messages are available. */
 export async function buildMessageTrace(
   report: RunReport,
-  events: readonly HistoryEvent[],
+  { test, events }: Pick<Recording, 'test' | 'events'>,
   readLogs: ReadLogs,
   source: MessageSource,
 ): Promise<MessageTrace | null> {
@@ -36,7 +37,8 @@ export async function buildMessageTrace(
   if (plan.environment !== 'sim' || outcome.exitCode !== 1 || incident === undefined) return null;
   const operations = operationsIn(events);
   const marks = marksOf(events);
-  const wanted = findFocus(incident, report, operations, faultLog(marks));
+  const store = test.system.kind === 'service' ? ({ isStore: true } as const) : {};
+  const wanted = { ...findFocus(incident, report, operations, faultLog(marks)), ...store };
   const captured = await source(wanted, roles);
   const focus = captured && fitFocus(wanted, captured.window);
   if (captured === null || focus === null) return null;
@@ -46,7 +48,11 @@ export async function buildMessageTrace(
   const [excerpt] = await readExcerpts(withoutTeardown(readLogs, marks), [request], maxLines);
   const [log, classify] = [excerpt?.lines ?? [], classifierFor(keys)];
   const messages = captured.messages.filter(({ sentAt }) => sentAt <= window.to);
-  return { ...captured, story: tellStory({ focus, nodes: plan.nodes, operations, messages, log, classify, roles }) };
+  return {
+    ...captured,
+    ...store,
+    story: tellStory({ focus, nodes: plan.nodes, operations, messages, log, classify, roles }),
+  };
 }
 
 /** Formats the content of `messagesFile`, with one message per line. */
@@ -64,6 +70,9 @@ const fileSchema = v.object({
       to: text,
       type: text,
       body: text,
+      segment: v.exactOptional(
+        v.object({ connection: number, port: number, bytes: number, isBinary: v.boolean(), text }),
+      ),
       sentAt: number,
       receivedAt: v.nullable(number),
       fate: v.picklist(['delivered', 'late', 'duplicate', 'cut', 'lost', 'down', 'pending']),

@@ -115,7 +115,7 @@ function lateErrorEvents(operation: Operation, all: readonly TracedMessage[]): r
       : [{ request, response, text, latency }];
   });
   return errors
-    .filter(({ request }) => findKeyIn(request.body, { keys }) !== undefined)
+    .filter(({ request }) => findKeyIn(request, { keys }) !== undefined)
     .toSorted((one, other) => other.latency - one.latency)
     .slice(0, 1)
     .map(({ request, response, text, latency }) => ({

@@ -6,6 +6,7 @@
 import type { Operation } from 'knossos-ts';
 import { groupBy } from '../../core/group-by.ts';
 import { isLifecycleLine } from '../../core/log-lines.ts';
+import { logMessage } from '../../core/log-message.ts';
 import { clientId } from '../../protocol/wire.ts';
 import type { LogLine, RoleChange } from '../../report/incident.ts';
 import type { TracedMessage } from '../../report/message-trace.ts';
@@ -103,8 +104,8 @@ function collectSteps(
     return step;
   };
   for (const { node, at, text } of log) {
-    if (repeatsMessage(text)) continue;
-    if (!isLifecycleLine(text)) getStep(node, at).lines.push(text);
+    if (focus.isStore !== true && repeatsMessage(text)) continue;
+    if (!isLifecycleLine(text)) getStep(node, at).lines.push(focus.isStore === true ? logMessage(text) : text);
     else if (text === 'ready' && at > 0) getStep(node, at).isRestart = true;
   }
   for (const change of leaderChanges(roles))
@@ -227,7 +228,7 @@ function findDecidingSteps(
 
 function toEvent(step: Step, scored: readonly ScoredLine[], focus: Focus, isStartUp: boolean): StoryEvent | null {
   const { node, at, message, role, arrivalScore = 0 } = step;
-  const change = role === undefined ? undefined : role.leads ? describeRole(role, 'became') : 'stopped leading';
+  const change = role && describeChange(role, focus);
   // The node's own account of its new role may say more, such as who voted for it.
   const account = isStartUp || change === undefined ? undefined : step.lines.find((text) => text.startsWith(change));
   const best = scored
@@ -247,6 +248,7 @@ function toEvent(step: Step, scored: readonly ScoredLine[], focus: Focus, isStar
     subject: node,
     ...(showsArrival ? { action: describeArrival(message) } : {}),
     lines,
+    isQuoted: focus.isStore === true,
     ...(change === undefined || account !== undefined ? {} : { result: change }),
     actors: [node],
   };
@@ -255,8 +257,15 @@ function toEvent(step: Step, scored: readonly ScoredLine[], focus: Focus, isStar
 const describeRole = ({ role, term }: RoleChange, verb: string): string =>
   `${verb} ${role}${term === null ? '' : ` in term ${term}`}`;
 
+/** The role of a server is polled, so it has changed at some time before it is reported. */
+function describeChange(change: RoleChange, { isStore }: Focus): string {
+  if (isStore === true)
+    return change.leads ? describeRole(change, 'reported that it was') : 'no longer reported that it was leader';
+  return change.leads ? describeRole(change, 'became') : 'stopped leading';
+}
+
 /** Describes the nodes that consider themselves leader when the window starts. */
-function initialLeaders(roles: readonly RoleChange[], { window }: Focus): readonly StoryEvent[] {
+function initialLeaders(roles: readonly RoleChange[], { window, isStore }: Focus): readonly StoryEvent[] {
   const latest = new Map(roles.filter(({ at }) => at < window.from).map((change) => [change.node, change]));
   return [...latest.values()]
     .filter(({ leads }) => leads)
@@ -264,7 +273,7 @@ function initialLeaders(roles: readonly RoleChange[], { window }: Focus): readon
       at: window.from,
       score: scores.leader,
       subject: change.node,
-      action: describeRole(change, 'was'),
+      action: describeRole(change, isStore === true ? 'had last reported that it was' : 'was'),
       actors: [change.node],
     }));
 }

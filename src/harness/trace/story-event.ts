@@ -15,6 +15,8 @@ export interface StoryEvent extends Partial<Omit<StorySentence, 'text' | 'at' | 
   readonly sequel?: string;
   /** Lines that the subject logged. */
   readonly lines?: readonly string[];
+  /** Set if the lines must be quoted, because a server's log does not have the server as its subject. */
+  readonly isQuoted?: boolean;
   /** The change of role that ended the step. */
   readonly result?: string;
   /** Whether the subject is several nodes. */
@@ -38,6 +40,7 @@ export const scores = {
   formerLeader: 45,
   furtherEvidence: 45,
   operation: 40,
+  failedConnection: 25,
   sentWithKey: 15,
 } as const;
 

@@ -7,7 +7,7 @@ import type { StorySentence, TracedMessage } from '../../report/message-trace.ts
 import { joinNames } from '../judge/incidents/circumstances.ts';
 import { faultEvents } from './fault-events.ts';
 import type { Focus } from './focus.ts';
-import { toPredicate } from './line-prose.ts';
+import { quoteLine, toPredicate } from './line-prose.ts';
 import { messageEvents } from './message-events.ts';
 import { messagesOf, operationEvents } from './operation-events.ts';
 import { type StepSources, stepEvents } from './step-events.ts';
@@ -85,7 +85,7 @@ function formatSentence(events: Sentence): string {
     const action = event.sequel !== undefined && isSameFault(events[index - 1], event) ? event.sequel : event.action;
     if (action !== undefined) predicates.push(action);
     for (const line of event.lines ?? []) {
-      const predicate = toPredicate(line, isPlural);
+      const predicate = event.isQuoted === true ? quoteLine(line) : toPredicate(line, isPlural);
       // A node that logs its restart completes the end of the kill.
       const isRestart = /^restarted(?: .* later)?$/.test(predicates.at(-1) ?? '') && predicate.startsWith('restarted ');
       predicates.push(isRestart ? `${predicates.pop()}${predicate.slice('restarted'.length)}` : predicate);

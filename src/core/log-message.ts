@@ -1,0 +1,49 @@
+/** Extracts the message from a line of a server's log, for places that show the time and the node themselves. */
+
+// oxlint-disable-next-line no-control-regex
+const colorCodes = /\u001b\[[\d;]*m/g;
+
+const clock = String.raw`\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z| UTC| GMT|[+-]\d\d:?\d\d)?`;
+const date = String.raw`(?:\d{4}[-/]\d\d[-/]\d\d|\d\d [A-Z][a-z]{2} \d{4})[T ]`;
+/** A process id as in `[7]` or Redis's `7:M`, or the name of etcd's Raft logger, may precede the time. */
+const timestamp = new RegExp(String.raw`^(?:\[\d+\] |\d+:[A-Z] |raft)?\[?${date} ?${clock}\]?\s+(?:\[\d+\] )?`);
+/** The levels that mean nothing unusual, and the marks of Redis. Warnings and errors keep their level. */
+const routineLevel = /^(?:[IN] \||\[INFO?\]|\[INF\]|INFO:?|LOG:|[*#.-])\s+/;
+
+/** The fields of a JSON line that say when and where it was logged. */
+const envelope = /^(?:ts|t|time|@?timestamp|caller|logger|pid|hostname|stacktrace)$/;
+
+/** Returns the line without color codes, timestamp and routine level. A JSON line becomes `message name=value`. */
+export function logMessage(line: string): string {
+  const text = line.replace(colorCodes, '').trim();
+  const message = text.startsWith('{') ? fromJson(text) : withoutPrefix(text);
+  return message === '' ? text : message;
+}
+
+function withoutPrefix(text: string): string {
+  const prefix = timestamp.exec(text)?.[0];
+  return prefix === undefined ? text : text.slice(prefix.length).replace(routineLevel, '');
+}
+
+function fromJson(text: string): string {
+  const fields = parseFields(text);
+  const message = fields.find(([name, value]) => (name === 'msg' || name === 'message') && typeof value === 'string');
+  if (message === undefined) return text;
+  const others = fields
+    .filter(([name, value]) => name !== message[0] && !envelope.test(name) && !(name === 'level' && value === 'info'))
+    .map(([name, value]) => `${name}=${JSON.stringify(value).replace(/^"([^\s"]+)"$/, '$1')}`);
+  return [String(message[1]), ...others].join(' ');
+}
+
+/** A long line may have been truncated. It then yields the simple fields at its start. */
+function parseFields(text: string): readonly (readonly [string, unknown])[] {
+  const start = /^\{(?:"[^"\\]*": ?(?:"(?:[^"\\]|\\.)*"|[\w.+-]+), ?)+/.exec(text)?.[0] ?? '';
+  for (const json of [text, start.replace(/, ?$/, '}')]) {
+    try {
+      return Object.entries(JSON.parse(json) as object);
+    } catch {
+      // A server may print anything.
+    }
+  }
+  return [];
+}

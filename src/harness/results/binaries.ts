@@ -1,0 +1,35 @@
+/** Identifies the files that a simulated store ran. A run repeats exactly only with the same files. */
+import { createHash } from 'node:crypto';
+import { createReadStream } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import type { Binary } from '../../report/run-report.ts';
+import { toLocalPath } from './stored-plan.ts';
+
+/** Hashing takes about a second per gigabyte. A larger file among a command's arguments is data, not a program. */
+const maxBytes = 2 ** 30;
+
+/** The hashes by path, size and time of change, so that a file is read again only after it was rebuilt. */
+const hashes = new Map<string, string>();
+
+/** Hashes each path once, in the given order. Omits the paths that are not readable files. */
+export async function hashBinaries(paths: readonly string[]): Promise<readonly Binary[]> {
+  const binaries: Binary[] = [];
+  for (const path of new Set(paths)) {
+    const sha256 = await hashFile(path).catch(() => null);
+    if (sha256 !== null) binaries.push({ path: toLocalPath(path), sha256 });
+  }
+  return binaries;
+}
+
+async function hashFile(path: string): Promise<string | null> {
+  const stats = await stat(path);
+  if (!stats.isFile() || stats.size > maxBytes) return null;
+  const id = `${path} ${stats.size} ${stats.ctimeMs}`;
+  const known = hashes.get(id);
+  if (known !== undefined) return known;
+  const hash = createHash('sha256');
+  for await (const chunk of createReadStream(path)) hash.update(chunk as Buffer);
+  const sha256 = hash.digest('hex');
+  hashes.set(id, sha256);
+  return sha256;
+}
