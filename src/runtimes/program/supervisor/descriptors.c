@@ -15,7 +15,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#define UNKNOWN ((Descriptor){DESCRIPTOR_UNKNOWN, -1})
+#define UNKNOWN ((Descriptor){.kind = DESCRIPTOR_UNKNOWN, .copy = -1})
 
 // A message that carries a descriptor to the supervisor's socket.
 typedef struct {
@@ -49,7 +49,7 @@ static void send_descriptor(Thread *thread, int number) {
 }
 
 // pidfd_getfd would be simpler, but containers forbid it by default.
-static int copy_descriptor(Thread *thread, int number) {
+int descriptor_copy(Thread *thread, int number) {
   send_descriptor(thread, number);
   Transfer transfer = {.header = {.msg_control = transfer.control, .msg_controllen = sizeof transfer.control}};
   if (recvmsg(receiver, &transfer.header, MSG_CMSG_CLOEXEC) < 0 || transfer.header.msg_controllen == 0) fail("recvmsg");
@@ -67,10 +67,13 @@ static Descriptor look_up(Thread *thread, int number) {
     return UNKNOWN;
   }
   if (S_ISFIFO(status.st_mode) || S_ISSOCK(status.st_mode))
-    return (Descriptor){DESCRIPTOR_PIPE, copy_descriptor(thread, number)};
-  if ((status.st_mode & S_IFMT) == 0) return (Descriptor){DESCRIPTOR_EVENT, copy_descriptor(thread, number)};
+    return (Descriptor){.kind = DESCRIPTOR_PIPE,
+                        .copy = descriptor_copy(thread, number),
+                        .socket = S_ISSOCK(status.st_mode) ? socket_with_inode(status.st_ino) : NULL};
+  if ((status.st_mode & S_IFMT) == 0)
+    return (Descriptor){.kind = DESCRIPTOR_EVENT, .copy = descriptor_copy(thread, number)};
   bool is_random = S_ISCHR(status.st_mode) && (status.st_rdev == makedev(1, 8) || status.st_rdev == makedev(1, 9));
-  return (Descriptor){is_random ? DESCRIPTOR_RANDOM : DESCRIPTOR_FILE, -1};
+  return (Descriptor){.kind = is_random ? DESCRIPTOR_RANDOM : DESCRIPTOR_FILE, .copy = -1};
 }
 
 Descriptor descriptor_cached(const Process *process, int number) {

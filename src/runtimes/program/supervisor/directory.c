@@ -1,13 +1,16 @@
 // Gives the working directory the same name in every run, by mounting it in a private namespace. Where namespaces are
-// forbidden, the program sees the real name.
+// forbidden, the program sees the real name. A program that has a network needs them, and also gets its own user, host
+// name and network.
 #include "supervisor.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <linux/capability.h>
 #include <sched.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mount.h>
+#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -16,6 +19,9 @@
 // An empty file system covers this folder, so that the mount point leaves no trace on the machine.
 #define PRIVATE_FOLDER "/dev/shm/"
 #define FIXED_DIRECTORY PRIVATE_FOLDER "node"
+
+// The user and the group of a program that has a network.
+enum { SERVER_ID = 1000 };
 
 static bool has_namespaces;
 
@@ -29,7 +35,7 @@ static bool write_file(const char *path, const char *text) {
 
 static bool map_id(const char *path, unsigned id) {
   char line[32];
-  snprintf(line, sizeof line, "%u %u 1", id, id);
+  snprintf(line, sizeof line, "%u %u 1", network_is_enabled() ? SERVER_ID : id, id);
   return write_file(path, line);
 }
 
@@ -47,9 +53,13 @@ static bool drop_capabilities(void) {
   return syscall(SYS_capset, &header, none) == 0;
 }
 
+static bool enter_namespaces(void) {
+  if (!network_is_enabled()) return unshare(CLONE_NEWNS) == 0 || enter_user_namespace();
+  return enter_user_namespace() && unshare(CLONE_NEWUTS | CLONE_NEWNET) == 0 && network_configure();
+}
+
 static bool rename_current_directory(void) {
-  bool privileged = unshare(CLONE_NEWNS) == 0;
-  return (privileged || enter_user_namespace()) && mount(NULL, "/", NULL, MS_REC | MS_SLAVE, NULL) == 0 &&
+  return enter_namespaces() && mount(NULL, "/", NULL, MS_REC | MS_SLAVE, NULL) == 0 &&
          mount("tmpfs", PRIVATE_FOLDER, "tmpfs", 0, NULL) == 0 && mkdir(FIXED_DIRECTORY, S_IRWXU) == 0 &&
          mount(".", FIXED_DIRECTORY, NULL, MS_BIND | MS_REC, NULL) == 0 && chdir(FIXED_DIRECTORY) == 0 &&
          (geteuid() == 0 || drop_capabilities());
@@ -63,8 +73,43 @@ void directory_probe(void) {
   has_namespaces = pid > 0 && waitpid(pid, &status, 0) == pid && status == 0;
 }
 
+static bool has_setting(const char *path, char value) {
+  char text[2] = {0};
+  int file = open(path, O_RDONLY | O_CLOEXEC);
+  if (file < 0) return false;
+  bool matches = read(file, text, sizeof text) == sizeof text && text[0] == value && text[1] == '\n';
+  close(file);
+  return matches;
+}
+
+// Returns the setting that may forbid namespaces here, and how to change it.
+static const char *find_restriction(void) {
+  if (has_setting("/proc/sys/user/max_user_namespaces", '0'))
+    return "Allow them with `sudo sysctl user.max_user_namespaces=15000`";
+  if (has_setting("/proc/sys/user/max_net_namespaces", '0'))
+    return "Allow them with `sudo sysctl user.max_net_namespaces=15000`";
+  if (has_setting("/proc/sys/kernel/unprivileged_userns_clone", '0'))
+    return "Allow them with `sudo sysctl kernel.unprivileged_userns_clone=1`";
+  if (prctl(PR_GET_SECCOMP) > 0)
+    return "A seccomp profile applies to harness. In a container, allow them with `--security-opt seccomp=unconfined "
+           "--security-opt apparmor=unconfined`";
+  if (has_setting("/proc/sys/kernel/apparmor_restrict_unprivileged_userns", '1'))
+    return "Allow them with `sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0`";
+  return "Check the sysctl user.max_user_namespaces, and the security profile if this is a container";
+}
+
+static void isolate_server(void) {
+  // A new user namespace has its own limits, so the settings are read first.
+  const char *restriction = find_restriction();
+  if (!rename_current_directory())
+    unsupported("it needs user namespaces, which could not be set up (%s). %s", strerror(errno), restriction);
+}
+
 void directory_enter(const char *directory, const char *program) {
   if (chdir(directory) != 0) fail("chdir");
   bool would_hide_program = strncmp(program, PRIVATE_FOLDER, strlen(PRIVATE_FOLDER)) == 0;
-  if (has_namespaces && !would_hide_program && !rename_current_directory()) fail("mount");
+  if (network_is_enabled())
+    isolate_server();
+  else if (has_namespaces && !would_hide_program && !rename_current_directory())
+    fail("mount");
 }

@@ -3,8 +3,12 @@
 
 #include <asm/prctl.h>
 #include <elf.h>
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
+#include <unistd.h>
 
 enum { AT_RANDOM_BYTES = 16, SYSCALL_INSTRUCTION = 0x050f };
 
@@ -32,6 +36,14 @@ static void patch_auxiliary_vector(const Thread *thread) {
   }
 }
 
+static void report_executable(const Thread *thread) {
+  char link[64];
+  char path[PATH_MAX];
+  snprintf(link, sizeof link, "/proc/%d/exe", thread->tid);
+  ssize_t length = readlink(link, path, sizeof path);
+  if (length > 0) memcpy(channel_add_event(EVENT_EXECUTED, 0, length), path, length);
+}
+
 void exec_prepare(Thread *thread) {
   Process *process = thread->process;
   descriptors_forget_all(process);
@@ -40,6 +52,7 @@ void exec_prepare(Thread *thread) {
   thread->clear_tid = 0;
   if (!call_finish(thread)) return;
   if (thread->registers.cs != CODE_SEGMENT_64) unsupported("it is not a program for x86-64");
+  if (network_is_enabled()) report_executable(thread);
 
   // Calls can be injected only at a system call, so the first instruction is replaced with one for the moment.
   struct user_regs_struct entry = thread->registers;

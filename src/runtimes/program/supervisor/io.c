@@ -22,6 +22,13 @@ static bool read_vector(const Thread *thread, Vector *vector) {
     vector->count = argument(thread, 2);
     if (vector->count > IOV_MAX) return false;
     if (!memory_read(thread, argument(thread, 1), vector->parts, vector->count * sizeof(struct iovec))) return false;
+  } else if (call_number(thread) == SYS_sendmsg) {
+    struct msghdr message;
+    if (!memory_read(thread, argument(thread, 1), &message, sizeof message) || message.msg_iovlen > IOV_MAX)
+      return false;
+    vector->count = message.msg_iovlen;
+    if (!memory_read(thread, (Address)message.msg_iov, vector->parts, vector->count * sizeof(struct iovec)))
+      return false;
   } else {
     vector->count = 1;
     vector->parts[0] = (struct iovec){(void *)argument(thread, 1), argument(thread, 2)};
@@ -51,23 +58,27 @@ static bool gather(const Thread *thread, const Vector *vector, size_t offset, ch
   return true;
 }
 
-static bool is_blocking(int copy, uint64_t flags) {
+bool io_is_blocking(int copy, uint64_t flags) {
   return !(flags & MSG_DONTWAIT) && !(fcntl(copy, F_GETFL) & O_NONBLOCK);
 }
 
-// Makes the thread wait until the descriptor in the first argument is ready. The kernel then executes the call.
-static void await_ready(Thread *thread, int copy, short events, uint64_t flags) {
-  if (copy < 0 || polling_is_ready(copy, events)) return;
-  if (!is_blocking(copy, flags)) {
+bool io_await(Thread *thread, Descriptor descriptor, short events, uint64_t flags) {
+  if (descriptor.copy < 0 || polling_is_ready(descriptor.copy, events)) return true;
+  if (!io_is_blocking(descriptor.copy, flags)) {
     if (thread->wake == WAKE_NONE && thread_throttle(thread, WAITS_FOR_DESCRIPTORS))
       polling_wait_for(thread, (int)argument(thread, 0), events);
     else
       call_return(thread, -EAGAIN);
   } else if (thread->wake == WAKE_SIGNAL) {
     call_interrupt(thread);
+  } else if (thread->wake == WAKE_TIMEOUT) {
+    call_return(thread, -EAGAIN);
   } else {
+    if (descriptor.socket != NULL && thread->wake == WAKE_NONE)
+      thread->deadline = socket_deadline(descriptor.socket, events);
     polling_wait_for(thread, (int)argument(thread, 0), events);
   }
+  return false;
 }
 
 static void read_random(Thread *thread) {
@@ -84,14 +95,37 @@ void on_read(Thread *thread) {
   Descriptor descriptor = descriptor_find(thread, (int)argument(thread, 0));
   if (descriptor.kind == DESCRIPTOR_RANDOM)
     read_random(thread);
-  else if (argument(thread, 2) != 0)
-    await_ready(thread, descriptor.copy, POLLIN, 0);
+  else if (argument(thread, 2) != 0 && !socket_refuse_read(thread, descriptor))
+    io_await(thread, descriptor, POLLIN, 0);
+}
+
+// The kernel would block in recvfrom with MSG_WAITALL, so the supervisor receives the data in parts.
+static void receive_all(Thread *thread, Descriptor descriptor) {
+  static char chunk[65536];
+  ssize_t count = 1;
+  while (count > 0 && thread->written < argument(thread, 2)) {
+    size_t missing = argument(thread, 2) - thread->written;
+    count = recv(descriptor.copy, chunk, missing < sizeof chunk ? missing : sizeof chunk, MSG_DONTWAIT);
+    if (count > 0 && memory_write(thread, argument(thread, 1) + thread->written, chunk, count))
+      thread->written += count;
+  }
+  bool is_interrupted = thread->wake == WAKE_SIGNAL || thread->wake == WAKE_TIMEOUT;
+  if (count < 0 && errno == EAGAIN && (thread->written == 0 || !is_interrupted))
+    io_await(thread, descriptor, POLLIN, 0);
+  else
+    call_return(thread, (long)thread->written);
 }
 
 // Handles recvfrom and recvmsg.
 void on_receive(Thread *thread) {
   uint64_t flags = argument(thread, call_number(thread) == SYS_recvfrom ? 3 : 2);
-  await_ready(thread, descriptor_find(thread, (int)argument(thread, 0)).copy, POLLIN, flags);
+  Descriptor descriptor = descriptor_find(thread, (int)argument(thread, 0));
+  if (thread->written == 0 && socket_refuse_read(thread, descriptor)) return;
+  if (descriptor.socket != NULL && call_number(thread) == SYS_recvfrom &&
+      (flags & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL && io_is_blocking(descriptor.copy, flags))
+    receive_all(thread, descriptor);
+  else
+    io_await(thread, descriptor, POLLIN, flags);
 }
 
 // Writes until the pipe is full. Returns 0 if everything has been written, otherwise an errno.
@@ -116,7 +150,7 @@ static int write_without_blocking(Thread *thread, const Vector *vector, int copy
 // A blocking write may exceed the capacity of the pipe, so the supervisor does it in parts.
 static void write_pipe(Thread *thread, int copy, uint64_t flags) {
   Vector vector;
-  if (!is_blocking(copy, flags) || !read_vector(thread, &vector)) return;
+  if (!io_is_blocking(copy, flags) || !read_vector(thread, &vector)) return;
   int error = write_without_blocking(thread, &vector, copy);
   if (error == EAGAIN && thread->wake != WAKE_SIGNAL)
     polling_wait_for(thread, (int)argument(thread, 0), POLLOUT);
@@ -130,7 +164,8 @@ static void write_pipe(Thread *thread, int copy, uint64_t flags) {
 // Handles write and writev.
 void on_write(Thread *thread) {
   Descriptor descriptor = descriptor_find(thread, (int)argument(thread, 0));
-  if (descriptor.kind == DESCRIPTOR_PIPE) write_pipe(thread, descriptor.copy, 0);
+  if (descriptor.kind == DESCRIPTOR_PIPE && !socket_refuse_write(thread, descriptor, 0))
+    write_pipe(thread, descriptor.copy, 0);
 }
 
 static void refuse_internet_address(const Thread *thread, Address address) {
@@ -139,9 +174,18 @@ static void refuse_internet_address(const Thread *thread, Address address) {
   if (family == AF_INET || family == AF_INET6) unsupported("it uses a network socket");
 }
 
+// Returns false if the call has failed because of its destination.
+static bool check_destination(Thread *thread, Address address, socklen_t length) {
+  if (!network_is_enabled()) refuse_internet_address(thread, address);
+  if (!network_is_enabled() || local_may_reach(thread, address, length)) return true;
+  call_return(thread, -ENOENT);
+  return false;
+}
+
 void on_sendto(Thread *thread) {
-  refuse_internet_address(thread, argument(thread, 4));
+  if (!check_destination(thread, argument(thread, 4), argument(thread, 5))) return;
   Descriptor descriptor = descriptor_find(thread, (int)argument(thread, 0));
+  if (socket_refuse_write(thread, descriptor, argument(thread, 3))) return;
   if (descriptor.kind == DESCRIPTOR_PIPE && argument(thread, 4) == 0)
     write_pipe(thread, descriptor.copy, argument(thread, 3));
 }
@@ -149,8 +193,12 @@ void on_sendto(Thread *thread) {
 void on_sendmsg(Thread *thread) {
   struct msghdr message = {0};
   memory_read(thread, argument(thread, 1), &message, sizeof message);
-  refuse_internet_address(thread, (Address)message.msg_name);
-  await_ready(thread, descriptor_find(thread, (int)argument(thread, 0)).copy, POLLOUT, argument(thread, 2));
+  if (!check_destination(thread, (Address)message.msg_name, message.msg_namelen)) return;
+  Descriptor descriptor = descriptor_find(thread, (int)argument(thread, 0));
+  if (descriptor.socket == NULL)
+    io_await(thread, descriptor, POLLOUT, argument(thread, 2));
+  else if (!socket_refuse_write(thread, descriptor, argument(thread, 2)))
+    write_pipe(thread, descriptor.copy, argument(thread, 2));
 }
 
 // Local services such as nscd run on real time. The C library does without them if their socket is missing.

@@ -67,7 +67,11 @@ void on_open(Thread *thread) {
     open_fixed_file(thread, path_index, fixed_files[i].content);
     return;
   }
-  if (is_hidden(path)) call_return(thread, -ENOENT);
+  const char *content = network_fixed_file(path);
+  if (content != NULL)
+    open_fixed_file(thread, path_index, content);
+  else if (is_hidden(path))
+    call_return(thread, -ENOENT);
 }
 
 void on_mkdir(Thread *thread) {

@@ -43,6 +43,7 @@ void polling_wait_for(Thread *thread, int number, short events) {
 // Returns true if it has drained output, which may have made another descriptor ready.
 static bool poll_streams_and_threads(void) {
   for (int stream = STDOUT_FILENO; stream < STREAM_COUNT; stream++) add_copy(streams_output_pipe(stream), POLLIN);
+  add_copy(sockets_descriptor(), POLLIN);
   for (size_t i = 0; i < thread_count; i++) {
     const Thread *thread = threads[i];
     for (size_t j = 0; thread->state == WAITS_FOR_DESCRIPTORS && j < thread->watch_count; j++)
@@ -52,6 +53,7 @@ static bool poll_streams_and_threads(void) {
   bool drained = false;
   for (int stream = STDOUT_FILENO; stream < STREAM_COUNT; stream++, result++)
     if (result->revents & POLLIN) drained |= streams_drain(stream);
+  if (result++->revents & POLLIN) drained |= sockets_drain();
   for (size_t i = 0; i < thread_count; i++) {
     Thread *thread = threads[i];
     if (thread->state != WAITS_FOR_DESCRIPTORS) continue;

@@ -134,6 +134,7 @@ static Thread *pick_runnable(void) {
 static Time wake_threads(void) {
   Time earliest = timers_fire();
   streams_feed();
+  sockets_feed();
   polling_wake_threads();
   for (size_t i = 0; i < thread_count; i++) {
     if (threads[i]->state == RUNNABLE) continue;

@@ -39,8 +39,23 @@ static void start(const Event *event) {
 static void handle(const Event *event) {
   switch (event->kind) {
   case EVENT_DATA:
-    streams_add_input(event->bytes, event->length);
+    if (event->number < STREAM_COUNT)
+      streams_add_input(event->bytes, event->length);
+    else
+      sockets_handle(event);
     break;
+  case EVENT_CONNECTED:
+  case EVENT_ACCEPT:
+  case EVENT_SHUTDOWN:
+  case EVENT_RESET:
+    sockets_handle(event);
+    break;
+  case EVENT_NETWORK: {
+    char *settings = copy_text(event);
+    network_enable(settings);
+    free(settings);
+    break;
+  }
   case EVENT_ARGUMENT:
     append_string(&arguments, copy_text(event));
     break;
@@ -77,6 +92,7 @@ void session_run(void) {
 void session_end(EventKind kind, uint32_t number, const char *text) {
   threads_kill_all();
   streams_finish();
+  sockets_drain();
   memcpy(channel_add_event(kind, number, strlen(text)), text, strlen(text));
   channel_respond(NEVER);
   _exit(0);

@@ -8,6 +8,7 @@
 #ifndef SUPERVISOR_H
 #define SUPERVISOR_H
 
+#include <netinet/in.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdbool.h>
@@ -42,9 +43,12 @@ typedef enum {
   DESCRIPTOR_EVENT,   // An eventfd, an epoll instance or the like.
 } DescriptorKind;
 
+typedef struct Socket Socket;
+
 typedef struct {
   DescriptorKind kind;
-  int copy; // The supervisor's duplicate of a pipe or an event descriptor, otherwise -1.
+  int copy;       // The supervisor's duplicate of a pipe or an event descriptor, otherwise -1.
+  Socket *socket; // Null unless it is an emulated IPv4 socket.
 } Descriptor;
 
 typedef struct Thread Thread;
@@ -216,6 +220,7 @@ _Noreturn void launch_report_exit(int status);
 
 // Finds out whether directory_enter may use namespaces.
 void directory_probe(void);
+// Enters the working directory, and the namespaces of a program that has a network.
 void directory_enter(const char *directory, const char *program);
 
 // tracee.c
@@ -399,6 +404,8 @@ Handler on_kill, on_tkill, on_tgkill, on_pause, on_sigsuspend, on_sigtimedwait;
 Descriptor descriptor_find(Thread *thread, int number);
 // Returns what is known about a descriptor without looking it up.
 Descriptor descriptor_cached(const Process *process, int number);
+// Returns a new duplicate of a descriptor of the program.
+int descriptor_copy(Thread *thread, int number);
 void descriptors_forget_all(Process *process);
 Handler on_close, on_dup2, on_close_range;
 
@@ -413,7 +420,110 @@ Handler on_poll, on_select, on_epoll_wait;
 
 // io.c
 
+bool io_is_blocking(int copy, uint64_t flags);
+// Returns true if the descriptor in the first argument is ready. Otherwise the call fails or the thread waits.
+bool io_await(Thread *thread, Descriptor descriptor, short events, uint64_t flags);
 Handler on_read, on_receive, on_write, on_sendto, on_sendmsg, on_connect;
+
+// network.c
+
+// Takes the text of EVENT_NETWORK.
+void network_enable(const char *settings);
+// Whether the program is a server or a client of servers.
+bool network_is_enabled(void);
+in_addr_t network_address(void);
+// Sets the addresses and the host name in new namespaces.
+bool network_configure(void);
+// Returns the content that replaces a file of the machine, or null.
+const char *network_fixed_file(const char *path);
+
+// sockets.c
+
+typedef enum { SOCKET_NEW, SOCKET_LISTENING, SOCKET_CONNECTING, SOCKET_CONNECTED, SOCKET_CLOSED } SocketState;
+
+typedef struct {
+  in_addr_t address; // In network byte order.
+  uint16_t port;     // In host byte order.
+} Endpoint;
+
+typedef struct {
+  int level;
+  int name;
+  union {
+    struct timeval time;
+    int number;
+  } value;
+} SocketOption;
+
+typedef struct {
+  SocketOption list[16];
+  size_t count;
+} SocketOptions;
+
+struct Socket {
+  int type; // SOCK_STREAM or SOCK_DGRAM.
+  SocketState state;
+  uint32_t stream; // Its number in events, or 0 if harness does not know it.
+  Endpoint local;
+  Endpoint peer;
+  SocketOptions options;
+  int error;        // The errno that the next call reports, or 0.
+  bool may_retry;   // Whether it can connect again after a failure, because a thread blocks in connect.
+  Socket *listener; // Null unless it waits to be accepted.
+  int end;          // The supervisor's end of the pair, or -1.
+  ino_t inode;      // Of the program's end.
+  Buffer input;     // Received bytes, of which the first `fed` are in the pair.
+  size_t fed;
+  enum { INPUT_OPEN, INPUT_ENDING, INPUT_ENDED } input_state;
+  bool output_ended;
+  Socket *older;
+};
+
+Socket *socket_create(int type);
+// Gives the program a descriptor for the socket. Returns its number or a negative errno.
+long socket_open(Thread *thread, Socket *socket, int flags);
+Socket *socket_with_inode(ino_t inode);
+bool socket_is_port_taken(const Socket *socket, Endpoint local);
+void socket_listen(Socket *socket, int copy);
+// Returns the oldest connection that waits to be accepted, or null.
+Socket *socket_next_pending(const Socket *listener);
+// Removes a connection from its listener, after socket_open.
+void socket_accepted(Socket *socket, int listener_copy);
+void socket_connect(Socket *socket, int copy);
+void socket_end_output(Socket *socket);
+void socket_close(Socket *socket);
+void sockets_handle(const Event *event);
+// Writes as much input to the program's sockets as fits.
+void sockets_feed(void);
+// Returns a descriptor that is readable if there is something to drain, or -1.
+int sockets_descriptor(void);
+// Reports what the program has sent and closed. Returns false if there was nothing.
+bool sockets_drain(void);
+
+// socket-calls.c
+
+// Returns `result`, and a value through the argument at `index` and the pointer to a length that follows it.
+void socket_return_value(Thread *thread, long result, int index, const void *bytes, socklen_t length);
+int socket_take_error(Descriptor descriptor);
+// These handle the call and return true if the descriptor is an IPv4 socket whose state does not allow the transfer.
+bool socket_refuse_read(Thread *thread, Descriptor descriptor);
+bool socket_refuse_write(Thread *thread, Descriptor descriptor, uint64_t flags);
+Handler on_socket, on_bind, on_listen, on_accept, on_network_connect, on_getsockname, on_getpeername, on_shutdown,
+    on_sendmmsg;
+
+// socket-options.c
+
+bool socket_reuses_address(const Socket *socket);
+// Returns the deadline of a call that starts to wait for POLLIN or POLLOUT.
+Deadline socket_deadline(const Socket *socket, short events);
+Handler on_setsockopt, on_getsockopt;
+
+// local-sockets.c
+
+void local_bind(Thread *thread);
+// Returns false if the socket address is a path that the program has not bound.
+bool local_may_reach(const Thread *thread, Address address, socklen_t length);
+void local_peer_credentials(Thread *thread, int copy);
 
 // streams.c
 

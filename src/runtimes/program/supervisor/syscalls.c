@@ -153,19 +153,42 @@ static const Call calls[LAST_KNOWN_CALL + 1] = {
     UNSUPPORTED(mq_open),
 };
 
+// These entries take precedence for a program that has a network.
+static const Call server_calls[LAST_KNOWN_CALL + 1] = {
+    // Sockets.
+    HANDLE(socket, on_socket),
+    HANDLE(bind, on_bind),
+    HANDLE(listen, on_listen),
+    HANDLE(accept, on_accept),
+    HANDLE(accept4, on_accept),
+    HANDLE(connect, on_network_connect),
+    HANDLE(getsockname, on_getsockname),
+    HANDLE(getpeername, on_getpeername),
+    HANDLE(getsockopt, on_getsockopt),
+    HANDLE(setsockopt, on_setsockopt),
+    HANDLE(shutdown, on_shutdown),
+    HANDLE(sendmmsg, on_sendmmsg),
+    REFUSE(recvmmsg, ENOSYS),
+};
+
+static const Call *find_call(unsigned long number) {
+  return network_is_enabled() && server_calls[number].name != NULL ? &server_calls[number] : &calls[number];
+}
+
 static void on_unsupported(Thread *thread) {
-  unsupported("it uses the system call %s, which the supervisor does not emulate", calls[call_number(thread)].name);
+  unsupported("it uses the system call %s, which the supervisor does not emulate",
+              find_call(call_number(thread))->name);
 }
 
 void syscalls_handle(Thread *thread) {
   unsigned long number = call_number(thread);
-  if (thread->registers.cs != CODE_SEGMENT_64 || number >= COUNT(calls) || calls[number].handler == NULL)
+  if (thread->registers.cs != CODE_SEGMENT_64 || number >= COUNT(calls) || find_call(number)->handler == NULL)
     unsupported("it is not a program for x86-64");
-  calls[number].handler(thread);
+  find_call(number)->handler(thread);
 }
 
 uint32_t syscalls_filter_action(unsigned number) {
-  const Call *call = &calls[number];
+  const Call *call = find_call(number);
   if (call->name == NULL) return SECCOMP_RET_ALLOW;
   return call->handler != NULL ? SECCOMP_RET_TRACE : SECCOMP_RET_ERRNO | call->error;
 }

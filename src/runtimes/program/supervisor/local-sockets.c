@@ -1,0 +1,53 @@
+// Unix sockets in a program that has a network. The kernel provides them, but the network namespace confines only
+// abstract names. A path can therefore be reached only if the program itself has bound it.
+#include "supervisor.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/un.h>
+
+typedef struct {
+  dev_t device;
+  ino_t inode;
+} SocketFile;
+
+static Buffer bound_files;
+
+// Returns false if the address is not a path. The file is all zeros if it does not exist.
+static bool find_file(const Thread *thread, Address address, socklen_t length, SocketFile *file) {
+  struct sockaddr_un name = {0};
+  if (address == 0 || length > sizeof name) return false;
+  memory_read(thread, address, &name, length);
+  if (name.sun_family != AF_UNIX || name.sun_path[0] == '\0') return false;
+  char path[PATH_MAX];
+  snprintf(path, sizeof path, "/proc/%d/%s/%.*s", thread->tid, name.sun_path[0] == '/' ? "root" : "cwd",
+           (int)sizeof name.sun_path, name.sun_path);
+  struct stat status;
+  *file = stat(path, &status) == 0 ? (SocketFile){status.st_dev, status.st_ino} : (SocketFile){0};
+  return true;
+}
+
+void local_bind(Thread *thread) {
+  SocketFile file;
+  if (call_finish(thread) && thread->registers.rax == 0 &&
+      find_file(thread, argument(thread, 1), argument(thread, 2), &file) && file.inode != 0)
+    buffer_append(&bound_files, &file, sizeof file);
+}
+
+bool local_may_reach(const Thread *thread, Address address, socklen_t length) {
+  SocketFile file;
+  if (!find_file(thread, address, length, &file)) return true;
+  const SocketFile *bound = (const SocketFile *)bound_files.bytes;
+  for (size_t i = 0; i < bound_files.length / sizeof file; i++)
+    if (bound[i].device == file.device && bound[i].inode == file.inode) return true;
+  return false;
+}
+
+void local_peer_credentials(Thread *thread, int copy) {
+  struct ucred peer;
+  if (getsockopt(copy, SOL_SOCKET, SO_PEERCRED, &peer, &(socklen_t){sizeof peer}) != 0) return;
+  peer.pid = id_to_virtual(peer.pid);
+  socket_return_value(thread, 0, 3, &peer, sizeof peer);
+}
