@@ -13,7 +13,7 @@ import type { Duration } from '../core/time.ts';
 export type Link = readonly [from: NodeId, to: NodeId];
 
 export type Fault =
-  /** `severs` also drops the frames that are in flight. Only the simulation supports it. */
+  /** `severs` also drops the frames that are in flight, and resets a store's connections. Only the simulation supports it. */
   | { readonly kind: 'partition'; readonly cut: readonly Link[]; readonly severs?: true }
   /** `power` also discards unflushed writes, as a power failure does. */
   | { readonly kind: 'kill'; readonly nodes: readonly NodeId[]; readonly power?: true }

@@ -84,14 +84,7 @@ export function defineStore<C extends StoreClient>(store: StoreDefinition<C>): S
             return numbers.restore(await connection.run(async () => await store.peek?.(client, connection.keyOf(key))));
           },
         }),
-    ...(store.clock === undefined
-      ? {}
-      : {
-          async clock(opened) {
-            const connection = asConnection(opened);
-            return validateClock(await connection.run(async () => await store.clock?.(connection.client)));
-          },
-        }),
+    ...adaptClock(store),
     ...adaptMembership(store),
     ...adaptVersion(store),
     client: (context) => new SingleAttemptClient(context),
@@ -128,6 +121,16 @@ function adaptMembership<C extends StoreClient>(store: StoreDefinition<C>): Pick
       members: async (opened, all) => validateMembers(await run(opened, (client) => store.members?.(client, all)), all),
       setMembers: async (opened, members, all = members) =>
         void (await run(opened, (client) => store.setMembers?.(client, members, all))),
+    },
+  };
+}
+
+function adaptClock<C extends StoreClient>(store: StoreDefinition<C>): Pick<ServiceSystem, 'clock'> {
+  if (store.clock === undefined) return {};
+  return {
+    async clock(opened) {
+      const connection = opened as StoreConnection<C>;
+      return validateClock(await connection.run(async () => await store.clock?.(connection.client)));
     },
   };
 }

@@ -31,7 +31,10 @@ export class LinkFaults implements FaultHandler<Partition> {
   }
 
   inject(id: FaultId, { cut, severs }: Partition, done: Done<string>): void {
-    if (severs === true) for (const [from, to] of cut) this.#parts.network.sever(from, to);
+    for (const [from, to] of severs === true ? cut : []) {
+      this.#parts.network.sever(from, to);
+      this.#parts.servers?.resetConnections(from, to);
+    }
     this.#active.set(id, cut);
     for (const [from, to] of cut) this.#parts.network.cut(from, to);
     this.#confirmCut(cut, done);

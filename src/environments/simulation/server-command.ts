@@ -9,7 +9,7 @@ import type { ProgramLaunch } from '../../runtimes/program/program-process.ts';
  * path may not repeat from another one. It therefore starts in its own folder, unless its command needs the other.
  */
 export function toProgramLaunch({ command, environment = {} }: ServiceLaunch, directory: string): ProgramLaunch {
-  const words = [...command, ...Object.values(environment)].flatMap((text) => String(text).split(/[\s'"=:,]+/));
+  const words = [...command, ...Object.values(environment)].join(' ').split(/[\s'"=:,]+/);
   const start = words.some((word) => isRelativePath(word)) ? process.cwd() : '.';
   const args = ['-c', 'cd "$0" && unset OLDPWD && exec "$@"', start, ...command.map(String)];
   return { path: '/bin/sh', args, directory, variables: environment };

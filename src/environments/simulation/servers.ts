@@ -142,6 +142,10 @@ export class Servers {
     this.#poller.follow(node, state === 'running' && server.machine !== null);
   }
 
+  resetConnections(one: NodeId, other: NodeId): void {
+    this.#streams.resetBetween(this.#server(one).host, this.#server(other).host);
+  }
+
   disk(node: NodeId): ServerDisk {
     return this.#server(node).disk;
   }

@@ -72,7 +72,7 @@ class End {
   sent = 0;
   delivered = 0;
   /** The segments that have overtaken an earlier one. */
-  readonly early = new Map<number, Segment>();
+  readonly early: Map<number, Segment> = new Map();
   /** The segments that wait for the retransmission timer. */
   lost: Segment[] = [];
   retransmissionTimeout: number = minRetransmissionTimeout;
@@ -118,6 +118,16 @@ export class Streams {
         for (const end of incarnation.ends.values()) this.#close(end);
       },
     };
+  }
+
+  /** Resets the connections between two hosts at both ends, as a firewall can. Data in flight is lost. */
+  resetBetween(one: StreamHost, other: StreamHost): void {
+    const ends = [one, other].flatMap((host) => [...(this.#running.get(host)?.ends.values() ?? [])]);
+    for (const end of ends) {
+      const isEstablished = end.delivered > 0 && end.peer.delivered > 0;
+      if (isEstablished && end.peer.host === (end.host === one ? other : one))
+        this.#notify(end, eventKinds.reset, '', true);
+    }
   }
 
   #handle(host: StreamHost, incarnation: Incarnation, { kind, number: id, bytes }: ResponseEvent): void {
