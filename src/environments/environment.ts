@@ -80,7 +80,7 @@ export interface ObservedMessage {
   readonly frame: string;
   readonly sentAt: number;
   readonly receivedAt: number | null;
-  readonly fate: 'delivered' | 'late' | 'duplicate' | 'cut' | 'lost' | 'down' | 'pending';
+  readonly fate: 'delivered' | 'late' | 'stalled' | 'duplicate' | 'cut' | 'lost' | 'down' | 'pending';
 }
 
 /**

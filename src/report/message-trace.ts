@@ -36,7 +36,7 @@ export interface TracedMessage {
   readonly fate: MessageFate;
 }
 
-/** A segment of a TCP connection. A segment that the network drops is retransmitted, and appears once per attempt. */
+/** A segment of a TCP connection. It appears once, however often it was retransmitted. */
 export interface Segment {
   /** Unique within the run. */
   readonly connection: number;
@@ -51,13 +51,14 @@ export interface Segment {
 
 /**
  * - `late`: delayed by a fault, by the network or by a paused recipient.
+ * - `stalled`: a TCP segment that a partition held up. It may have arrived later.
  * - `duplicate`: a further copy of a message.
  * - `cut`: dropped by a partition.
  * - `lost`: dropped by the network or by a packet fault.
  * - `down`: the recipient was not running.
  * - `pending`: still in flight when the trace ends.
  */
-export type MessageFate = 'delivered' | 'late' | 'duplicate' | 'cut' | 'lost' | 'down' | 'pending';
+export type MessageFate = 'delivered' | 'late' | 'stalled' | 'duplicate' | 'cut' | 'lost' | 'down' | 'pending';
 
 export interface StorySentence {
   readonly text: string;
@@ -84,5 +85,7 @@ export function isDisturbed(message: Omit<TracedMessage, 'id'>, disturbance: Dis
   if (message.from !== from || message.to !== to) return false;
   if (kind === 'replayed') return message.fate === 'duplicate' && message.receivedAt === at + disturbance.delay;
   if (message.sentAt !== at || message.type !== disturbance.type) return false;
+  // A lost segment is retransmitted, and arrives late.
+  if (message.segment !== undefined && kind === 'lost') return message.fate !== 'delivered';
   return kind === 'lost' ? message.fate === 'lost' : kind === 'delayed' || message.fate === 'duplicate';
 }

@@ -35,9 +35,10 @@ export function buildDiagram(run: RunReport, trace: MessageTrace, history: reado
   const { lanes, laneOf } = chooseLanes(run, trace, inStory, incident);
   const detailOf = rateMessages(run, trace, inStory, served);
   const messages = trace.messages.map((message): DiagramMessage => {
-    const { id, segment: _segment, ...traced } = message;
+    const { id, segment, ...traced } = message;
     return {
       ...traced,
+      ...(trace.isStore === true && segment === undefined ? { isCall: true } : {}),
       from: laneName(traced.from),
       to: laneName(traced.to),
       type: clip(printable(traced.type), 40),

@@ -1,6 +1,6 @@
 /** Describes messages in words, for the diagram and for the listing below it. */
-import type { TracedMessage } from '../../../src/report/message-trace.ts';
 import { formatDuration } from '../../wording.ts';
+import type { DiagramMessage } from './diagram.ts';
 import { fates } from './fates.ts';
 
 /** Returns the fields of a message body, or null if the body is truncated or is not an object. */
@@ -37,7 +37,8 @@ function formatField(value: unknown): string {
 }
 
 /** Describes what became of a message: `delivered after 1.20 ms`, `late, arrived after 340 ms`, `lost`. */
-export function describeFate({ fate, sentAt, receivedAt }: Omit<TracedMessage, 'id'>): string {
+export function describeFate({ fate, sentAt, receivedAt, isCall }: DiagramMessage): string {
+  if (isCall === true) return 'as the client saw it';
   const { name } = fates[fate];
   if (receivedAt === null) return name;
   return `${name}${fate === 'delivered' ? '' : ', arrived'} after ${formatDuration(receivedAt - sentAt)}`;

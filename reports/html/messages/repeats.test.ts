@@ -15,10 +15,10 @@ function withoutRepeats(lines: readonly string[]): readonly string[] {
 }
 
 test('heartbeats and retransmissions are repeats, except at the start and the end of a partition', () => {
-  const fates = ['delivered', 'delivered', 'cut', 'cut', 'delivered', 'delivered'];
+  const fates = ['delivered', 'delivered', 'stalled', 'stalled', 'delivered', 'delivered'];
   expect(withoutRepeats(fates.map((fate, index) => `n1 data ${fate} 1 ping:${index}`))).toEqual([
     'n1 data delivered 1 ping:0',
-    'n1 data cut 1 ping:2',
+    'n1 data stalled 1 ping:2',
     'n1 data delivered 1 ping:4',
   ]);
 });

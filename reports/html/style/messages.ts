@@ -376,7 +376,7 @@ const drawing = css`
   .messages :is(.fate-late, .fate-duplicate):is(.message, i) {
     --m: var(--open);
   }
-  .messages :is(.fate-cut, .fate-lost, .fate-down):is(.message, i) {
+  .messages :is(.fate-cut, .fate-stalled, .fate-lost, .fate-down):is(.message, i) {
     --m: var(--bad);
   }
   .messages .message path {
@@ -412,7 +412,7 @@ const drawing = css`
   .messages .fate-late .shaft {
     stroke-dasharray: 7 3;
   }
-  .messages :is(.fate-cut, .fate-lost, .fate-down, .fate-pending) .shaft {
+  .messages :is(.fate-cut, .fate-stalled, .fate-lost, .fate-down, .fate-pending) .shaft {
     stroke-dasharray: 2 3;
   }
   .messages .message.faded:not(.pointed) {

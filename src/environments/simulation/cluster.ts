@@ -162,6 +162,10 @@ export class SimulatedCluster implements Cluster {
     return this.#version;
   }
 
+  executables(): readonly string[] | undefined {
+    return this.#servers && [...this.#servers.executables];
+  }
+
   fellBehind(): boolean {
     return this.#loop instanceof RealTime && this.#loop.fellBehind();
   }

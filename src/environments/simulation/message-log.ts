@@ -13,6 +13,7 @@ export class MessageLog implements MessageObserver {
   readonly #report: (message: ObservedMessage) => void;
   /** The messages of which no copy has been handled or dropped yet. */
   readonly #pending = new Set<Envelope>();
+  readonly #stalled = new WeakSet<Envelope>();
   /** When each handled frame was sent, in two generations. The older one is discarded when the newer one is full. */
   #sentAt = { newer: new Map<string, number>(), older: new Map<string, number>() };
 
@@ -35,7 +36,8 @@ export class MessageLog implements MessageObserver {
 
   /** Reports the messages that are still in flight. */
   close(): void {
-    for (const envelope of this.#pending) this.#report({ ...envelope, receivedAt: null, fate: 'pending' });
+    for (const envelope of this.#pending)
+      this.#report({ ...envelope, receivedAt: null, fate: this.#stalled.has(envelope) ? 'stalled' : 'pending' });
     this.#pending.clear();
   }
 
@@ -45,6 +47,7 @@ export class MessageLog implements MessageObserver {
       delayed: () => {
         isLate = true;
       },
+      stalled: () => void this.#stalled.add(envelope),
       dropped: (fate) => {
         this.#pending.delete(envelope);
         this.#report({ ...envelope, receivedAt: null, fate });
@@ -55,7 +58,7 @@ export class MessageLog implements MessageObserver {
         this.#report({
           ...envelope,
           receivedAt: this.#now(),
-          fate: !isFirst ? 'duplicate' : isLate ? 'late' : 'delivered',
+          fate: !isFirst ? 'duplicate' : this.#stalled.has(envelope) ? 'stalled' : isLate ? 'late' : 'delivered',
         });
       },
     };

@@ -1,6 +1,6 @@
 /** Turns the command of a store's definition into the launch of a supervised program. */
 import { existsSync } from 'node:fs';
-import { isAbsolute } from 'node:path';
+import { isAbsolute, resolve } from 'node:path';
 import type { ServiceLaunch } from '../../protocol/service.ts';
 import type { ProgramLaunch } from '../../runtimes/program/program-process.ts';
 
@@ -9,11 +9,21 @@ import type { ProgramLaunch } from '../../runtimes/program/program-process.ts';
  * path may not repeat from another one. It therefore starts in its own folder, unless its command needs the other.
  */
 export function toProgramLaunch({ command, environment = {} }: ServiceLaunch, directory: string): ProgramLaunch {
-  const words = [...command, ...Object.values(environment)].join(' ').split(/[\s'"=:,]+/);
+  const words = splitWords([...command, ...Object.values(environment)].join(' '));
   const start = words.some((word) => isRelativePath(word)) ? process.cwd() : '.';
   const args = ['-c', 'cd "$0" && unset OLDPWD && exec "$@"', start, ...command.map(String)];
   return { path: '/bin/sh', args, directory, variables: environment };
 }
+
+/** Returns the absolute paths that the command may name, such as those of scripts and archives. */
+export const pathsInCommand = ({ command }: ServiceLaunch): readonly string[] =>
+  command
+    .map(String)
+    .flatMap((text) => [text, ...splitWords(text)])
+    .filter((word) => /[./]/.test(word) && existsSync(word))
+    .map((word) => resolve(word));
+
+const splitWords = (text: string): readonly string[] => text.split(/[\s'"=:,]+/);
 
 /** Whether the word names a file in the working directory, perhaps without its extension or as a Python module. */
 function isRelativePath(word: string): boolean {

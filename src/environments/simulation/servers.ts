@@ -30,7 +30,7 @@ import { withOutput } from '../real/node-log.ts';
 import { explainStartFailure, queryVersion, setUp } from '../real/service-start.ts';
 import type { NodeStep, StepWatcher } from './node-step.ts';
 import { ScratchFolder } from './scratch-folder.ts';
-import { toProgramLaunch } from './server-command.ts';
+import { pathsInCommand, toProgramLaunch } from './server-command.ts';
 import { StatusPoller } from './status-poller.ts';
 import { StoreClients } from './store-clients.ts';
 
@@ -70,7 +70,7 @@ const readinessInterval = milliseconds(200);
 export class Servers {
   readonly protocol: Protocol<ProtocolTypes>;
   readonly world: World;
-  /** The real paths of the executables that the servers have started. */
+  /** The real paths of the executables that the servers have started, and the paths in their commands. */
   readonly executables: Set<string> = new Set();
   readonly #options: ServersOptions;
   readonly #scratch = new ScratchFolder();
@@ -220,6 +220,7 @@ export class Servers {
       mkdirSync(dirname(join(folder, path)), { recursive: true });
       writeFileSync(join(folder, path), text);
     }
+    for (const path of pathsInCommand(launch)) this.executables.add(path);
     const seeds = { random: random.below(2 ** 32), pid: 100 * (life % 100) + nodes.indexOf(self) };
     const network = { kind: eventKinds.network, number: 0, data: `${host.address} ${self}` };
     server.machine = new ServerNode(context, {

@@ -64,15 +64,16 @@ export function repeatCommand(test: Test, program: string, resultsFolder?: strin
 }
 
 /**
- * Explains why a simulated run of a node program did not repeat. Returns null for a protocol, which is required to be
+ * Explains why a simulated run of a node program or a store did not repeat. Returns null for a protocol, which is required to be
  * deterministic.
  */
 export function describeUnrepeatable(test: Test, program: string): string | null {
-  if (test.system.kind !== 'program') return null;
-  return `The simulation cannot repeat this program exactly, which is a limit of harness and not a fault of the program. To test it on real time: ${realTimeCommand(test, program)}`;
+  if (test.system.kind === 'protocol') return null;
+  const noun = test.system.kind === 'program' ? 'program' : 'store';
+  return `The simulation cannot repeat this ${noun} exactly, which is a limit of harness and not a fault of the ${noun}. To test it on real time: ${realTimeCommand(test, program)}`;
 }
 
-/** Returns the command that tests a node program on real time, with the workload and the nemeses of a simulated test. */
+/** Returns the command that tests the system on real time, with the workload and the nemeses of a simulated test. */
 export function realTimeCommand({ plan }: Test, program: string): string {
   const nemesis = plan.nemeses.join(',');
   const args = ['--workload', quote(plan.workload), '--nemesis', quote(nemesis), '--node-count', plan.nodes.length];

@@ -149,7 +149,7 @@ function keyedEvents(keyed: readonly TracedMessage[], focus: Focus): readonly St
 }
 
 /** Describes the two most frequent errors that clients received during a stall. */
-function errorEvents(messages: readonly TracedMessage[], { incident }: Focus): readonly StoryEvent[] {
+function errorEvents(messages: readonly TracedMessage[], { incident, isStore }: Focus): readonly StoryEvent[] {
   const errors = messages.filter((one) => one.sentAt >= incident.window.from && errorText(one) !== null);
   return groups(errors, (one) => `${one.from} ${errorText(one)}`)
     .filter((group) => group.length > 2)
@@ -162,8 +162,9 @@ function errorEvents(messages: readonly TracedMessage[], { incident }: Focus): r
         at: last.sentAt,
         from: group[0].sentAt,
         score: scores.repeatedError - 25 * index,
-        subject: last.from,
-        action: `answered clients repeatedly with ${errorText(last)}`,
+        // The error of a store's call may come from the client library instead of the node.
+        subject: isStore === true ? `Calls to ${last.from}` : last.from,
+        action: `${isStore === true ? 'ended' : 'answered clients'} repeatedly with ${errorText(last)}`,
       };
     });
 }

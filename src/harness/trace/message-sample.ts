@@ -67,7 +67,7 @@ export class MessageSample {
       type,
       ...whole,
       body,
-      ...(isPending ? ({ receivedAt: null, fate: 'pending' } as const) : {}),
+      ...(isPending ? ({ receivedAt: null, fate: observed.fate === 'stalled' ? 'stalled' : 'pending' } as const) : {}),
     };
     const signature = `${type} ${message.fate} ${segment === null ? whole.body.includes('[{') : segmentShape(segment)}`;
     this.#counts.set(signature, (this.#counts.get(signature) ?? 0) + 1);

@@ -75,7 +75,7 @@ const fileSchema = v.object({
       ),
       sentAt: number,
       receivedAt: v.nullable(number),
-      fate: v.picklist(['delivered', 'late', 'duplicate', 'cut', 'lost', 'down', 'pending']),
+      fate: v.picklist(['delivered', 'late', 'stalled', 'duplicate', 'cut', 'lost', 'down', 'pending']),
     }),
   ),
 });

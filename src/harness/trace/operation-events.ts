@@ -25,7 +25,7 @@ const minErrorLatency = 1e6;
 
 /** Returns events for the evidence and, in a shrunk run, for the other operations. */
 export function operationEvents(
-  { evidence, incident, isShrunk, window }: Focus,
+  { evidence, incident, isShrunk, isStore, window }: Focus,
   operations: readonly Operation[],
   messages: readonly TracedMessage[],
 ): readonly StoryEvent[] {
@@ -40,7 +40,8 @@ export function operationEvents(
     index >= evidence.length - maxEvidence ? scores.evidence : scores.furtherEvidence;
   return [
     ...evidence.flatMap((one, index) => (one.id === described ? [] : describe(one, score(index)))),
-    ...evidence.slice(-maxEvidence).flatMap((one) => lateErrorEvents(one, messages)),
+    // The error of a store's call may come from the client library, so it says nothing about the node's work.
+    ...(isStore === true ? [] : evidence.slice(-maxEvidence)).flatMap((one) => lateErrorEvents(one, messages)),
     ...others.map((one, index) => describe(one, scores.operation - index)),
   ];
 }

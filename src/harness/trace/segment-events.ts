@@ -15,7 +15,7 @@ export function segmentEvents(focus: Focus, messages: readonly TracedMessage[]):
 
 const outcomes: { readonly [fate in TracedMessage['fate']]?: string } = {
   delivered: '',
-  cut: ' (stalled by the partition)',
+  stalled: ' (stalled by the partition)',
   down: ' (not running)',
 };
 

@@ -44,9 +44,9 @@ test("the story of a store quotes its log, omits heartbeats, and does not date a
   const heartbeats = Array.from({ length: 50 }, (_, index) => segment(10 * index, 'n1 n2', data('\u0000\u0001')));
   const messages = capture([
     ...heartbeats,
-    segment(100, 'n1 n2', data('\u0002k1\u0012'), 'cut'),
-    segment(100.1, 'n1 n3', data('\u0002k1\u0012'), 'cut'),
-    segment(300, 'n1 n2', data('\u0002k1\u0012'), 'cut'),
+    segment(100, 'n1 n2', data('\u0002k1\u0012'), 'stalled'),
+    segment(100.1, 'n1 n3', data('\u0002k1\u0012'), 'stalled'),
+    segment(300, 'n1 n2', data('\u0002k1\u0012'), 'stalled'),
     segment(400, 'n2 n3', data('SET k12 1')),
     segment(600, 'n1 n3', { type: 'refuse' }),
     segment(700, 'n1 n3', { type: 'refuse' }),

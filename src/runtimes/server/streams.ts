@@ -75,6 +75,8 @@ class End {
   readonly early: Map<number, Segment> = new Map();
   /** The segments that wait for the retransmission timer. */
   lost: Segment[] = [];
+  /** Whether it was a partition that dropped the last of the lost segments. */
+  isCut = false;
   retransmissionTimeout: number = minRetransmissionTimeout;
   undeliveredBytes = 0;
 
@@ -203,7 +205,10 @@ export class Streams {
     if (!crossesNetwork(end)) return void timeline.after(from === to ? loopbackDelay : clientDelay, arrive);
     const transit: Transit = {
       delayed: () => segment.transit?.delayed(),
-      dropped: () => this.#lose(end, segment),
+      dropped: (reason) => {
+        end.isCut = reason === 'cut';
+        this.#lose(end, segment);
+      },
       handled: arrive,
     };
     network.sendSegment(from.name as NodeId, to.name as NodeId, segment.type, transit);
@@ -211,6 +216,7 @@ export class Streams {
 
   #lose(end: End, segment: Segment): void {
     segment.transit?.delayed();
+    if (end.isCut) segment.transit?.stalled?.();
     if (end.lost.push(segment) > 1) return;
     const timeout = end.retransmissionTimeout;
     end.retransmissionTimeout = Math.min(maxRetransmissionTimeout, 2 * timeout);
@@ -222,7 +228,7 @@ export class Streams {
     end.lost = [];
     // A program that has given up connecting leaves nothing to retransmit.
     if (end.socket === null && lost.some(({ type }) => type === 'connect') && end.delivered === 0) {
-      for (const { transit } of lost) transit?.dropped('lost');
+      for (const { transit } of lost) transit?.dropped(end.isCut ? 'cut' : 'lost');
       return;
     }
     for (const segment of lost)

@@ -11,6 +11,8 @@ export interface MessageObserver {
 export interface Transit {
   /** A fault, the network or a paused recipient is delaying the message beyond the normal latency. */
   delayed(): void;
+  /** A partition has dropped a TCP segment or an earlier one of its connection. The segment will be retransmitted. */
+  stalled?(): void;
   /** `cut`: by a partition. `lost`: by the network or a packet fault. `down`: the recipient is not running. */
   dropped(reason: 'cut' | 'lost' | 'down'): void;
   /** The recipient is about to handle the message. */

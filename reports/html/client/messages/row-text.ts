@@ -1,7 +1,6 @@
 /** Describes the rows of the message diagram: briefly next to the lanes, and in full below the diagram. */
 import { formatDuration, formatExactTime } from '../../../wording.ts';
 import type { DiagramMessage } from '../../messages/diagram.ts';
-import { fates } from '../../messages/fates.ts';
 import { describeFate, summarizeBody } from '../../messages/message-text.ts';
 import type { Row } from './rows.ts';
 
@@ -22,7 +21,7 @@ export function captionOf(row: Row): Caption {
   const { from, to, type, fate, sentAt, body } = row.message;
   if (fate === 'delivered') return { lead: '', rest: '' };
   const age = formatDuration(row.at - sentAt);
-  return { lead: `${to} receives ${from}'s ${fates[fate].name} ${type} after ${age} `, rest: summarizeBody(body) };
+  return { lead: `${to} receives ${from}'s ${fate} ${type} after ${age} `, rest: summarizeBody(body) };
 }
 
 const formatRecipient = ({ to, fate }: DiagramMessage): string => (fate === 'delivered' ? to : `${to}(${fate})`);
