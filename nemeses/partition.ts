@@ -120,28 +120,28 @@ const ofRole = (role: string): NemesisVariant => ({
  * Cuts the node off in one or both directions: from all other nodes, from a single node, or together with a group of up
  * to half of the nodes.
  */
-const strike: Nemesis['strike'] = (node, view) => {
+const strike: Nemesis['strike'] = (node, view, { isStore }) => {
   const { nodes, random } = view;
   const peers = others(nodes, [node]);
   if (peers.length === 0) return null;
   const kind = random.unit();
   const side = kind < 0.2 ? [node, ...random.shuffle(peers).slice(0, Math.floor(nodes.length / 2) - 1)] : [node];
   const rest = kind > 0.75 ? [random.pick(peers)] : others(nodes, side);
-  return cutOff(view, side, rest, random.pick(['|', '|', '-/->', '<-/-']));
+  return cutOff(view, side, rest, isStore === true ? '|' : random.pick(['|', '|', '-/->', '<-/-']));
 };
 
 /**
  * Usually a complete partition. Otherwise one direction stays open, or one node stays connected to both sides. Some
  * partitions also drop the frames in flight, so that no peer learns of a node's last step.
  */
-const sideline: ChurnHook = (side, view) => {
+const sideline: ChurnHook = (side, view, { isStore }) => {
   const { nodes, random } = view;
   const rest = others(nodes, side);
   if (rest.length === 0) return null;
   const planned =
     rest.length > 1 && random.chance(0.2)
       ? cutOff(view, side, others(rest, [random.pick(rest)]), '|')
-      : cutOff(view, side, rest, random.chance(0.8) ? '|' : random.pick(['-/->', '<-/-']));
+      : cutOff(view, side, rest, isStore === true || random.chance(0.8) ? '|' : random.pick(['-/->', '<-/-']));
   return random.chance(0.35) ? { ...planned, fault: { ...planned.fault, severs: true } } : planned;
 };
 

@@ -1,6 +1,15 @@
 /** Power failures. Unflushed data is lost, and many stores acknowledge writes before flushing them. */
-import type { Nemesis, NemesisVariant } from '../src/nemesis/nemesis.ts';
+import type { Nemesis, NemesisVariant, NemesisView, PlannedFault } from '../src/nemesis/nemesis.ts';
 import { choose, describeNodes, minClusterSize, untouchedBy, type TargetName } from '../src/nemesis/targets.ts';
+
+const planPowerLoss = (nodes: NemesisView['nodes'], view: NemesisView): PlannedFault => ({
+  fault: { kind: 'kill', nodes, power: true },
+  targets: describeNodes(nodes, view),
+  nodes,
+});
+
+/** A disk that is full or slow cannot be detached. */
+const availableNodes = (view: NemesisView): NemesisView['nodes'] => untouchedBy(['kill', 'pause', 'disk'], view);
 
 const variant = (name: TargetName, summary: string): NemesisVariant => ({
   name,
@@ -8,9 +17,8 @@ const variant = (name: TargetName, summary: string): NemesisVariant => ({
   minimumNodes: minClusterSize(name),
   needs: 'kill:power',
   plan(view) {
-    // A disk that is full or slow cannot be detached.
-    const nodes = choose(name, view, untouchedBy(['kill', 'pause', 'disk'], view));
-    return nodes && { fault: { kind: 'kill', nodes, power: true }, targets: describeNodes(nodes, view), nodes };
+    const nodes = choose(name, view, availableNodes(view));
+    return nodes && planPowerLoss(nodes, view);
   },
 });
 
@@ -23,4 +31,13 @@ export const power: Nemesis = {
     variant('one', 'One node.'),
     variant('majority', 'A bare majority.'),
   ],
+  shifts: { sideline: planPowerLoss, restart: planPowerLoss },
+  /** Usually cuts the power to all nodes, because a surviving replica hides the loss. */
+  strike(node, view) {
+    const available = availableNodes(view);
+    const size = view.random.pick(['all', 'all', 'all', 'majority', 'one'] as const);
+    const several = size === 'one' ? null : choose(size, view, available);
+    const nodes = several ?? (available.includes(node) ? [node] : null);
+    return nodes && planPowerLoss(nodes, view);
+  },
 };

@@ -66,6 +66,7 @@ const testing: Commands = {
       ['explore --system raft --seeds 10000', 'Run until a seed fails, then shrink that run'],
       ['explore --system raft --nemesis kill --bug no-fsync --keep-going --seed 1', 'List all failing seeds'],
       ['explore --bin ./raft --workload lin-kv', 'Search for a bug in a node program'],
+      ['explore --system etcd --nemesis all', 'Search for a bug in the installed etcd'],
       ['explore --system raft --seeds 100 --check-determinism 100', 'Run each seed twice and compare the steps'],
     ],
     run: async (flags, terminal) => (await import('./commands/explore.ts')).exploreCommand(flags, terminal),

@@ -98,7 +98,7 @@ const set: Flag = {
 const bug = withValue('NAME', 'enable a planted bug; harness list SYSTEM shows them');
 const faultBursts = withValue(
   'TIME',
-  "inject short faults in quick succession, mostly at the leader; TIME is the system's longest timeout, such as 1s (simulation only)",
+  "inject short faults in quick succession, mostly at the leader; TIME is the system's longest timeout, or the time that a store takes to fail over, such as 1s (simulation only)",
 );
 const network = withValue(
   'PROFILE',
@@ -268,12 +268,12 @@ export const exploreFlags = ({ systems, workloads, nemeses }: Choices): Flags =>
     topology,
   }),
   ...inGroup('Runs', {
-    seeds: withValue('N', 'number of runs, with consecutive seeds (default 1000; with --bin, 200)'),
+    seeds: withValue('N', 'number of runs, with consecutive seeds (default 1000; with --bin, 200; for a store, 100)'),
     seed: firstSeed,
     shard,
     'keep-going': toggle('continue after a failure, and list all failing seeds'),
     shrink: {
-      ...toggle('do not shrink the first failure, which takes up to 15s, or 90s with --bin'),
+      ...toggle('do not shrink the first failure, which takes up to 15s, 90s with --bin, or 3m for a store'),
       isOnByDefault: true,
     },
     'check-determinism': withValue(
@@ -316,7 +316,7 @@ export const matrixFlags = ({ systems, stores, workloads, nemeses }: Choices): F
   ...inGroup('Runs', {
     seeds: withValue(
       'N',
-      'number of runs per cell, with consecutive seeds (default 1; in simulation 20, or 3 with --bin)',
+      'number of runs per cell, with consecutive seeds (default 1; in simulation 20, or 3 with --bin or a store)',
     ),
     seed: firstSeed,
     'stop-early': stopEarly,
@@ -324,7 +324,7 @@ export const matrixFlags = ({ systems, stores, workloads, nemeses }: Choices): F
     shard,
     shrink: {
       ...toggle(
-        'in simulation: do not shrink the first failure of each cell, which takes up to 10s, or 30s with --bin',
+        'in simulation: do not shrink the first failure of each cell, which takes up to 10s, 30s with --bin, or 1m for a store',
       ),
       isOnByDefault: true,
     },
@@ -405,7 +405,7 @@ export const replayFlags: Flags = {
 export const shrinkFlags: Flags = {
   'time-limit': withValue(
     'TIME',
-    'time to spend on shrinking (default 60s; for a node program 5m; on real nodes 10m, or 20 runs if that is longer)',
+    'time to spend on shrinking (default 60s; for a node program 5m; for a simulated store 10m; on real nodes 10m, or 20 runs if that is longer)',
   ),
   pull,
   ...otherProgram,

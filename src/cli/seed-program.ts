@@ -3,6 +3,7 @@
  * and writes nothing to disk.
  */
 import { parentPort, workerData } from 'node:worker_threads';
+import { stores } from '../../stores/index.ts';
 import { UsageError, messageOf } from '../core/errors.ts';
 import { simulation } from '../environments/simulation/simulation.ts';
 import type { Step } from '../explore/determinism.ts';
@@ -10,7 +11,7 @@ import { type SeedResult, seedResult } from '../harness/seed-result.ts';
 import type { Catalogue } from '../harness/plan/catalogue.ts';
 import { type PlanRequest, expand } from '../harness/plan/expand.ts';
 import { defaultCheckLimits } from '../harness/judge/model-reports.ts';
-import { type Source, faultNemesisNames } from '../harness/plan/plan.ts';
+import { type Source, type Test, faultNemesisNames } from '../harness/plan/plan.ts';
 import { run } from '../harness/run.ts';
 import { setAssertionsEnabled } from '../protocol/assertion.ts';
 import { type TrialRequest, type TrialResult, runTrial } from '../shrink/trial.ts';
@@ -48,11 +49,12 @@ setAssertionsEnabled(assertions);
 const { signal } = new AbortController();
 const limits = { ...defaultCheckLimits, workers: 0, onlyClaims: true } as const;
 
+const builtIn: Catalogue = { ...own, systems: { ...own.systems, ...stores } };
 const catalogues = new Map<string, Promise<Catalogue>>();
 
 /** Returns the catalogue, extended by the user's configuration file if there is one. Each file is loaded only once. */
 function loadCatalogue(source: Source | undefined): Catalogue | Promise<Catalogue> {
-  if (source === undefined) return own;
+  if (source === undefined) return builtIn;
   const known = catalogues.get(source.path) ?? configureForSavedRun(source, own).then(({ catalogue }) => catalogue);
   catalogues.set(source.path, known);
   return known;
@@ -63,9 +65,13 @@ async function runSeed({ request, record }: SeedJob): Promise<SeedRun> {
   const environment = record
     ? simulation({ observe: (at, who, kind, input) => void steps.push({ at, who, kind, input }) })
     : simulation();
-  const test = expand(request, { ...environment, reason }, await loadCatalogue(request.source));
-  const finished = await run({ test, environment, resultsFolder: null, version: '', program: '', limits, signal });
-  return { result: seedResult(finished, faultNemesisNames(test)), steps };
+  const catalogue = await loadCatalogue(request.source);
+  const plan = (): Test => expand(request, { ...environment, reason }, catalogue);
+  const test = plan();
+  // The functions of a store may be known only once its client has connected.
+  const completed = (): Test => (test.system.kind === 'service' ? plan() : test);
+  const settings = { test, completed, environment, resultsFolder: null, version: '', program: '', limits, signal };
+  return { result: seedResult(await run(settings), faultNemesisNames(test)), steps };
 }
 
 async function runTrialJob({ trial }: TrialJob): Promise<TrialResult> {

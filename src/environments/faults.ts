@@ -128,6 +128,8 @@ export interface Countdown {
   readonly steps: number;
   /** Counts only the steps that change this node's inspection. If null, counts the steps of all nodes. */
   readonly changesOf: NodeId | null;
+  /** If set, counts only the steps with this name, such as the `sync` steps of a server. */
+  readonly name?: string;
 }
 
 export interface Faults {

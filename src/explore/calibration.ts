@@ -1,19 +1,20 @@
 /**
- * Estimates the longest timeout of a node program from its traffic, because the swarm derives all its times from it.
+ * Estimates the longest timeout of a node program or a store, because the swarm derives all its times from it.
  * One short run with a light load isolates a node a few times:
  *
  * - If the nodes elect leaders, the estimate is the median time until an isolated leader was replaced.
- * - Otherwise it is the typical period of the messages that timers send, such as retries and gossip.
+ * - Otherwise it is the typical period of the messages that timers send, such as retries and gossip. The messages of a
+ *   store are opaque, so it gets a default instead.
  */
 import { UnsupportedError } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import { isLeading } from '../core/inspection.ts';
-import { milliseconds, seconds } from '../core/time.ts';
+import { type Duration, milliseconds, seconds } from '../core/time.ts';
 import type { Cluster, Environment, ObservedMessage } from '../environments/environment.ts';
 import { defaultCheckLimits } from '../harness/judge/model-reports.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
 import type { Test } from '../harness/plan/plan.ts';
-import { run } from '../harness/run.ts';
+import { type RunSettings, run } from '../harness/run.ts';
 import { rounded } from './draw-options.ts';
 import { defaultTimeout } from './draw-program.ts';
 
@@ -31,34 +32,49 @@ const timeouts = { min: 100, max: 10_000 };
 /** How long to wait for the first leader, and then for a reaction to each isolation. */
 const [maxStartTime, maxIsolationTime] = [seconds(4), milliseconds(timeouts.max)];
 const isolations = 3;
+/** Stores are tuned for real networks, and some take several timeouts to fail over. */
+const maxFailoverTime = seconds(20);
 
-/** Returns the request for the calibration run. Its seed is fixed, so that all shards of a campaign get the same result. */
-export const calibrationRequest = ({ system, source, workload, set }: PlanRequest): PlanRequest => ({
+/**
+ * Returns the request for the calibration run. Its seed is fixed, so that all shards of a campaign get the same result.
+ * A store may work only with the given number of nodes.
+ */
+export const calibrationRequest = (
+  { system, source, workload, set, nodeCount }: PlanRequest,
+  isStore: boolean,
+): PlanRequest => ({
   system,
   source,
   workload,
   set,
   seed: 1,
-  nodeCount: 3,
+  nodeCount: (isStore ? nodeCount : undefined) ?? 3,
   rate: 2,
   timeLimit: 60,
 });
 
 /**
  * `test` is the expanded `calibrationRequest`, and `environment` is the simulation. Rejects with a UsageError if the
- * program does not start, and with an UnsupportedError if the simulation cannot run it.
+ * system does not start, and with an UnsupportedError if the simulation cannot run it.
  */
-export async function calibrate(test: Test, environment: Environment, signal: AbortSignal): Promise<Calibration> {
+export async function calibrate(
+  { test, completed }: Required<Pick<RunSettings, 'test' | 'completed'>>,
+  environment: Environment,
+  signal: AbortSignal,
+): Promise<Calibration> {
   const done = new AbortController();
+  const isStore = test.system.kind === 'service';
   const messages: ObservedMessage[] = [];
   const deployed: { cluster: Cluster; elections: ElectionTimer }[] = [];
   const deploy: Environment['deploy'] = async (deployment, own) => {
-    const cluster = await environment.deploy({ ...deployment, onMessage: (one) => void messages.push(one) }, own);
-    deployed.push({ cluster, elections: new ElectionTimer(cluster, () => done.abort()) });
+    const observer = isStore ? {} : { onMessage: (one: ObservedMessage) => void messages.push(one) };
+    const cluster = await environment.deploy({ ...deployment, ...observer }, own);
+    deployed.push({ cluster, elections: new ElectionTimer(cluster, test, () => done.abort()) });
     return cluster;
   };
   await run({
     test,
+    completed,
     environment: { ...environment, deploy },
     resultsFolder: null,
     version: '',
@@ -72,11 +88,18 @@ export async function calibrate(test: Test, environment: Environment, signal: Ab
   const [failure] = cluster?.failures?.() ?? [];
   if (failure !== undefined) throw new UnsupportedError(failure);
   const elections = deployed[0]?.elections.durations ?? [];
-  // The first election often starts at once, so it counts only if there was no other.
-  const time = median(elections.slice(1)) ?? elections[0] ?? findTimerPeriod(messages, test.plan.nodes);
+  // The first election often starts at once, so it counts only if there was no other. For a store, it is part of the start.
+  const time =
+    median(elections.slice(1)) ?? (isStore ? null : (elections[0] ?? findTimerPeriod(messages, test.plan.nodes)));
   if (time === null) return { timeout: defaultTimeout, evidence: 'none', findings };
   const timeout = Math.min(timeouts.max, Math.max(timeouts.min, rounded(time / 1e6)));
   return { timeout, evidence: elections.length > 0 ? 'elections' : 'timers', findings };
+}
+
+/** Returns how long to wait for a new leader. A store that cannot show a failover is only started. */
+function maxWait({ system, plan }: Test): Duration {
+  if (system.kind !== 'service') return maxIsolationTime;
+  return plan.nodes.length < 3 || system.leadership !== undefined ? seconds(0) : maxFailoverTime;
 }
 
 /** Isolates each new leader, or the first node if there is none, and measures the time until the next election. */
@@ -84,16 +107,20 @@ class ElectionTimer {
   /** In nanoseconds. */
   readonly durations: number[] = [];
   readonly #cluster: Cluster;
+  readonly #maxWait: Duration;
   readonly #finish: () => void;
   #isolated: NodeId | null = null;
   /** The number of isolations so far, which is also the id of the active fault. */
   #count = 0;
-  #since = 0;
+  #since: number;
   #highestTerm = -Infinity;
   #isFinished = false;
 
-  constructor(cluster: Cluster, finish: () => void) {
+  constructor(cluster: Cluster, test: Test, finish: () => void) {
     this.#cluster = cluster;
+    this.#maxWait = maxWait(test);
+    // A store may have taken long to start.
+    this.#since = test.system.kind === 'service' ? cluster.world.now() : 0;
     this.#finish = finish;
   }
 
@@ -102,7 +129,7 @@ class ElectionTimer {
     const { nodes, world, faults } = this.#cluster;
     if (this.#isFinished) return;
     const waited = world.now() - this.#since;
-    if (waited > maxIsolationTime || this.#cluster.findings().length > 0) return this.#end();
+    if (waited > this.#maxWait || this.#cluster.findings().length > 0) return this.#end();
     if (this.#isolated === null && waited > maxStartTime) return this.#isolate(nodes[0] as NodeId);
     for (const node of nodes)
       faults.inspect(node, (result) => {

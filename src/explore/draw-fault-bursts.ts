@@ -69,12 +69,17 @@ export function drawFaultBursts(base: PlanRequest, widest: Test, seed: number): 
 }
 
 /** Draws at least one nemesis that supports bursts. Nemeses with only long faults are added occasionally. */
-export function drawBurstNemeses(widest: Test, nodeCount: number, random: Random): readonly string[] {
+export function drawBurstNemeses(
+  widest: Test,
+  nodeCount: number,
+  random: Random,
+  probabilities?: ReadonlyMap<string, number>,
+): readonly string[] {
   const able = widest.selections.filter(({ variants }) =>
     variants.some(({ minimumNodes }) => minimumNodes <= nodeCount),
   );
   const burstCapable = able.filter(({ nemesis }) => nemesis.strike !== undefined).map(({ nemesis }) => nemesis.name);
-  const on = burstCapable.filter((name) => random.fork(name).chance(0.6));
+  const on = burstCapable.filter((name) => random.fork(name).chance(probabilities?.get(name) ?? 0.6));
   const others = able
     .filter(({ nemesis, variants }) => nemesis.strike === undefined && variants.length > 0)
     .map(({ nemesis }) => nemesis.name)

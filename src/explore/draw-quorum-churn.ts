@@ -98,11 +98,15 @@ export function drawQuorumChurn(base: PlanRequest, widest: Test, seed: number): 
 }
 
 /** Draws nemeses, at least one of which can exclude nodes from a quorum. Returns none if no nemesis can. */
-export function drawChurnNemeses(burstCapable: Test['selections'], random: Random): Test['selections'] {
+export function drawChurnNemeses(
+  burstCapable: Test['selections'],
+  random: Random,
+  probabilities: ReadonlyMap<string, number> = nemesisProbabilities,
+): Test['selections'] {
   const able = burstCapable.filter(({ nemesis }) => nemesis.shifts?.sideline !== undefined);
   if (able.length === 0) return [];
   const on = burstCapable.filter(({ nemesis: { name } }) =>
-    random.fork(name).chance(nemesisProbabilities.get(name) ?? defaultProbability),
+    random.fork(name).chance(probabilities.get(name) ?? defaultProbability),
   );
   return on.some((one) => able.includes(one)) ? on : [random.pick(able), ...on];
 }

@@ -8,22 +8,12 @@ import type { Inspection } from '../core/inspection.ts';
 import type { Random } from '../core/random.ts';
 import { type Duration, type Instant, nanoseconds, plus } from '../core/time.ts';
 import type { Result } from '../environments/faults.ts';
-import { explainExcess } from './bounds.ts';
 import type { ScheduleEffects } from './fault-record.ts';
+import { FaultRotation, type ShortFaultPlan, chooseTarget } from './fault-rotation.ts';
 import { FaultTracker } from './fault-tracker.ts';
-import type { NemesisView, PlannedFault } from './nemesis.ts';
+import type { NemesisView } from './nemesis.ts';
 import { type FaultScheduler, earlier } from './scheduler.ts';
 import type { SchedulerContext } from './scheduler-context.ts';
-import type { NemesisSelection } from './selection.ts';
-import { primary } from './targets.ts';
-
-export interface ShortFaultPlan {
-  readonly selections: readonly NemesisSelection[];
-  readonly pace: Duration;
-  readonly first: Instant;
-  /** No fault is injected after this time. */
-  readonly until: Instant;
-}
 
 interface Stage {
   readonly stage: 'pausing' | 'inspecting';
@@ -73,12 +63,7 @@ export class BurstScheduler implements FaultScheduler {
   readonly #context: SchedulerContext;
   readonly #random: Random;
   readonly #profile: BurstProfile;
-  /**
-   * Whether every nemesis has injected a fault. Until then, faults are kept short so that the run covers all nemeses.
-   */
-  #hasUsedAll = false;
-  /** The nemeses that have not had their turn in the current rotation. */
-  #pendingTurns: readonly NemesisSelection[] = [];
+  readonly #rotation: FaultRotation;
   #next: Stage | null;
   #round = 0;
   /** The round of the latest `awaitInput` request. */
@@ -91,6 +76,7 @@ export class BurstScheduler implements FaultScheduler {
     this.#context = context;
     this.tracker = new FaultTracker(context);
     this.#random = random;
+    this.#rotation = new FaultRotation(plan);
     this.#profile = drawBurstProfile(random.fork('style'));
     this.#next = { stage: 'pausing', until: plan.first, burst: this.#newBurst() };
   }
@@ -138,12 +124,12 @@ export class BurstScheduler implements FaultScheduler {
     const random = this.#random;
     const view = { nodes, inspections: this.#inspections, active: [...active.values()], random, assumes };
     if (!this.#hasBackground) this.#startBackground(now, view, effects);
-    const drawn = this.#draw(view, burst.relatedNodes);
+    const drawn = this.#rotation.next(view, () => chooseTarget(view, burst.relatedNodes));
     if (drawn === null) return this.#pause(now, 0.2, this.#newBurst(), effects);
     const { nemesis, planned } = drawn;
     const isQuick = planned.fault.kind === 'kill' && random.chance(this.#profile.quickRestarts);
     const duration = isQuick ? minDuration : this.#drawDuration();
-    const rest = this.#hasUsedAll ? 0.2 + 1.3 * random.unit() : 0.2;
+    const rest = this.#rotation.hasUsedAll ? 0.2 + 1.3 * random.unit() : 0.2;
     const remaining = burst.remaining - 1;
     // Gaps within a burst are log-uniform, so that short and long gaps are equally likely.
     if (remaining > 0)
@@ -151,31 +137,6 @@ export class BurstScheduler implements FaultScheduler {
     else this.#pause(now, duration + rest, this.#newBurst(), effects);
     const until = plus(now, this.#paces(duration));
     this.tracker.start(now, { nemesis, variant: 'strike', ...planned }, () => until, effects);
-  }
-
-  /** Plans the next fault. The nemeses take turns, and faults that would exceed the assumptions are skipped. */
-  #draw(
-    view: NemesisView,
-    relatedNodes: readonly NodeId[],
-  ): { readonly nemesis: string; readonly planned: PlannedFault } | null {
-    const { selections, pace } = this.#plan;
-    // Active faults may block a nemesis that has not had its first turn. In that case, wait for them to end.
-    const mustWait = !this.#hasUsedAll && view.active.some(({ fault }) => fault.kind !== 'packets');
-    const rest = mustWait ? [] : selections.filter((selection) => !this.#pendingTurns.includes(selection));
-    for (const selection of [...this.#pendingTurns, ...view.random.shuffle(rest)]) {
-      const { nemesis, variants } = selection;
-      const planned = nemesis.strike?.(chooseTarget(view, relatedNodes), view, { pace, variants }) ?? null;
-      if (planned === null || this.#exceeds(view, planned)) continue;
-      const remaining = this.#pendingTurns.length === 0 ? view.random.shuffle(selections) : this.#pendingTurns;
-      this.#pendingTurns = remaining.filter((one) => one !== selection);
-      this.#hasUsedAll ||= this.#pendingTurns.length === 0;
-      return { nemesis: nemesis.name, planned };
-    }
-    return null;
-  }
-
-  #exceeds({ assumes, active, nodes }: NemesisView, { fault }: PlannedFault): boolean {
-    return explainExcess(assumes, [...active.map((one) => one.fault), fault], nodes) !== null;
   }
 
   #newBurst(): Burst {
@@ -204,29 +165,16 @@ export class BurstScheduler implements FaultScheduler {
     }
   }
 
-  /** Draws a log-uniform duration, so that short and long faults are equally likely. */
+  /**
+   * Draws a log-uniform duration, so that short and long faults are equally likely. Faults are kept short until every
+   * nemesis has injected one, so that the run covers all nemeses.
+   */
   #drawDuration(): number {
-    const maxDuration = this.#hasUsedAll ? this.#profile.maxDuration : Math.min(1, this.#profile.maxDuration);
+    const maxDuration = this.#rotation.hasUsedAll ? this.#profile.maxDuration : Math.min(1, this.#profile.maxDuration);
     return minDuration * (maxDuration / minDuration) ** this.#random.unit();
   }
 
   #paces(paces: number): Duration {
     return nanoseconds(Math.ceil(paces * this.#plan.pace));
   }
-}
-
-/** Chooses the target of a fault, favoring the leader and the nodes of the previous fault. */
-function chooseTarget(view: NemesisView, relatedNodes: readonly NodeId[]): NodeId {
-  const { nodes, random, inspections } = view;
-  const kind = random.unit();
-  if (relatedNodes.length > 0 && kind < 0.4) return random.pick(relatedNodes);
-  const leader = primary(view);
-  if (leader !== null && kind < 0.7) return leader;
-  if (kind < 0.85) {
-    const roles = [...new Set([...inspections.values()].flatMap(({ role }) => role ?? []))];
-    const role = roles.length === 0 ? null : random.pick(roles);
-    const candidates = nodes.filter((node) => inspections.get(node)?.role === role);
-    if (candidates.length > 0) return random.pick(candidates);
-  }
-  return random.pick(nodes);
 }

@@ -61,6 +61,8 @@ export interface ShortFaultContext {
   readonly pace: Duration;
   /** The selected variants that the environment and the system support. */
   readonly variants: readonly NemesisVariant[];
+  /** Whether the system is a store. Its connections cannot be cut in one direction. Default: false. */
+  readonly isStore?: boolean | undefined;
 }
 
 export interface NemesisVariant {

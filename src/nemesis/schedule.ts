@@ -1,8 +1,8 @@
 /**
  * Decides when each fault is injected and healed, and records the results. By default, each selected nemesis has its
  * own scheduler (periodic-scheduler.ts). These start one after another so that their faults overlap, and faults on the
- * same nodes are extended to end together. With fault bursts (burst-scheduler.ts) or quorum churn (churn/), the nemeses
- * that support short faults share one scheduler instead.
+ * same nodes are extended to end together. With fault bursts (burst-scheduler.ts, or triggered-scheduler.ts for a store)
+ * or quorum churn (churn/), the nemeses that support short faults share one scheduler instead.
  *
  * The schedule is a synchronous state machine that only requests effects, so the same code runs in simulation and
  * against real processes. After `stop`, it ends every fault before it reports `done`.
@@ -25,6 +25,7 @@ import type { SchedulerContext } from './scheduler-context.ts';
 import { type ScriptedFault, ScriptedScheduler } from './scripted-scheduler.ts';
 import type { NemesisSelection } from './selection.ts';
 import { overlap } from './targets.ts';
+import { TriggeredScheduler } from './triggered-scheduler.ts';
 
 export interface SchedulePlan {
   readonly selections: readonly NemesisSelection[];
@@ -57,6 +58,8 @@ export interface ShortFaultOptions {
   readonly pace: Duration;
   /** Short faults are injected only for this long after the schedule starts. */
   readonly within: Duration;
+  /** Whether the system is a store (default: false). */
+  readonly isStore?: boolean;
   /** If set, short faults are injected as quorum churn. Otherwise they come in bursts. */
   readonly churn?: ChurnOptions;
 }
@@ -112,7 +115,7 @@ export class Schedule {
 
   /** Whether the schedule needs a `completed` input for every client operation. */
   get observesOperations(): boolean {
-    return this.#plan.shortFaults?.churn !== undefined;
+    return this.#plan.shortFaults?.churn !== undefined || this.#plan.shortFaults?.isStore === true;
   }
 
   step(now: Instant, input: ScheduleInput, effects: ScheduleEffects): void {
@@ -147,16 +150,18 @@ export class Schedule {
       return new PeriodicScheduler(selection, this.#context, random.fork(selection.nemesis.name), plus(now, first));
     });
     if (shortFaults === undefined || withShortFaults.length === 0) return schedulers;
-    const { pace, within, churn } = shortFaults;
+    const { pace, within, isStore, churn } = shortFaults;
     const plan = {
       selections: withShortFaults,
       pace,
+      isStore,
       first: plus(now, nanoseconds(Math.ceil(pace / 2))),
       until: plus(now, within),
     };
     if (churn !== undefined)
       return [...schedulers, new ChurnScheduler({ ...plan, ...churn }, this.#context, random.fork('shifts'))];
-    return [...schedulers, new BurstScheduler(plan, this.#context, random.fork('strikes'))];
+    const Bursts = isStore === true ? TriggeredScheduler : BurstScheduler;
+    return [...schedulers, new Bursts(plan, this.#context, random.fork('strikes'))];
   }
 
   #arm(effects: ScheduleEffects): void {

@@ -1,5 +1,5 @@
 /**
- * The first passes for a node program. Its trials are slow, so these passes guess well instead of trying everything.
+ * The first passes for a node program or a store. Its trials are slow, so these passes guess well instead of trying everything.
  * Its own random numbers are not in the script, so almost any edit changes the winners of all later elections. The first
  * pass therefore removes the elections that precede the failure.
  */
@@ -57,7 +57,7 @@ export async function startAtEvidence(search: Search): Promise<void> {
   );
   if (anchors.length === 0) return;
   const first = await findFirstElection(search);
-  const start = first?.at ?? 0;
+  const start = search.problem.readyAt ?? first?.at ?? 0;
   function* candidates(): Iterable<Candidate> {
     for (const [attempt, wait] of waits.entries())
       for (const anchor of anchors) {
@@ -88,6 +88,8 @@ async function findFirstElection(search: Search): Promise<Election | null> {
   const { best, result, problem } = search;
   const [recorded] = result.elections;
   if (recorded === undefined) return null;
+  // A store has elected its first leader before the first action.
+  if (problem.readyAt !== undefined) return recorded;
   const end = { at: instant(recorded.at + paceOf(search)) };
   const idle = withScript(best, { actions: [], disturbances: [], end, ending: { kind: 'stop' } });
   const { elections } = await problem.trials.run({ plan: candidatePlan(problem, idle), failure: problem.failure });
@@ -183,3 +185,6 @@ export const programPasses: readonly Pass[] = [
   removeUnrelatedCalls,
   (search) => removeChunks(search, calls, 4),
 ];
+
+/** Runs before `programPasses`. */
+export const storePasses: readonly Pass[] = [trimEnd];

@@ -68,7 +68,9 @@ export interface Problem {
   readonly failure: Failure;
   /** The longest timeout of a node program in nanoseconds, if it is known. */
   readonly timeout?: number | undefined;
-  /** Whether the claims are the same with these nodes as in the original run. */
+  /** The time of the first action in the original run of a store, in nanoseconds. No action may come earlier. */
+  readonly readyAt?: number | undefined;
+  /** Whether the claims are the same for this candidate as for the original run. */
   readonly allows: (candidate: Candidate) => boolean;
   readonly trials: Trials;
   /** Called whenever a search accepts a candidate. */

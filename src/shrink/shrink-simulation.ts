@@ -19,7 +19,7 @@ import {
   removeIncidentalCauses,
   removeSingleCauses,
 } from './passes.ts';
-import { programPasses } from './program-passes.ts';
+import { programPasses, storePasses } from './program-passes.ts';
 import { type Problem, Search, Trials, candidatePlan } from './search.ts';
 import type { FailedTrial, RunTrial, TrialRequest } from './trial.ts';
 
@@ -35,6 +35,12 @@ export interface ShrinkOptions {
   /** Called with the size of each run that is the smallest so far. */
   readonly onProgress?: ((size: RunSize) => void) | undefined;
 }
+
+const firstPassesOf: { readonly [Kind in Test['system']['kind']]: readonly Pass[] } = {
+  protocol: coarsePasses,
+  program: [...programPasses, ...coarsePasses],
+  service: [...storePasses, ...programPasses],
+};
 
 /** A result of this size is small enough to stop looking for other runs. */
 const goal = { faults: 3, operations: 10 };
@@ -62,12 +68,15 @@ export async function shrinkSimulation(options: ShrinkOptions): Promise<RunPlan 
     onProgress?.(measure(best));
   };
   const trials = new Trials(runners, timeUsed);
-  const isProgram = test.system.kind === 'program';
-  const timeout = (isProgram && milliseconds(longestTimeout(test.system.options, plan.systemOptions))) || undefined;
-  const problem: Problem = { plan, failure, timeout, allows: claimsChecker(test), trials, onChange };
+  const { kind } = test.system;
+  const timeout =
+    (kind === 'program' && milliseconds(longestTimeout(test.system.options, plan.systemOptions))) || undefined;
   // The first recording is not subject to the time limit, so that there is always a result.
   const original = await trials.findFirst([{ plan, failure }]);
   if (original === null) return null;
+  const readyAt = kind === 'service' ? original.failed.script.actions[0]?.at : undefined;
+  const allows = kind === 'service' ? keepsCluster(plan, readyAt) : claimsChecker(test);
+  const problem: Problem = { plan, failure, timeout, readyAt, allows, trials, onChange };
   const replayed = await startSearch(problem, original.failed);
   const others = new OtherRuns(problem);
   // A stall may rest on too few failed calls to count in a script. Another run then has to show it.
@@ -75,7 +84,7 @@ export async function shrinkSimulation(options: ShrinkOptions): Promise<RunPlan 
   if (first === null) return null;
   const before = plan.shrunk?.before ?? measure(replayed?.best ?? { ...plan, script: original.failed.script });
   onChange(first);
-  const best = await findSmallest(first, others, isProgram ? [...programPasses, ...coarsePasses] : coarsePasses);
+  const best = await findSmallest(first, kind === 'service' ? null : others, firstPassesOf[kind]);
   await best.apply(removeIncidentalCauses);
   await reduceFinely(best);
   await runPasses(best, finalPasses);
@@ -100,8 +109,8 @@ async function startSearch(problem: Problem, { script, flatScript }: FailedTrial
   return found && new Search(problem, found.request.candidate, found);
 }
 
-/** Reduces the original run and, while the result is large, other runs with the same failure. */
-async function findSmallest(first: Search, others: OtherRuns, firstPasses: readonly Pass[]): Promise<Search> {
+/** Reduces the original run and, while the result is large, other runs with the same failure. A store has no time for `others`. */
+async function findSmallest(first: Search, others: OtherRuns | null, firstPasses: readonly Pass[]): Promise<Search> {
   const { trials } = first.problem;
   let best = first;
   const reduce = async (search: Search): Promise<void> => {
@@ -114,7 +123,7 @@ async function findSmallest(first: Search, others: OtherRuns, firstPasses: reado
   for (const { steps, time } of searchRounds) {
     const maxSteps = trials.steps + steps;
     while (!isSmall(best.best)) {
-      const search = await others.find(maxSteps, time);
+      const search = (await others?.find(maxSteps, time)) ?? null;
       if (search === null) break;
       await reduce(search);
     }
@@ -202,6 +211,15 @@ function claimsChecker(test: Test): Problem['allows'] {
     }
   };
 }
+
+/**
+ * Returns a predicate that accepts a candidate only if it leaves a store all its nodes and its time to get ready. The
+ * claims of a store say nothing about a smaller cluster, or about one that is still forming.
+ */
+const keepsCluster =
+  (plan: RunPlan, readyAt = 0): Problem['allows'] =>
+  ({ nodes, script }) =>
+    nodes.length === plan.nodes.length && (script.actions[0] ?? script.end).at >= readyAt;
 
 /** Drops the draws that the failure does not need, and returns the final plan. */
 async function toPlan(

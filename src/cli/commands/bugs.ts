@@ -48,7 +48,7 @@ import {
   readString,
 } from '../flag-values.ts';
 import { stores } from '../../../stores/index.ts';
-import { requireSimulatable } from '../execution/simulation-only.ts';
+import { requireSimulation } from '../execution/simulation-only.ts';
 import { type PlantedBugRequest, type BugFilter, createTarget, plantedBugs } from './planted-bugs.ts';
 import { programName } from '../program.ts';
 import { SeedPool, SeedWorker } from '../execution/seed-pool.ts';
@@ -62,10 +62,15 @@ import { requireFile, requireFolder } from '../results/writable.ts';
 const trackRecordPath = join('docs', 'generated', 'track-record.md');
 
 export async function bugsCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
+  requireSimulation(flags);
   // Only built-in systems have planted bugs, so the configuration is not loaded.
-  requireSimulatable(flags, readString(flags, 'system'), stores);
+  const system = readString(flags, 'system');
+  if (system !== undefined && Object.hasOwn(stores, system))
+    throw new UsageError(
+      `${system} is a store, which has no planted bugs. Search for real ones with: ${programName()} explore --system ${system}`,
+    );
   const wanted: BugFilter = {
-    system: readString(flags, 'system'),
+    system,
     bug: readString(flags, 'bug'),
     nemesis: readString(flags, 'nemesis'),
   };

@@ -1,5 +1,6 @@
 /** `harness explore`: runs many simulated seeds in parallel, each with randomly drawn options. */
 import { availableParallelism } from 'node:os';
+import { stores } from '../../../stores/index.ts';
 import { pluralize } from '../../core/format.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import type { DeterminismCheck } from '../../explore/determinism.ts';
@@ -28,11 +29,11 @@ import { catalogue as own } from '../catalogue.ts';
 import { type Configured, configure } from '../configuration.ts';
 import { simulated } from '../execution/environments.ts';
 import { type FlagValues, readCount, defaultResultsFolder, readString } from '../flag-values.ts';
-import { requireSimulatable } from '../execution/simulation-only.ts';
+import { requireSimulation } from '../execution/simulation-only.ts';
 import { programName } from '../program.ts';
 import { readRequest } from '../execution/request.ts';
 import { createCommandRows } from '../results/row-reporters.ts';
-import { parseSearch, createSwarm, withProgramTimeout } from '../execution/seed-draws.ts';
+import { parseSearch, createSwarm, calibrateTimeout } from '../execution/seed-draws.ts';
 import { SeedPool } from '../execution/seed-pool.ts';
 import { type ShrunkFailure, shrinkFailure } from '../execution/shrink-failure.ts';
 import { shrinkBudget } from '../execution/shrink-run.ts';
@@ -51,12 +52,12 @@ import { requireFolder } from '../results/writable.ts';
 /** The maximum number of failed runs that are saved to the results folder. */
 const maxSavedRuns = 3;
 
-/** The default of `--seeds`. A seed of a node program takes seconds. */
-const defaultSeeds = { protocol: 1000, program: 200 };
+/** The default of `--seeds`. A seed of a node program or a store takes seconds. */
+const defaultSeeds = { protocol: 1000, program: 200, service: 100 };
 
 export async function exploreCommand(given: FlagValues, terminal: Terminal): Promise<number> {
   const { catalogue, reports, source, flags } = await configureExploration(given);
-  const asked = readRequest(flags, simulatedSystems(catalogue));
+  const asked = readRequest(flags, suggestedSystems(catalogue));
   const request = { ...asked, source, nemesis: asked.nemesis ?? 'all', liveness: flags['liveness'] !== false };
   const json = flags['json'] === true;
   const store = readString(flags, 'store') ?? defaultResultsFolder;
@@ -64,15 +65,16 @@ export async function exploreCommand(given: FlagValues, terminal: Terminal): Pro
   const command = { request, chosen: simulated(), catalogue, reports, store, json, terminal, rows };
   requireFolder(command.store, '--store');
   const system = catalogue.systems[request.system];
-  const isProgram = system?.kind === 'program';
-  const wanted = readCount(flags, 'seeds', defaultSeeds[isProgram ? 'program' : 'protocol'], undefined, maxSeeds);
+  const kind = system?.kind ?? 'protocol';
+  const wanted = readCount(flags, 'seeds', defaultSeeds[kind], undefined, maxSeeds);
   const twice = readCount(flags, 'check-determinism', 0);
   if (request.seed > Number.MAX_SAFE_INTEGER - wanted + 1)
     throw new UsageError(`--seed ${request.seed} is too large for ${wanted} seeds. Use a smaller one.`);
   const shard = parseShardFlag(flags);
   const { skipped, count } = shard === null ? { skipped: 0, count: wanted } : seedRange(shard, wanted);
   const first = request.seed + skipped;
-  const swarmFor = (base: PlanRequest) => createSwarm(base, command.chosen, catalogue, parseSearch(flags));
+  const swarmFor = (base: PlanRequest, storeTimeout?: number) =>
+    createSwarm(base, command.chosen, catalogue, parseSearch(flags), storeTimeout);
   // Validate the arguments before anything is printed or run.
   const uncalibrated = swarmFor(request);
   const announce = json ? terminal.note : (text: string) => rows.print(text);
@@ -88,17 +90,21 @@ export async function exploreCommand(given: FlagValues, terminal: Terminal): Pro
     totalSeeds: wanted,
     shard,
     determinismSeeds: twice,
-    isProgram,
+    isSupervised: kind !== 'protocol',
     // A file that `--system` names has to stay in the printed commands.
     workFlags: selectWorkFlags({ ...given, env: undefined }),
     shrinks: flags['shrink'] !== false,
     verbose: flags['verbose'] === true || rows.isQuiet,
   };
   const work = async (signal: AbortSignal): Promise<number> => {
-    if (!isProgram) return await explore(command, { ...options, draw: uncalibrated }, signal);
-    const calibrated = await withProgramTimeout(command, announce, signal);
-    const seeds = { ...options.seeds, looksPastExits: !calibrated.hasFailed };
-    return await explore(command, { ...options, seeds, draw: swarmFor(calibrated.request) }, signal);
+    if (kind === 'protocol') return await explore(command, { ...options, draw: uncalibrated }, signal);
+    const calibrated = await calibrateTimeout(command, announce, signal);
+    const seeds = { ...options.seeds, looksPastExits: kind === 'program' && !calibrated.hasFailed };
+    return await explore(
+      command,
+      { ...options, seeds, draw: swarmFor(calibrated.request, calibrated.storeTimeout) },
+      signal,
+    );
   };
   return interruptible(terminal.note, work, 'Interrupted: reporting the results so far.');
 }
@@ -107,15 +113,19 @@ export async function exploreCommand(given: FlagValues, terminal: Terminal): Pro
 const configurableFlags = ['system', 'workload', 'reporter'];
 
 async function configureExploration(given: FlagValues): Promise<Configured> {
+  requireSimulation(given);
   const configured = await configure(given, own);
   const { catalogue, flags } = configured;
-  requireSimulatable(given, readString(flags, 'system'), catalogue.systems);
-  const defaults = Object.fromEntries(configurableFlags.map((flag) => [flag, flags[flag]]));
+  // A store may work only with the configured number of nodes.
+  const isStore = catalogue.systems[readString(flags, 'system') ?? '']?.kind === 'service';
+  const kept = isStore ? [...configurableFlags, 'node-count'] : configurableFlags;
+  const defaults = Object.fromEntries(kept.map((flag) => [flag, flags[flag]]));
   return { ...configured, flags: { ...given, ...defaults, env: undefined } };
 }
 
-const simulatedSystems = ({ systems }: Catalogue): readonly string[] =>
-  Object.keys(systems).filter((name) => systems[name]?.kind !== 'service');
+/** The systems to suggest. Third-party stores must be installed first, so they are left out. */
+const suggestedSystems = ({ systems }: Catalogue): readonly string[] =>
+  Object.keys(systems).filter((name) => systems[name] !== stores[name]);
 
 interface ExploreOptions {
   /** The seeds that this machine runs. */
@@ -125,8 +135,8 @@ interface ExploreOptions {
   readonly shard: Shard | null;
   /** How many seeds are run twice, counted from the first seed of the first shard. */
   readonly determinismSeeds: number;
-  /** Whether the system is a node program. Its first seed and every failure are then run twice. */
-  readonly isProgram: boolean;
+  /** Whether the system is a node program or a store. Its first seed and every failure are then run twice. */
+  readonly isSupervised: boolean;
   readonly draw: (seed: number) => PlanRequest;
   /** The flags that determine which runs are executed. */
   readonly workFlags: FlagValues;
@@ -207,11 +217,11 @@ function followSeeds({ terminal, rows }: TestCommand, seeds: Seeds): (result: Se
 
 const checkDeterminism = (
   command: TestCommand,
-  { seeds, determinismSeeds, isProgram, draw }: ExploreOptions,
+  { seeds, determinismSeeds, isSupervised, draw }: ExploreOptions,
 ): DeterminismCheck => ({
   runsTwice: (result) =>
     result.seed < command.request.seed + determinismSeeds ||
-    (isProgram && (result.seed === seeds.first || isFailing(result))),
+    (isSupervised && (result.seed === seeds.first || isFailing(result))),
   describeLimit: (seed) => describeUnrepeatable(planTest({ ...command, request: draw(seed) }, seed), programName()),
 });
 

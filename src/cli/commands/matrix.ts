@@ -44,7 +44,6 @@ export async function matrixCommand(given: FlagValues, terminal: Terminal): Prom
   const pull = resolvePullPolicy(readString(flags, 'pull'));
   const choice = await chooseEnvironment(readString(flags, 'env'), readNodeLimits(flags), shared.cluster, source);
   const isProgram = source?.flag === 'bin';
-  const seeds = readCount(flags, 'seeds', choice.name !== 'sim' ? 1 : isProgram ? 3 : 20, undefined, maxSeeds);
   const jobs = flags['jobs'] === undefined ? null : readCount(flags, 'jobs', 1);
   // A node program gets only the faults of `--nemesis all`, unless others are named.
   const all = isProgram ? { system: String(flags['system']), nemesis: 'all', seed: shared.seed } : null;
@@ -57,6 +56,8 @@ export async function matrixCommand(given: FlagValues, terminal: Terminal): Prom
       return expand(request, choice, catalogue);
     },
   });
+  const isSupervised = cells.some((cell) => cell.kind === 'possible' && cell.test.system.kind !== 'protocol');
+  const seeds = readCount(flags, 'seeds', choice.name !== 'sim' ? 1 : isSupervised ? 3 : 20, undefined, maxSeeds);
   const titles = cells.map(cellTitle);
   if (earlier !== null) requireSameCells(earlier, titles);
   const asked = selectWorkFlags({ ...flags, ...fileFlags(source), env: choice.name, seed: String(shared.seed) });

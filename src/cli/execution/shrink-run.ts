@@ -35,7 +35,7 @@ export type ShrinkResult =
   | { readonly kind: 'shrunk'; readonly run: FinishedRun }
   /** The original run does not have the failure when it is repeated. */
   | { readonly kind: 'gone' }
-  /** The simulation did not repeat the shrunk run of a node program. `reason` is in full sentences. */
+  /** The simulation did not repeat the shrunk run of a node program or a store. `reason` is in full sentences. */
   | { readonly kind: 'unrepeatable'; readonly reason: string }
   /** The time limit or an interruption came before the original run had been repeated. */
   | { readonly kind: 'unfinished' };
@@ -71,11 +71,14 @@ export interface ShrinkBudget {
   readonly grace: number;
 }
 
-/** A trial of a node program takes about a second, and that of a protocol a few milliseconds. */
-export const shrinkBudget = ({ kind }: Pick<System, 'kind'>): ShrinkBudget =>
-  kind === 'program'
-    ? { shrink: 300, explore: 90, matrix: 30, grace: 15 }
-    : { shrink: 60, explore: 15, matrix: 10, grace: 1.5 };
+/** A trial of a protocol takes a few milliseconds, that of a node program about a second, and that of a store several. */
+const budgets: { readonly [Kind in System['kind']]: ShrinkBudget } = {
+  protocol: { shrink: 60, explore: 15, matrix: 10, grace: 1.5 },
+  program: { shrink: 300, explore: 90, matrix: 30, grace: 15 },
+  service: { shrink: 600, explore: 180, matrix: 60, grace: 60 },
+};
+
+export const shrinkBudget = ({ kind }: Pick<System, 'kind'>): ShrinkBudget => budgets[kind];
 
 const tickMs = 100;
 

@@ -2,7 +2,6 @@
  * Detects triggers without any knowledge of the protocol. It learns which steps are rare by counting them during the
  * run (compare Meng et al., "Greybox Fuzzing of Distributed Systems", CCS 2023).
  */
-import type { NodeId } from '../../core/ids.ts';
 import { isLeading } from '../../core/inspection.ts';
 import { type Json, sameJson } from '../../core/json.ts';
 import type { Random } from '../../core/random.ts';
@@ -40,7 +39,7 @@ export class TriggerDetector implements StepWatcher {
   readonly #kinds = new Map<string, Map<string, Map<number, StepKind>>>();
   #steps = 0;
   #listener: Listener | null = null;
-  #countdown: { left: number; readonly changesOf: NodeId | null } | null = null;
+  #countdown: (Countdown & { left: number }) | null = null;
 
   constructor(random: Random) {
     this.#random = random;
@@ -52,8 +51,8 @@ export class TriggerDetector implements StepWatcher {
   }
 
   /** Starts a countdown, replacing the previous one. */
-  count({ steps, changesOf }: Countdown): void {
-    this.#countdown = { left: steps, changesOf };
+  count(countdown: Countdown): void {
+    this.#countdown = { ...countdown, left: countdown.steps };
   }
 
   onStep(step: NodeStep): void {
@@ -75,9 +74,10 @@ export class TriggerDetector implements StepWatcher {
     else if (changes.hasDecreased && count < usual) listener.done({ kind: 'setback', nodes: involvedNodes(step) });
   }
 
-  #isCounted({ node, input }: NodeStep, { code }: Changes): boolean {
+  #isCounted({ node, input, name }: NodeStep, { code }: Changes): boolean {
     const countdown = this.#countdown;
-    if (countdown === null || input.kind === 'request') return false;
+    if (countdown === null) return false;
+    if (countdown.name === undefined ? input.kind === 'request' : countdown.name !== name) return false;
     if (countdown.changesOf !== null && (countdown.changesOf !== node || code === 0)) return false;
     if (--countdown.left > 0) return false;
     this.#countdown = null;

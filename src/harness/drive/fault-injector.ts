@@ -164,17 +164,19 @@ export const createSchedule = (test: Test, nodes: readonly NodeId[]): Schedule =
 
 /**
  * The length of the fault-free period at the end of the main phase, as a multiple of `pace`. It gives operations a
- * chance to succeed.
+ * chance to succeed. The fault bursts of a store already wait for that after each burst.
  */
-const quietFactor = 4;
+const quietFactors = { store: 1, other: 4 };
 
 function shortFaultOptions({ plan, system, workload }: Test): ShortFaultOptions | undefined {
   const { strikes: pace, shifts: transitions, timeLimit, workloadOptions } = plan;
   if (pace === undefined) return undefined;
   // With quorum churn, the fault-free period is at the start instead.
   const churn = { functions: workload.functions(workloadOptions), membership: churnMembership(system, plan.nodes) };
-  if (transitions !== undefined) return { pace, within: timeLimit, churn: { transitions, ...churn } };
-  return { pace, within: nanoseconds(Math.max(timeLimit / 2, timeLimit - quietFactor * pace)) };
+  const isStore = system.kind === 'service';
+  if (transitions !== undefined) return { pace, isStore, within: timeLimit, churn: { transitions, ...churn } };
+  const quiet = quietFactors[isStore ? 'store' : 'other'] * pace;
+  return { pace, isStore, within: nanoseconds(Math.max(timeLimit / 2, timeLimit - quiet)) };
 }
 
 function churnMembership(system: Test['system'], nodes: readonly NodeId[]): ChurnOptions['membership'] {

@@ -53,6 +53,9 @@ export interface ChurnProfile {
   readonly minorityWrites: number;
   /** Probability that a write is followed by a read. */
   readonly readAfterWrite: number;
+
+  /** Whether each restart affects the whole working majority. */
+  readonly restartsMajority: boolean;
 }
 
 /**
@@ -85,6 +88,7 @@ const defaults: Choices = {
   writeToNewLeader: [1],
   minorityWrites: [0.1, 0.5, 0.9],
   readAfterWrite: [0.2],
+  restartsMajority: [false],
 };
 
 const presets = {
@@ -170,10 +174,22 @@ const presets = {
     writeToNewLeader: [0.5, 1],
     request: [0.2, 0.45],
   },
+  /** Majorities that restart as a whole, so that only their persisted state carries over. */
+  restarts: {
+    restart: [0.4, 0.6],
+    restartsMajority: [true],
+    evenSplit: [0],
+    quiescent: [0.9],
+    maxWrites: [2, 3],
+    readAfterWrite: [0.8],
+  },
 } as const satisfies { readonly [name: string]: Partial<Choices> };
 
-/** `reconfiguring` is a leader-based cluster that also receives membership changes. */
-export type ClusterKind = 'leaderless' | 'leaderBased' | 'reconfiguring';
+/**
+ * `reconfiguring` is a leader-based cluster that also receives membership changes. `store` is a leader-based store. Its
+ * roles are polled, so its candidates are rarely seen.
+ */
+export type ClusterKind = 'leaderless' | 'leaderBased' | 'reconfiguring' | 'store';
 
 const presetsByCluster: { readonly [Kind in ClusterKind]: readonly (keyof typeof presets)[] } = {
   leaderless: ['concurrency', 'concurrency', 'minorityWrites'],
@@ -197,6 +213,7 @@ const presetsByCluster: { readonly [Kind in ClusterKind]: readonly (keyof typeof
     'catchUp',
     'concurrency',
   ],
+  store: ['restarts', 'restarts', 'restarts', 'divergentLogs', 'staleReads', 'staleReads', 'catchUp', 'concurrency'],
 };
 
 export function drawChurnProfile(kind: ClusterKind, random: Random): ChurnProfile {

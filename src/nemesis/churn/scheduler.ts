@@ -12,7 +12,7 @@ import type { Inspection } from '../../core/inspection.ts';
 import type { Random } from '../../core/random.ts';
 import { type Instant, microseconds, nanoseconds, plus } from '../../core/time.ts';
 import type { Result, Trigger } from '../../environments/faults.ts';
-import type { ShortFaultPlan } from '../burst-scheduler.ts';
+import type { ShortFaultPlan } from '../fault-rotation.ts';
 import type { ScheduleEffects } from '../fault-record.ts';
 import type { FaultTracker } from '../fault-tracker.ts';
 import type { NemesisView } from '../nemesis.ts';

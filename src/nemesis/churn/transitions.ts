@@ -4,10 +4,10 @@
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
-import type { Duration, Instant } from '../../core/time.ts';
+import type { Instant } from '../../core/time.ts';
 import type { FaultId } from '../../environments/faults.ts';
 import { explainExcess } from '../bounds.ts';
-import type { ShortFaultPlan } from '../burst-scheduler.ts';
+import type { ShortFaultPlan } from '../fault-rotation.ts';
 import type { ScheduleEffects } from '../fault-record.ts';
 import { FaultTracker } from '../fault-tracker.ts';
 import { others } from '../grudge.ts';
@@ -41,10 +41,8 @@ export interface Transition {
 }
 
 /** The inputs that a nemesis needs to plan a fault. */
-export interface PlanningContext {
+export interface PlanningContext extends Pick<ShortFaultPlan, 'selections' | 'pace' | 'isStore'> {
   readonly view: NemesisView;
-  readonly selections: readonly NemesisSelection[];
-  readonly pace: Duration;
 }
 
 export interface ChurnState extends PlanningContext {
@@ -121,7 +119,7 @@ export function drawTransition(state: ChurnState): Transition {
         ? planChurnFault('freeze', nextSidelined, state)
         : null,
     shortFaults: [
-      ...(random.chance(profile.restart) ? planShort('restart', targets, 0) : []),
+      ...(random.chance(profile.restart) ? planShort('restart', profile.restartsMajority ? working : targets, 0) : []),
       ...(random.chance(profile.stall) ? planShort('stall', working, 1 + random.unit() / 2) : []),
       ...(random.chance(profile.strike) ? planShort('strike', targets, drawDuration()) : []),
       ...planShort('strike', targets, drawDuration(), { ...state, selections: overdue }),
@@ -133,7 +131,7 @@ export function drawTransition(state: ChurnState): Transition {
 export function planChurnFault(
   hook: HookName,
   nodes: readonly NodeId[],
-  { view, selections, pace }: PlanningContext,
+  { view, selections, pace, isStore }: PlanningContext,
 ): ChurnFault | null {
   const capable = selections.filter(({ nemesis }) => hook === 'strike' || nemesis.shifts?.[hook] !== undefined);
   if (capable.length === 0 || nodes.length === 0) return null;
@@ -146,8 +144,8 @@ export function planChurnFault(
   );
   const planned =
     hook === 'strike'
-      ? nemesis.strike?.(view.random.pick(nodes), view, { pace, variants })
-      : nemesis.shifts?.[hook]?.(nodes, view, { pace, variants });
+      ? nemesis.strike?.(view.random.pick(nodes), view, { pace, variants, isStore })
+      : nemesis.shifts?.[hook]?.(nodes, view, { pace, variants, isStore });
   return planned === undefined || planned === null ? null : { nemesis: nemesis.name, variant: hook, ...planned };
 }
 
@@ -268,9 +266,9 @@ export class ChurnFaults {
 
   planningContext(inspections: NemesisView['inspections'] = this.#cluster.inspections): PlanningContext {
     const { active, nodes, assumes } = this.#context;
-    const { selections, pace, membership } = this.#plan;
+    const { selections, pace, isStore, membership } = this.#plan;
     const view = { nodes, inspections, active: [...active.values()], random: this.#random, assumes, membership };
-    return { view, selections, pace };
+    return { view, selections, pace, isStore };
   }
 
   /**

@@ -43,7 +43,12 @@ export interface RunResult {
   readonly changes: readonly Change[];
   /** The requests to the environment, in order, for example `start 1`. */
   readonly requests: readonly string[];
-  readonly clientRequests: readonly { readonly at: Instant; readonly node: NodeId; readonly purpose: string }[];
+  readonly clientRequests: readonly {
+    readonly at: Instant;
+    readonly node: NodeId;
+    readonly purpose: string;
+    readonly key: string | undefined;
+  }[];
   readonly doneAt: Instant | null;
   readonly finishedAt: Instant | null;
   /** The end of the last client pause. */
@@ -93,7 +98,7 @@ export function run({ nemeses, seed = 1, stopAt, result = confirmation, complete
     awaitInput: (round) => later(inputDelay, { kind: 'nodeInput', round, nodes: nodes.slice(0, 1) }),
     watchTriggers: () => {},
     countSteps: () => later(inputDelay, { kind: 'triggered', trigger: { kind: 'counted', nodes: nodes.slice(0, 1) } }),
-    sendRequest: (node, purpose) => void clientRequests.push({ at: now, node, purpose }),
+    sendRequest: (node, purpose, key) => void clientRequests.push({ at: now, node, purpose, key }),
     pauseClients: (until) => void (pausedUntil = until),
     finished: () => void (finishedAt = now),
     wakeAt(at) {
