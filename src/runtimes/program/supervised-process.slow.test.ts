@@ -5,6 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import { describe, expect, it } from 'vitest';
 import { instant } from '../../core/time.ts';
+import { describeNetwork } from './testing/network-suite.ts';
 import { describeProcesses, describeTime, useSupervisor } from './testing/supervisor-suite.ts';
 
 const isSupported = process.platform === 'linux' && process.arch === 'x64';
@@ -24,6 +25,7 @@ describe.runIf(isSupported)('the supervisor with sanitizers', () => {
   const { probe, start, run } = runner;
   describeTime(runner);
   describeProcesses(runner);
+  describeNetwork(runner);
 
   it('stops an endless writer', () => {
     expect(run(['/usr/bin/yes']).end).toEqual({ kind: 'flood' });

@@ -1,11 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { supervisedEnvironment } from './supervised-environment.ts';
+import { describeNetwork } from './testing/network-suite.ts';
 import { describeProcesses, describeTime, useSupervisor } from './testing/supervisor-suite.ts';
 
 describe.runIf(process.platform === 'linux' && process.arch === 'x64')('the supervisor', () => {
   const runner = useSupervisor([]);
   describeTime(runner);
   describeProcesses(runner);
+  describeNetwork(runner);
 });
 
 describe('the environment of a supervised program', () => {

@@ -55,7 +55,10 @@ static bool drop_capabilities(void) {
 
 static bool enter_namespaces(void) {
   if (!network_is_enabled()) return unshare(CLONE_NEWNS) == 0 || enter_user_namespace();
-  return enter_user_namespace() && unshare(CLONE_NEWUTS | CLONE_NEWNET) == 0 && network_configure();
+  if (!enter_user_namespace() || unshare(CLONE_NEWUTS | CLONE_NEWNET) != 0) return false;
+  // Where /proc/sys is read-only, the program still finds ::1 in the list of its addresses.
+  write_file("/proc/sys/net/ipv6/conf/lo/disable_ipv6", "1");
+  return network_configure();
 }
 
 static bool rename_current_directory(void) {

@@ -1,8 +1,9 @@
-// Unix sockets in a program that has a network. The kernel provides them, but the network namespace confines only
-// abstract names. A path can therefore be reached only if the program itself has bound it.
+// Unix and netlink sockets in a program that has a network. The kernel provides them, but the network namespace does
+// not confine paths. A path can therefore be reached only if the program itself has bound it.
 #include "supervisor.h"
 
 #include <limits.h>
+#include <linux/netlink.h>
 #include <stdio.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -30,6 +31,15 @@ static bool find_file(const Thread *thread, Address address, socklen_t length, S
 }
 
 void local_bind(Thread *thread) {
+  static uint32_t last_netlink_port;
+  struct sockaddr_nl netlink = {0};
+  memory_read(thread, argument(thread, 1), &netlink, sizeof netlink);
+  if (netlink.nl_family == AF_NETLINK) {
+    // The kernel would choose the real pid.
+    netlink.nl_pid = ++last_netlink_port;
+    call_return(thread, call_with(thread, 1, vdso_share(thread, &netlink, sizeof netlink)));
+    return;
+  }
   SocketFile file;
   if (call_finish(thread) && thread->registers.rax == 0 &&
       find_file(thread, argument(thread, 1), argument(thread, 2), &file) && file.inode != 0)

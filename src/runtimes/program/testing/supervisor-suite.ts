@@ -30,6 +30,7 @@ interface Result {
 export interface Runner {
   /** The path of the compiled `probe.c`. */
   readonly probe: () => string;
+  readonly launcher: () => Launcher;
   readonly start: (command: readonly string[], settings?: Settings) => SupervisedProcess;
   /** Runs a command until it ends or waits for input. */
   readonly run: (command: readonly string[], settings?: Settings) => Result;
@@ -64,7 +65,7 @@ export function useSupervisor(flags: readonly string[]): Runner {
     program.stop();
     return { stdout, stderr, end: output.end };
   };
-  return { probe, start, run };
+  return { probe, launcher: () => launcher, start, run };
 }
 
 const exited = (stdout: string, code = 0): Result => ({
