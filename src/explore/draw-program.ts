@@ -138,7 +138,7 @@ const drawStoreKeys = (_test: Test, random: Random): ReadonlyMap<string, number>
     ['operations-per-key', 200],
     ['read', 100],
     ['write', 100],
-    ['cas', 25],
+    ['cas', 60],
   ]);
 
 function drawFaults(drawing: Drawing, search: Search, random: Random): Faults {

@@ -17,12 +17,26 @@ import type { PlannedFault } from './nemesis.ts';
 import { type CompletedOperation, type FaultScheduler, earlier } from './scheduler.ts';
 import type { SchedulerContext } from './scheduler-context.ts';
 
-/** `leader` is a change of leader. The others are the names of a server's steps. */
-type Moment = 'write' | 'sync' | 'reply' | 'message' | 'leader';
+/**
+ * `acknowledgement` is the arrival of the reply to a write, and `leader` is a change of leader. The others are the names
+ * of a server's steps.
+ */
+type Moment = 'acknowledgement' | 'leader' | 'write' | 'sync' | 'reply' | 'message';
+
+const isStep = (moment: Moment): boolean => moment !== 'acknowledgement' && moment !== 'leader';
 
 /** The triggers of the first fault of a burst, and of a fault that hits the cluster while it recovers. */
 const moments: { readonly [Position in 'first' | 'later']: readonly Moment[] } = {
-  first: ['reply', 'reply', 'reply', 'write', 'sync', 'message'],
+  first: [
+    'acknowledgement',
+    'acknowledgement',
+    'acknowledgement',
+    'acknowledgement',
+    'write',
+    'sync',
+    'reply',
+    'message',
+  ],
   later: ['leader', 'leader', 'write', 'sync'],
 };
 
@@ -96,9 +110,10 @@ export class TriggeredScheduler implements FaultScheduler {
 
   onTrigger(now: Instant, trigger: Trigger, effects: ScheduleEffects): void {
     if (this.#stage?.kind !== 'awaiting') return;
-    if (this.#stage.moment !== 'leader') {
-      if (trigger.kind === 'counted') this.#inspect(now, trigger.nodes.slice(0, 1), effects);
-    } else if (trigger.kind === 'turn' && isLeading(trigger.after)) this.#inspect(now, [trigger.node], effects);
+    const { moment } = this.#stage;
+    if (moment === 'leader' && trigger.kind === 'turn' && isLeading(trigger.after))
+      this.#inspect(now, [trigger.node], effects);
+    if (isStep(moment) && trigger.kind === 'counted') this.#inspect(now, trigger.nodes.slice(0, 1), effects);
   }
 
   onInspection(_now: Instant, round: number, node: NodeId, result: Result<Inspection>): void {
@@ -106,9 +121,11 @@ export class TriggeredScheduler implements FaultScheduler {
       this.#inspections.set(node, result.value);
   }
 
-  onOperation(now: Instant, { key, result }: CompletedOperation, effects: ScheduleEffects): void {
+  onOperation(now: Instant, { key, node, result }: CompletedOperation, effects: ScheduleEffects): void {
     if (result === 'write-ok') this.#written = [...new Set([key, ...this.#written])].slice(0, maxKeys);
     const stage = this.#stage;
+    if (stage?.kind === 'awaiting' && stage.moment === 'acknowledgement' && result === 'write-ok')
+      this.#inspect(now, node === undefined ? [] : [node], effects);
     // Any success counts, because the workload may be unable to read a key that it has retired.
     if (stage?.kind === 'reading' && (result === 'read-ok' || result === 'write-ok'))
       this.#readBack(now, stage.keys.slice(1), stage.deadline, effects);
@@ -123,9 +140,8 @@ export class TriggeredScheduler implements FaultScheduler {
     }
     this.#stage = { kind: 'awaiting', moment, until: this.#after(now, moment === 'leader' ? times.trigger : 0.5) };
     effects.watchTriggers(0);
-    if (moment === 'leader') return;
-    effects.countSteps({ steps: moment === 'reply' ? 1 : random.pick([1, 1, 2, 4]), changesOf: null, name: moment });
-    effects.sendRequest(random.pick(this.#context.nodes), 'write');
+    if (isStep(moment)) effects.countSteps({ steps: random.pick([1, 1, 2, 4]), changesOf: null, name: moment });
+    if (moment !== 'leader') effects.sendRequest(random.pick(this.#context.nodes), 'write');
   }
 
   /** The simulation responds at once with the last known state of each running node. */
