@@ -67,7 +67,7 @@ function binariesFact({ versions: { binaries = [] } }: RunReport): Content {
   if (binaries.length === 0) return null;
   return html`<div class="wide">
     <dt>Binaries (SHA-256)</dt>
-    <dd>${binaries.map(({ path, sha256 }) => html`<code title="${sha256}">${path} ${sha256.slice(0, 12)}</code> `)}</dd>
+    <dd>${binaries.map(({ path, sha256 }) => html`<small><code>${sha256.slice(0, 12)}</code> ${path}</small>`)}</dd>
   </div>`;
 }
 

@@ -2,7 +2,7 @@
  * The messages that led to a simulated failure, and an account of them in prose. The HTML report draws both. Times are
  * in nanoseconds since the start of the run.
  */
-import type { Interval } from './incident.ts';
+import type { Interval, LogLine } from './incident.ts';
 import type { Disturbance } from './shrinkage.ts';
 
 export interface MessageTrace {
@@ -16,6 +16,8 @@ export interface MessageTrace {
   readonly story: readonly StorySentence[];
   /** Set if the nodes are the servers of a store. Their messages are TCP segments, and their roles are polled. */
   readonly isStore?: true;
+  /** For a store: an excerpt of its logs in the window, without their own timestamps. Omitted from results.json. */
+  readonly log?: readonly LogLine[] | undefined;
 }
 
 /** One copy of a message. A duplicated message appears once per copy. */
@@ -47,6 +49,8 @@ export interface Segment {
   readonly isBinary: boolean;
   /** The start of the data on one line or, if it is binary, the strings in it. */
   readonly text: string;
+  /** The key of the failure that occurs in the data, if any. */
+  readonly key?: string;
 }
 
 /**
@@ -74,9 +78,9 @@ export interface StorySentence {
   readonly faults: readonly number[];
 }
 
-/** Returns a text that is the same for segments that differ only in their numbers, such as heartbeats. */
-export const segmentShape = ({ port, bytes, isBinary, text }: Segment): string =>
-  `${port} ${isBinary ? Math.round(Math.log2(bytes)) : text.replaceAll(/\w*\d\w*/g, '#').slice(0, 40)}`;
+/** Returns a text that is the same for segments that differ only in their numbers or opaque bytes, such as heartbeats. */
+export const segmentShape = ({ port, text }: Segment): string =>
+  `${port} ${text.replaceAll(/\w*\d\w*/g, '#').slice(0, 40)}`;
 
 /** Whether the message is the copy that the disturbance lost, delayed or added. */
 export function isDisturbed(message: Omit<TracedMessage, 'id'>, disturbance: Disturbance): boolean {

@@ -21,6 +21,9 @@ const maxInitialMessages = 80;
 /** The story includes what a node logs as it sends or receives one of its messages, unless that is more lines than this. */
 const maxLinesPerStep = 3;
 
+/** The story includes the segments with the key that follow the start of one of its operations by up to this many nanoseconds. */
+const maxKeyDelay = 5e7;
+
 export function buildDiagram(run: RunReport, trace: MessageTrace, history: readonly HistoryEvent[]): Diagram {
   const [incident] = getIncidents(run);
   const offending = offendingOperation(incident);
@@ -38,7 +41,9 @@ export function buildDiagram(run: RunReport, trace: MessageTrace, history: reado
     const { id, segment, ...traced } = message;
     return {
       ...traced,
-      ...(trace.isStore === true && segment === undefined ? { isCall: true } : {}),
+      ...(trace.isStore === true && segment === undefined
+        ? { call: run.plan.nodes.includes(traced.from) ? 'result' : 'request' }
+        : {}),
       from: laneName(traced.from),
       to: laneName(traced.to),
       type: clip(printable(traced.type), 40),
@@ -68,7 +73,7 @@ export function buildDiagram(run: RunReport, trace: MessageTrace, history: reado
     ]),
   );
   // The lanes already show roles, restarts and pauses.
-  const lines = incident?.log.filter(({ text }) => !isLifecycleLine(text)) ?? [];
+  const lines = (trace.log ?? incident?.log ?? []).filter(({ text }) => !isLifecycleLine(text));
   for (const [step, own] of groupBy(lines, ({ node, at }) => `${node} ${logTime(at)}`)) {
     for (const line of own) timeline.addLogLine(line, storySteps.has(step) && own.length <= maxLinesPerStep);
   }
@@ -100,11 +105,14 @@ function rateMessages(
     const operation = served.get(message.id);
     return (
       referred.has(message.id) ||
+      (message.segment?.key !== undefined &&
+        during.some(({ from, to }) => from <= message.sentAt && message.sentAt <= Math.min(to, from + maxKeyDelay))) ||
       shrunk?.neededDisturbances.some((disturbance) => isDisturbed(message, disturbance)) === true ||
       (operation !== undefined && inStory.includes(operation) && !repeats.has(message.id))
     );
   });
-  const shown = withContext(chosen, messages);
+  // Segments are not known to answer each other.
+  const shown = isStore === true ? new Set(chosen.map(({ id }) => id)) : withContext(chosen, messages);
   return ({ id, fate }) => {
     if (shown.has(id)) return details.story;
     const isRoutine = (repeats.has(id) || fate === 'pending') && !served.has(id);

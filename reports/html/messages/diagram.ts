@@ -41,7 +41,7 @@ export interface DiagramItem {
 
 export interface DiagramMessage extends Omit<TracedMessage, 'id' | 'segment'>, DiagramItem {
   /** Set for a call of a store's client library or its result. Whether it crossed the network is not known. */
-  readonly isCall?: true;
+  readonly call?: 'request' | 'result';
   /** The indexes of the sender's and the recipient's lanes. */
   readonly lanes: readonly [from: number, to: number];
 }

@@ -37,8 +37,8 @@ function formatField(value: unknown): string {
 }
 
 /** Describes what became of a message: `delivered after 1.20 ms`, `late, arrived after 340 ms`, `lost`. */
-export function describeFate({ fate, sentAt, receivedAt, isCall }: DiagramMessage): string {
-  if (isCall === true) return 'as the client saw it';
+export function describeFate({ fate, sentAt, receivedAt, call }: DiagramMessage): string {
+  if (call !== undefined) return 'as the client saw it';
   const { name } = fates[fate];
   if (receivedAt === null) return name;
   return `${name}${fate === 'delivered' ? '' : ', arrived'} after ${formatDuration(receivedAt - sentAt)}`;

@@ -33,7 +33,7 @@ const repeatWindow = 2e9;
 
 /**
  * Returns the ids of the segments that resemble a recent one on their link in type, port, fate and content. The first
- * segments after a partition are not repeats, and neither is the opening of a connection whose answer is not.
+ * segments after a partition are not repeats, and neither are those with the key of the failure, or the opening of a connection whose answer is not.
  */
 export function findRepeatedSegments(messages: readonly TracedMessage[]): ReadonlySet<number> {
   const links = new Map<string, { readonly isCut: boolean; readonly sentAt: Map<string, number> }>();
@@ -46,7 +46,8 @@ export function findRepeatedSegments(messages: readonly TracedMessage[]): Readon
     links.set(`${from} ${to}`, link);
     const kind = `${type} ${fate} ${segmentShape(segment)}`;
     if (type === 'connect') openings.set(segment.connection, id);
-    if (sentAt - (link.sentAt.get(kind) ?? -Infinity) <= repeatWindow) repeats.add(id);
+    const isKeyed = segment.key !== undefined;
+    if (!isKeyed && sentAt - (link.sentAt.get(kind) ?? -Infinity) <= repeatWindow) repeats.add(id);
     else if (type === 'accept' || type === 'refuse') repeats.delete(openings.get(segment.connection) ?? id);
     link.sentAt.set(kind, sentAt);
   }

@@ -1,6 +1,5 @@
 /** Collects the events and periods of the message diagram: operations, faults, roles, log lines and the failure. */
 import { type Operation, printable } from 'knossos-ts';
-import { logMessage } from '../../../src/core/log-message.ts';
 import type { Incident, LogLine, RoleChange } from '../../../src/report/incident.ts';
 import type { MessageTrace, StorySentence } from '../../../src/report/message-trace.ts';
 import type { FaultReport, FindingReport } from '../../../src/report/run-report.ts';
@@ -24,6 +23,11 @@ export const findSentences = (
   { story }: MessageTrace,
   refers: (sentence: StorySentence) => boolean,
 ): readonly number[] => story.flatMap((sentence, index) => (refers(sentence) ? [index] : []));
+
+function describePolledRole(change: RoleChange): string {
+  if (change.role === 'up') return 'is up, and reports no role';
+  return `${change.role === '' ? 'is' : 'reports that it is'} ${formatRole(change)}`;
+}
 
 export class Timeline {
   readonly events: DiagramEvent[] = [];
@@ -99,7 +103,7 @@ export class Timeline {
       // A short label covers fewer arrows, so only a leader's label has both the role and the term.
       const [role = '', term = role] = whole.split(', ');
       const label = change.leads ? whole : held[index - 1]?.role === change.role ? term : role;
-      const text = `${plain(change.node)} ${this.#trace.isStore === true && change.role !== '' ? 'reports that it is' : 'is'} ${whole}`;
+      const text = `${plain(change.node)} ${this.#trace.isStore === true ? describePolledRole(change) : `is ${whole}`}`;
       return this.#addAt(change.node, { kind: 'role', at: change.at, label, text, color: change.leads ? 'leads' : '' });
     });
     for (const [index, change] of held.entries()) {
@@ -117,8 +121,7 @@ export class Timeline {
   }
 
   /** Adds a log line. It is part of the story if a sentence quotes it, or if `isWithStoryMessage`. */
-  addLogLine({ at, node, text: whole }: LogLine, isWithStoryMessage: boolean): void {
-    const text = this.#trace.isStore === true ? logMessage(whole) : whole;
+  addLogLine({ at, node, text }: LogLine, isWithStoryMessage: boolean): void {
     const quoting = findSentences(
       this.#trace,
       (one) => one.actors.includes(node) && one.text.includes(text.slice(0, minQuoteLength)),

@@ -6,7 +6,6 @@ import type { RunReport } from '../../report/run-report.ts';
 import type { Disturbance } from '../../report/shrinkage.ts';
 import type { LoggedFault } from '../judge/fault-log.ts';
 import { seenBy, writtenBy } from '../judge/observed.ts';
-import { findKeyInSegment } from './segments.ts';
 
 export interface Focus {
   readonly incident: Incident;
@@ -121,4 +120,6 @@ export const findKeyIn = (
   { body, segment }: Pick<TracedMessage, 'body' | 'segment'>,
   { keys }: Pick<Focus, 'keys'>,
 ): string | undefined =>
-  segment === undefined ? keys.find((key) => body.includes(JSON.stringify(key))) : findKeyInSegment(segment, keys);
+  segment === undefined
+    ? keys.find((key) => body.includes(JSON.stringify(key)))
+    : keys.find((key) => key === segment.key);

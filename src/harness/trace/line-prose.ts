@@ -21,13 +21,14 @@ export const isProgressive = (line: string): boolean => progressive.test(line);
 export function toPredicate(line: string, isPlural: boolean): string {
   const text = shorten(line, maxLength);
   const [clause = '', ...details] = joinNodeLists(text.replace(componentPrefix, '').replace(/\.$/, '')).split('; ');
-  if (!pastTense.test(clause) && !isProgressive(clause)) return quoteLine(line);
+  if (!pastTense.test(clause) && !isProgressive(clause)) return quoteLines([line]);
   const auxiliary = pastTense.test(clause) ? '' : isPlural ? 'were ' : 'was ';
   const notes = [...(componentPrefix.exec(text)?.slice(1) ?? []), ...details];
   return `${auxiliary}${clause}${notes.length === 0 ? '' : ` (${notes.join('; ')})`}`;
 }
 
-export const quoteLine = (line: string): string => `logged “${shorten(line, maxLength)}”`;
+export const quoteLines = (lines: readonly string[]): string =>
+  `logged ${joinNames(lines.map((line) => `“${shorten(line, maxLength)}”`))}`;
 
 const joinNodeLists = (text: string): string =>
   text.replaceAll(/\bn\d+(?: n\d+)+(?!\w|\.\d)/g, (nodes) => joinNames(nodes.split(' ')));

@@ -93,7 +93,7 @@ export function describeArrival(message: TracedMessage): string {
 /** Returns a noun phrase such as `n2's vote-reply {term: 1, granted: true}`. */
 function describeMessage({ from, type, body, segment }: TracedMessage): string {
   if (segment === undefined) return `${from}'s ${type}${formatFields(body)}`;
-  return `${from}'s ${type} segment (${segment.bytes === 0 ? '' : `${describeData(segment, [])}, `}port ${segment.port})`;
+  return `${from}'s ${type} segment (${segment.bytes === 0 ? '' : `${describeData(segment)}, `}port ${segment.port})`;
 }
 
 function formatFields(body: string): string {

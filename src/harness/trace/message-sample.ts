@@ -8,7 +8,7 @@ import { formatSegment, toSegment } from './segments.ts';
 import { shorten } from './story-event.ts';
 
 /** A trace without its story. */
-export type CapturedMessages = Omit<MessageTrace, 'story' | 'isStore'>;
+export type CapturedMessages = Pick<MessageTrace, 'window' | 'messages' | 'leftOut'>;
 
 const defaultMaxMessages = 3_000;
 const maxBodyLength = 600;

@@ -14,6 +14,7 @@ import type { Recording } from '../judge/run-analysis.ts';
 import { marksOf } from '../results/marks.ts';
 import type { ReadLogs } from '../results/node-logs.ts';
 import { type Focus, findFocus, fitFocus } from './focus.ts';
+import { logMessage } from './log-message.ts';
 import type { CapturedMessages } from './message-sample.ts';
 import { tellStory } from './story.ts';
 
@@ -37,8 +38,8 @@ export async function buildMessageTrace(
   if (plan.environment !== 'sim' || outcome.exitCode !== 1 || incident === undefined) return null;
   const operations = operationsIn(events);
   const marks = marksOf(events);
-  const store = test.system.kind === 'service' ? ({ isStore: true } as const) : {};
-  const wanted = { ...findFocus(incident, report, operations, faultLog(marks)), ...store };
+  const isStore = test.system.kind === 'service';
+  const wanted = { ...findFocus(incident, report, operations, faultLog(marks)), isStore };
   const captured = await source(wanted, roles);
   const focus = captured && fitFocus(wanted, captured.window);
   if (captured === null || focus === null) return null;
@@ -46,13 +47,19 @@ export async function buildMessageTrace(
   const classifierFor = lineClassifier(operations);
   const request = { window, classify: classifierFor(keys), keepsUnrelated: isShrunk };
   const [excerpt] = await readExcerpts(withoutTeardown(readLogs, marks), [request], maxLines);
-  const [log, classify] = [excerpt?.lines ?? [], classifierFor(keys)];
+  const lines = excerpt?.lines ?? [];
+  const log = isStore ? lines.map((line) => ({ ...line, text: logMessage(line.text) })) : lines;
   const messages = captured.messages.filter(({ sentAt }) => sentAt <= window.to);
-  return {
-    ...captured,
-    ...store,
-    story: tellStory({ focus, nodes: plan.nodes, operations, messages, log, classify, roles }),
-  };
+  const story = tellStory({
+    focus,
+    nodes: plan.nodes,
+    operations,
+    messages,
+    log,
+    classify: classifierFor(keys),
+    roles,
+  });
+  return { ...captured, story, ...(isStore ? { isStore, log } : {}) };
 }
 
 /** Formats the content of `messagesFile`, with one message per line. */
@@ -71,7 +78,14 @@ const fileSchema = v.object({
       type: text,
       body: text,
       segment: v.exactOptional(
-        v.object({ connection: number, port: number, bytes: number, isBinary: v.boolean(), text }),
+        v.object({
+          connection: number,
+          port: number,
+          bytes: number,
+          isBinary: v.boolean(),
+          text,
+          key: v.exactOptional(text),
+        }),
       ),
       sentAt: number,
       receivedAt: v.nullable(number),

@@ -30,10 +30,8 @@ function dataEvents(focus: Focus, segments: readonly SegmentMessage[]): readonly
   );
   return [...groupBy(keyed, ({ from, fate }) => `${from} ${fate}`).values()].map((group, index) => {
     const [{ from, fate, sentAt, segment }] = group;
-    const data = describeData(segment, focus.keys);
-    const copies = group.filter(
-      (one) => one.sentAt - sentAt <= broadcastWindow && describeData(one.segment, focus.keys) === data,
-    );
+    const data = describeData(segment);
+    const copies = group.filter((one) => one.sentAt - sentAt <= broadcastWindow && describeData(one.segment) === data);
     const recipients = [...new Set(copies.map(({ to }) => to))].toSorted();
     return {
       at: sentAt,

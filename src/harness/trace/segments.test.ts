@@ -34,7 +34,7 @@ test.each([
   [data('caf\u00c3\u00a9 \u00c3', 900), '900 bytes, port 80, connection 1: café…'],
   [data('\u0008\u0003ab\u00ff'), '5 binary bytes, port 80, connection 1'],
   [data('\u0000http://10.0.0.1\u001b[2J'), '20 binary bytes, port 80, connection 1, with http://10.0.0.1'],
-  [data('\u0002k12\u0002k1\u0012\u000237'), '11 binary bytes, port 80, connection 1, with k1··37'],
+  [data('\u0002k12\u0002a-k1\u0012\u000237'), '13 binary bytes, port 80, connection 1, with a-k1··37'],
   [data('\u0003k1', 9), '9 binary bytes, port 80, connection 1'],
 ])('describes the segment %j', (fields, body) => {
   expect(capture([segment(1, 'n1 n2', fields)]).map((one) => one.body)).toEqual([body]);
@@ -56,7 +56,7 @@ test("the story of a store quotes its log, omits heartbeats, and does not date a
     nodes: ['n1', 'n2', 'n3'],
     operations: [],
     messages,
-    log: [{ at: 200 * ms, node: 'n2', text: '7:S 01 Jan 2026 00:00:00.200 * lost the master' }],
+    log: [{ at: 200 * ms, node: 'n2', text: 'lost the master' }],
     roles: [{ at: 500 * ms, node: 'n2', role: 'leader', term: 2, leads: true }],
     classify: () => 'general',
   });

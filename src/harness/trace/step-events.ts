@@ -6,7 +6,6 @@
 import type { Operation } from 'knossos-ts';
 import { groupBy } from '../../core/group-by.ts';
 import { isLifecycleLine } from '../../core/log-lines.ts';
-import { logMessage } from '../../core/log-message.ts';
 import { clientId } from '../../protocol/wire.ts';
 import type { LogLine, RoleChange } from '../../report/incident.ts';
 import type { TracedMessage } from '../../report/message-trace.ts';
@@ -105,7 +104,7 @@ function collectSteps(
   };
   for (const { node, at, text } of log) {
     if (focus.isStore !== true && repeatsMessage(text)) continue;
-    if (!isLifecycleLine(text)) getStep(node, at).lines.push(focus.isStore === true ? logMessage(text) : text);
+    if (!isLifecycleLine(text)) getStep(node, at).lines.push(text);
     else if (text === 'ready' && at > 0) getStep(node, at).isRestart = true;
   }
   for (const change of leaderChanges(roles))

@@ -7,7 +7,7 @@ import type { StorySentence, TracedMessage } from '../../report/message-trace.ts
 import { joinNames } from '../judge/incidents/circumstances.ts';
 import { faultEvents } from './fault-events.ts';
 import type { Focus } from './focus.ts';
-import { quoteLine, toPredicate } from './line-prose.ts';
+import { quoteLines, toPredicate } from './line-prose.ts';
 import { messageEvents } from './message-events.ts';
 import { messagesOf, operationEvents } from './operation-events.ts';
 import { type StepSources, stepEvents } from './step-events.ts';
@@ -84,8 +84,9 @@ function formatSentence(events: Sentence): string {
   for (const [index, event] of events.entries()) {
     const action = event.sequel !== undefined && isSameFault(events[index - 1], event) ? event.sequel : event.action;
     if (action !== undefined) predicates.push(action);
-    for (const line of event.lines ?? []) {
-      const predicate = event.isQuoted === true ? quoteLine(line) : toPredicate(line, isPlural);
+    const { lines = [], isQuoted = false } = event;
+    const own = isQuoted && lines.length > 0 ? [quoteLines(lines)] : lines.map((line) => toPredicate(line, isPlural));
+    for (const predicate of own) {
       // A node that logs its restart completes the end of the kill.
       const isRestart = /^restarted(?: .* later)?$/.test(predicates.at(-1) ?? '') && predicate.startsWith('restarted ');
       predicates.push(isRestart ? `${predicates.pop()}${predicate.slice('restarted'.length)}` : predicate);

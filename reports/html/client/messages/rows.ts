@@ -50,15 +50,19 @@ const ranks = {
   heal: 0,
   receive: 1,
   log: 2,
-  return: 3,
-  failure: 3,
-  role: 4,
-  invoke: 5,
-  send: 6,
-  gap: 7,
+  result: 3,
+  return: 4,
+  failure: 4,
+  role: 5,
+  invoke: 6,
+  send: 7,
+  gap: 8,
 } as const;
 
 function rankOf(row: Row): number {
+  // The result of a call takes no time, and completes the operation.
+  if (row.kind === 'send' && row.messages[0].call === 'result') return ranks.result;
+  if (row.kind === 'receive' && row.message.call === 'result') return ranks.result;
   // A message that arrives at once must still follow its own sending.
   if (row.kind === 'receive' && logTime(row.at) === logTime(row.message.sentAt)) return ranks.gap;
   return ranks[row.kind === 'event' ? row.event.kind : row.kind];
