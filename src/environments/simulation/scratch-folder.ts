@@ -24,7 +24,8 @@ export class ScratchFolder {
 
 /** Starts a shell that removes the folder when its input ends, which also happens if the harness is killed. */
 function startRemover(folder: string): ChildProcess {
-  const script = 'read line; rm -rf -- "$0"';
+  // A program may still create files until its supervisor notices that the harness is gone.
+  const script = 'read line; for attempt in 1 2 3 4 5; do rm -rf -- "$0" && break; sleep 1; done';
   const shell = spawn('/bin/sh', ['-c', script, folder], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
   // Without the shell, the folder is still removed at the end of the run.
   for (const emitter of [shell, shell.stdin]) emitter?.on('error', () => {});

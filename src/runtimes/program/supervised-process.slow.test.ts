@@ -6,6 +6,7 @@ import { Worker } from 'node:worker_threads';
 import { describe, expect, it } from 'vitest';
 import { instant } from '../../core/time.ts';
 import { describeNetwork } from './testing/network-suite.ts';
+import { describeServers } from './testing/server-suite.ts';
 import { describeProcesses, describeTime, useSupervisor } from './testing/supervisor-suite.ts';
 
 const isSupported = process.platform === 'linux' && process.arch === 'x64';
@@ -25,6 +26,7 @@ describe.runIf(isSupported)('the supervisor with sanitizers', () => {
   const { probe, start, run } = runner;
   describeTime(runner);
   describeProcesses(runner);
+  describeServers(runner);
   describeNetwork(runner);
 
   it('stops an endless writer', () => {

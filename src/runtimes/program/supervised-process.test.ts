@@ -1,12 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { supervisedEnvironment } from './supervised-environment.ts';
 import { describeNetwork } from './testing/network-suite.ts';
+import { describeServers } from './testing/server-suite.ts';
 import { describeProcesses, describeTime, useSupervisor } from './testing/supervisor-suite.ts';
 
 describe.runIf(process.platform === 'linux' && process.arch === 'x64')('the supervisor', () => {
   const runner = useSupervisor([]);
   describeTime(runner);
   describeProcesses(runner);
+  describeServers(runner);
   describeNetwork(runner);
 });
 

@@ -133,8 +133,8 @@ export class SupervisedProcess implements ProgramProcess {
   readonly #stderr = new StringDecoder();
   readonly #supervisor: Supervisor;
 
-  constructor(from: Launcher, launch: ProgramLaunch, numbers: Seeds & Limits) {
-    this.#supervisor = new Supervisor(from, launch, numbers);
+  constructor(from: Launcher, launch: ProgramLaunch, numbers: Seeds & Limits, settings?: readonly RequestEvent[]) {
+    this.#supervisor = new Supervisor(from, launch, numbers, settings);
   }
 
   step(now: Now, input: string): ProgramOutput {

@@ -1,6 +1,6 @@
 // Gives the working directory the same name in every run, by mounting it in a private namespace. Where namespaces are
 // forbidden, the program sees the real name. A program that has a network needs them, and also gets its own user, host
-// name and network.
+// name, System V shared memory and network.
 #include "supervisor.h"
 
 #include <errno.h>
@@ -16,9 +16,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-// An empty file system covers this folder, so that the mount point leaves no trace on the machine.
-#define PRIVATE_FOLDER "/dev/shm/"
 #define FIXED_DIRECTORY PRIVATE_FOLDER "node"
+// The limits of the private folder, which also holds a server's POSIX shared memory and its files in /tmp.
+#define SERVER_MOUNT_OPTIONS "size=1g,nr_inodes=100k"
 
 // The user and the group of a program that has a network.
 enum { SERVER_ID = 1000 };
@@ -48,6 +48,7 @@ static bool enter_user_namespace(void) {
 
 // The program may open the supervisor's descriptors in /proc only if it has all capabilities of the supervisor.
 static bool drop_capabilities(void) {
+  if (geteuid() == 0) return true;
   struct __user_cap_header_struct header = {_LINUX_CAPABILITY_VERSION_3, 0};
   struct __user_cap_data_struct none[_LINUX_CAPABILITY_U32S_3] = {{0}};
   return syscall(SYS_capset, &header, none) == 0;
@@ -55,23 +56,23 @@ static bool drop_capabilities(void) {
 
 static bool enter_namespaces(void) {
   if (!network_is_enabled()) return unshare(CLONE_NEWNS) == 0 || enter_user_namespace();
-  if (!enter_user_namespace() || unshare(CLONE_NEWUTS | CLONE_NEWNET) != 0) return false;
+  if (!enter_user_namespace() || unshare(CLONE_NEWUTS | CLONE_NEWIPC | CLONE_NEWNET) != 0) return false;
   // Where /proc/sys is read-only, the program still finds ::1 in the list of its addresses.
   write_file("/proc/sys/net/ipv6/conf/lo/disable_ipv6", "1");
   return network_configure();
 }
 
 static bool rename_current_directory(void) {
+  const char *options = network_is_enabled() ? SERVER_MOUNT_OPTIONS : NULL;
   return enter_namespaces() && mount(NULL, "/", NULL, MS_REC | MS_SLAVE, NULL) == 0 &&
-         mount("tmpfs", PRIVATE_FOLDER, "tmpfs", 0, NULL) == 0 && mkdir(FIXED_DIRECTORY, S_IRWXU) == 0 &&
-         mount(".", FIXED_DIRECTORY, NULL, MS_BIND | MS_REC, NULL) == 0 && chdir(FIXED_DIRECTORY) == 0 &&
-         (geteuid() == 0 || drop_capabilities());
+         mount("tmpfs", PRIVATE_FOLDER, "tmpfs", 0, options) == 0 && mkdir(FIXED_DIRECTORY, S_IRWXU) == 0 &&
+         mount(".", FIXED_DIRECTORY, NULL, MS_BIND | MS_REC, NULL) == 0 && chdir(FIXED_DIRECTORY) == 0;
 }
 
 // Tries it in a child, because some systems allow a user namespace but no mounts in it, and there is no way back.
 void directory_probe(void) {
   pid_t pid = fork();
-  if (pid == 0) _exit(chdir("/usr") == 0 && rename_current_directory() ? 0 : 1);
+  if (pid == 0) _exit(chdir("/usr") == 0 && rename_current_directory() && drop_capabilities() ? 0 : 1);
   int status = 0;
   has_namespaces = pid > 0 && waitpid(pid, &status, 0) == pid && status == 0;
 }
@@ -101,18 +102,21 @@ static const char *find_restriction(void) {
   return "Check the sysctl user.max_user_namespaces, and the security profile if this is a container";
 }
 
-static void isolate_server(void) {
+static void isolate_server(const char *directory) {
   // A new user namespace has its own limits, so the settings are read first.
   const char *restriction = find_restriction();
+  temporary_prepare(directory);
   if (!rename_current_directory())
     unsupported("it needs user namespaces, which could not be set up (%s). %s", strerror(errno), restriction);
+  temporary_mount();
+  if (!drop_capabilities()) fail("capset");
 }
 
 void directory_enter(const char *directory, const char *program) {
   if (chdir(directory) != 0) fail("chdir");
   bool would_hide_program = strncmp(program, PRIVATE_FOLDER, strlen(PRIVATE_FOLDER)) == 0;
   if (network_is_enabled())
-    isolate_server();
-  else if (has_namespaces && !would_hide_program && !rename_current_directory())
+    isolate_server(directory);
+  else if (has_namespaces && !would_hide_program && !(rename_current_directory() && drop_capabilities()))
     fail("mount");
 }

@@ -4,6 +4,7 @@
 #include "supervisor.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <linux/audit.h>
 #include <linux/filter.h>
 #include <linux/futex.h>
@@ -50,6 +51,15 @@ static const struct sock_filter special_cases[] = {
     RETURN_IF(BPF_JEQ, FUTEX_REQUEUE, SECCOMP_RET_ALLOW),
     RETURN_IF(BPF_JEQ, FUTEX_CMP_REQUEUE, SECCOMP_RET_ALLOW),
     RETURN(SECCOMP_RET_TRACE),
+
+    // The commands of fcntl, except for those that locks.c handles.
+    JUMP(BPF_JEQ, SYS_fcntl, 0, 6),
+    LOAD(args[1]),
+    JUMP(BPF_JEQ, F_GETLK, 3, 0),
+    JUMP(BPF_JEQ, F_SETLKW, 2, 0),
+    JUMP(BPF_JEQ, F_OFD_SETLKW, 1, 0),
+    RETURN(SECCOMP_RET_ALLOW),
+    LOAD(nr),
 
     // The call in glibc's pthread_getattr_np, which tolerates ENOSYS. Ruby makes it for each new thread.
     JUMP(BPF_JEQ, SYS_sched_getaffinity, 0, 6),

@@ -10,7 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { FIRST_ID = 4200000, REMEMBERED_PROCESSES = 1024 };
+enum { FIRST_ID = 4200000, REMEMBERED_PROCESSES = 1024, MAX_ZOMBIES = 1000 };
 
 static pid_t next_id;
 
@@ -23,8 +23,17 @@ static size_t recent_count;
 
 void ids_start(int offset) { next_id = FIRST_ID + offset; }
 
+// A process that has exited takes up one of the machine's ids until its parent waits for it.
+static void limit_zombies(void) {
+  static int zombies;
+  for (size_t i = 0; i < REMEMBERED_PROCESSES; i++) zombies += read_proc_state(recent[i].real) == 'Z';
+  if (zombies > MAX_ZOMBIES)
+    unsupported("more than %d of its child processes have exited without being reaped", MAX_ZOMBIES);
+}
+
 pid_t id_assign(pid_t real, bool is_process) {
   if (is_process) {
+    if (recent_count > 0 && recent_count % REMEMBERED_PROCESSES == 0 && network_is_enabled()) limit_zombies();
     size_t slot = recent_count++ % REMEMBERED_PROCESSES;
     recent[slot].real = real;
     recent[slot].id = next_id;

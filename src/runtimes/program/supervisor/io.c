@@ -93,6 +93,7 @@ static void read_random(Thread *thread) {
 // Handles read and readv.
 void on_read(Thread *thread) {
   Descriptor descriptor = descriptor_find(thread, (int)argument(thread, 0));
+  if (descriptor.signals != 0 && signalfd_read(thread, descriptor.signals)) return;
   if (descriptor.kind == DESCRIPTOR_RANDOM)
     read_random(thread);
   else if (argument(thread, 2) != 0 && !socket_refuse_read(thread, descriptor))

@@ -17,6 +17,7 @@ enum {
   TRACE_OPTIONS = PTRACE_O_TRACESECCOMP | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK |
                   PTRACE_O_TRACEEXEC | PTRACE_O_TRACESYSGOOD | PTRACE_O_EXITKILL,
   STACK_BYTES = 8 << 20,
+  SERVER_DESCRIPTORS = 16384,
 };
 
 // The errno of a failed exec, in memory that the main process shares with the supervisor until then.
@@ -58,6 +59,8 @@ static _Noreturn void become_program(const Launch *launch, const int ends[STREAM
   // The stack limit determines where the kernel puts memory mappings.
   set_soft_limit(RLIMIT_STACK, STACK_BYTES);
   set_soft_limit(RLIMIT_CORE, 0);
+  // Servers raise the soft limit to the hard one, and size their tables by it.
+  if (network_is_enabled()) setrlimit(RLIMIT_NOFILE, &(struct rlimit){SERVER_DESCRIPTORS, SERVER_DESCRIPTORS});
   personality(ADDR_NO_RANDOMIZE);
   if (ptrace(PTRACE_TRACEME, 0, 0, 0) == 0 && raise(SIGSTOP) == 0 && filter_install()) {
     prctl(PR_SET_TSC, PR_TSC_SIGSEGV);

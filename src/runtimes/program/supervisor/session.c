@@ -86,11 +86,13 @@ void session_run(void) {
     channel_respond(next);
   }
   threads_kill_all();
+  temporary_save();
   _exit(0);
 }
 
 void session_end(EventKind kind, uint32_t number, const char *text) {
   threads_kill_all();
+  temporary_save();
   streams_finish();
   sockets_drain();
   memcpy(channel_add_event(kind, number, strlen(text)), text, strlen(text));

@@ -12,13 +12,18 @@
 #define BIT(signal) ((uint64_t)1 << ((signal)-1))
 #define IGNORED_BY_DEFAULT (BIT(SIGCHLD) | BIT(SIGCONT) | BIT(SIGURG) | BIT(SIGWINCH))
 
+enum { STATUS_BYTES = 8192 };
+
+// Whether any process may have a pending signal.
 static bool may_be_pending;
 
-void signals_expect(void) { may_be_pending = true; }
+void signals_expect(Process *process) {
+  may_be_pending = process->may_have_signal = true;
+  signalfd_update(process, process->pid);
+}
 
 void signal_send(Process *process, pid_t tid, const siginfo_t *info) {
   int signal = info->si_signo;
-  signals_expect();
   if (signal == SIGSTOP) unsupported("it stops a process with SIGSTOP");
   if (signal == SIGKILL)
     process_kill(process);
@@ -30,11 +35,22 @@ void signal_send(Process *process, pid_t tid, const siginfo_t *info) {
     syscall(SYS_rt_sigqueueinfo, process->pid, signal, info);
   else
     syscall(SYS_rt_tgsigqueueinfo, process->pid, tid, signal, info);
+  signals_expect(process);
 }
 
 static uint64_t parse_set(const char *status, const char *field) {
   const char *line = strstr(status, field);
   return line == NULL ? 0 : strtoull(line + strlen(field), NULL, 16);
+}
+
+static uint64_t parse_pending(const char *status) {
+  return parse_set(status, "\nSigPnd:") | parse_set(status, "\nShdPnd:");
+}
+
+uint64_t signals_pending(pid_t tid) {
+  char status[STATUS_BYTES];
+  read_proc_file(tid, "status", status, sizeof status);
+  return parse_pending(status);
 }
 
 static bool is_interruptible(const Thread *thread) {
@@ -43,9 +59,9 @@ static bool is_interruptible(const Thread *thread) {
 }
 
 static bool has_signal_to_handle(const Thread *thread) {
-  char status[8192];
+  char status[STATUS_BYTES];
   read_proc_file(thread->tid, "status", status, sizeof status);
-  uint64_t pending = parse_set(status, "\nSigPnd:") | parse_set(status, "\nShdPnd:");
+  uint64_t pending = parse_pending(status);
   uint64_t blocked = thread->has_wait_mask ? thread->wait_mask : parse_set(status, "\nSigBlk:");
   uint64_t ignored = parse_set(status, "\nSigIgn:") | (IGNORED_BY_DEFAULT & ~parse_set(status, "\nSigCgt:"));
   return (pending & (thread->awaited_signals | ~(blocked | ignored))) != 0;
@@ -53,21 +69,21 @@ static bool has_signal_to_handle(const Thread *thread) {
 
 Thread *signals_wake_thread(void) {
   if (!may_be_pending) return NULL;
-  // A runnable thread may wait again before it has taken its signal.
-  bool all_wait = true;
   for (size_t i = 0; i < thread_count; i++) {
     Thread *thread = threads[i];
-    if (thread->state == RUNNABLE) all_wait = false;
-    if (!is_interruptible(thread) || !has_signal_to_handle(thread)) continue;
+    if (!thread->process->may_have_signal || !is_interruptible(thread) || !has_signal_to_handle(thread)) continue;
     thread_wake(thread, WAKE_SIGNAL);
     return thread;
   }
-  may_be_pending = !all_wait;
+  // A runnable thread may wait again before it has taken its signal.
+  may_be_pending = false;
+  for (size_t i = 0; i < thread_count; i++)
+    if (threads[i]->state == RUNNABLE && threads[i]->process->may_have_signal) may_be_pending = true;
+  for (size_t i = 0; !may_be_pending && i < thread_count; i++) threads[i]->process->may_have_signal = false;
   return NULL;
 }
 
-// Replaces the real pid and CPU times. A signal that the supervisor sent appears to come from the receiver.
-static void translate_info(const Thread *thread, siginfo_t *info) {
+void signal_translate(const Thread *thread, siginfo_t *info) {
   bool from_child = info->si_signo == SIGCHLD && info->si_code > 0;
   if (from_child) info->si_utime = info->si_stime = 0;
   if (!from_child && info->si_code != SI_USER && info->si_code != SI_TKILL) return;
@@ -79,7 +95,7 @@ int signal_intercept(Thread *thread, int signal) {
   siginfo_t info;
   if (ptrace(PTRACE_GETSIGINFO, thread->tid, 0, &info) != 0) unsupported("it stops a process with a signal");
   if (signal == SIGSEGV && info.si_code == SI_KERNEL && cpu_emulate(thread)) return 0;
-  translate_info(thread, &info);
+  signal_translate(thread, &info);
   ptrace(PTRACE_SETSIGINFO, thread->tid, 0, &info);
   return signal;
 }
@@ -90,7 +106,7 @@ void signals_read_wait_mask(Thread *thread, Address address) {
   // The mask may unblock a signal that is already pending.
   uint64_t mask = 0;
   ptrace(PTRACE_GETSIGMASK, thread->tid, sizeof mask, &mask);
-  if ((mask & ~thread->wait_mask) != 0) signals_expect();
+  if ((mask & ~thread->wait_mask) != 0) signals_expect(thread->process);
 }
 
 // Only the kernel can restore the mask after the handler, so the call is replaced with sigsuspend.
@@ -157,7 +173,7 @@ void on_sigtimedwait(Thread *thread) {
       thread->deadline = deadline_after(timeout);
     }
     memory_read(thread, argument(thread, 0), &thread->awaited_signals, sizeof thread->awaited_signals);
-    signals_expect();
+    signals_expect(thread->process);
     thread_wait(thread, WAITS_FOR_TIME);
     return;
   }
@@ -165,7 +181,7 @@ void on_sigtimedwait(Thread *thread) {
   long result = call_with(thread, 2, vdso_share(thread, &no_time, sizeof no_time));
   siginfo_t info;
   if (result > 0 && memory_read(thread, argument(thread, 1), &info, sizeof info)) {
-    translate_info(thread, &info);
+    signal_translate(thread, &info);
     memory_write(thread, argument(thread, 1), &info, sizeof info);
   }
   call_return(thread, result == -EAGAIN && thread->wake == WAKE_SIGNAL ? -EINTR : result);

@@ -47,8 +47,9 @@ typedef struct Socket Socket;
 
 typedef struct {
   DescriptorKind kind;
-  int copy;       // The supervisor's duplicate of a pipe or an event descriptor, otherwise -1.
-  Socket *socket; // Null unless it is an emulated IPv4 socket.
+  int copy;         // The supervisor's duplicate of a pipe or an event descriptor, otherwise -1.
+  Socket *socket;   // Null unless it is an emulated IPv4 socket.
+  uint64_t signals; // The signals that a signalfd delivers, otherwise 0.
 } Descriptor;
 
 typedef struct Thread Thread;
@@ -69,6 +70,7 @@ typedef struct {
   size_t descriptor_count;
   Thread *vfork_parent; // The thread that waits until this process calls exec or exits.
   bool stops_at_output; // See filter_stop_at_output.
+  bool may_have_signal; // Whether a signal may be pending.
   bool gone;
 } Process;
 
@@ -218,10 +220,21 @@ _Noreturn void launch_report_exit(int status);
 
 // directory.c
 
+// An empty file system covers this folder, so that mount points leave no trace on the machine.
+#define PRIVATE_FOLDER "/dev/shm/"
+
 // Finds out whether directory_enter may use namespaces.
 void directory_probe(void);
 // Enters the working directory, and the namespaces of a program that has a network.
 void directory_enter(const char *directory, const char *program);
+
+// temporary.c
+
+// Called in the working directory, before and after the mount namespace has been set up.
+void temporary_prepare(const char *directory);
+void temporary_mount(void);
+// Keeps the server's files in /tmp for its next incarnation. Its processes must have ended.
+void temporary_save(void);
 
 // tracee.c
 
@@ -251,6 +264,8 @@ bool memory_read_string(const Thread *thread, Address address, char *text, size_
 void call_return_bytes(Thread *thread, long result, Address address, const void *bytes, size_t length);
 // Reads /proc/TID/NAME as a string, which is empty on failure.
 void read_proc_file(pid_t tid, const char *name, char *text, size_t size);
+// Returns the letter for the state of a thread in /proc/TID/stat, or 0.
+int read_proc_state(pid_t tid);
 
 // threads.c
 
@@ -387,7 +402,11 @@ Handler on_futex;
 // Sends a signal to a process, or to one of its threads if `tid` is not 0.
 void signal_send(Process *process, pid_t tid, const siginfo_t *info);
 // Records that a signal may be pending.
-void signals_expect(void);
+void signals_expect(Process *process);
+// The signals that are pending for a thread or its process.
+uint64_t signals_pending(pid_t tid);
+// Replaces the real pid and CPU times. A signal that the supervisor sent appears to come from the receiver.
+void signal_translate(const Thread *thread, siginfo_t *info);
 // Wakes and returns a waiting thread that has a signal to handle, or returns null. The thread must run next.
 Thread *signals_wake_thread(void);
 // Handles a thread that has stopped before a signal. Returns the signal to deliver, or 0.
@@ -397,6 +416,18 @@ void signals_read_wait_mask(Thread *thread, Address address);
 // Ends the current call with EINTR, and handles the pending signal under the mask of the wait.
 void signals_interrupt_with_mask(Thread *thread);
 Handler on_kill, on_tkill, on_tgkill, on_pause, on_sigsuspend, on_sigtimedwait;
+
+// signalfd.c
+
+// Makes each signalfd of a process ready if one of its signals is pending for the thread `tid`.
+void signalfd_update(const Process *process, pid_t tid);
+// Completes a read from a signalfd. Returns false if none of the signals is pending.
+bool signalfd_read(Thread *thread, uint64_t signals);
+Handler on_signalfd;
+
+// locks.c
+
+Handler on_flock, on_fcntl;
 
 // descriptors.c
 

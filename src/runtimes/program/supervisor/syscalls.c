@@ -169,6 +169,12 @@ static const Call server_calls[LAST_KNOWN_CALL + 1] = {
     HANDLE(shutdown, on_shutdown),
     HANDLE(sendmmsg, on_sendmmsg),
     REFUSE(recvmmsg, ENOSYS),
+
+    // Signals and file locks.
+    HANDLE(signalfd, on_signalfd),
+    HANDLE(signalfd4, on_signalfd),
+    HANDLE(flock, on_flock),
+    HANDLE(fcntl, on_fcntl),
 };
 
 static const Call *find_call(unsigned long number) {

@@ -74,7 +74,8 @@ static void record_death(Thread *thread, int status) {
   process_release_vfork_parent(process);
   descriptors_forget_all(process);
   timers_remove(process, false);
-  signals_expect();
+  // The parent gets SIGCHLD, and children may have asked for a signal.
+  for (size_t i = 0; i < process_count; i++) signals_expect(processes[i]);
   for (size_t i = 0; i < thread_count; i++)
     if (threads[i]->state == WAITS_FOR_CHILD) thread_wake(threads[i], WAKE_READY);
 }

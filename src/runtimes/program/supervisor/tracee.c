@@ -125,3 +125,10 @@ void read_proc_file(pid_t tid, const char *name, char *text, size_t size) {
   text[length > 0 ? length : 0] = '\0';
   if (file >= 0) close(file);
 }
+
+int read_proc_state(pid_t tid) {
+  char stat[256];
+  read_proc_file(tid, "stat", stat, sizeof stat);
+  const char *name_end = strrchr(stat, ')');
+  return name_end == NULL ? 0 : name_end[2];
+}

@@ -98,12 +98,7 @@ void watchdog_check_usage(const Thread *thread) {
 }
 
 // Whether the thread is in an interruptible sleep. Waiting for a disk or for a CPU does not count.
-static bool is_blocked(const Thread *thread) {
-  char stat[256];
-  read_proc_file(thread->tid, "stat", stat, sizeof stat);
-  const char *name_end = strrchr(stat, ')');
-  return name_end != NULL && strncmp(name_end, ") S", 3) == 0;
-}
+static bool is_blocked(const Thread *thread) { return read_proc_state(thread->tid) == 'S'; }
 
 static const char *read_name(const Thread *thread) {
   static char name[32];

@@ -9,7 +9,7 @@ import { instant } from '../../../core/time.ts';
 import type { ProgramEnd } from '../program-process.ts';
 import { SupervisedProcess } from '../supervised-process.ts';
 import { buildSupervisor } from '../supervisor-build.ts';
-import { Launcher } from '../supervisor-channel.ts';
+import { Launcher, eventKinds } from '../supervisor-channel.ts';
 
 const probeSource = fileURLToPath(new URL('./probe.c', import.meta.url));
 
@@ -19,6 +19,8 @@ interface Settings {
   readonly pid?: number;
   readonly cpuLimitMs?: number;
   readonly memoryLimitMib?: number;
+  readonly directory?: string;
+  readonly isServer?: boolean;
 }
 
 interface Result {
@@ -49,9 +51,10 @@ export function useSupervisor(flags: readonly string[]): Runner {
   afterAll(() => rmSync(folder, { recursive: true }));
 
   const start: Runner['start'] = ([path = '', ...args], settings = {}) => {
-    const directory = mkdtempSync(join(folder, 'node-'));
+    const directory = settings.directory ?? mkdtempSync(join(folder, 'node-'));
     const defaults = { random: 1, pid: 0, cpuLimitMs: 60_000, memoryLimitMib: 2048 };
-    return new SupervisedProcess(launcher, { path, args, directory }, { ...defaults, ...settings });
+    const events = settings.isServer === true ? [{ kind: eventKinds.network, number: 0, data: '10.0.0.1 n1' }] : [];
+    return new SupervisedProcess(launcher, { path, args, directory }, { ...defaults, ...settings }, events);
   };
   const run: Runner['run'] = (command, settings = {}) => {
     const program = start(command, settings);

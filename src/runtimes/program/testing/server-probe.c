@@ -1,0 +1,104 @@
+// A program for the tests of the calls that only servers may use. Its argument selects a scenario.
+#define _GNU_SOURCE
+#include <fcntl.h>
+#include <semaphore.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <sys/file.h>
+#include <sys/inotify.h>
+#include <sys/shm.h>
+#include <sys/signalfd.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
+
+// Prints the seconds since the start of the wall clock.
+static void report(const char *name, long value) { printf("%s %ld at %ld\n", name, value, time(NULL) - 1735689600); }
+
+static void signals(void) {
+  sigset_t set;
+  sigemptyset(&set);
+  sigaddset(&set, SIGURG);
+  sigaddset(&set, SIGCHLD);
+  sigprocmask(SIG_BLOCK, &set, NULL);
+  int descriptor = signalfd(-1, &set, 0);
+  int poller = epoll_create1(0);
+  struct epoll_event event = {.events = EPOLLIN};
+  epoll_ctl(poller, EPOLL_CTL_ADD, descriptor, &event);
+  pid_t child = fork();
+  if (child == 0) {
+    sleep(1);
+    kill(getppid(), SIGURG);
+    sleep(2);
+    _exit(7);
+  }
+  struct signalfd_siginfo records[2];
+  report("ready", epoll_wait(poller, &event, 1, 9000));
+  report("bytes", read(descriptor, records, sizeof records));
+  report("signal", records[0].ssi_signo);
+  report("ready", epoll_wait(poller, &event, 1, 1000));
+  read(descriptor, records, sizeof records);
+  report("status", records[0].ssi_pid == child ? records[0].ssi_status : -1);
+}
+
+static void locks(void) {
+  struct flock lock = {.l_type = F_WRLCK};
+  pid_t child = fork();
+  int file = open("lock", O_CREAT | O_RDWR, 0600);
+  if (child == 0) {
+    flock(file, LOCK_EX);
+    fcntl(file, F_SETLKW, &lock);
+    sleep(2);
+    flock(file, LOCK_UN);
+    _exit(sleep(1));
+  }
+  sleep(1);
+  fcntl(file, F_GETLK, &lock);
+  report("owner", lock.l_pid == child);
+  report("flock", flock(file, LOCK_EX));
+  report("fcntl", fcntl(file, F_SETLKW, &lock));
+}
+
+static void shared_memory(void) {
+  int segment = shmget(0x68617272, sizeof(sem_t), IPC_CREAT | IPC_EXCL | 0600);
+  report("segment", segment);
+  sem_t *semaphore = shmat(segment, NULL, 0);
+  sem_init(semaphore, 1, 0);
+  if (fork() == 0) {
+    sleep(1);
+    _exit(sem_post(semaphore));
+  }
+  report("semaphore", sem_wait(semaphore));
+}
+
+static void notifications(void) {
+  int watcher = inotify_init();
+  inotify_add_watch(watcher, ".", IN_CREATE);
+  if (fork() == 0) {
+    sleep(1);
+    _exit(creat("new", 0600));
+  }
+  _Alignas(struct inotify_event) char bytes[256];
+  read(watcher, bytes, sizeof bytes);
+  report(((struct inotify_event *)bytes)->name, 0);
+}
+
+static void zombies(void) {
+  for (int i = 0; i < 1100; i++) {
+    if (fork() == 0) _exit(0);
+    usleep(1000);
+  }
+}
+
+#define SCENARIO(name) if (strcmp(arguments[count - 1], #name) == 0) name()
+
+int main(int count, char **arguments) {
+  setvbuf(stdout, NULL, _IONBF, 0);
+  SCENARIO(signals);
+  SCENARIO(locks);
+  SCENARIO(shared_memory);
+  SCENARIO(notifications);
+  SCENARIO(zombies);
+}

@@ -1,0 +1,50 @@
+/** The tests of what the supervisor provides to servers apart from sockets and the disk. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import type { Runner } from './supervisor-suite.ts';
+
+const probeSource = fileURLToPath(new URL('./server-probe.c', import.meta.url));
+
+/** The output of each scenario, with times in seconds. */
+const scenarios = {
+  signals: ['ready 1 at 1', 'bytes 128 at 1', 'signal 23 at 1', 'ready 0 at 2', 'status 7 at 3'],
+  locks: ['owner 1 at 1', 'flock 0 at 2', 'fcntl 0 at 3'],
+  shared_memory: ['segment 0 at 0', 'semaphore 0 at 1'],
+  notifications: ['new 0 at 1'],
+};
+
+export function describeServers(runner: Runner): void {
+  const folder = (): string => dirname(runner.probe());
+  const probe = (): string => join(folder(), 'server-probe');
+  const run: Runner['run'] = (command, settings) => runner.run(command, { ...settings, isServer: true });
+
+  describe('a server', () => {
+    beforeAll(() => void execFileSync('cc', [probeSource, '-pthread', '-o', probe()]));
+
+    // The second run would find anything that the first has left on the machine.
+    it.each(Object.entries(scenarios))('waits on virtual time in the scenario %s', (scenario, lines) => {
+      const outputs = [1, 2].map((random) => run([probe(), scenario], { random }).stdout.trim().split('\n'));
+      expect(outputs).toEqual([lines, lines]);
+    });
+
+    it("reads the machine's /tmp, and keeps its own files there only for its next incarnation", () => {
+      const shared = mkdtempSync('/tmp/supervisor-test-');
+      onTestFinished(() => rmSync(shared, { recursive: true }));
+      writeFileSync(join(shared, 'installed'), 'a\n');
+      const command = ['/bin/sh', '-c', 'cat "$0/installed" >>"$0.own"; cat "$0.own"', shared];
+      const [one, other] = [mkdtempSync(join(folder(), 'node-')), mkdtempSync(join(folder(), 'node-'))];
+
+      const outputs = [one, one, other].map((directory) => run(command, { directory }).stdout);
+
+      expect([outputs, existsSync(`${shared}.own`)]).toEqual([['a\n', 'a\na\n', 'a\n'], false]);
+    });
+
+    it('is stopped if it never waits for the processes that it forks', () => {
+      const reason = 'more than 1000 of its child processes have exited without being reaped';
+      expect(run([probe(), 'zombies']).end).toEqual({ kind: 'unsupported', reason });
+    });
+  });
+}
