@@ -127,7 +127,7 @@ export async function saveRuns<Run extends Pick<FinishedRun, 'saveError'>>(
 }
 
 /**
- * Reruns a seed and writes its reports. The rerun cannot be interrupted, because it takes only about a second and a
+ * Reruns a seed and writes its reports. The rerun cannot be interrupted, because it takes only seconds and a
  * partial trace cannot be compared.
  */
 async function rerun(
@@ -137,11 +137,8 @@ async function rerun(
   isFirstFailure: boolean,
 ): Promise<FinishedRun> {
   const { terminal, json } = command;
-  const run = await runTest(
-    command,
-    planTest({ ...command, request: requestFor(seed) }, seed),
-    new AbortController().signal,
-  );
+  const drawn = { ...command, request: requestFor(seed) };
+  const run = await runTest(drawn, planTest(drawn, seed), new AbortController().signal);
   if (isFirstFailure && printSummary !== null) {
     await showRun({ ...command, json: false, rows: { print: printSummary } }, run);
     return run;
