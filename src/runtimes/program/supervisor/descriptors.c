@@ -72,6 +72,8 @@ static Descriptor look_up(Thread *thread, int number) {
                         .socket = S_ISSOCK(status.st_mode) ? socket_with_inode(status.st_ino) : NULL};
   if ((status.st_mode & S_IFMT) == 0)
     return (Descriptor){.kind = DESCRIPTOR_EVENT, .copy = descriptor_copy(thread, number)};
+  if ((S_ISREG(status.st_mode) || S_ISDIR(status.st_mode)) && disk_contains(path))
+    return (Descriptor){.kind = DESCRIPTOR_DISK, .copy = descriptor_copy(thread, number)};
   bool is_random = S_ISCHR(status.st_mode) && (status.st_rdev == makedev(1, 8) || status.st_rdev == makedev(1, 9));
   return (Descriptor){.kind = is_random ? DESCRIPTOR_RANDOM : DESCRIPTOR_FILE, .copy = -1};
 }

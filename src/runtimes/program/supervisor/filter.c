@@ -10,6 +10,7 @@
 #include <linux/futex.h>
 #include <linux/seccomp.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -59,6 +60,13 @@ static const struct sock_filter special_cases[] = {
     JUMP(BPF_JEQ, F_SETLKW, 2, 0),
     JUMP(BPF_JEQ, F_OFD_SETLKW, 1, 0),
     RETURN(SECCOMP_RET_ALLOW),
+    LOAD(nr),
+
+    // Mappings whose writes do not reach a file.
+    JUMP(BPF_JEQ, SYS_mmap, 0, 5),
+    LOAD(args[3]),
+    BPF_STMT(BPF_ALU | BPF_AND | BPF_K, MAP_SHARED | MAP_ANONYMOUS),
+    RETURN_UNLESS(BPF_JEQ, MAP_SHARED, SECCOMP_RET_ALLOW),
     LOAD(nr),
 
     // The call in glibc's pthread_getattr_np, which tolerates ENOSYS. Ruby makes it for each new thread.

@@ -3,22 +3,12 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <limits.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
-#include <sys/uio.h>
 #include <unistd.h>
 
-// The memory that a call reads into or writes from.
-typedef struct {
-  struct iovec parts[IOV_MAX];
-  size_t count;
-  size_t bytes;
-} Vector;
-
-// Returns false if the arguments are invalid, which the kernel then reports.
-static bool read_vector(const Thread *thread, Vector *vector) {
-  if (call_number(thread) == SYS_readv || call_number(thread) == SYS_writev) {
+bool vector_read(const Thread *thread, Vector *vector) {
+  if (call_number(thread) == SYS_readv || call_number(thread) == SYS_writev || call_number(thread) == SYS_pwritev) {
     vector->count = argument(thread, 2);
     if (vector->count > IOV_MAX) return false;
     if (!memory_read(thread, argument(thread, 1), vector->parts, vector->count * sizeof(struct iovec))) return false;
@@ -41,8 +31,7 @@ static bool read_vector(const Thread *thread, Vector *vector) {
   return true;
 }
 
-// Copies `length` bytes from the program, starting at `offset` within the vector.
-static bool gather(const Thread *thread, const Vector *vector, size_t offset, char *bytes, size_t length) {
+bool vector_gather(const Thread *thread, const Vector *vector, size_t offset, char *bytes, size_t length) {
   for (size_t i = 0; i < vector->count && length > 0; i++) {
     const struct iovec *part = &vector->parts[i];
     if (offset >= part->iov_len) {
@@ -83,7 +72,7 @@ bool io_await(Thread *thread, Descriptor descriptor, short events, uint64_t flag
 
 static void read_random(Thread *thread) {
   Vector vector;
-  if (!read_vector(thread, &vector)) return;
+  if (!vector_read(thread, &vector)) return;
   bool filled = true;
   for (size_t i = 0; i < vector.count && filled; i++)
     filled = random_fill(thread, (Address)vector.parts[i].iov_base, vector.parts[i].iov_len);
@@ -138,7 +127,7 @@ static int write_without_blocking(Thread *thread, const Vector *vector, int copy
   int error = 0;
   while (error == 0 && thread->written < vector->bytes) {
     size_t length = vector->bytes - thread->written < sizeof chunk ? vector->bytes - thread->written : sizeof chunk;
-    ssize_t count = gather(thread, vector, thread->written, chunk, length) ? write(copy, chunk, length) : -1;
+    ssize_t count = vector_gather(thread, vector, thread->written, chunk, length) ? write(copy, chunk, length) : -1;
     if (count < 0)
       error = errno;
     else
@@ -151,7 +140,7 @@ static int write_without_blocking(Thread *thread, const Vector *vector, int copy
 // A blocking write may exceed the capacity of the pipe, so the supervisor does it in parts.
 static void write_pipe(Thread *thread, int copy, uint64_t flags) {
   Vector vector;
-  if (!io_is_blocking(copy, flags) || !read_vector(thread, &vector)) return;
+  if (!io_is_blocking(copy, flags) || !vector_read(thread, &vector)) return;
   int error = write_without_blocking(thread, &vector, copy);
   if (error == EAGAIN && thread->wake != WAKE_SIGNAL)
     polling_wait_for(thread, (int)argument(thread, 0), POLLOUT);

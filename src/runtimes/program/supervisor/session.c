@@ -56,6 +56,9 @@ static void handle(const Event *event) {
     free(settings);
     break;
   }
+  case EVENT_DISK:
+    disk_receive(event);
+    break;
   case EVENT_ARGUMENT:
     append_string(&arguments, copy_text(event));
     break;

@@ -8,6 +8,7 @@
 #ifndef SUPERVISOR_H
 #define SUPERVISOR_H
 
+#include <limits.h>
 #include <netinet/in.h>
 #include <poll.h>
 #include <signal.h>
@@ -15,6 +16,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>
+#include <sys/uio.h>
 #include <sys/user.h>
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
@@ -38,6 +40,7 @@ typedef struct {
 typedef enum {
   DESCRIPTOR_UNKNOWN, // Not looked up yet, or not open.
   DESCRIPTOR_FILE,    // Never blocks.
+  DESCRIPTOR_DISK,    // A file or a directory that disk.c tracks.
   DESCRIPTOR_RANDOM,  // /dev/random or /dev/urandom.
   DESCRIPTOR_PIPE,    // A pipe or a socket.
   DESCRIPTOR_EVENT,   // An eventfd, an epoll instance or the like.
@@ -47,7 +50,7 @@ typedef struct Socket Socket;
 
 typedef struct {
   DescriptorKind kind;
-  int copy;         // The supervisor's duplicate of a pipe or an event descriptor, otherwise -1.
+  int copy;         // The supervisor's duplicate of a pipe, an event descriptor or a tracked file, otherwise -1.
   Socket *socket;   // Null unless it is an emulated IPv4 socket.
   uint64_t signals; // The signals that a signalfd delivers, otherwise 0.
 } Descriptor;
@@ -80,6 +83,7 @@ typedef enum {
   WAITS_FOR_FUTEX,
   WAITS_FOR_DESCRIPTORS,
   WAITS_FOR_CHILD,
+  WAITS_FOR_DISK,
   WAITS_FOR_VFORK,
   WAITS_FOR_SIBLINGS, // A main thread that has called exit while other threads live.
   GONE,
@@ -116,6 +120,8 @@ struct Thread {
   struct pollfd *watches; // With the program's descriptor numbers.
   size_t watch_count;
   size_t written; // The progress of a blocking write.
+  bool waited_for_disk;
+  int disk_error;
 };
 
 // Handles a system call at which a thread has stopped. It calls call_return or thread_wait, or neither to let the
@@ -451,6 +457,17 @@ Handler on_poll, on_select, on_epoll_wait;
 
 // io.c
 
+// The memory that a call reads into or writes from.
+typedef struct {
+  struct iovec parts[IOV_MAX];
+  size_t count;
+  size_t bytes;
+} Vector;
+
+// Returns false if the arguments are invalid, which the kernel then reports.
+bool vector_read(const Thread *thread, Vector *vector);
+// Copies `length` bytes from the program, starting at `offset` within the vector.
+bool vector_gather(const Thread *thread, const Vector *vector, size_t offset, char *bytes, size_t length);
 bool io_is_blocking(int copy, uint64_t flags);
 // Returns true if the descriptor in the first argument is ready. Otherwise the call fails or the thread waits.
 bool io_await(Thread *thread, Descriptor descriptor, short events, uint64_t flags);
@@ -555,6 +572,16 @@ void local_bind(Thread *thread);
 // Returns false if the socket address is a path that the program has not bound.
 bool local_may_reach(const Thread *thread, Address address, socklen_t length);
 void local_peer_credentials(Thread *thread, int copy);
+
+// disk.c
+
+// Handles an EVENT_DISK. The first one starts the tracking, and must precede EVENT_START.
+void disk_receive(const Event *event);
+bool disk_tracks_call(unsigned number);
+// Whether a link in /proc leads to a tracked file.
+bool disk_contains(const char *link);
+// Handles the current call like a Handler. Returns false if the call does not concern a tracked file.
+bool disk_handle(Thread *thread);
 
 // streams.c
 

@@ -188,12 +188,17 @@ static void on_unsupported(Thread *thread) {
 
 void syscalls_handle(Thread *thread) {
   unsigned long number = call_number(thread);
-  if (thread->registers.cs != CODE_SEGMENT_64 || number >= COUNT(calls) || find_call(number)->handler == NULL)
-    unsupported("it is not a program for x86-64");
-  find_call(number)->handler(thread);
+  if (thread->registers.cs != CODE_SEGMENT_64 || number >= COUNT(calls)) unsupported("it is not a program for x86-64");
+  if (disk_handle(thread)) return;
+  const Call *call = find_call(number);
+  if (call->handler != NULL)
+    call->handler(thread);
+  else if (call->name != NULL)
+    call_return(thread, -call->error);
 }
 
 uint32_t syscalls_filter_action(unsigned number) {
+  if (disk_tracks_call(number)) return SECCOMP_RET_TRACE;
   const Call *call = find_call(number);
   if (call->name == NULL) return SECCOMP_RET_ALLOW;
   return call->handler != NULL ? SECCOMP_RET_TRACE : SECCOMP_RET_ERRNO | call->error;

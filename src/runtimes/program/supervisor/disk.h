@@ -1,0 +1,80 @@
+// The disk of a server: the files in its working directory. See disk.c.
+//
+// This header declares what the files of the disk share.
+#ifndef DISK_H
+#define DISK_H
+
+#include "supervisor.h"
+
+#include <sys/stat.h>
+
+// The size of the disk. A program that needs more is stopped.
+#define DISK_BYTES ((off_t)1 << 30)
+enum { DISK_FILES = 100000 };
+
+// The number of an EVENT_DISK from the supervisor. `disk-events.ts` describes the kinds.
+typedef enum {
+  REPORT_WRITE_REQUEST,
+  REPORT_SYNC_REQUEST,
+  REPORT_WRITE,
+  REPORT_RESIZE,
+  REPORT_CREATE,
+  REPORT_LINK,
+  REPORT_REMOVE,
+  REPORT_REPLACE,
+  REPORT_RENAME,
+  REPORT_CLOSE,
+  REPORT_MAP,
+  REPORT_FLUSH,
+} ReportKind;
+
+// The start of such an event. A path follows, and then the extents that disk_save has collected.
+typedef struct {
+  uint64_t inode;
+  double size;   // Of the file, before the change.
+  double offset; // Of a write, or the new size.
+  double length; // Of a write.
+  uint32_t value;
+  uint32_t path_length;
+} Report;
+
+// Handles a system call like a Handler. Returns false if the call does not concern the disk.
+typedef bool DiskHandler(Thread *thread);
+
+// A name on the disk.
+typedef struct {
+  char path[PATH_MAX]; // Relative to the working directory, without symbolic links.
+  bool exists;
+  struct stat status;
+} Entry;
+
+// disk.c
+
+// Looks up the path in an argument. `directory` is the index of the argument to which it is relative, or -1. Returns
+// false if the path does not lead to the disk.
+bool disk_find(const Thread *thread, int directory, int path, bool follow, Entry *entry);
+// Like disk_find, for an absolute path of the supervisor.
+bool disk_find_path(char *path, bool follow, Entry *entry);
+// Returns the supervisor's copy of the descriptor in an argument, or -1 if it is not on the disk.
+int disk_descriptor(Thread *thread, int index);
+// Collects the bytes of a file that the next reported change destroys.
+void disk_save(const char *path, off_t start, off_t end);
+void disk_save_link(const char *path);
+void disk_report(ReportKind kind, Report report, const char *path);
+// These make the thread wait. Its handler is then called again, and finds the outcome in `disk_error`.
+void disk_await_write(Thread *thread);
+void disk_await_sync(Thread *thread, ino_t inode);
+// Records that the program has used more space. Ends the session if the disk is too small.
+void disk_count_usage(off_t bytes);
+_Noreturn void disk_report_overflow(void);
+
+// disk-data.c
+
+void disk_report_resize(const struct stat *before, off_t size);
+DiskHandler on_disk_write, on_disk_copy, on_disk_truncate, on_disk_allocate, on_disk_close, on_disk_mmap, on_disk_sync;
+
+// disk-names.c
+
+DiskHandler on_disk_open, on_disk_create, on_disk_remove, on_disk_rename;
+
+#endif

@@ -1,0 +1,220 @@
+/** Undoes unsynced changes in a real folder, within the limits that `unsynced-changes.ts` describes. */
+import {
+  chmodSync,
+  closeSync,
+  constants,
+  ftruncateSync,
+  linkSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
+import type { Random } from '../../core/random.ts';
+import { type Removal, type Resize, type Write, displayPath } from './disk-events.ts';
+import type { JournalEntry, TrackedFile, UnsyncedChanges } from './unsynced-changes.ts';
+
+export interface PowerLoss {
+  /** The number of written bytes that were lost. */
+  readonly bytes: number;
+  /** The number of lost changes to names and sizes. */
+  readonly metadataChanges: number;
+  /** The number of writes of which only a part survived. */
+  readonly tornWrites: number;
+  /** The affected files, sorted. */
+  readonly paths: readonly string[];
+}
+
+const sectorBytes = 512;
+
+/** Cuts the power. With `tearing`, each file keeps only a part of its last unsynced write, or none of it. */
+export function losePower(folder: string, changes: UnsyncedChanges, random: Random, tearing: boolean): PowerLoss {
+  // Most often nothing has been written back, and that also exposes the most bugs.
+  const style = tearing ? 'tear' : random.chance(0.5) ? 'all' : 'some';
+  if (style !== 'all') changes.commit(tearing ? changes.journal.length : random.below(changes.journal.length + 1));
+  const rollback = new Rollback(folder, changes.files);
+  for (const entry of changes.journal.toReversed()) rollback.undoEntry(entry);
+  for (const [inode, path] of listFiles(folder)) {
+    const file = changes.files.get(inode);
+    if (file !== undefined) rollback.undoData(file, path, (writes) => drawSurvivors(writes, style, random));
+  }
+  changes.clear();
+  return rollback.result();
+}
+
+/** The writes before `count` survive, and so does the part of the next one before the offset `end`. */
+interface Survivors {
+  readonly count: number;
+  readonly end: number;
+  /** Returns the number of writes that have reached an overwritten sector. Null if the order was kept. */
+  readonly reached: ((sector: number) => number) | null;
+}
+
+function drawSurvivors(writes: readonly Write[], style: 'all' | 'some' | 'tear', random: Random): Survivors {
+  if (style === 'all') return { count: 0, end: 0, reached: null };
+  const count = style === 'tear' ? writes.length - 1 : random.below(writes.length + 1);
+  const { offset = 0, length = 1 } = writes[count] ?? {};
+  const first = Math.floor(offset / sectorBytes);
+  const boundaries = Math.floor((offset + length - 1) / sectorBytes) - first;
+  const kept = style === 'tear' && boundaries > 0 ? 1 + random.below(boundaries) : random.below(boundaries + 1);
+  const end = (first + kept) * sectorBytes;
+  if (random.chance(0.5)) return { count, end, reached: null };
+  const sectors = new Map<number, number>();
+  const reached = (sector: number): number => {
+    const drawn = sectors.get(sector) ?? random.below(2 * (count + 1));
+    sectors.set(sector, drawn);
+    return drawn;
+  };
+  return { count, end, reached };
+}
+
+class Rollback {
+  readonly #folder: string;
+  readonly #files: Map<bigint, TrackedFile>;
+  /** The lost changes of size, latest first. They are undone together with the writes. */
+  readonly #resizes = new Map<TrackedFile, { readonly position: number; readonly change: Resize }[]>();
+  readonly #paths = new Set<string>();
+  #bytes = 0;
+  #metadataChanges = 0;
+  #tornWrites = 0;
+
+  constructor(folder: string, files: Map<bigint, TrackedFile>) {
+    this.#folder = folder;
+    this.#files = files;
+  }
+
+  result(): PowerLoss {
+    const paths = [...this.#paths].map(displayPath).toSorted();
+    return { bytes: this.#bytes, metadataChanges: this.#metadataChanges, tornWrites: this.#tornWrites, paths };
+  }
+
+  undoEntry({ change, file, position }: JournalEntry): void {
+    if (change.kind === 'close') return;
+    if (change.kind !== 'replace') this.#metadataChanges++;
+    if (change.kind === 'resize') {
+      const resizes = this.#resizes.get(file) ?? [];
+      resizes.push({ position, change });
+      this.#resizes.set(file, resizes);
+      return;
+    }
+    this.#paths.add(change.path);
+    const path = realPath(this.#folder, change.path);
+    if (change.kind === 'rename') {
+      // A socket or a pipe that has been removed is not restored.
+      if (lstatSync(path, { throwIfNoEntry: false })) renameSync(path, realPath(this.#folder, change.from));
+    } else if ('mode' in change) this.#restore(change, file, path);
+    else rmSync(path, { force: true, recursive: true });
+    if (change.kind === 'create') for (const write of file.writes) this.#bytes += write.change.length;
+  }
+
+  /** Must be called after the journal has been undone. */
+  undoData(file: TrackedFile, path: string, draw: (writes: readonly Write[]) => Survivors): void {
+    const resizes = this.#resizes.get(file) ?? [];
+    if (resizes.length + file.writes.length === 0) return;
+    // The writes after a lost change of size are lost with it.
+    const limit = resizes.at(-1)?.position ?? Infinity;
+    const later = [...resizes, ...file.writes.filter(({ position }) => position > limit)];
+    const earlier = file.writes.filter(({ position }) => position < limit).map(({ change }) => change);
+    const before = this.#bytes;
+    withFile(realPath(this.#folder, path), (descriptor) => {
+      for (const { change } of later.toSorted((one, other) => other.position - one.position)) {
+        if (change.kind === 'write') this.#bytes += undoFrom(descriptor, change, 0);
+        else restoreContents(descriptor, change);
+      }
+      if (earlier.length > 0) this.#undoWrites(descriptor, earlier, draw(earlier));
+    });
+    if (this.#bytes > before || resizes.length > 0) this.#paths.add(path);
+  }
+
+  #undoWrites(descriptor: number, writes: readonly Write[], { count, end, reached }: Survivors): void {
+    const overwrittenSectors = Math.floor((writes[0]?.oldSize ?? 0) / sectorBytes);
+    for (const [index, write] of [...writes.entries()].toReversed()) {
+      const writeEnd = write.offset + write.length;
+      const keptEnd = index < count ? writeEnd : index === count ? Math.max(end, write.offset) : write.offset;
+      let lost = keptEnd < writeEnd ? undoFrom(descriptor, write, keptEnd) : 0;
+      for (let start = write.offset; reached !== null && start < keptEnd;) {
+        const sector = Math.floor(start / sectorBytes);
+        if (sector >= overwrittenSectors) break;
+        const stop = Math.min(keptEnd, (sector + 1) * sectorBytes);
+        if (index >= reached(sector)) {
+          restoreRange(descriptor, write, start, stop);
+          lost += stop - start;
+        }
+        start = stop;
+      }
+      this.#bytes += lost;
+      if (lost > 0 && lost < write.length) this.#tornWrites++;
+    }
+  }
+
+  #restore(removal: Removal, file: TrackedFile, path: Buffer): void {
+    if (removal.hasOtherName) {
+      const other = listFiles(this.#folder).get(file.inode);
+      if (other !== undefined) linkSync(realPath(this.#folder, other), path);
+      return;
+    }
+    const type = removal.mode & constants.S_IFMT;
+    if (type === constants.S_IFLNK) symlinkSync(removal.destroyed[0]?.bytes ?? '', path);
+    else if (type === constants.S_IFDIR) mkdirSync(path);
+    else if (type === constants.S_IFREG) {
+      writeFileSync(path, '', { flag: 'wx' });
+      withFile(path, (descriptor) => restoreContents(descriptor, removal));
+    } else return;
+    if (type !== constants.S_IFLNK) chmodSync(path, removal.mode & ~constants.S_IFMT);
+    file.inode = lstatSync(path, { bigint: true }).ino;
+    this.#files.set(file.inode, file);
+  }
+}
+
+const realPath = (folder: string, path: string): Buffer =>
+  Buffer.concat([Buffer.from(`${folder}/`), Buffer.from(path, 'latin1')]);
+
+/** Returns a path for the inode of everything but directories, in the order of the paths. */
+function listFiles(folder: string, directory = '.', found = new Map<bigint, string>()): ReadonlyMap<bigint, string> {
+  for (const name of readdirSync(realPath(folder, directory), 'latin1').toSorted()) {
+    const path = `${directory}/${name}`;
+    const status = lstatSync(realPath(folder, path), { bigint: true });
+    if (status.isDirectory()) listFiles(folder, path, found);
+    else if (!found.has(status.ino)) found.set(status.ino, path);
+  }
+  return found;
+}
+
+/** Opens a file for writing, even if it is read-only. */
+function withFile(path: Buffer, use: (descriptor: number) => void): void {
+  const { mode } = lstatSync(path);
+  chmodSync(path, mode | constants.S_IWUSR);
+  const descriptor = openSync(path, constants.O_WRONLY | constants.O_NOFOLLOW);
+  try {
+    use(descriptor);
+  } finally {
+    closeSync(descriptor);
+    chmodSync(path, mode);
+  }
+}
+
+function restoreContents(descriptor: number, { oldSize, destroyed }: Resize | Removal): void {
+  ftruncateSync(descriptor, oldSize);
+  for (const { offset, bytes } of destroyed) writeSync(descriptor, bytes, 0, bytes.length, offset);
+}
+
+/** Undoes a file's last write from an offset on. Returns the number of lost bytes. */
+function undoFrom(descriptor: number, write: Write, offset: number): number {
+  const [start, end] = [Math.max(offset, write.offset), write.offset + write.length];
+  if (start < write.oldSize) restoreRange(descriptor, write, start, Math.min(end, write.oldSize));
+  if (end > write.oldSize) ftruncateSync(descriptor, Math.max(write.oldSize, start > write.offset ? start : 0));
+  return end - start;
+}
+
+function restoreRange(descriptor: number, { destroyed }: Write, start: number, end: number): void {
+  const old = Buffer.alloc(end - start);
+  for (const { offset, bytes } of destroyed)
+    if (offset < end && offset + bytes.length > start)
+      bytes.copy(old, Math.max(0, offset - start), Math.max(0, start - offset));
+  writeSync(descriptor, old, 0, old.length, start);
+}

@@ -1,0 +1,124 @@
+import { constants } from 'node:os';
+import { describe, expect, it } from 'vitest';
+import { milliseconds } from '../../core/time.ts';
+import { useProbedDisks } from './testing/probed-disk.ts';
+
+const isSupported = process.platform === 'linux' && process.arch === 'x64';
+const { ENOSPC, EIO } = constants.errno;
+
+describe.runIf(isSupported)('the disk of a server', () => {
+  const create = useProbedDisks();
+
+  /** Returns all states in which power losses leave the folder. Long runs of a character are shown as `a*512`. */
+  function outcomes(script: string, seeds = 4, tearing = false): readonly string[] {
+    const states = Array.from({ length: seeds }, (_, seed) => {
+      const probed = create(seed);
+      expect(probed.run(script).filter((result) => result >= 0)).toHaveLength(script.split(',').length);
+      probed.losePower(tearing);
+      const files = Object.entries(probed.files()).map(([path, text]) => `${path}=${text}`);
+      return files.join(' ').replaceAll(/(.)\1{9,}/g, (run, letter: string) => `${letter}*${run.length}`);
+    });
+    return [...new Set(states)].toSorted();
+  }
+
+  it.each([
+    'open 0 f, write 0 a 2, fsync 0',
+    'open 0 f, writev 0 a 2, fdatasync 0',
+    'open 0 f, pwrite 0 a 2 0, sync',
+    'open 0 f, pwritev 0 a 2 0, syncfs 0',
+    'open 0 f s, write 0 a 2',
+    'open 0 f d, write 0 a 2',
+    'open 0 g, write 0 a 2, close 0, rename g f, opendir 1 f, fsync 1',
+    'open 0 f, ftruncate 0 2, pwrite 0 a 1 1, mmap 0, store a, msync',
+    'open 0 f, write 0 a 2, sleep 31',
+  ])('keeps the data after: %s', (script) => {
+    expect(outcomes(script)).toEqual(['f=aa']);
+  });
+
+  it.each([
+    'write 0 a 2',
+    'write 0 a 2, sync_file_range 0',
+    'write 0 a 2, opendir 1 ., fsync 1',
+    'write 0 a 2, sleep 25',
+    'dup2 0 2, write 0 a 2',
+  ])('may lose the data after: %s', (script) => {
+    expect(outcomes(`open 0 f, fsync 0, ${script}`, 12)).toEqual(['f=', 'f=aa']);
+  });
+
+  it('may lose data that was written with O_DIRECT or copied', () => {
+    expect(outcomes('open 0 f x, fsync 0, write 0 a 512', 12)).toEqual(['f=', 'f=a*512']);
+    expect(outcomes('open 0 f, open 1 g s, write 1 a 2, copy 0 1 9', 12)).toEqual(['f= g=aa', 'f=aa g=aa']);
+  });
+
+  it('keeps the old or the new contents of a file that is replaced by a rename', () => {
+    const script = 'open 0 f s, write 0 a 2, open 1 g, write 1 b 2, rename g f';
+    expect(outcomes(script, 30)).toEqual(['f=aa', 'f=aa g=', 'f=aa g=bb', 'f=bb']);
+  });
+
+  it('replaces a file atomically even if it is too large to be restored', () => {
+    const script = 'open 0 f, write 0 a 9000000, write 0 a 9000000, open 1 g, write 1 b 2, sync, rename g f';
+    expect(outcomes(script)).toEqual(['f=bb']);
+  });
+
+  it('may empty a file that is rewritten in place, until its close is committed', () => {
+    const script = 'open 0 f s, write 0 a 2, close 0, open 0 f t, write 0 b 2, close 0';
+    expect(outcomes(script, 30)).toEqual(['f=', 'f=aa', 'f=bb']);
+    expect(outcomes(`${script}, sleep 6`)).toEqual(['f=bb']);
+  });
+
+  it('tears appended data at a sector, and preallocated data in any sector', () => {
+    expect(outcomes('open 0 f a, write 0 a 1100', 12, true)).toEqual(['f=a*1024', 'f=a*512']);
+    expect(outcomes('open 0 f, fallocate 0 1536, write 0 a 1100', 40, true)).toEqual([
+      'f=.*1536',
+      'f=.*512a*512.*512',
+      'f=a*1024.*512',
+      'f=a*512.*1024',
+    ]);
+  });
+
+  it('loses nothing at a kill, but at a later power loss, and reports it', () => {
+    const probed = create(1);
+    probed.run('mkdir d, open 0 d/f, write 0 a 600');
+    probed.kill();
+    probed.run('sleep 1');
+    expect(probed.files()).toEqual({ d: '/', 'd/f': 'a'.repeat(600) });
+    expect(probed.losePower(true)).toMatchObject({ metadataChanges: 0, tornWrites: 1, paths: ['d/f'] });
+  });
+
+  it('warns that it keeps the writes to a mapped file', () => {
+    const probed = create(1);
+    probed.run('open 0 f, ftruncate 0 1, fsync 0, mmap 0, store a');
+    probed.losePower();
+    expect([probed.files(), probed.disk.warnings()]).toEqual([
+      { f: 'a' },
+      ['Power losses kept all writes to memory-mapped files, such as f, because the simulation cannot track them.'],
+    ]);
+  });
+
+  it('fails writes and syncs while a fault lasts', () => {
+    const probed = create(1);
+    probed.run('open 0 f, open 1 g d');
+    const heal = [probed.disk.fail('write', () => {}), probed.disk.fail('sync', () => {})];
+    expect(probed.run('write 0 a 1, fallocate 0 9, fsync 0')).toEqual([-ENOSPC, -ENOSPC, -EIO]);
+    heal[0]?.();
+    expect(probed.run('write 0 b 1, write 1 b 1')).toEqual([1, -EIO]);
+    heal[1]?.();
+    expect([probed.run('fsync 0'), probed.files()]).toEqual([[0], { f: 'b', g: 'b' }]);
+  });
+
+  it('delays syncs while it is slow', () => {
+    const probed = create(1);
+    probed.disk.slowDown(milliseconds(100));
+    probed.run('open 0 f, fsync 0, fsync 0');
+    expect(Math.floor(probed.timeline.now() / milliseconds(10))).toBe(20);
+  });
+
+  it('includes the written bytes in the hash of the run', () => {
+    const [first, again, other] = ['a', 'a', 'b'].map((letter) => {
+      const probed = create(1);
+      probed.run(`open 0 f, write 0 ${letter} 9`);
+      return probed.timeline.hash();
+    });
+    expect([again === first, other === first]).toEqual([true, false]);
+  });
+});

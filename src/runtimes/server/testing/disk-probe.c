@@ -1,0 +1,116 @@
+// Executes one file operation per line of input, and prints its result. It
+// keeps up to ten files open, by number.
+#define _GNU_SOURCE
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <sys/uio.h>
+#include <unistd.h>
+
+static int files[10];
+static char *mapping;
+
+static int open_flags(const char *letters) {
+  return O_RDWR | O_CREAT | (strchr(letters, 'a') ? O_APPEND : 0) |
+         (strchr(letters, 't') ? O_TRUNC : 0) |
+         (strchr(letters, 's') ? O_SYNC : 0) |
+         (strchr(letters, 'd') ? O_DSYNC : 0) |
+         (strchr(letters, 'x') ? O_DIRECT : 0);
+}
+
+static int replace(int *file, int opened) {
+  if (opened < 0)
+    return -1;
+  if (*file > 0)
+    close(*file);
+  *file = opened;
+  return 0;
+}
+
+static long execute(const char *name, const char *a, const char *b,
+                    const char *c, const char *d) {
+#define IS(text) (strcmp(name, text) == 0)
+  static _Alignas(4096) char bytes[1 << 24];
+  int *file = &files[abs(atoi(a)) % 10];
+  // Writes take a character, a length and an offset.
+  size_t length = atol(c);
+  if (strstr(name, "write") != NULL)
+    memset(bytes, b[0], length);
+  const struct iovec halves[] = {{bytes, length / 2},
+                                 {bytes, length - length / 2}};
+  if (IS("open"))
+    return replace(file, open(b, open_flags(c), 0644));
+  if (IS("opendir"))
+    return replace(file, open(b, O_RDONLY));
+  if (IS("close"))
+    return replace(file, 0);
+  if (IS("write"))
+    return write(*file, bytes, length);
+  if (IS("writev"))
+    return writev(*file, halves, 2);
+  if (IS("pwrite"))
+    return pwrite(*file, bytes, length, atol(d));
+  if (IS("pwritev"))
+    return pwritev(*file, halves, 2, atol(d));
+  if (IS("copy"))
+    return copy_file_range(files[atoi(b)], &(off_t){0}, *file, NULL, length, 0);
+  if (IS("dup2"))
+    return dup2(*file, atoi(b)) < 0 ? -1 : (*file = atoi(b), 0);
+  if (IS("ftruncate"))
+    return ftruncate(*file, atol(b));
+  if (IS("truncate"))
+    return truncate(a, atol(b));
+  if (IS("fallocate"))
+    return fallocate(*file, 0, 0, atol(b));
+  if (IS("fsync"))
+    return fsync(*file);
+  if (IS("fdatasync"))
+    return fdatasync(*file);
+  if (IS("syncfs"))
+    return syncfs(*file);
+  if (IS("sync"))
+    return sync(), 0;
+  if (IS("sync_file_range"))
+    return sync_file_range(*file, 0, 0,
+                           SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER);
+  if (IS("mmap"))
+    return (mapping = mmap(NULL, 1, PROT_WRITE, MAP_SHARED, *file, 0)) ==
+                   MAP_FAILED
+               ? -1
+               : 0;
+  if (IS("store"))
+    return *mapping = a[0], 0;
+  if (IS("msync"))
+    return msync(mapping, 1, MS_SYNC);
+  if (IS("mkdir"))
+    return mkdir(a, 0755);
+  if (IS("rmdir"))
+    return rmdir(a);
+  if (IS("unlink"))
+    return unlink(a);
+  if (IS("rename"))
+    return rename(a, b);
+  if (IS("link"))
+    return link(a, b);
+  if (IS("symlink"))
+    return symlink(a, b);
+  if (IS("sleep"))
+    return sleep(atoi(a));
+  abort();
+}
+
+int main(void) {
+  char line[256];
+  while (fgets(line, sizeof line, stdin) != NULL) {
+    char words[5][64] = {{0}};
+    sscanf(line, "%63s %63s %63s %63s %63s", words[0], words[1], words[2],
+           words[3], words[4]);
+    long result = execute(words[0], words[1], words[2], words[3], words[4]);
+    printf("%ld\n", result < 0 ? -errno : result);
+    fflush(stdout);
+  }
+}
