@@ -39,5 +39,7 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 20
+      # Simulated servers run in user namespaces, which Ubuntu restricts by default.
+      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       # Needs root to install missing packages and to inject network faults.
       - run: sudo env "PATH=$PATH" .ci/run

@@ -113,6 +113,43 @@ jobs:
             !store/*/latest
           retention-days: 30
 
+  etcd:
+    name: etcd in simulation, shard ${{ matrix.shard }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4]
+    env:
+      HARNESS_ARTIFACT: reports-simulated-etcd-${{ matrix.shard }}
+      SEEDS: 600
+      # Each night uses a new range of seeds.
+      FIRST: ${{ github.run_number }}000
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 20
+      - run: npm ci
+      # RUNLEVEL keeps the package from starting its service.
+      - run: sudo apt-get update -qq && sudo env RUNLEVEL=1 apt-get install -y -qq etcd-server
+      # Simulated servers run in user namespaces, which Ubuntu restricts by default.
+      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - run: ./bin/harness doctor --system etcd
+      - run: >-
+          ./bin/harness explore --system etcd --nemesis all --seeds "$SEEDS" --seed "$FIRST"
+          --shard ${{ matrix.shard }}/4 --keep-going
+      - uses: actions/upload-artifact@v7
+        if: always()
+        with:
+          name: ${{ env.HARNESS_ARTIFACT }}
+          path: |
+            store
+            !store/latest
+            !store/*/latest
+          retention-days: 30
+
   random:
     name: random tests with many cases
     runs-on: ubuntu-latest
@@ -128,7 +165,7 @@ jobs:
   extended:
     name: extended checks
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
         with:
@@ -137,6 +174,8 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 20
+      # Simulated servers run in user namespaces, which Ubuntu restricts by default.
+      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       # Needs root to install missing packages and to inject network faults.
       - run: sudo env "PATH=$PATH" .ci/run --extended
 

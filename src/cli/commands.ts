@@ -213,8 +213,12 @@ const setup: Commands = {
     examples: [
       ['doctor', 'All environments'],
       ['doctor --env docker --json', 'One environment, as JSON'],
+      ['doctor --system etcd', 'Whether a store repeats in simulation'],
     ],
-    run: async (flags, terminal) => (await import('./commands/doctor.ts')).doctorCommand(flags, terminal),
+    run: async (flags, terminal) =>
+      flags['system'] === undefined && flags['config'] === undefined
+        ? (await import('./commands/doctor.ts')).doctorCommand(flags, terminal)
+        : (await import('./commands/doctor-system.ts')).doctorSystemCommand(flags, terminal),
   },
   images: {
     summary: 'build the Docker images ahead of the first run',

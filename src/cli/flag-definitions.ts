@@ -380,6 +380,14 @@ export const doctorFlags: Flags = {
   env: withValue('NAME', 'check only this environment: docker, local or sim'),
   pull,
   json,
+  ...inGroup('Trying a store', {
+    system: withValue('NAME', 'run this store twice in simulation, and say whether it repeats; a name or ./FILE'),
+    config,
+    workload: withValue('NAME', "the workload (default: the store's usual one)"),
+    'node-count': withValue('N', 'number of nodes (default 3)'),
+    set,
+    seed: withValue('N', 'seed of both runs (default 1)'),
+  }),
 };
 
 export const savedRunFlags: Flags = {

@@ -71,9 +71,16 @@ function reportLimit(one: SeedResult, other: SeedResult, limit: string, differen
 
 async function describeDivergence(seed: number, first: SeedThread, second: SeedThread): Promise<string> {
   const [one, other] = [await first.record(seed), await second.record(seed)];
+  return (
+    describeFirstDifference(one, other) ??
+    'Two more runs produced identical steps, so the cause is intermittent and outside the simulation.'
+  );
+}
+
+/** Shows the first step that differs, on several lines. Returns null if there is none. */
+export function describeFirstDifference(one: readonly Step[], other: readonly Step[]): string | null {
   const index = firstDifference(one, other);
-  if (index === null)
-    return 'Two more runs produced identical steps, so the cause is intermittent and outside the simulation.';
+  if (index === null) return null;
   return [
     `The runs first differ at step ${index + 1}:`,
     `  first run:  ${formatStep(one[index])}`,

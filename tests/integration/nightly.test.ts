@@ -24,6 +24,7 @@ interface Workflow {
       readonly strategy: { readonly 'fail-fast': boolean; readonly matrix: { readonly system: readonly string[] } };
       readonly steps: readonly Step[];
     };
+    readonly etcd: { readonly steps: readonly Step[] };
     readonly stores: { readonly strategy: { readonly matrix: { readonly store: readonly string[] } } };
   };
 }
@@ -39,6 +40,15 @@ test('every system has its own nightly job, and a failing job does not cancel th
 
 test('every existing store has its own job', () => {
   expect(workflow.jobs.stores.strategy.matrix.store).toEqual(Object.keys(stores));
+});
+
+test('the job that explores etcd allows user namespaces first', () => {
+  const commands = workflow.jobs.etcd.steps.flatMap(({ run }) => run ?? []);
+  expect(commands.slice(-3)).toEqual([
+    'sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0',
+    './bin/harness doctor --system etcd',
+    expect.stringMatching(/^\.\/bin\/harness explore --system etcd --nemesis all /),
+  ]);
 });
 
 test('a job runs the commands in the README', () => {

@@ -15,11 +15,12 @@ export interface CommandResult {
 }
 
 export class TempProject implements Disposable {
-  readonly folder: string = mkdtempSync(join(tmpdir(), 'harness-cli-'));
+  readonly folder: string;
   readonly #variables: { readonly [name: string]: string };
 
   /** `variables` are added to the environment of each child process. */
-  constructor(variables: { readonly [name: string]: string } = {}) {
+  constructor(variables: { readonly [name: string]: string } = {}, folderPrefix = 'harness-cli-') {
+    this.folder = mkdtempSync(join(tmpdir(), folderPrefix));
     this.#variables = { NO_COLOR: '1', ...variables };
   }
 

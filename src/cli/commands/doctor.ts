@@ -1,4 +1,5 @@
 /** `harness doctor`: probes every environment and fault, and explains how to fix the ones that do not work here. */
+import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { dockerCapabilities } from '../../environments/docker/docker-capabilities.ts';
 import { type PullPolicy, resolvePullPolicy } from '../../environments/docker/images/pull-policy.ts';
@@ -6,6 +7,7 @@ import { type FaultSupport, type Capabilities, unusable } from '../../environmen
 import { localCapabilities } from '../../environments/local/local-capabilities.ts';
 import { simulatedCapabilities } from '../../environments/simulation/simulation.ts';
 import { describeSupervisor } from '../../runtimes/program/supervised-process.ts';
+import { findServerLimitation } from '../../runtimes/server/server-support.ts';
 import { wrap } from '../columns.ts';
 import { type FlagValues, readString } from '../flag-values.ts';
 import { isWindows, noNodesOnWindows } from '../program.ts';
@@ -18,11 +20,14 @@ const exceptOnWindows =
   async (...given) =>
     isWindows() ? unusable(environment, noNodesOnWindows.summary, noNodesOnWindows.advice) : await probe(...given);
 
+const describeServers = (): string =>
+  findServerLimitation() ?? 'Stores can run in simulation. To try one, add --system NAME.';
+
 /** The probes, in the order in which runs prefer the environments. */
 const probes: { readonly [environment: string]: Probe } = {
   docker: exceptOnWindows('docker', (progress, signal, pull) => dockerCapabilities({ pull, progress, signal })),
   local: exceptOnWindows('local', localCapabilities),
-  sim: () => Promise.resolve({ ...simulatedCapabilities(), facts: [describeSupervisor()] }),
+  sim: () => Promise.resolve({ ...simulatedCapabilities(), facts: [describeSupervisor(), describeServers()] }),
 };
 
 /**
@@ -30,6 +35,8 @@ const probes: { readonly [environment: string]: Probe } = {
  * real nodes is. Otherwise resolves to 2.
  */
 export async function doctorCommand(flags: FlagValues, { print, note }: Terminal): Promise<number> {
+  const stray = ['workload', 'node-count', 'set', 'seed'].find((flag) => flags[flag] !== undefined);
+  if (stray !== undefined) throw new UsageError(`--${stray} needs a system. Add --system NAME, or remove --${stray}.`);
   const wanted = readString(flags, 'env');
   if (wanted !== undefined && !Object.hasOwn(probes, wanted))
     throw unknownName('environment', wanted, Object.keys(probes));

@@ -48,6 +48,9 @@ export function requireSupervisor(): void {
   ownLauncher();
 }
 
+/** Returns the pid of this thread's launcher, which reaps the supervisors, or null if it has not been started. */
+export const launcherPid = (): number | null => launcher?.pid ?? null;
+
 /** Describes whether programs can run on virtual time on this machine. */
 export function describeSupervisor(): string {
   try {

@@ -160,6 +160,7 @@ function decode(message: Buffer): Response {
 export class Launcher {
   /** The reason why runs may not repeat on this machine, or null. */
   readonly limitation: string | null;
+  readonly pid: number;
   readonly #channel: Channel;
 
   /** Starts the process. Throws an UnsupportedError if this machine does not let it trace programs. */
@@ -173,6 +174,7 @@ export class Launcher {
     if (status !== 0) throw unavailable(stdout.trim() || 'the supervisor failed to start');
     const [offer = '', limitation = ''] = stdout.split('\n');
     this.#channel = new Channel(offer);
+    this.pid = Number.parseInt(offer);
     this.limitation = limitation === '' ? null : limitation;
   }
 

@@ -5,9 +5,11 @@
 // channel.
 #include "supervisor.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 enum { OFFER_BYTES = 64 };
@@ -22,9 +24,16 @@ static pid_t fork_with_channel(Pipes *pipes, char *offer) {
   return pid;
 }
 
+// The kernel would reap the supervisors if SIGCHLD were ignored, but it would not add up their CPU time.
+static void reap_supervisors(int unused) {
+  (void)unused;
+  int saved = errno;
+  while (waitpid(-1, NULL, WNOHANG) > 0) continue;
+  errno = saved;
+}
+
 static void serve_launches(void) {
-  // Ignoring SIGCHLD makes the kernel reap the supervisors.
-  signal(SIGCHLD, SIG_IGN);
+  sigaction(SIGCHLD, &(struct sigaction){.sa_handler = reap_supervisors, .sa_flags = SA_RESTART}, NULL);
   signal(SIGPIPE, SIG_IGN);
   Time unused = 0;
   while (channel_receive(&unused, &unused)) {

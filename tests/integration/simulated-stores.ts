@@ -1,0 +1,57 @@
+/** Runs stores in simulation, in projects that differ in everything that must not affect a run. */
+import { copyFileSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'vitest';
+import type { RunReport } from '../../src/report/run-report.ts';
+import { TempProject } from './temp-project.ts';
+
+/** A built-in store, or the store of `harness init` with a server in that language. */
+export type StoreName = 'etcd' | 'redis' | 'nats' | 'Node' | 'Python';
+
+/** Replaces text in a file of the project. Fails if the text is missing. */
+export function replaceText(project: TempProject, file: string, from: string, to: string): void {
+  const text = readFileSync(project.path(file), 'utf8');
+  expect(text).toContain(from);
+  writeFileSync(project.path(file), text.replaceAll(from, to));
+}
+
+/** Creates a project in which the store is the default system. */
+export async function projectWith(store: StoreName, project = new TempProject()): Promise<TempProject> {
+  if (store !== 'Node' && store !== 'Python') {
+    writeFileSync(project.path('harness.config.mjs'), `export default { defaults: { system: '${store}' } };`);
+    return project;
+  }
+  await project.inProcess('init');
+  if (store === 'Node') return project;
+  copyFileSync(join(import.meta.dirname, '../fixtures/store.py'), project.path('store.py'));
+  replaceText(project, 'harness.config.mjs', 'store.mjs', 'store.py');
+  replaceText(project, 'harness.config.mjs', "['node',", "['python3',");
+  return project;
+}
+
+/** Returns a project with a longer path, and the variables of another user's shell. */
+export const otherProject = (): TempProject =>
+  new TempProject(
+    { TZ: 'Asia/Tokyo', LANG: 'C', UNRELATED: 'x'.repeat(3000), PATH: `${process.env['PATH']}:/opt/unrelated/bin` },
+    'harness-cli-in-a-folder-with-a-longer-name-',
+  );
+
+export interface StoreRun {
+  readonly report: RunReport;
+  /** The trace hash, and the contents of the history and the logs by path. */
+  readonly repeatable: { readonly [name: string]: string | undefined };
+}
+
+/** Runs `harness test --env sim` with these flags. */
+export async function simulate(project: TempProject, flags: string): Promise<StoreRun> {
+  const { code, out, err } = await project.harness('test', '--env', 'sim', '--json', ...flags.split(' '));
+  if (code > 2 || code < 0) throw new Error(err);
+  const report = JSON.parse(out) as RunReport;
+  const folder = project.path('store', report.name);
+  const logs = readdirSync(join(folder, 'nodes'), { recursive: true, encoding: 'utf8' })
+    .filter((path) => path.endsWith('.log'))
+    .map((path) => `nodes/${path}`);
+  expect(logs).not.toEqual([]);
+  const files = ['history.jsonl', ...logs].map((path) => [path, readFileSync(join(folder, path), 'latin1')] as const);
+  return { report, repeatable: { hash: report.trace?.hash, ...Object.fromEntries(files) } };
+}
