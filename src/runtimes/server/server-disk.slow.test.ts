@@ -113,6 +113,22 @@ describe.runIf(isSupported)('the disk of a server', () => {
     expect(Math.floor(probed.timeline.now() / milliseconds(10))).toBe(20);
   });
 
+  it('shows inode numbers, times, free space and directories that do not depend on the machine', () => {
+    const script = `: >b; stat -c %i b; rm b; sleep 60; echo >c; mkdir a; stat -c '%n %i %Y %s %b' c a .; ls -f; stat -f -c %a .
+      cd a; long=$(printf %0200d 0); for i in $(seq 1000 1400); do : >$long$i; done; ls -f | sort -c && ls | wc -l; cd ..; rm -r a; ls`;
+    expect(create(1).runShell(script).split('\n')).toEqual([
+      '2',
+      'c 3 1735689660 1 8',
+      'a 4 1735689660 4096 8',
+      '. 5 1735689600 4096 8',
+      ...['.', '..', 'a', 'c'],
+      '16777216',
+      '401',
+      'c',
+      '',
+    ]);
+  });
+
   it('includes the written bytes in the hash of the run', () => {
     const [first, again, other] = ['a', 'a', 'b'].map((letter) => {
       const probed = create(1);

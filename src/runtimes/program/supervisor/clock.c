@@ -9,9 +9,6 @@
 #include <time.h>
 #include <unistd.h>
 
-// The program's clocks when those of harness show 0. The wall clock starts on 1 January 2025.
-#define MONOTONIC_START (1000 * SECOND)
-#define WALL_START (1735689600 * SECOND)
 // Longer times are cut to this, which is over 100 years, so that sums do not overflow.
 #define MAX_SECONDS ((Time)4000000000)
 

@@ -60,6 +60,7 @@ static long write_data(int file, off_t offset) {
       offset == AT_POSITION ? write(file, data.bytes, data.length) : pwrite(file, data.bytes, data.length, offset);
   if (count < 0 && errno != ENOSPC && errno != EDQUOT) return -errno;
   if ((size_t)count != data.length) unsupported("the real disk that holds its files is full");
+  inode_touch(before.st_ino);
   const Report report = {reported_inode(&before), (double)before.st_size, (double)start, (double)count,
                          .value = digest(data.bytes, count)};
   if (count > 0) disk_report(REPORT_WRITE, report, "");
@@ -139,6 +140,7 @@ bool on_disk_copy(Thread *thread) { return handle_write(thread, 2, copy_range); 
 
 void disk_report_resize(const struct stat *before, off_t size) {
   if (size == before->st_size) return;
+  inode_touch(before->st_ino);
   disk_report(REPORT_RESIZE, (Report){reported_inode(before), (double)before->st_size, .offset = (double)size}, "");
 }
 

@@ -6,16 +6,14 @@
 #include <stdio.h>
 #include <sys/syscall.h>
 
-// The space that a new name is assumed to take.
-enum { ENTRY_BYTES = 4096 };
-
 static bool succeeds(Thread *thread) { return call_finish(thread) && (long)thread->registers.rax >= 0; }
 
 static void report_creation(ReportKind kind, const char *path) {
   struct stat status;
   if (lstat(path, &status) != 0) fail("lstat");
+  if (kind == REPORT_CREATE) inode_create(status.st_ino);
   disk_report(kind, (Report){.inode = status.st_ino}, path);
-  disk_count_usage(ENTRY_BYTES);
+  disk_count_usage(BLOCK_BYTES);
 }
 
 // Handles open, openat and creat.

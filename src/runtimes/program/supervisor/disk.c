@@ -35,6 +35,10 @@ static DiskHandler *const handlers[LAST_KNOWN_CALL + 1] = {
     [SYS_linkat] = on_disk_create,      [SYS_symlink] = on_disk_create,       [SYS_symlinkat] = on_disk_create,
     [SYS_unlink] = on_disk_remove,      [SYS_unlinkat] = on_disk_remove,      [SYS_rmdir] = on_disk_remove,
     [SYS_rename] = on_disk_rename,      [SYS_renameat] = on_disk_rename,      [SYS_renameat2] = on_disk_rename,
+
+    [SYS_stat] = on_disk_stat,          [SYS_lstat] = on_disk_stat,           [SYS_fstat] = on_disk_stat,
+    [SYS_newfstatat] = on_disk_stat,    [SYS_statx] = on_disk_stat,           [SYS_statfs] = on_disk_statfs,
+    [SYS_fstatfs] = on_disk_statfs,     [SYS_getdents64] = on_disk_getdents,
 };
 
 static bool is_tracked;

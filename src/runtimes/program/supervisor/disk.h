@@ -10,7 +10,7 @@
 
 // The size of the disk. A program that needs more is stopped.
 #define DISK_BYTES ((off_t)1 << 30)
-enum { DISK_FILES = 100000 };
+enum { DISK_FILES = 100000, BLOCK_BYTES = 4096 };
 
 // The number of an EVENT_DISK from the supervisor. `disk-events.ts` describes the kinds.
 typedef enum {
@@ -76,5 +76,12 @@ DiskHandler on_disk_write, on_disk_copy, on_disk_truncate, on_disk_allocate, on_
 // disk-names.c
 
 DiskHandler on_disk_open, on_disk_create, on_disk_remove, on_disk_rename;
+
+// disk-status.c
+
+// Gives a new file a new number. Whether the real number is new depends on the file system.
+void inode_create(ino_t real);
+void inode_touch(ino_t real);
+DiskHandler on_disk_stat, on_disk_statfs, on_disk_getdents;
 
 #endif

@@ -365,6 +365,10 @@ Address vdso_share(const Thread *thread, const void *bytes, size_t length);
 
 // clock.c
 
+// The program's clocks when those of harness show 0. The wall clock starts on 1 January 2025.
+#define MONOTONIC_START (1000 * SECOND)
+#define WALL_START (1735689600 * SECOND)
+
 void clock_start(void);
 void clock_set_read_time(Time time);
 // Starts a step at these times of harness.

@@ -33,12 +33,21 @@ export class ProbedDisk {
 
   /** Executes operations, which are separated by commas. Returns their results, or the negated errnos. */
   run(script: string): readonly number[] {
-    const launch = { path: this.#probe, args: [], directory: this.#folder };
+    return this.#converse(this.#probe, script.replaceAll(',', '\n')).split('\n').slice(0, -1).map(Number);
+  }
+
+  /** Runs a shell script instead of the probe, and returns its output. */
+  runShell(script: string): string {
+    return this.#converse('/bin/sh', script);
+  }
+
+  #converse(path: string, input: string): string {
+    const launch = { path, args: [], directory: this.#folder };
     this.#supervisor ??= supervise(launch, { random: 1, pid: 0 }, this.disk.attach());
     this.#output = '';
-    this.#send({ kind: eventKinds.data, number: standardStreams.stdin, data: `${script.replaceAll(',', '\n')}\n` });
+    this.#send({ kind: eventKinds.data, number: standardStreams.stdin, data: `${input}\n` });
     while (this.timeline.advance());
-    return this.#output.split('\n').slice(0, -1).map(Number);
+    return this.#output;
   }
 
   kill(): void {

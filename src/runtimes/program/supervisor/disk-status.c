@@ -1,0 +1,194 @@
+// What the program learns about the files on the disk. Inode numbers, times, free space and the order of directory
+// entries depend neither on the real file system nor on the real time.
+#include "disk.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <linux/magic.h>
+#include <search.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/statfs.h>
+#include <sys/syscall.h>
+#include <sys/sysmacros.h>
+#include <time.h>
+#include <unistd.h>
+
+// Many stores refuse to work on a small disk, so the reported size exceeds the limit.
+#define REPORTED_BLOCKS (((off_t)64 << 30) / BLOCK_BYTES)
+enum { DEVICE_MAJOR = 240 };
+
+typedef struct {
+  ino_t real;
+  ino_t number; // The number that the program sees, or 0 if it has not seen the file yet.
+  Time modified;
+} Inode;
+
+static int compare_inodes(const void *one, const void *other) {
+  ino_t a = ((const Inode *)one)->real;
+  ino_t b = ((const Inode *)other)->real;
+  return (a > b) - (a < b);
+}
+
+// A file that this incarnation has not changed dates from the start of the wall clock.
+static Inode *find_inode(ino_t real) {
+  static void *inodes;
+  Inode **known = (Inode **)tfind(&(Inode){.real = real}, &inodes, compare_inodes);
+  if (known != NULL) return *known;
+  Inode *inode = resize(NULL, sizeof *inode);
+  *inode = (Inode){.real = real, .modified = WALL_START};
+  if (tsearch(inode, &inodes, compare_inodes) == NULL) fail("tsearch");
+  return inode;
+}
+
+void inode_create(ino_t real) { *find_inode(real) = (Inode){.real = real, .modified = clock_read(CLOCK_REALTIME)}; }
+
+void inode_touch(ino_t real) { find_inode(real)->modified = clock_read(CLOCK_REALTIME); }
+
+static ino_t virtual_number(ino_t real) {
+  static ino_t last_number = 1;
+  Inode *inode = find_inode(real);
+  if (inode->number == 0) inode->number = ++last_number;
+  return inode->number;
+}
+
+static struct stat virtual_status(struct stat status) {
+  Time time = find_inode(status.st_ino)->modified;
+  status.st_atim = status.st_mtim = status.st_ctim = (struct timespec){time / SECOND, time % SECOND};
+  status.st_ino = virtual_number(status.st_ino);
+  status.st_dev = makedev(DEVICE_MAJOR, 0);
+  if (S_ISDIR(status.st_mode)) {
+    status.st_size = BLOCK_BYTES;
+    // This means that the number of subdirectories is unknown.
+    status.st_nlink = 1;
+  }
+  status.st_blksize = BLOCK_BYTES;
+  status.st_blocks = (status.st_size + BLOCK_BYTES - 1) / BLOCK_BYTES * (BLOCK_BYTES / S_BLKSIZE);
+  return status;
+}
+
+static struct statx to_statx(const struct stat *status) {
+  const struct statx_timestamp time = {.tv_sec = status->st_mtim.tv_sec, .tv_nsec = status->st_mtim.tv_nsec};
+  return (struct statx){.stx_mask = STATX_BASIC_STATS,
+                        .stx_blksize = status->st_blksize,
+                        .stx_nlink = status->st_nlink,
+                        .stx_uid = status->st_uid,
+                        .stx_gid = status->st_gid,
+                        .stx_mode = status->st_mode,
+                        .stx_ino = status->st_ino,
+                        .stx_size = status->st_size,
+                        .stx_blocks = status->st_blocks,
+                        .stx_atime = time,
+                        .stx_ctime = time,
+                        .stx_mtime = time,
+                        .stx_dev_major = DEVICE_MAJOR};
+}
+
+// Looks up the descriptor in the first argument without making a copy of it.
+static bool find_descriptor(const Thread *thread, Entry *entry) {
+  int number = (int)argument(thread, 0);
+  Descriptor known = descriptor_cached(thread->process, number);
+  if (known.kind != DESCRIPTOR_UNKNOWN) return known.kind == DESCRIPTOR_DISK && fstat(known.copy, &entry->status) == 0;
+  char link[64];
+  if (number == AT_FDCWD)
+    snprintf(link, sizeof link, "/proc/%d/cwd", thread->tid);
+  else
+    snprintf(link, sizeof link, "/proc/%d/fd/%d", thread->tid, number);
+  return disk_contains(link) && stat(link, &entry->status) == 0;
+}
+
+static bool find_subject(const Thread *thread, Entry *entry) {
+  long number = call_number(thread);
+  if (number == SYS_fstat || number == SYS_fstatfs) return find_descriptor(thread, entry);
+  if (number != SYS_newfstatat && number != SYS_statx)
+    return disk_find(thread, -1, 0, number != SYS_lstat, entry) && entry->exists;
+  uint64_t flags = argument(thread, number == SYS_statx ? 2 : 3);
+  char first = '\0';
+  if (flags & AT_EMPTY_PATH) memory_read(thread, argument(thread, 1), &first, sizeof first);
+  if ((flags & AT_EMPTY_PATH) && first == '\0') return find_descriptor(thread, entry);
+  return disk_find(thread, 0, 1, !(flags & AT_SYMLINK_NOFOLLOW), entry) && entry->exists;
+}
+
+// Handles stat, lstat, fstat, newfstatat and statx.
+bool on_disk_stat(Thread *thread) {
+  Entry entry;
+  if (!find_subject(thread, &entry)) return false;
+  const struct stat status = virtual_status(entry.status);
+  if (call_number(thread) == SYS_statx) {
+    const struct statx extended = to_statx(&status);
+    call_return_bytes(thread, 0, argument(thread, 4), &extended, sizeof extended);
+  } else {
+    Address address = argument(thread, call_number(thread) == SYS_newfstatat ? 2 : 1);
+    call_return_bytes(thread, 0, address, &status, sizeof status);
+  }
+  return true;
+}
+
+// Handles statfs and fstatfs.
+bool on_disk_statfs(Thread *thread) {
+  static const struct statfs status = {.f_type = EXT4_SUPER_MAGIC,
+                                       .f_bsize = BLOCK_BYTES,
+                                       .f_frsize = BLOCK_BYTES,
+                                       .f_blocks = REPORTED_BLOCKS,
+                                       .f_bfree = REPORTED_BLOCKS,
+                                       .f_bavail = REPORTED_BLOCKS,
+                                       .f_files = DISK_FILES,
+                                       .f_ffree = DISK_FILES,
+                                       .f_namelen = NAME_MAX};
+  Entry entry;
+  if (!find_subject(thread, &entry)) return false;
+  call_return_bytes(thread, 0, argument(thread, 1), &status, sizeof status);
+  return true;
+}
+
+// The sorted entries of a directory at the time when the program started to read it.
+typedef struct {
+  ino_t inode;
+  struct dirent **entries;
+  int count;
+} Listing;
+
+static const Listing *find_listing(int directory, ino_t inode, bool is_start) {
+  // Indexed by the supervisor's copy of the descriptor.
+  static Buffer listings;
+  while (listings.length <= directory * sizeof(Listing)) buffer_append(&listings, &(Listing){0}, sizeof(Listing));
+  Listing *listing = (Listing *)listings.bytes + directory;
+  if (!is_start && listing->inode == inode) return listing;
+  for (int i = 0; i < listing->count; i++) free(listing->entries[i]);
+  free((void *)listing->entries);
+  *listing = (Listing){.inode = inode};
+  listing->count = scandirat(directory, ".", &listing->entries, NULL, alphasort);
+  return listing;
+}
+
+// The file position of the directory is the index of the next entry.
+bool on_disk_getdents(Thread *thread) {
+  static Buffer records;
+  int directory = disk_descriptor(thread, 0);
+  struct stat status;
+  if (directory < 0 || fstat(directory, &status) != 0 || !S_ISDIR(status.st_mode)) return false;
+  off_t index = lseek(directory, 0, SEEK_CUR);
+  if (index < 0) return false;
+  const Listing *listing = find_listing(directory, status.st_ino, index == 0);
+  for (records.length = 0; index < listing->count; index++) {
+    const struct dirent *entry = listing->entries[index];
+    size_t length = (offsetof(struct dirent, d_name) + strlen(entry->d_name) + 8) / 8 * 8;
+    if (records.length + length > (unsigned)argument(thread, 2)) break;
+    struct dirent record;
+    memset(&record, 0, sizeof record);
+    record.d_ino = virtual_number(entry->d_ino);
+    record.d_off = index + 1;
+    record.d_reclen = length;
+    record.d_type = entry->d_type;
+    memcpy(record.d_name, entry->d_name, strlen(entry->d_name));
+    buffer_append(&records, &record, length);
+  }
+  lseek(directory, index, SEEK_SET);
+  if (records.length == 0)
+    call_return(thread, index < listing->count ? -EINVAL : 0);
+  else
+    call_return_bytes(thread, (long)records.length, argument(thread, 1), records.bytes, records.length);
+  return true;
+}
