@@ -283,8 +283,8 @@ async function record(
       },
     });
     warnings.push(...(cluster.warnings?.() ?? []));
-    const executables = cluster.executables?.();
-    if (executables !== undefined && folder !== null && journal.failure === null)
+    const executables = folder === null || journal.failure !== null ? undefined : cluster.executables?.();
+    if (executables !== undefined)
       onVersion({
         binaries: await hashBinaries([...executables, ...(plan.source === null ? [] : [plan.source.path])]),
       });

@@ -15,7 +15,7 @@ const versions = (store: string, files: { readonly [path: string]: string }): Ru
 
 test('a binary that has only moved has not changed, and a run without binaries is not compared', () => {
   const before = versions('1', { '/a/etcd': 'aa' });
-  expect(findChangedBinaries(before, versions('1', { '/b/etcd': 'aa' }))).toEqual([]);
+  expect(findChangedBinaries(before, versions('1', { '/b/etcd-1': 'aa' }))).toEqual([]);
   expect(findChangedBinaries({ harness: '1', node: '20' }, before)).toBeNull();
 });
 

@@ -7,17 +7,17 @@ import type { Binary, RunReport } from '../../report/run-report.ts';
 type Versions = RunReport['versions'];
 
 /**
- * Returns one line for each difference, or null unless both runs recorded their binaries. Files are matched by name,
- * because they may have been moved.
+ * Returns one line for each difference, or null unless both runs recorded their binaries. A file that was only moved
+ * or renamed is no difference.
  */
 export function findChangedBinaries(before: Versions, now: Versions): readonly string[] | null {
   if (before.binaries === undefined || now.binaries === undefined) return null;
   const [original, current] = [byName(before.binaries), byName(now.binaries)];
   const files = [...new Set([...original.keys(), ...current.keys()])].flatMap((name) => {
     const [old, fresh] = [original.get(name), current.get(name)];
+    if (isAmong(old, now.binaries) && isAmong(fresh, before.binaries)) return [];
     if (old === undefined) return `${name} was not used by the recorded run`;
     if (fresh === undefined) return `${name} was used only by the recorded run`;
-    if (hashesOf(old) === hashesOf(fresh)) return [];
     return `${name} differs: it was ${describe(old)}, and is ${describe(fresh)}`;
   });
   const isOtherVersion =
@@ -36,8 +36,8 @@ export const formatBinariesRow = (lines: readonly string[]): readonly string[] =
 const byName = (binaries: readonly Binary[]): ReadonlyMap<string, readonly Binary[]> =>
   groupBy(binaries, ({ path }) => basename(path));
 
-const hashesOf = (binaries: readonly Binary[]): string =>
-  [...new Set(binaries.map(({ sha256 }) => sha256))].toSorted().join();
+const isAmong = (some: readonly Binary[] = [], all: readonly Binary[] = []): boolean =>
+  some.every(({ sha256 }) => all.some((other) => other.sha256 === sha256));
 
 const describe = (binaries: readonly Binary[]): string =>
   binaries.map(({ path, sha256 }) => `${path} (SHA-256 ${sha256.slice(0, 12)})`).join(' with ');

@@ -163,7 +163,7 @@ export class SimulatedCluster implements Cluster {
   }
 
   executables(): readonly string[] | undefined {
-    return this.#servers && [...this.#servers.executables];
+    return this.#servers?.executables();
   }
 
   fellBehind(): boolean {

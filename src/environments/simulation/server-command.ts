@@ -1,6 +1,6 @@
 /** Turns the command of a store's definition into the launch of a supervised program. */
-import { existsSync } from 'node:fs';
-import { isAbsolute, resolve } from 'node:path';
+import { existsSync, realpathSync } from 'node:fs';
+import { delimiter, isAbsolute, resolve } from 'node:path';
 import type { ServiceLaunch } from '../../protocol/service.ts';
 import type { ProgramLaunch } from '../../runtimes/program/program-process.ts';
 
@@ -15,13 +15,24 @@ export function toProgramLaunch({ command, environment = {} }: ServiceLaunch, di
   return { path: '/bin/sh', args, directory, variables: environment };
 }
 
-/** Returns the absolute paths that the command may name, such as those of scripts and archives. */
-export const pathsInCommand = ({ command }: ServiceLaunch): readonly string[] =>
-  command
-    .map(String)
-    .flatMap((text) => [text, ...splitWords(text)])
-    .filter((word) => /[./]/.test(word) && existsSync(word))
-    .map((word) => resolve(word));
+/**
+ * Returns the absolute paths of the executables, followed by those that the arguments name, such as scripts. `executed`
+ * has real paths. Each is replaced by the link through which a command found it, such as redis-server.
+ */
+export function listBinaries(
+  executed: Iterable<string>,
+  args: Iterable<string>,
+  searchPath: string,
+): readonly string[] {
+  const words = [...new Set([...args].flatMap((text) => [text, ...splitWords(text)]))];
+  const programs = words
+    .filter((word) => /^[\w.+-]+$/.test(word))
+    .flatMap((word) => searchPath.split(delimiter).map((folder) => resolve(folder, word)))
+    .filter((path) => existsSync(path));
+  const links = new Map(programs.toReversed().map((path) => [realpathSync(path), path]));
+  const named = words.filter((word) => /[./]/.test(word) && existsSync(word)).map((word) => resolve(word));
+  return [...Array.from(executed, (path) => links.get(path) ?? path), ...named];
+}
 
 const splitWords = (text: string): readonly string[] => text.split(/[\s'"=:,]+/);
 

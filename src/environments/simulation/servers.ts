@@ -30,7 +30,7 @@ import { withOutput } from '../real/node-log.ts';
 import { explainStartFailure, queryVersion, setUp } from '../real/service-start.ts';
 import type { NodeStep, StepWatcher } from './node-step.ts';
 import { ScratchFolder } from './scratch-folder.ts';
-import { pathsInCommand, toProgramLaunch } from './server-command.ts';
+import { listBinaries, toProgramLaunch } from './server-command.ts';
 import { StatusPoller } from './status-poller.ts';
 import { StoreClients } from './store-clients.ts';
 
@@ -70,8 +70,10 @@ const readinessInterval = milliseconds(200);
 export class Servers {
   readonly protocol: Protocol<ProtocolTypes>;
   readonly world: World;
-  /** The real paths of the executables that the servers have started, and the paths in their commands. */
-  readonly executables: Set<string> = new Set();
+  /** The real paths of the executables that the servers have started. */
+  readonly #executed = new Set<string>();
+  /** The arguments of all commands. */
+  readonly #arguments = new Set<string>();
   readonly #options: ServersOptions;
   readonly #scratch = new ScratchFolder();
   readonly #servers: ReadonlyMap<NodeId, Server>;
@@ -162,6 +164,10 @@ export class Servers {
     );
   }
 
+  executables(): readonly string[] {
+    return listBinaries(this.#executed, this.#arguments, process.env['PATH'] ?? '');
+  }
+
   warnings(): readonly string[] {
     return [...new Set([...this.#servers.values()].flatMap(({ disk }) => disk.warnings()))];
   }
@@ -220,7 +226,7 @@ export class Servers {
       mkdirSync(dirname(join(folder, path)), { recursive: true });
       writeFileSync(join(folder, path), text);
     }
-    for (const path of pathsInCommand(launch)) this.executables.add(path);
+    for (const argument of launch.command) this.#arguments.add(String(argument));
     const seeds = { random: random.below(2 ** 32), pid: 100 * (life % 100) + nodes.indexOf(self) };
     const network = { kind: eventKinds.network, number: 0, data: `${host.address} ${self}` };
     server.machine = new ServerNode(context, {
@@ -231,7 +237,7 @@ export class Servers {
       timeline: this.#options.timeline,
       wake: () => this.#options.node(self).fire(wakeTimer),
       inspect: () => server.role,
-      onExecuted: (path) => void this.executables.add(path),
+      onExecuted: (path) => void this.#executed.add(path),
       explainEnd: (end, output) => {
         const error = explainServerEnd(self, end, output);
         server.exit = error.message;

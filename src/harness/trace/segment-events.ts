@@ -35,7 +35,7 @@ function dataEvents(focus: Focus, segments: readonly SegmentMessage[]): readonly
     const recipients = [...new Set(copies.map(({ to }) => to))].toSorted();
     return {
       at: sentAt,
-      score: (fate === 'delivered' ? scores.sentWithKey : scores.droppedWithKey) - 2 * index,
+      score: (fate === 'delivered' ? scores.sentWithKey : scores.undeliveredData) - 4 * index,
       subject: from,
       action: `sent ${data} to ${joinNames(recipients)}${outcomes[fate]}`,
       actors: [from, ...recipients],

@@ -66,3 +66,20 @@ test("the story of a store quotes its log, omits heartbeats, and does not date a
     'n3 was refused a connection to port 80 of n1.',
   ]);
 });
+
+test("the story quotes few of a server's lines, and prefers damage to replication and to anything else", () => {
+  const texts = ['listening', 'truncated the log', 'found a leader', 'asked the master', 'voted', 'ready to serve'];
+  const log = texts.map((text, index) => ({ at: index * ms, node: 'n1', text }));
+  const story = tellStory({
+    focus,
+    nodes: ['n1'],
+    operations: [],
+    messages: [],
+    log,
+    roles: [],
+    classify: () => 'general',
+  });
+  expect(story.slice(0, -1).map(({ text }) => text)).toEqual([
+    'n1 logged “truncated the log” and logged “found a leader”.',
+  ]);
+});

@@ -15,6 +15,7 @@ import { seenBy, writtenBy, valueId } from '../judge/observed.ts';
 import type { Focus } from './focus.ts';
 import { describeArrival, isIrregular, isNeeded, scoreArrivals } from './message-events.ts';
 import { findRoutineLines, repeatsMessage } from './routine-lines.ts';
+import { limitQuotations, scoreServerLine } from './server-lines.ts';
 import { type StoryEvent, lineScores, scores } from './story-event.ts';
 
 interface Step {
@@ -62,7 +63,8 @@ export function stepEvents(sources: StepSources): readonly StoryEvent[] {
   const startUpEnd = findStartUpEnd(sources);
   const lines = groupBy(scoreLines(steps, sources, startUpEnd), ({ step }) => step);
   const events = steps.flatMap((step) => toEvent(step, lines.get(step) ?? [], focus, step.at < startUpEnd) ?? []);
-  return [...initialLeaders(roles, focus), ...mergeAcrossNodes(events)];
+  const merged = mergeAcrossNodes(events);
+  return [...initialLeaders(roles, focus), ...(focus.isStore === true ? limitQuotations(merged) : merged)];
 }
 
 /** Returns the time of the first fault, disturbed message or successful operation. */
@@ -159,7 +161,7 @@ function scoreLines(steps: readonly Step[], sources: StepSources, startUpEnd: nu
         (topic === 'unrelated' && !deciding.has(step) ? lineScores.otherKey : 0) +
         (isRelated && namesValue(text, keys, values) ? lineScores.value : 0) +
         (incident.nodes.includes(step.node) ? lineScores.node : 0) +
-        (step.isRestart ? lineScores.restart : 0) -
+        (focus.isStore === true ? scoreServerLine(text) : step.isRestart ? lineScores.restart : 0) -
         (step.at < firstAction ? lineScores.early : 0) +
         (deciding.has(step) ? lineScores.response : 0) +
         (isIrregular(step.message, focus) ? lineScores.irregular : 0);

@@ -36,6 +36,7 @@ export const scores = {
   oneOfManyDisturbances: 48,
   healing: 58,
   droppedWithKey: 56,
+  undeliveredData: 74,
   ongoingTraffic: 55,
   formerLeader: 45,
   furtherEvidence: 45,
@@ -59,6 +60,10 @@ export const lineScores = {
   /** The node that logged it returned the wrong result, diverged, crashed or stalled. */
   node: 9,
   restart: 22,
+  /** A server's line has a word of lost data or of a failure. */
+  damage: 24,
+  /** Added if a server's line has a word of replication or recovery, and subtracted if it has none. */
+  replication: 10,
   /** The last line of a kind that nodes still log late in a stall. */
   persistent: 40,
   /** The last line of any other kind during a stall. */

@@ -3,6 +3,7 @@ import type { NodeId } from '../../core/ids.ts';
 import { seeded } from '../../core/random.ts';
 import { milliseconds, seconds } from '../../core/time.ts';
 import { eventKinds } from '../program/supervisor-channel.ts';
+import type { MessageObserver } from '../simulated/message-observer.ts';
 import { SimulatedNetwork, reliableProfile } from '../simulated/network.ts';
 import { Timeline } from '../simulated/timeline.ts';
 import { type StreamHost, Streams } from './streams.ts';
@@ -12,10 +13,10 @@ const caller: StreamHost = { name: n1, address: '10.0.0.1', isNode: true };
 const server: StreamHost = { name: n2, address: '10.0.0.2', isNode: true };
 const kindNames = Object.keys(eventKinds);
 
-function setUp(profile = reliableProfile) {
+function setUp(profile = reliableProfile, messages?: MessageObserver) {
   const timeline = new Timeline();
   const network = new SimulatedNetwork(timeline, seeded(1), profile, () => {});
-  const streams = new Streams({ hosts: [caller, server], timeline, network, messages: undefined, onData: () => {} });
+  const streams = new Streams({ hosts: [caller, server], timeline, network, messages, onData: () => {} });
   const boot = (host: StreamHost) => {
     const received: string[] = [];
     const sockets = streams.attach(host, ({ kind, number, data }) => {
@@ -91,6 +92,23 @@ describe('Streams', () => {
     network.restore(n1, n2);
     wait(seconds(1));
     expect(b.take()).toEqual(['data 4 one', 'data 4 two']);
+  });
+
+  it('reports only the segments that a partition holds up as stalled', () => {
+    const stalled: string[] = [];
+    const ignored = { delayed: () => {}, dropped: () => {}, handled: () => {} };
+    const { connect, network, wait, a } = setUp(reliableProfile, {
+      sent: (_from, _to, frame) => ({ ...ignored, stalled: () => void stalled.push(frame) }),
+      replayed: () => ignored,
+    });
+    connect();
+    network.cut(n1, n2);
+    for (const text of ['one', 'two']) a.emit('data', 5, text);
+    network.restore(n1, n2);
+    wait();
+    a.emit('data', 5, 'three');
+    wait();
+    expect(stalled.map((frame) => /"text":"(\w+)"/.exec(frame)?.[1])).toEqual(['one', 'two']);
   });
 
   it('does not complete a connection that was abandoned during a partition', () => {

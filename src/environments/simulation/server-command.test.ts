@@ -1,0 +1,17 @@
+import { mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { listBinaries } from './server-command.ts';
+
+test('lists executables by the names that commands use, and the scripts inside a shell command', () => {
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'binaries-')));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  for (const name of ['python3.11', 'helper', 'unused', 'server.py']) writeFileSync(join(folder, name), '');
+  symlinkSync('python3.11', join(folder, 'python3'));
+  const executed = [join(folder, 'python3.11'), join(folder, 'helper')];
+  const args = ['sh', '-c', `start 'python3' '${folder}/server.py' unused --log=${folder}/missing`];
+  expect(listBinaries(executed, args, folder)).toEqual(
+    ['python3', 'helper', 'server.py'].map((name) => join(folder, name)),
+  );
+});
