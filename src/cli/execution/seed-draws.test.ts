@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { programCatalogue } from '../catalogue.ts';
+import { stores } from '../../../stores/index.ts';
+import { catalogue as own, programCatalogue } from '../catalogue.ts';
 import { simulated } from './environments.ts';
 import { planTest } from './run-test.ts';
 import { createSwarm } from './seed-draws.ts';
@@ -66,5 +67,45 @@ describe('the swarm of a node program', () => {
     { strikes: 0.1 },
   ])('draws valid runs with %o', (more) => {
     expect(() => drawTests(more)).not.toThrow();
+  });
+});
+
+describe('the swarm of a store', () => {
+  const withStores = { ...own, systems: stores };
+
+  /** `timeout` is in milliseconds. */
+  function drawPlans(timeout: number, more: Partial<PlanRequest> = {}): readonly Test['plan'][] {
+    const draw = createSwarm(
+      { system: 'etcd', nemesis: 'all', seed: 0, ...more },
+      chosen,
+      withStores,
+      'mixed',
+      timeout,
+    );
+    const command = { chosen, catalogue: withStores };
+    return Array.from({ length: 60 }, (_, seed) => planTest({ ...command, request: draw(seed) }, seed).plan);
+  }
+
+  it('has quorum churn and fault bursts, which are timed by the failovers, and long faults', () => {
+    const kinds = drawPlans(4000).map(({ strikes, shifts }) => `${strikes} ${shifts === undefined ? '' : 'churn'}`);
+    expect(new Set(kinds)).toEqual(new Set([`${seconds(4)} churn`, `${seconds(4)} `, 'undefined ']));
+  });
+
+  it('has three or five nodes and at most 50 calls a second, however fast the store fails over', () => {
+    const plans = drawPlans(100);
+    expect(new Set(plans.map(({ nodes }) => nodes.length))).toEqual(new Set([3, 5]));
+    expect(Math.max(...plans.map(({ rate }) => rate))).toBe(50);
+  });
+
+  it('only delays and loses segments', () => {
+    const settings = drawPlans(1000).flatMap(({ weather }) => Object.keys(weather));
+    expect(new Set(settings)).toEqual(new Set(['delay', 'loss']));
+  });
+
+  it('gives a single node fault bursts with power loss, and no network faults', () => {
+    const plans = drawPlans(1000, { nodeCount: 1 });
+    const names = plans.flatMap(({ nemeses }) => nemeses.map((name) => name.replace(/:.*/, '')));
+    expect(new Set(names)).toEqual(new Set(['clock', 'disk', 'kill', 'pause', 'power']));
+    expect(plans.some(({ strikes, nemeses }) => strikes !== undefined && nemeses.includes('power'))).toBe(true);
   });
 });
