@@ -85,6 +85,8 @@ export type PacketInterference =
  * - `slow` makes every sync take at least `sync`.
  * - `sync-error` fails the next write, which crashes the node. Healing restarts the node.
  * - `full` fails every write until the fault is healed. The node crashes and is restarted after each failure.
+ *
+ * For a simulated server, `torn` is a power loss, and the server decides whether it exits after a failure.
  */
 export type DiskProblem =
   | { readonly type: 'torn' }

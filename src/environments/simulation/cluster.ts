@@ -287,6 +287,7 @@ export class SimulatedCluster implements Cluster {
     this.#clients.reset(node);
     const at = this.#timeline.now();
     if (error instanceof ProgramError) {
+      if (error.kind === 'exit' && this.faults.excuseExit(node)) return;
       if (error.kind !== 'unsupported') this.#findings.push({ kind: error.kind, node, at, text: error.message });
       else if (this.#failures.length === 0) this.#failures.push(error.message);
     } else if ((this.#programs ?? this.#servers) !== undefined)

@@ -17,6 +17,7 @@ import { LinkFaults } from './link-faults.ts';
 import { NodeFaults } from './node-faults.ts';
 import { PacketFaults } from './packet-faults.ts';
 import type { FaultHandler, SimulatedParts } from './parts.ts';
+import { ServerDiskFaults } from './server-disk-faults.ts';
 
 type Handlers = { readonly [K in FaultKind]: FaultHandler<Extract<Fault, { kind: K }>> };
 
@@ -35,11 +36,14 @@ export class SimulatedFaults implements Faults {
   readonly #parts: SimulatedParts;
   readonly #active = new Map<FaultId, Fault>();
   readonly #nodes: NodeFaults;
+  /** Undefined unless the nodes are servers. */
+  readonly #serverDisks: ServerDiskFaults | undefined;
   readonly #handlers: Handlers;
 
   constructor(parts: SimulatedParts, membership: (faults: Pick<Faults, 'inspect'>) => Membership) {
     this.#parts = parts;
     this.#nodes = new NodeFaults(parts);
+    this.#serverDisks = parts.servers && new ServerDiskFaults(parts, parts.servers, this.#nodes);
     const members = membership({ inspect: (node, done) => this.#nodes.query(node, (it) => it.inspect(), done) });
     this.#handlers = {
       partition: new LinkFaults(parts),
@@ -47,7 +51,7 @@ export class SimulatedFaults implements Faults {
       pause: this.#nodes,
       clock: new ClockFaults(parts),
       packets: new PacketFaults(parts),
-      disk: new DiskFaults(parts, this.#nodes),
+      disk: this.#serverDisks ?? new DiskFaults(parts, this.#nodes),
       membership: {
         inject: (_id, fault, done) => members.inject(fault, done),
         heal: (_id, fault, done) => members.heal(fault, done),
@@ -68,6 +72,11 @@ export class SimulatedFaults implements Faults {
     this.#active.delete(id);
     if (fault === undefined) return done({ ok: false, error: `fault ${id} is not active` });
     this.#handlerFor(fault).heal(id, fault, done);
+  }
+
+  /** Must be called when a node's program has exited. Returns true if a fault explains that, and will restart it. */
+  excuseExit(node: NodeId): boolean {
+    return this.#serverDisks?.excuseExit(node) ?? false;
   }
 
   inspect(node: NodeId, done: Done<Inspection>): void {

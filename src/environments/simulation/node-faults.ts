@@ -5,8 +5,9 @@
 import type { NodeId } from '../../core/ids.ts';
 import type { Duration } from '../../core/time.ts';
 import { inMilliseconds, microseconds, milliseconds } from '../../core/time.ts';
+import { describePowerLoss } from '../../runtimes/server/power-loss.ts';
 import type { SimulatedNode } from '../../runtimes/simulated/node.ts';
-import type { Done, Fault, FaultId } from '../faults.ts';
+import { type Done, type Fault, type FaultId, combineResults, success } from '../faults.ts';
 import { encodeFrame } from '../../protocol/wire.ts';
 import { endedEarly, type FaultHandler, getNode, type SimulatedParts } from './parts.ts';
 
@@ -48,14 +49,14 @@ export class NodeFaults implements FaultHandler<NodeFault> {
     this.#timing = parts.quickChecks === true ? quickTiming : normalTiming;
   }
 
-  inject(id: FaultId, { kind, nodes }: NodeFault, done: Done<string>): void {
-    if (kind === 'kill') {
-      for (const node of nodes) {
-        this.keepDown(id, node);
-        getNode(this.#parts, node).kill();
-        this.#parts.clients.reset(node);
-      }
-      return this.#confirmSilent(nodes, 'killed', done);
+  inject(id: FaultId, fault: NodeFault, done: Done<string>): void {
+    const { nodes } = fault;
+    if (fault.kind === 'kill') {
+      for (const node of nodes) this.kill(id, node);
+      const { servers } = this.#parts;
+      if (fault.power !== true || servers === undefined) return this.#confirmSilent(nodes, 'killed', done);
+      const losses = nodes.map((node) => success(describePowerLoss(node, servers.disk(node).losePower(false))));
+      return this.#confirmSilent(nodes, 'lost power', (silent) => done(combineResults([silent, ...losses])));
     }
     for (const node of nodes) {
       this.#paused.add(node, id);
@@ -79,6 +80,13 @@ export class NodeFaults implements FaultHandler<NodeFault> {
       if (!this.#paused.has(node)) getNode(this.#parts, node).resume(fault.shuffles);
     }
     this.confirmResponding(nodes, 'resumed and responding', done);
+  }
+
+  /** Kills the node, and keeps it down until `release`. */
+  kill(id: FaultId, node: NodeId): void {
+    this.keepDown(id, node);
+    getNode(this.#parts, node).kill();
+    this.#parts.clients.reset(node);
   }
 
   /** Prevents the node from restarting while the fault is active. The caller must take the node down. */

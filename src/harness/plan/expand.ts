@@ -191,10 +191,10 @@ function faultSupport(system: System, environment: EnvironmentChoice): NemesisCo
   if (system.kind === 'protocol' || environment.name !== 'local')
     all.set(
       'kill:power',
-      'Power loss is supported only for stores that run as local processes (--env local). In simulation, kill already discards unsynced writes.',
+      'Power loss is supported only for stores, with --env local or --env sim. For other systems in simulation, kill already discards unsynced writes.',
     );
   if (system.kind === 'service' && !all.has('disk') && environment.serviceFaults?.has('disk') !== true)
-    all.set('disk', 'Disk faults are supported only for stores that run as local processes (--env local).');
+    all.set('disk', 'Disk faults of stores are supported only with --env local or --env sim.');
   if (system.kind === 'service' && system.clock === undefined)
     all.set(
       'clock',
@@ -221,8 +221,6 @@ function simulatedStoreFaultSupport({ name, faults, limitations }: EnvironmentCh
     ['partition:one-way', noOneWayPartitions],
     ['membership', 'The membership of a store can be changed only on real nodes. Use --env local or --env docker.'],
     ['packets:duplicate', 'TCP discards duplicates before a store sees them. Choose another variant of packets.'],
-    ['disk', 'Disk faults are supported only for stores that run as local processes (--env local).'],
-    ['kill:power', 'Power loss is supported only for stores that run as local processes (--env local).'],
   ]);
   return { name, faults: new Set([...faults].filter((kind) => !all.has(kind))), limitations: all };
 }

@@ -15,6 +15,7 @@ import {
   writeFileSync,
   writeSync,
 } from 'node:fs';
+import { pluralize } from '../../core/format.ts';
 import type { Random } from '../../core/random.ts';
 import { type Removal, type Resize, type Write, displayPath } from './disk-events.ts';
 import type { JournalEntry, TrackedFile, UnsyncedChanges } from './unsynced-changes.ts';
@@ -31,6 +32,7 @@ export interface PowerLoss {
 }
 
 const sectorBytes = 512;
+const maxNamedFiles = 3;
 
 /** Cuts the power. With `tearing`, each file keeps only a part of its last unsynced write, or none of it. */
 export function losePower(folder: string, changes: UnsyncedChanges, random: Random, tearing: boolean): PowerLoss {
@@ -45,6 +47,18 @@ export function losePower(folder: string, changes: UnsyncedChanges, random: Rand
   }
   changes.clear();
   return rollback.result();
+}
+
+/** Returns the evidence of a power loss: `n1 lost 600 unsynced bytes (1 torn write) in wal/0.log`. */
+export function describePowerLoss(node: string, { bytes, metadataChanges, tornWrites, paths }: PowerLoss): string {
+  if (paths.length === 0) return `${node} lost no data`;
+  const torn = tornWrites === 0 ? '' : ` (${pluralize(tornWrites, 'torn write')})`;
+  const amounts = [
+    ...(bytes === 0 ? [] : [`${pluralize(bytes, 'unsynced byte')}${torn}`]),
+    ...(metadataChanges === 0 ? [] : [pluralize(metadataChanges, 'metadata change')]),
+  ];
+  const others = paths.length > maxNamedFiles ? ` and ${pluralize(paths.length - maxNamedFiles, 'other file')}` : '';
+  return `${node} lost ${amounts.join(' and ')} in ${paths.slice(0, maxNamedFiles).join(', ')}${others}`;
 }
 
 /** The writes before `count` survive, and so does the part of the next one before the offset `end`. */

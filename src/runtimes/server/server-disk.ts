@@ -128,6 +128,10 @@ export class ServerDisk {
     return () => void this.#failures[call].delete(onFailure);
   }
 
+  isFailing(call: DiskCall): boolean {
+    return this.#failures[call].size > 0;
+  }
+
   /** Calls `watcher` during the server's step, whenever a write has left unsynced data. */
   watchWrites(watcher: () => void): Cancel {
     this.#writeWatchers.add(watcher);
@@ -141,7 +145,7 @@ export class ServerDisk {
 
   #perform(call: DiskCall, done: (hasFailed: boolean) => void): Cancel {
     const time = call === 'write' ? this.#draw(slowWriteTime) : this.#draw(syncTime) + this.slowness;
-    return this.#options.timeline.after(nanoseconds(time), () => done(this.#failures[call].size > 0));
+    return this.#options.timeline.after(nanoseconds(time), () => done(this.isFailing(call)));
   }
 
   #serve({ kind, thread, inode }: DiskRequest): void {
@@ -162,7 +166,7 @@ export class ServerDisk {
 
   /** Returns an answer that also sets the number of writes that need no request. */
   #grantWrites(thread: number, error: number): RequestEvent {
-    const needsRequests = this.#failures.write.size > 0 || this.#maxQuickWrites === 0;
+    const needsRequests = this.isFailing('write') || this.#maxQuickWrites === 0;
     const count = needsRequests ? 0 : this.#options.random.below(this.#maxQuickWrites + 1);
     return answer(thread, `${error} ${count} ${this.#quickWriteTime}`);
   }
