@@ -67,6 +67,9 @@ void on_open(Thread *thread) {
     open_fixed_file(thread, path_index, fixed_files[i].content);
     return;
   }
+  // The list would hold the real ids of all processes of the machine.
+  if (network_is_enabled() && (strcmp(path, "/proc") == 0 || strcmp(path, "/proc/") == 0))
+    unsupported("it lists the processes in /proc, as ps does, which the supervisor does not emulate");
   const char *content = network_fixed_file(path);
   if (content != NULL)
     open_fixed_file(thread, path_index, content);

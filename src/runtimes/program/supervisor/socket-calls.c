@@ -47,6 +47,9 @@ static long open_internet_socket(Thread *thread) {
 // Some other families, such as AF_VSOCK, would lead out of the namespace.
 void on_socket(Thread *thread) {
   int family = (int)argument(thread, 0);
+  // The kernel does not know the emulated sockets, so its answer would be wrong.
+  if (family == AF_NETLINK && (int)argument(thread, 2) == NETLINK_SOCK_DIAG)
+    unsupported("it lists its sockets with NETLINK_SOCK_DIAG, as ss does, which the supervisor does not emulate");
   if (family == AF_INET)
     call_return(thread, open_internet_socket(thread));
   else if (family != AF_UNIX && (family != AF_NETLINK || (int)argument(thread, 2) != NETLINK_ROUTE))
