@@ -41,7 +41,7 @@ const torn: NemesisVariant = {
 const syncError: NemesisVariant = {
   name: 'sync-error',
   needs: 'disk:sync-error',
-  summary: 'Fails the next sync, which crashes the node. The node is restarted later.',
+  summary: 'Fails the next sync. If the node crashes as a result, it restarts later.',
   minimumNodes: 1,
   plan: (view) => plan(view, { type: 'sync-error' }, likelyWriters(view)),
 };

@@ -1,6 +1,6 @@
 /**
  * The built-in systems, workloads and nemeses. The existing stores are not included, because they are separate programs
- * that cannot be simulated.
+ * that may not be installed.
  */
 import { nemeses } from '../../nemeses/index.ts';
 import { systems } from '../../systems/index.ts';

@@ -54,10 +54,7 @@ interface CompletionContext {
 /** Completes the values of flags that take names. In `matrix`, several of them take lists. */
 const valueCompleters: { readonly [flag: string]: (context: CompletionContext) => Promise<readonly string[]> } = {
   system: async ({ name, value }) => {
-    const names = [
-      ...Object.keys((await catalogue()).systems),
-      ...(name === 'test' || name === 'matrix' ? await stores() : []),
-    ];
+    const names = [...Object.keys((await catalogue()).systems), ...(name !== 'bugs' ? await stores() : [])];
     return name === 'matrix' ? completeList(value, names) : names;
   },
   workload: async ({ name, words, value }) => {

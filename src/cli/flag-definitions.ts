@@ -21,7 +21,7 @@ export type Flags = { readonly [name: string]: Flag };
 /** The names that the descriptions list as choices. */
 export interface Choices {
   readonly systems: readonly string[];
-  /** The existing stores, which run only on real nodes. */
+  /** The existing stores, which are separate programs. */
   readonly stores: readonly string[];
   readonly workloads: readonly string[];
   readonly nemeses: readonly string[];

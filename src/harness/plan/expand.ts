@@ -198,10 +198,10 @@ function faultSupport(system: System, environment: EnvironmentChoice): NemesisCo
   if (system.kind === 'service' && system.clock === undefined)
     all.set(
       'clock',
-      `The clocks of ${system.name} cannot be changed. Clock faults need a program that works with libfaketime and a store definition that reports the time (clock).`,
+      `The clocks of ${system.name} cannot be changed on real nodes, where clock faults need a program that works with libfaketime and a store definition that reports the time (clock). Use --env sim.`,
     );
   else if (system.kind === 'service' && environment.name !== 'local')
-    all.set('clock', 'Clock faults are supported only for stores that run as local processes (--env local).');
+    all.set('clock', 'Clock faults of stores are supported only with --env local or --env sim.');
   if (system.membership?.transfer === undefined)
     all.set(
       'membership:transfer',

@@ -9,7 +9,7 @@ import {
 import type { LoggedFault } from '../judge/fault-log.ts';
 import { joinNames } from '../judge/incidents/circumstances.ts';
 import type { StepSources } from './step-events.ts';
-import { type StoryEvent, scores } from './story-event.ts';
+import { type StoryEvent, scores, shorten } from './story-event.ts';
 
 interface Wording {
   readonly subject: string;
@@ -43,7 +43,12 @@ export function faultEvents(sources: StepSources): readonly StoryEvent[] {
 function startAndEnd(fault: LoggedFault, score: number, sources: StepSources): readonly StoryEvent[] {
   const { begin, begunAt, proof } = fault;
   const { kind } = begin.fault;
-  const { subject, start, end, shortEnd = end } = describe(begin.fault, begin.nodes, proof.held);
+  const {
+    subject,
+    start,
+    end,
+    shortEnd = end,
+  } = describe(begin.fault, begin.nodes, proof.held, sources.focus.isStore === true);
   const stopsNodes = kind === 'kill' || kind === 'pause';
   const common = { subject, isPlural: stopsNodes && begin.nodes.length > 1, actors: begin.nodes, faults: [begin.id] };
   // A fault may be triggered by a step, whose time the log rounds to microseconds. The step must come first.
@@ -52,13 +57,21 @@ function startAndEnd(fault: LoggedFault, score: number, sources: StepSources): r
     at: Math.min(begunAt + 501, sources.focus.window.to),
     from: begunAt,
     score,
-    action: start,
+    action: `${start}${describeLoss(proof.text)}`,
   };
   const endedAt = findEnd(fault, sources);
   if (end === null || endedAt > sources.focus.window.to) return [started];
   const sequel = `${shortEnd} ${stopsNodes ? '' : 'about '}${formatElapsed(endedAt - begunAt)} later`;
   const endScore = stopsNodes ? score - 1 : Math.min(score - 1, scores.healing);
   return [started, { ...common, at: Math.max(endedAt, started.at), score: endScore, action: end, sequel }];
+}
+
+/** Quotes the clauses of a fault's evidence that say which unsynced data a server lost. */
+function describeLoss(evidence: string): string {
+  const clauses = evidence
+    .split('; ')
+    .filter((clause) => /^\S+ lost (?:no data$|[\d,]+ (?:unsynced|metadata) )/.test(clause));
+  return clauses.length === 0 ? '' : ` (${shorten(clauses.join('; '), 300)})`;
 }
 
 /**
@@ -85,7 +98,7 @@ function findEnd({ begin, active, endedAt }: LoggedFault, { log, roles, messages
   return Math.max(active.to, (lastCut?.sentAt ?? 0) + 1);
 }
 
-function describe(fault: Fault, nodes: readonly string[], isConfirmed: boolean): Wording {
+function describe(fault: Fault, nodes: readonly string[], isConfirmed: boolean, isStore: boolean): Wording {
   const names = joinNames(nodes);
   const [was, each] = nodes.length === 1 ? ['was', 'The'] : ['were', 'Each'];
   switch (fault.kind) {
@@ -109,7 +122,7 @@ function describe(fault: Fault, nodes: readonly string[], isConfirmed: boolean):
     case 'disk':
       return {
         subject: `${each} disk of ${names}`,
-        start: describeProblem(fault.trouble),
+        start: describeProblem(fault.trouble, isStore),
         end: 'worked again',
       };
     case 'membership':
@@ -203,7 +216,9 @@ function describeSkew(skew: ClockSkew): string {
   return `started to jump ${skew.type === 'strobe' ? 'back and forth' : 'back repeatedly'} by ${by}`;
 }
 
-function describeProblem(problem: DiskProblem): string {
+function describeProblem(problem: DiskProblem, isStore: boolean): string {
+  if (isStore && problem.type === 'torn') return 'was set to lose power during the next write';
+  if (isStore && problem.type === 'sync-error') return 'was set to fail the next sync';
   if (problem.type === 'slow') return `started to take ${formatElapsed(problem.sync)} per sync`;
   return { torn: 'was set to tear the next write', 'sync-error': 'was set to fail the next write', full: 'was full' }[
     problem.type

@@ -94,6 +94,13 @@ test('a story dates a restart by the log, and omits restarts after faults that a
   `);
 });
 
+test('a story says what a server lost with its power', () => {
+  const fault = logged(1, { kind: 'kill', nodes: [n1], power: true }, [n1], 100, 2000);
+  const proof = { held: true, text: 'n1: lost power; n1 lost 600 unsynced bytes in wal' };
+  const [first] = tell({ focus: crashFocus({ isStore: true, faults: [{ ...fault, proof }] }) });
+  expect(first?.text).toBe('n1 lost power (n1 lost 600 unsynced bytes in wal).');
+});
+
 test('a story omits an ordinary election and the copies of a write, and keeps an old vote', () => {
   const story = tell({
     log: [
