@@ -67,6 +67,9 @@ const clientHost: StreamHost = { name: 'clients', address: '10.0.0.254', isNode:
 const unknownRole: Inspection = { role: 'up' };
 const readinessInterval = milliseconds(200);
 
+/** The threads of an incarnation are preempted at one in this many system calls. 0 stands for never. */
+const preemptionPeriods = [0, 0, 200, 20];
+
 export class Servers {
   readonly protocol: Protocol<ProtocolTypes>;
   readonly world: World;
@@ -228,7 +231,8 @@ export class Servers {
     }
     for (const argument of launch.command) this.#arguments.add(String(argument));
     const seeds = { random: random.below(2 ** 32), pid: 100 * (life % 100) + nodes.indexOf(self) };
-    const network = { kind: eventKinds.network, number: 0, data: `${host.address} ${self}` };
+    const preemption = preemptionPeriods[seeds.random % preemptionPeriods.length] ?? 0;
+    const network = { kind: eventKinds.network, number: preemption, data: `${host.address} ${self}` };
     server.machine = new ServerNode(context, {
       supervisor: supervise(toProgramLaunch(launch, folder), seeds, [network, ...disk.attach()]),
       host,

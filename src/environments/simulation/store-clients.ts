@@ -48,8 +48,11 @@ export interface StoreClientsOptions {
 const clientProgram = (): string =>
   join(compiledPath(new URL('./client-host.js', import.meta.url)), '../../../../program/store-client.js');
 
-/** Without background work, the timers of the process depend only on its clients. */
-const nodeFlags = ['--single-threaded', '--no-memory-reducer'];
+/**
+ * Without background work, the timers of the process depend only on its clients. The process is too short-lived for the
+ * optimizing compiler and frequent collections to pay off.
+ */
+const nodeFlags = ['--single-threaded', '--no-memory-reducer', '--no-opt', '--min-semi-space-size=16'];
 
 /** The time that loading the definition, or calling it, may take on the clock of the process. */
 const maxAnswerTime = seconds(60);

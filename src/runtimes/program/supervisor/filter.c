@@ -78,6 +78,15 @@ static const struct sock_filter special_cases[] = {
     RETURN(SECCOMP_RET_TRACE),
 };
 
+// Go and libuv often poll without waiting. Their loops also read the clock, so other threads still get a turn.
+static const struct sock_filter server_cases[] = {
+    JUMP(BPF_JEQ, SYS_epoll_wait, 1, 0),
+    JUMP(BPF_JEQ, SYS_epoll_pwait, 0, 4),
+    LOAD(args[3]),
+    RETURN_IF(BPF_JEQ, 0, SECCOMP_RET_ALLOW),
+    RETURN(SECCOMP_RET_TRACE),
+};
+
 static const struct sock_filter all_writes[] = {
     LOAD(nr),
     RETURN_IF(BPF_JEQ, SYS_write, SECCOMP_RET_TRACE),
@@ -87,9 +96,13 @@ static const struct sock_filter all_writes[] = {
 // clang-format on
 
 bool filter_install(void) {
-  struct sock_filter filter[COUNT(special_cases) + 2 * (size_t)(LAST_KNOWN_CALL + 1) + 1];
+  struct sock_filter filter[COUNT(special_cases) + COUNT(server_cases) + 2 * (size_t)(LAST_KNOWN_CALL + 1) + 1];
   memcpy(filter, special_cases, sizeof special_cases);
   unsigned short length = COUNT(special_cases);
+  if (network_is_enabled()) {
+    memcpy(filter + length, server_cases, sizeof server_cases);
+    length += COUNT(server_cases);
+  }
   for (unsigned number = 0; number <= LAST_KNOWN_CALL; number++) {
     uint32_t action = syscalls_filter_action(number);
     if (action == SECCOMP_RET_ALLOW) continue;

@@ -10,6 +10,9 @@ enum {
   // Threads that keep making system calls use up a millisecond with this many stops.
   STOPS_PER_MILLISECOND = 10000,
   MAX_STOPS_WITHOUT_WAITING = 500000,
+  // A server's thread that has had this many turns in a row sleeps until the next step at least. Go's monitor thread
+  // would otherwise wake every 20 microseconds. It needs two sleeps to hand over the work of a thread that blocks.
+  MAX_LONE_TURNS = 3,
 };
 
 // The program's clock may run this far ahead of harness before the step ends.
@@ -19,15 +22,24 @@ enum {
 #define LOOKAHEAD (250 * MICROSECOND)
 // Every wait takes at least this long, so that a loop of empty waits lets time pass.
 #define MIN_WAIT (20 * MICROSECOND)
+// A preempted thread is delayed, because runtimes such as Go's run other work only after some time has passed.
+#define MAX_PREEMPTION_DELAY (200 * MICROSECOND)
 
 static long stops_without_waiting;
+static uint32_t preemption_period;
+// The number of turns that the running thread has had in this step since another thread ran.
+static int lone_turns;
+
+void scheduler_set_preemption(uint32_t period) { preemption_period = period; }
 
 void thread_wait(Thread *thread, ThreadState state) {
   if (thread->state == GONE) return;
   thread->state = state;
   thread->is_throttled = false;
-  if (thread->wake == WAKE_NONE && deadline_remaining(thread->deadline) < MIN_WAIT)
-    thread->deadline = deadline_after(MIN_WAIT);
+  bool sleeps_alone = network_is_enabled() && state == WAITS_FOR_TIME && lone_turns >= MAX_LONE_TURNS;
+  Time min_wait = sleeps_alone ? LOOKAHEAD : MIN_WAIT;
+  if (thread->wake == WAKE_NONE && deadline_remaining(thread->deadline) < min_wait)
+    thread->deadline = deadline_after(min_wait);
 }
 
 void thread_wake(Thread *thread, Wake wake) {
@@ -54,6 +66,14 @@ static void handle_call(Thread *thread) {
   if (thread->state != RUNNABLE) thread->idle_calls = 0;
 }
 
+static void preempt(Thread *thread) {
+  thread->state = PREEMPTED;
+  thread->call_postponed = true;
+  thread->deadline = deadline_after((Time)random_choice(MAX_PREEMPTION_DELAY));
+  // The watchdog must not take this for a wait.
+  thread->is_throttled = true;
+}
+
 static void start_call(Thread *thread) {
   registers_load(thread);
   thread->deadline = NO_DEADLINE;
@@ -64,6 +84,8 @@ static void start_call(Thread *thread) {
   thread->call_postponed = clock_lead() >= MAX_LEAD;
   if (thread->call_postponed)
     thread->yields = true;
+  else if (preemption_period != 0 && random_choice(preemption_period) == 0)
+    preempt(thread);
   else
     handle_call(thread);
 }
@@ -103,6 +125,10 @@ static void count_stop(void) {
 
 static void run_turn(Thread *thread) {
   placement_follow(thread);
+  if (thread->call_postponed) {
+    thread->wake = WAKE_NONE;
+    thread->deadline = NO_DEADLINE;
+  }
   if (thread->wake != WAKE_NONE || thread->call_postponed) handle_call(thread);
   thread->call_postponed = false;
   int signal = 0;
@@ -157,11 +183,14 @@ Time scheduler_run(void) {
   // Other waits than for futexes are checked only when no thread can run or one has yielded, because the check takes a
   // system call.
   bool check_waits = true;
+  pid_t last_id = 0;
   while (clock_lead() < MAX_LEAD) {
     Time earliest = check_waits ? wake_threads() : NEVER;
     Thread *thread = check_waits ? signals_wake_thread() : NULL;
     if (thread == NULL) thread = pick_runnable();
     if (thread != NULL) {
+      lone_turns = thread->id == last_id ? lone_turns + 1 : 1;
+      last_id = thread->id;
       run_turn(thread);
       futex_wake_threads();
       check_waits = thread->yields;

@@ -53,6 +53,7 @@ static void handle(const Event *event) {
   case EVENT_NETWORK: {
     char *settings = copy_text(event);
     network_enable(settings);
+    scheduler_set_preemption(event->number);
     free(settings);
     break;
   }

@@ -78,7 +78,8 @@ Thread *signals_wake_thread(void) {
   // A runnable thread may wait again before it has taken its signal.
   may_be_pending = false;
   for (size_t i = 0; i < thread_count; i++)
-    if (threads[i]->state == RUNNABLE && threads[i]->process->may_have_signal) may_be_pending = true;
+    if ((threads[i]->state == RUNNABLE || threads[i]->state == PREEMPTED) && threads[i]->process->may_have_signal)
+      may_be_pending = true;
   for (size_t i = 0; !may_be_pending && i < thread_count; i++) threads[i]->process->may_have_signal = false;
   return NULL;
 }

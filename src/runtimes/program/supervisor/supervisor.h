@@ -86,6 +86,7 @@ typedef enum {
   WAITS_FOR_DISK,
   WAITS_FOR_VFORK,
   WAITS_FOR_SIBLINGS, // A main thread that has called exit while other threads live.
+  PREEMPTED,          // Its turn has ended at a system call, which is handled after a short delay.
   GONE,
 } ThreadState;
 
@@ -159,6 +160,7 @@ typedef enum {
   // The remaining kinds are for servers and their clients. A socket is a stream whose number is odd and at least 3 if
   // the supervisor has chosen it, and even and at least 4 if harness has. Addresses are IPv4, in dotted notation.
   EVENT_NETWORK,   // To the supervisor, before EVENT_START: "ADDRESS HOST_NAME". Gives the program a network.
+                   // Unless the number is 0, a thread is preempted at one in that many system calls.
   EVENT_LISTEN,    // From the supervisor: "ADDRESS PORT". The address is 0.0.0.0 if the socket accepts any.
   EVENT_CONNECT,   // From the supervisor: "ADDRESS PORT LOCAL_PORT". EVENT_CONNECTED answers it.
   EVENT_CONNECTED, // To the supervisor: "ERRNO", which is 0 on success.
@@ -302,6 +304,8 @@ Handler on_getpid, on_gettid, on_getppid, on_process_group, on_call_with_pid, on
 
 // scheduler.c
 
+// Makes threads lose their turn at one in `period` system calls, or never if it is 0.
+void scheduler_set_preemption(uint32_t period);
 // Runs threads until all of them wait, or until they have used up the step. Returns the time of the next step.
 Time scheduler_run(void);
 void thread_wait(Thread *thread, ThreadState state);

@@ -183,6 +183,13 @@ static void local(void) {
   show("outside", connect(socket(AF_UNIX, SOCK_STREAM, 0), (struct sockaddr *)&outside, sizeof outside));
 }
 
+// Two processes that never wait print a letter after each system call.
+static void interleave(void) {
+  const char *letter = fork() == 0 ? "c" : "p";
+  for (int i = 0; i < 100; i++) write(STDOUT_FILENO, letter, getpid() > 0);
+  wait(NULL);
+}
+
 #define SCENARIO(name) if (strcmp(arguments[count - 1], #name) == 0) name()
 
 int main(int count, char **arguments) {
@@ -194,4 +201,5 @@ int main(int count, char **arguments) {
   SCENARIO(inherit);
   SCENARIO(identity);
   SCENARIO(local);
+  SCENARIO(interleave);
 }

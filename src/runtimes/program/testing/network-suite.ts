@@ -103,9 +103,9 @@ const scenarios = {
 export function describeNetwork({ probe, launcher }: Runner): void {
   const path = (): string => join(dirname(probe()), 'network-probe');
   const newDirectory = (): string => mkdtempSync(`${path()}-`);
-  const run = (scenario: string, directory = newDirectory()): Result => {
+  const run = (scenario: string, directory = newDirectory(), preemption = 0): Result => {
     const numbers = { random: 1, pid: 0, cpuLimitMs: 60_000, memoryLimitMib: 2048 };
-    const settings = [event(eventKinds.network, 0, '10.0.0.7 n7')];
+    const settings = [event(eventKinds.network, preemption, '10.0.0.7 n7')];
     return runToEnd(new Supervisor(launcher(), { path: path(), args: [scenario], directory }, numbers, settings));
   };
 
@@ -123,6 +123,13 @@ export function describeNetwork({ probe, launcher }: Runner): void {
         lines: ['read: 5', 'read: 0'],
         executed: [realpathSync(path()), realpathSync('/bin/sh'), expect.stringMatching(/^\//)],
       });
+    });
+
+    it('is preempted at system calls only on request, and at the same ones in each run', () => {
+      const [never, first, again] = [0, 5, 5].map((period) => run('interleave', newDirectory(), period).lines[0]);
+      expect(never).toMatch(/^(p+c+|c+p+)$/);
+      expect(first).toMatch(/(p+c+){3}/);
+      expect(again).toBe(first);
     });
 
     it('reaches its own Unix sockets, but no others', async () => {
