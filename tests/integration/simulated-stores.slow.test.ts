@@ -2,11 +2,12 @@
 import { once } from 'node:events';
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
+import { execa } from 'execa';
 import { beforeEach, expect, it } from 'vitest';
 import type { Diagnosis } from '../../src/cli/commands/doctor-system.ts';
 import { findServerLimitation } from '../../src/runtimes/server/server-support.ts';
 import { otherProject, projectWith, replaceText, simulate } from './simulated-stores.ts';
-import type { TempProject } from './temp-project.ts';
+import { type TempProject, program } from './temp-project.ts';
 
 const limitation = findServerLimitation();
 beforeEach(({ skip }) => skip(limitation !== null, limitation ?? ''));
@@ -90,4 +91,12 @@ it('doctor names the behavior that the simulation does not support', async () =>
   replaceText(project, 'store.py', '\nrecover()', '\nos.kill(os.getpid(), 19)');
   const reason = expect.stringContaining('it stops a process with SIGSTOP');
   expect(await doctor(project)).toMatchObject({ result: 'unsupported', exitCode: 2, reason, run: null });
+});
+
+it('doctor names the setting if user namespaces are forbidden', async () => {
+  // The limit applies only within the new namespace.
+  const script = 'echo 0 >/proc/sys/user/max_user_namespaces && exec "$@"';
+  const command = [process.execPath, program, 'doctor', '--env', 'sim', '--json'];
+  const { stdout } = await execa('unshare', ['--user', '--map-root-user', 'sh', '-c', script, 'sh', ...command]);
+  expect(stdout).toMatch(/cannot run a store here, because it needs user namespaces.*sysctl user\.max_user_namespaces/);
 });

@@ -13,9 +13,10 @@ export function findServerLimitation(): string | null {
     const supervisor = supervise(launch, { random: 0, pid: 0 }, [network]);
     const { end } = supervisor.step({ monotonic: instant(0), wall: instant(0) }, []);
     supervisor.stop();
-    return end?.kind === 'unsupported' ? `Stores cannot run in simulation here, because ${end.reason}.` : null;
+    return end?.kind === 'unsupported' ? `The simulation cannot run a store here, because ${end.reason}.` : null;
   } catch (error) {
-    if (error instanceof UnsupportedError) return 'Stores cannot run in simulation here, because programs cannot.';
+    if (error instanceof UnsupportedError)
+      return 'The simulation cannot run a store here, because it cannot run programs.';
     throw error;
   }
 }
