@@ -20,7 +20,7 @@ export function facts(run: RunReport): Markup {
     ${fact(plan.environment === 'sim' ? 'Virtual time' : 'Duration', formatDuration(durations.run * 1e9), `setup ${formatDuration(durations.setup * 1e9)} · checked in ${formatDuration(durations.check * 1e9)}`)}
     ${fact('Seed', String(plan.seed), `harness ${versions.harness} · Node ${versions.node}`)}
     ${fact('Workload', plan.workload, settings.join(' · ') || pluralize(plan.concurrency, 'client'))}
-    ${fact('Succeeded during faults', during === 0 ? '–' : formatCount(counts.okDuringFaults), during === 0 ? 'no fault was active' : `${formatPercent(counts.ok, counts.operations)} of all operations succeeded`)}
+    ${fact('Succeeded during faults', during === 0 ? '–' : formatCount(counts.okDuringFaults), during === 0 ? (faults.length === 0 ? 'no fault was active' : 'no operation ran during a fault') : `${formatPercent(counts.ok, counts.operations)} of all operations succeeded`)}
     ${fact('Coverage', `${met} of ${coverage.length} met`, 'requirements for a conclusive run')}
     ${fact('Leader changes', leaderChanges === null ? '–' : formatCount(leaderChanges), trace === null ? '' : `trace ${trace.hash.slice(0, 12)} of ${pluralize(trace.events, 'event')}`)}
     ${messageFacts(run)} ${availabilityFact(run)} ${binariesFact(run)}

@@ -137,8 +137,8 @@ export interface Cluster extends AsyncDisposable {
   fellBehind?(): boolean;
   /** Queries the nodes of a store for their version. Absent or null for systems that are implemented as a protocol. */
   storeVersion?(signal: AbortSignal): Promise<StoreVersion | null>;
-  /** Returns the paths of the programs and scripts that the nodes of a simulated store have run so far. */
-  executables?(): readonly string[] | undefined;
+  /** Returns the programs and scripts that the nodes of a simulated store have run so far. */
+  executables?(): readonly Executable[] | undefined;
   /** Returns the number of simulated events and the hash of their trace, or null outside the simulation. */
   trace(): { readonly events: number; readonly hash: string } | null;
   /**
@@ -159,6 +159,9 @@ export interface Sequencer {
   /** Runs `fire` at the instant, as soon as `order` events have run at it, or after its last event. */
   place(at: Instant, order: number, fire: () => void): Cancel;
 }
+
+/** The path of a file, or a script that the store's definition writes into the folder of a node. */
+export type Executable = string | { readonly path: string; readonly text: string };
 
 export interface StoreVersion {
   /** The distinct versions, separated by commas. Null if no node reported a version. */

@@ -10,7 +10,7 @@ import type { Shrinkage } from './shrinkage.ts';
 
 /** A file that a run depends on. */
 export interface Binary {
-  /** Absolute, or starting with `./` within the directory in which the harness was started. */
+  /** Absolute, or starting with `./` in the directory in which the harness was started, or else in a node's folder. */
   readonly path: string;
   /** In hexadecimal. */
   readonly sha256: string;

@@ -16,7 +16,7 @@ import { Timeline, clientOf, findSentences } from './timeline.ts';
 
 /** Further clients share one lane. */
 const maxClientLanes = 4;
-/** A shrunk run opens with all messages except repeats if there are at most this many. Others open with the story. */
+/** A shrunk run opens with all messages except repeats if there are at most this many. Stores and other runs open with the story. */
 const maxInitialMessages = 80;
 /** The story includes what a node logs as it sends or receives one of its messages, unless that is more lines than this. */
 const maxLinesPerStep = 3;
@@ -41,9 +41,7 @@ export function buildDiagram(run: RunReport, trace: MessageTrace, history: reado
     const { id, segment, ...traced } = message;
     return {
       ...traced,
-      ...(trace.isStore === true && segment === undefined
-        ? { call: run.plan.nodes.includes(traced.from) ? 'result' : 'request' }
-        : {}),
+      ...(trace.isStore === true && segment === undefined ? asCall(message, run.plan.nodes, served.get(id)) : {}),
       from: laneName(traced.from),
       to: laneName(traced.to),
       type: clip(printable(traced.type), 40),
@@ -80,7 +78,9 @@ export function buildDiagram(run: RunReport, trace: MessageTrace, history: reado
   if (incident !== undefined) timeline.addFailure(incident, run.findings);
 
   const isSmall =
-    run.shrunk !== undefined && messages.filter(({ detail }) => detail <= details.changes).length <= maxInitialMessages;
+    run.shrunk !== undefined &&
+    trace.isStore !== true &&
+    messages.filter(({ detail }) => detail <= details.changes).length <= maxInitialMessages;
   return {
     lanes,
     messages,
@@ -89,6 +89,17 @@ export function buildDiagram(run: RunReport, trace: MessageTrace, history: reado
     sentenceTimes: trace.story.map(({ at }) => at),
     detail: isSmall || storyMessages.length === 0 ? details.changes : details.story,
   };
+}
+
+/** Marks a message as a call of a store's client or as its result. A result may come at the instant of the call. */
+function asCall(
+  { from, sentAt }: TracedMessage,
+  nodes: readonly string[],
+  operation: Operation | undefined,
+): Pick<DiagramMessage, 'call' | 'position'> {
+  if (!nodes.includes(from)) return { call: 'request' };
+  const isImmediate = operation !== undefined && logTime(operation.invokedAt) === logTime(sentAt);
+  return isImmediate ? { call: 'result', position: 'last' } : { call: 'result' };
 }
 
 /** Returns a function that maps a message to its level of detail. */

@@ -37,6 +37,8 @@ export interface DiagramItem {
   readonly sentences: readonly number[];
   /** The CSS class that sets the color, or empty. */
   readonly color: string;
+  /** Overrides the usual order of the items at one instant. */
+  readonly position?: 'first' | 'last';
 }
 
 export interface DiagramMessage extends Omit<TracedMessage, 'id' | 'segment'>, DiagramItem {

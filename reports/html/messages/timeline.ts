@@ -65,10 +65,11 @@ export class Timeline {
       fail: `Process ${process}'s ${call} fails`,
       info: `Process ${process}'s ${call} is indeterminate`,
     }[type];
+    const ending: DiagramItem = logTime(completedAt) === logTime(invokedAt) ? { ...item, position: 'last' } : item;
     const end = this.#add(
       isOffending
-        ? { ...item, kind: 'failure', at: completedAt, lane, label, text: `${outcome} (offending operation)` }
-        : { ...item, kind: 'return', at: completedAt, lane, label: '', text: outcome },
+        ? { ...ending, kind: 'failure', at: completedAt, lane, label, text: `${outcome} (offending operation)` }
+        : { ...ending, kind: 'return', at: completedAt, lane, label: '', text: outcome },
     );
     this.periods.push({
       ...item,
@@ -104,7 +105,17 @@ export class Timeline {
       const [role = '', term = role] = whole.split(', ');
       const label = change.leads ? whole : held[index - 1]?.role === change.role ? term : role;
       const text = `${plain(change.node)} ${this.#trace.isStore === true ? describePolledRole(change) : `is ${whole}`}`;
-      return this.#addAt(change.node, { kind: 'role', at: change.at, label, text, color: change.leads ? 'leads' : '' });
+      // A server is up before it logs its start.
+      const isStart = this.#trace.isStore === true && change.role === 'up' && held[index - 1]?.at !== change.at;
+      const position = isStart ? ({ position: 'first' } as const) : {};
+      return this.#addAt(change.node, {
+        ...position,
+        kind: 'role',
+        at: change.at,
+        label,
+        text,
+        color: change.leads ? 'leads' : '',
+      });
     });
     for (const [index, change] of held.entries()) {
       this.periods.push({

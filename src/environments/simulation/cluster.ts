@@ -21,7 +21,16 @@ import {
 import { SimulatedNode } from '../../runtimes/simulated/node.ts';
 import { RealTime } from '../../runtimes/simulated/real-time.ts';
 import { type StepObserver, Timeline } from '../../runtimes/simulated/timeline.ts';
-import type { Cluster, Deployment, Finding, NetworkProfile, Sequencer, StoreVersion, World } from '../environment.ts';
+import type {
+  Cluster,
+  Deployment,
+  Executable,
+  Finding,
+  NetworkProfile,
+  Sequencer,
+  StoreVersion,
+  World,
+} from '../environment.ts';
 import { Membership } from '../membership.ts';
 import { TriggerDetector } from './triggers.ts';
 import { Echoes, ScriptedEchoes } from './echoes.ts';
@@ -162,7 +171,7 @@ export class SimulatedCluster implements Cluster {
     return this.#version;
   }
 
-  executables(): readonly string[] | undefined {
+  executables(): readonly Executable[] | undefined {
     return this.#servers?.executables();
   }
 

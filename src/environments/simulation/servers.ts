@@ -23,7 +23,7 @@ import type { MessageObserver } from '../../runtimes/simulated/message-observer.
 import type { SimulatedNetwork } from '../../runtimes/simulated/network.ts';
 import type { NodeState, SimulatedNode } from '../../runtimes/simulated/node.ts';
 import type { Timeline } from '../../runtimes/simulated/timeline.ts';
-import type { Deployment, StoreVersion, World } from '../environment.ts';
+import type { Deployment, Executable, StoreVersion, World } from '../environment.ts';
 import { type Done, type Result, failure, success } from '../faults.ts';
 import { Control } from '../real/control.ts';
 import { withOutput } from '../real/node-log.ts';
@@ -65,6 +65,8 @@ interface Server {
 
 const clientHost: StreamHost = { name: 'clients', address: '10.0.0.254', isNode: false };
 const unknownRole: Inspection = { role: 'up' };
+/** The other files of a node are taken for configuration, which changes with the size of the cluster. */
+const scriptName = /\.(?:py|[cm]?[jt]s|sh|rb|pl|lua|java)$/;
 const readinessInterval = milliseconds(200);
 
 /** The threads of an incarnation are preempted at one in this many system calls. 0 stands for never. */
@@ -77,6 +79,8 @@ export class Servers {
   readonly #executed = new Set<string>();
   /** The arguments of all commands. */
   readonly #arguments = new Set<string>();
+  /** The scripts among the files of the nodes, by path. */
+  readonly #scripts = new Map<string, Executable>();
   readonly #options: ServersOptions;
   readonly #scratch = new ScratchFolder();
   readonly #servers: ReadonlyMap<NodeId, Server>;
@@ -167,8 +171,8 @@ export class Servers {
     );
   }
 
-  executables(): readonly string[] {
-    return listBinaries(this.#executed, this.#arguments, process.env['PATH'] ?? '');
+  executables(): readonly Executable[] {
+    return [...listBinaries(this.#executed, this.#arguments, process.env['PATH'] ?? ''), ...this.#scripts.values()];
   }
 
   warnings(): readonly string[] {
@@ -228,6 +232,7 @@ export class Servers {
     for (const [path, text] of life === 1 ? Object.entries(launch.files ?? {}) : []) {
       mkdirSync(dirname(join(folder, path)), { recursive: true });
       writeFileSync(join(folder, path), text);
+      if (scriptName.test(path)) this.#scripts.set(path, { path, text });
     }
     for (const argument of launch.command) this.#arguments.add(String(argument));
     const seeds = { random: random.below(2 ** 32), pid: 100 * (life % 100) + nodes.indexOf(self) };

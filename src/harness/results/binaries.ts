@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
+import type { Executable } from '../../environments/environment.ts';
 import type { Binary } from '../../report/run-report.ts';
 import { toLocalPath } from './stored-plan.ts';
 
@@ -11,12 +12,15 @@ const maxBytes = 2 ** 30;
 /** The hashes by path, size and time of change, so that a file is read again only after it was rebuilt. */
 const hashes = new Map<string, string>();
 
-/** Hashes each path once, in the given order. Omits the paths that are not readable files. */
-export async function hashBinaries(paths: readonly string[]): Promise<readonly Binary[]> {
+/** Hashes each file once, in the given order. Omits the paths that are not readable files. */
+export async function hashBinaries(files: readonly Executable[]): Promise<readonly Binary[]> {
   const binaries: Binary[] = [];
-  for (const path of new Set(paths)) {
-    const sha256 = await hashFile(path).catch(() => null);
-    if (sha256 !== null) binaries.push({ path: toLocalPath(path), sha256 });
+  for (const file of new Set(files)) {
+    const [path, sha256] =
+      typeof file === 'string'
+        ? [toLocalPath(file), await hashFile(file).catch(() => null)]
+        : [file.path, createHash('sha256').update(file.text).digest('hex')];
+    if (sha256 !== null) binaries.push({ path, sha256 });
   }
   return binaries;
 }

@@ -108,3 +108,10 @@ test('a sentence is marked at its own instant, and never above the previous sent
   const reversed = arrangeRows({ ...diagram, sentenceTimes: sentenceTimes.toReversed() }, story).sentenceRows;
   expect(reversed).toEqual(reversed.toSorted((one, other) => one - other));
 });
+
+test('an operation that takes no time ends after it starts', () => {
+  const instant = history.map((event) => (event.time === 104e6 ? { ...event, time: 100e6 } : event));
+  const { rows } = arrangeRows(buildDiagram(run, run.messageTrace!, instant), story);
+  const kinds = rows.flatMap((row) => (row.kind === 'event' && row.at === 100e6 ? [row.event.kind] : []));
+  expect(kinds).toEqual(['invoke', 'return']);
+});

@@ -48,21 +48,25 @@ const minGap = 50e6;
 const ranks = {
   fault: 0,
   heal: 0,
-  receive: 1,
-  log: 2,
-  result: 3,
-  return: 4,
-  failure: 4,
-  role: 5,
-  invoke: 6,
-  send: 7,
-  gap: 8,
+  first: 1,
+  receive: 2,
+  log: 3,
+  result: 4,
+  return: 5,
+  failure: 5,
+  role: 6,
+  invoke: 7,
+  send: 8,
+  gap: 9,
+  last: 10,
 } as const;
 
 function rankOf(row: Row): number {
+  if (row.kind === 'gap') return ranks.gap;
+  const item = row.kind === 'event' ? row.event : row.kind === 'send' ? row.messages[0] : row.message;
+  if (item.position !== undefined) return ranks[item.position];
   // The result of a call takes no time, and completes the operation.
-  if (row.kind === 'send' && row.messages[0].call === 'result') return ranks.result;
-  if (row.kind === 'receive' && row.message.call === 'result') return ranks.result;
+  if ('call' in item && item.call === 'result') return ranks.result;
   // A message that arrives at once must still follow its own sending.
   if (row.kind === 'receive' && logTime(row.at) === logTime(row.message.sentAt)) return ranks.gap;
   return ranks[row.kind === 'event' ? row.event.kind : row.kind];
