@@ -5,7 +5,7 @@
 import type { NodeId } from '../../core/ids.ts';
 import type { Duration } from '../../core/time.ts';
 import { inMilliseconds, microseconds, milliseconds } from '../../core/time.ts';
-import { describePowerLoss } from '../../runtimes/server/power-loss.ts';
+import { describePowerLosses } from '../../runtimes/server/power-loss.ts';
 import type { SimulatedNode } from '../../runtimes/simulated/node.ts';
 import { type Done, type Fault, type FaultId, combineResults, success } from '../faults.ts';
 import { encodeFrame } from '../../protocol/wire.ts';
@@ -55,8 +55,8 @@ export class NodeFaults implements FaultHandler<NodeFault> {
       for (const node of nodes) this.kill(id, node);
       const { servers } = this.#parts;
       if (fault.power !== true || servers === undefined) return this.#confirmSilent(nodes, 'killed', done);
-      const losses = nodes.map((node) => success(describePowerLoss(node, servers.disk(node).losePower(false))));
-      return this.#confirmSilent(nodes, 'lost power', (silent) => done(combineResults([silent, ...losses])));
+      const lost = describePowerLosses(nodes.map((node) => servers.disk(node).losePower(false)));
+      return this.#confirmSilent(nodes, 'lost power', (silent) => done(combineResults([silent, success(lost)])));
     }
     for (const node of nodes) {
       this.#paused.add(node, id);

@@ -7,7 +7,7 @@
  */
 import type { NodeId } from '../../core/ids.ts';
 import { type Cancel, type Duration, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
-import { describePowerLoss } from '../../runtimes/server/power-loss.ts';
+import { describePowerLosses } from '../../runtimes/server/power-loss.ts';
 import { type DiskCall, syncTime } from '../../runtimes/server/server-disk.ts';
 import { type DiskProblem, type Done, type Fault, type FaultId, failure, formatElapsed, success } from '../faults.ts';
 import type { NodeFaults } from './node-faults.ts';
@@ -89,7 +89,7 @@ export class ServerDiskFaults implements FaultHandler<DiskFault> {
       // A write is reported in the middle of the server's step.
       timeline.after(nanoseconds(0), () => {
         this.#nodes.kill(id, node);
-        done(success(`the power of ${node} was cut ${when}; ${describePowerLoss(node, disk.losePower(true))}`));
+        done(success(`the power of ${node} was cut ${when}; ${describePowerLosses([disk.losePower(true)])}`));
       });
     };
     const cancels = [

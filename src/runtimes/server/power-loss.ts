@@ -20,7 +20,7 @@ import type { Random } from '../../core/random.ts';
 import { type Removal, type Resize, type Write, displayPath } from './disk-events.ts';
 import type { JournalEntry, TrackedFile, UnsyncedChanges } from './unsynced-changes.ts';
 
-export interface PowerLoss {
+interface PowerLoss {
   /** The number of written bytes that were lost. */
   readonly bytes: number;
   /** The number of lost changes to names and sizes. */
@@ -30,6 +30,8 @@ export interface PowerLoss {
   /** The affected files, sorted. */
   readonly paths: readonly string[];
 }
+
+export type NodePowerLoss = PowerLoss & { readonly node: string };
 
 const sectorBytes = 512;
 const maxNamedFiles = 3;
@@ -49,9 +51,13 @@ export function losePower(folder: string, changes: UnsyncedChanges, random: Rand
   return rollback.result();
 }
 
-/** Returns the evidence of a power loss: `n1 lost 600 unsynced bytes (1 torn write) in wal/0.log`. */
-export function describePowerLoss(node: string, { bytes, metadataChanges, tornWrites, paths }: PowerLoss): string {
-  if (paths.length === 0) return `${node} lost no data`;
+/** Returns the evidence of power losses: `n1 lost 600 unsynced bytes (1 torn write) in wal/0.log`. */
+export function describePowerLosses(losses: readonly NodePowerLoss[]): string {
+  const texts = losses.filter(({ paths }) => paths.length > 0).map(describe);
+  return texts.length === 0 ? 'no data was lost' : texts.join('; ');
+}
+
+function describe({ node, bytes, metadataChanges, tornWrites, paths }: NodePowerLoss): string {
   const torn = tornWrites === 0 ? '' : ` (${pluralize(tornWrites, 'torn write')})`;
   const amounts = [
     ...(bytes === 0 ? [] : [`${pluralize(bytes, 'unsynced byte')}${torn}`]),

@@ -8,7 +8,7 @@ import { type Cancel, type Duration, microseconds, milliseconds, nanoseconds } f
 import { type RequestEvent, type ResponseEvent, eventKinds } from '../program/supervisor-channel.ts';
 import type { Timeline } from '../simulated/timeline.ts';
 import { type DiskRequest, decodeDiskEvent, describeFileEvent, displayPath } from './disk-events.ts';
-import { type PowerLoss, losePower } from './power-loss.ts';
+import { type NodePowerLoss, losePower } from './power-loss.ts';
 import { UnsyncedChanges } from './unsynced-changes.ts';
 
 export interface ServerDiskOptions {
@@ -104,14 +104,14 @@ export class ServerDisk {
   }
 
   /** Discards unsynced changes. The server must be down. With `tearing`, the last write of each file is torn or lost. */
-  losePower(tearing: boolean): PowerLoss {
+  losePower(tearing: boolean): NodePowerLoss {
     const { node, folder, timeline, random } = this.#options;
     this.#changes.age(timeline.now());
     const loss = losePower(folder, this.#changes, random, tearing);
     timeline.trace(node, 'power', JSON.stringify(loss));
     if (this.#mappedPath !== null)
       this.#warning ??= `Power losses kept all writes to memory-mapped files, such as ${displayPath(this.#mappedPath)}, because the simulation cannot track them.`;
-    return loss;
+    return { node, ...loss };
   }
 
   /** Adds to the time of the syncs that start from now on. */

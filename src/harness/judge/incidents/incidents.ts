@@ -371,11 +371,15 @@ function toViolation(
   return {
     model,
     functions: [...new Set(evidence.operations.map(({ f }) => f))],
-    faults: [...new Set(faults.map(({ begin }) => begin.nemesis))],
+    faults: [...new Set(faults.flatMap(nemesesOf))],
     failover,
     ...(anomaly === neverWritten && typeof at !== 'number' ? { garbageRead: valuesRead(at) } : {}),
   };
 }
+
+/** A torn write is caused by a power loss. */
+const nemesesOf = ({ begin: { nemesis, fault } }: LoggedFault): readonly string[] =>
+  fault.kind === 'disk' && fault.trouble.type === 'torn' ? [nemesis, 'power'] : [nemesis];
 
 const valuesRead = (operation: Operation): readonly Value[] =>
   operation.f === 'txn'

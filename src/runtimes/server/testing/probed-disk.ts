@@ -11,7 +11,7 @@ import type { ProgramEnd } from '../../program/program-process.ts';
 import { type Supervisor, supervise } from '../../program/supervised-process.ts';
 import { type RequestEvent, eventKinds, standardStreams } from '../../program/supervisor-channel.ts';
 import { Timeline } from '../../simulated/timeline.ts';
-import type { PowerLoss } from '../power-loss.ts';
+import type { NodePowerLoss } from '../power-loss.ts';
 import { ServerDisk } from '../server-disk.ts';
 
 export class ProbedDisk {
@@ -56,7 +56,7 @@ export class ProbedDisk {
     this.disk.detach();
   }
 
-  losePower(tearing = false): PowerLoss {
+  losePower(tearing = false): NodePowerLoss {
     this.kill();
     return this.disk.losePower(tearing);
   }
