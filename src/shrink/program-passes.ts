@@ -172,7 +172,7 @@ const someDisturbances: typeof disturbances = {
     parts.length === candidate.script.disturbances.length ? null : disturbances.remove(candidate, parts),
 };
 
-/** Runs before the passes that all systems share. */
+/** Runs before the passes that all systems share. For a store, it replaces the coarse ones. */
 export const programPasses: readonly Pass[] = [
   trimEnd,
   startAtEvidence,
@@ -185,6 +185,3 @@ export const programPasses: readonly Pass[] = [
   removeUnrelatedCalls,
   (search) => removeChunks(search, calls, 4),
 ];
-
-/** Runs before `programPasses`. */
-export const storePasses: readonly Pass[] = [trimEnd];

@@ -1,4 +1,5 @@
 /** The state of a search: the smallest failing candidate so far, and the means to try others. */
+import { createHash } from 'node:crypto';
 import { nanoseconds } from '../core/time.ts';
 import type { RunPlan } from '../harness/plan/plan.ts';
 import type { Candidate } from './edits.ts';
@@ -60,6 +61,17 @@ export class Trials {
     }
     return null;
   }
+}
+
+/** Returns runners that remember the trials without the failure, because different passes often try the same candidate. */
+export function withoutRepeats(runners: readonly RunTrial[]): readonly RunTrial[] {
+  const passed = new Map<string, TrialResult>();
+  return runners.map((runner) => async (request) => {
+    const key = createHash('sha256').update(JSON.stringify(request.plan)).digest('base64');
+    const result = passed.get(key) ?? (await runner(request));
+    if (result.failed === null) passed.set(key, result);
+    return result;
+  });
 }
 
 /** What stays the same for all candidates of a search. */

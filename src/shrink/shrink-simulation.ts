@@ -19,8 +19,8 @@ import {
   removeIncidentalCauses,
   removeSingleCauses,
 } from './passes.ts';
-import { programPasses, storePasses } from './program-passes.ts';
-import { type Problem, Search, Trials, candidatePlan } from './search.ts';
+import { programPasses } from './program-passes.ts';
+import { type Problem, Search, Trials, candidatePlan, withoutRepeats } from './search.ts';
 import type { FailedTrial, RunTrial, TrialRequest } from './trial.ts';
 
 export interface ShrinkOptions {
@@ -39,7 +39,7 @@ export interface ShrinkOptions {
 const firstPassesOf: { readonly [Kind in Test['system']['kind']]: readonly Pass[] } = {
   protocol: coarsePasses,
   program: [...programPasses, ...coarsePasses],
-  service: [...storePasses, ...programPasses],
+  service: programPasses,
 };
 
 /** A result of this size is small enough to stop looking for other runs. */
@@ -67,8 +67,8 @@ export async function shrinkSimulation(options: ShrinkOptions): Promise<RunPlan 
     smallest = cost(best);
     onProgress?.(measure(best));
   };
-  const trials = new Trials(runners, timeUsed);
   const { kind } = test.system;
+  const trials = new Trials(kind === 'service' ? withoutRepeats(runners) : runners, timeUsed);
   const timeout =
     (kind === 'program' && milliseconds(longestTimeout(test.system.options, plan.systemOptions))) || undefined;
   // The first recording is not subject to the time limit, so that there is always a result.
