@@ -234,7 +234,7 @@ export class Servers {
       writeFileSync(join(folder, path), text);
       if (scriptName.test(path)) this.#scripts.set(path, { path, text });
     }
-    for (const argument of launch.command) this.#arguments.add(String(argument));
+    for (const argument of launch.command.map(String)) this.#arguments.add(argument);
     const seeds = { random: random.below(2 ** 32), pid: 100 * (life % 100) + nodes.indexOf(self) };
     const preemption = preemptionPeriods[seeds.random % preemptionPeriods.length] ?? 0;
     const network = { kind: eventKinds.network, number: preemption, data: `${host.address} ${self}` };
