@@ -1,6 +1,7 @@
 /**
  * Disk faults of servers. A server whose write or sync has failed may exit, which is no finding. It is restarted a
- * second later, as a process supervisor would do.
+ * second later, as a process supervisor would do. Other servers keep running but disable their storage for good. So a
+ * server that survives a failure is restarted after the fault has been healed, once it has had time to write again.
  *
  * Some servers rarely write, or never sync. If the server makes no call in time, a probe confirms the fault instead, and
  * the evidence says so.
@@ -17,9 +18,6 @@ import type { Servers } from './servers.ts';
 type DiskFault = Extract<Fault, { kind: 'disk' }>;
 
 const restartDelay = seconds(1);
-/** A server that does not respond for this long after a fault is restarted, as an operator would do. */
-const recoveryTimeout = seconds(5);
-const pollInterval = milliseconds(100);
 
 const errorNames = { write: 'ENOSPC', sync: 'EIO' } as const;
 
@@ -141,21 +139,14 @@ export class ServerDiskFaults implements FaultHandler<DiskFault> {
     const call = trouble.type === 'full' ? 'write' : 'sync';
     disk.probe(call, (hasFailed) => {
       if (hasFailed && !disk.isFailing(call)) return done(failure(`a ${call} on ${node} still fails`));
-      const words = hasFailed ? 'responding, but its disk is affected by another fault' : `can ${call} again`;
-      this.#awaitRecovery(node, this.#parts.timeline.now() + recoveryTimeout, (isStuck) => {
-        if (isStuck) this.#nodes.kill(id, node);
-        this.#restart(id, node, getNode(this.#parts, node).running ? words : `${words} after a restart`, done);
-      });
+      const words = hasFailed ? 'is still affected by another disk fault' : `can ${call} again`;
+      const restart = (): void => {
+        if (disk.hasFailed) this.#nodes.kill(id, node);
+        this.#restart(id, node, getNode(this.#parts, node).running ? words : `restarted, and ${words}`, done);
+      };
+      if (!disk.hasFailed || !getNode(this.#parts, node).running) restart();
+      else this.#parts.timeline.after(this.#callTimeout, restart);
     });
-  }
-
-  /** Reports true if a server still runs after a failed call, but has not responded by the deadline. */
-  #awaitRecovery(node: NodeId, deadline: number, done: (isStuck: boolean) => void): void {
-    const { timeline } = this.#parts;
-    const { running, paused } = getNode(this.#parts, node);
-    if (!running || paused || !this.#servers.disk(node).hasFailed || this.#servers.status(node).ok) return done(false);
-    if (timeline.now() >= deadline) return done(true);
-    timeline.after(pollInterval, () => this.#awaitRecovery(node, deadline, done));
   }
 
   #restart(id: FaultId, node: NodeId, words: string, done: Done<string>): void {
