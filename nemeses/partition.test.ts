@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { Fault, Link } from '../src/environments/faults.ts';
+import { seconds } from '../src/core/time.ts';
+import { type Fault, type Link, isOneWay } from '../src/environments/faults.ts';
 import { leader, makeView, type ViewOptions } from '../src/nemesis/testing/view.ts';
 import type { PlannedFault } from '../src/nemesis/nemesis.ts';
 import { partition } from './partition.ts';
@@ -116,4 +117,13 @@ test('a bridge names its sides', () => {
     expect(targets).toMatch(/^n\d n\d - n\d - n\d n\d$/);
     expect(nodes).toHaveLength(4);
   }
+});
+
+test.each([false, true])('short faults cut links in one direction unless the system is a store (%s)', (isStore) => {
+  const context = { pace: seconds(1), variants: partition.variants, isStore };
+  const planned = Array.from({ length: 50 }, (_, seed) => makeView(3, { seed })).flatMap((view) => [
+    partition.strike?.(view.random.pick(view.nodes), view, context),
+    partition.shifts?.sideline?.(view.nodes.slice(0, 1), view, context),
+  ]);
+  expect(planned.some((one) => one != null && isOneWay(one.fault))).toBe(!isStore);
 });

@@ -4,7 +4,7 @@ import { instant } from '../core/time.ts';
 import { fakeTest } from '../harness/testing/fake-test.ts';
 import { scriptOf } from '../harness/testing/scripts.ts';
 import type { Candidate } from './edits.ts';
-import { type Problem, Search, Trials, scriptedPlan } from './search.ts';
+import { type Problem, Search, Trials, scriptedPlan, withoutRepeats } from './search.ts';
 import type { FailedTrial, RunTrial, TrialRequest } from './trial.ts';
 
 const { plan } = fakeTest();
@@ -130,4 +130,15 @@ it('the plan of a candidate keeps the options, and takes its nodes and phases fr
     timeLimit: 77,
     liveness: false,
   });
+});
+
+it('a trial without the failure is not run again, even on another runner', async () => {
+  const started: number[] = [];
+  const runner: RunTrial = async ({ plan: { seed } }) => {
+    started.push(seed);
+    return { steps: 1, failed: seed === 2 ? failedWith() : null };
+  };
+  for (const run of withoutRepeats([runner, runner]))
+    for (const seed of [1, 2]) await run({ plan: { ...plan, seed }, failure });
+  expect(started).toEqual([1, 2, 2]);
 });
