@@ -3,7 +3,7 @@
  * exits with 1 if one is missed. Needs Linux for virtual time, and Go for `raft`.
  */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -13,8 +13,9 @@ import { chooseEnvironment } from '../../src/cli/execution/environments.ts';
 import { savingSettings } from '../../src/cli/execution/run-test.ts';
 import { formatCount } from '../../src/core/format.ts';
 import { type PlanRequest, expand } from '../../src/harness/plan/expand.ts';
-import { type FinishedRun, type RunSettings, run } from '../../src/harness/run.ts';
+import { type FinishedRun, run } from '../../src/harness/run.ts';
 import type { ProgramSystem } from '../../src/protocol/system.ts';
+import { totalCpuSeconds } from '../../src/runtimes/program/supervised-cpu.ts';
 import { measure, perCpuSecond } from '../figure.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'harness-bench-'));
@@ -33,13 +34,12 @@ async function runTest(
   command: ProgramSystem['command'],
   name: 'local' | 'sim',
   request: Omit<PlanRequest, 'system' | 'seed'>,
-  onProgress?: RunSettings['onProgress'],
 ): Promise<FinishedRun> {
   const choice = await chooseEnvironment(name);
   const signal = new AbortController().signal;
   const environment = await choice.open({ tryPackets: false, pull: 'never', progress: () => {}, signal });
   const test = expand({ ...request, system: 'node', seed: 1 }, choice, programCatalogue('node', command));
-  const finished = await run({ ...savingSettings({ store: folder }), test, environment, signal, onProgress });
+  const finished = await run({ ...savingSettings({ store: folder }), test, environment, signal });
   const { exitCode, headline, reasons } = finished.report.outcome;
   if (exitCode !== 0) throw new Error([headline, ...reasons].join('\n'));
   return finished;
@@ -105,32 +105,6 @@ async function latency(): Promise<void> {
   }
 }
 
-/** Returns a file of a process in /proc, or an empty string if the process is gone. */
-function readProc(pid: string, file: string): string {
-  try {
-    return readFileSync(`/proc/${pid}/${file}`, 'utf8');
-  } catch {
-    return '';
-  }
-}
-
-/** The fields of a process's `stat` from the third one on, as in proc(5). */
-const readStat = (pid: string): readonly string[] =>
-  readProc(pid, 'stat')
-    .replace(/^.*\) /, '')
-    .split(' ');
-
-/**
- * The CPU seconds of the program's running processes and of their parents, the supervisors. They are not descendants of
- * the harness. Returns NaN if there are none.
- */
-function programCpuSeconds(program: string): number {
-  const nodes = readdirSync('/proc').filter((pid) => readProc(pid, 'cmdline') === `${program}\0`);
-  const stats = nodes.map(readStat).flatMap((stat) => [stat, readStat(stat[1] ?? '')]);
-  const ticks = stats.reduce((sum, stat) => sum + Number(stat[11]) + Number(stat[12]), 0);
-  return nodes.length === 0 ? Number.NaN : ticks / 100;
-}
-
 /** The example Raft on virtual time, including the start of the nodes and the checks. */
 async function raft(): Promise<void> {
   const program = join(folder, 'raft');
@@ -140,13 +114,12 @@ async function raft(): Promise<void> {
   const request = { workload: 'lin-kv', nodeCount: 3, rate: 30 };
   // The first run may have to build the supervisor.
   await runTest(command, 'sim', { ...request, timeLimit: 5 });
-  let nodeSeconds = Number.NaN;
+  const before = await totalCpuSeconds();
   const { count, cpuSeconds } = await measure('raft', 'virtual seconds', async () => {
-    const { report } = await runTest(command, 'sim', { ...request, timeLimit: 60 }, ({ phase }) => {
-      if (phase === 'end') nodeSeconds = programCpuSeconds(program);
-    });
+    const { report } = await runTest(command, 'sim', { ...request, timeLimit: 60 });
     return report.durations.run;
   });
+  const nodeSeconds = (await totalCpuSeconds()) - before - cpuSeconds;
   const [own, children] = [cpuSeconds / count, nodeSeconds / count];
   const parts = `harness ${own.toFixed(3)}, nodes and supervisors ${children.toFixed(3)}`;
   printResult(

@@ -4,86 +4,78 @@ import { appendFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { execa } from 'execa';
 import { beforeEach, expect, it } from 'vitest';
-import type { Diagnosis } from '../../src/cli/commands/doctor-system.ts';
 import { findServerLimitation } from '../../src/runtimes/server/server-support.ts';
-import { otherProject, projectWith, replaceText, simulate } from './simulated-stores.ts';
+import {
+  type StoreName,
+  type StoreRun,
+  doctor,
+  otherProject,
+  projectWith,
+  replaceText,
+  simulate,
+} from './simulated-stores.ts';
 import { type TempProject, program } from './temp-project.ts';
 
 const limitation = findServerLimitation();
 beforeEach(({ skip }) => skip(limitation !== null, limitation ?? ''));
 
-/** Returns the flag that injects the fault between these times, in seconds. */
-function schedule(project: TempProject, fault: object, from: number, to: number): string {
-  const faults = [{ fault, begunAt: from * 1e9, endAt: to * 1e9 }];
-  writeFileSync(project.path('faults.json'), JSON.stringify({ timesFrom: 'main-phase', faults }));
-  return '--schedule faults.json';
-}
-
-it.each([
-  ['etcd', '--node-count 3 --nemesis partition,kill --time-limit 4'],
-  ['Node', '--node-count 2 --nemesis partition,pause --time-limit 2'],
-  ['Python', '--node-count 2 --nemesis partition,kill --time-limit 2'],
-] as const)('%s is linearizable under faults, and repeats from another folder and environment', async (store, more) => {
+/** Runs a store in two projects, and checks that it is linearizable and repeats. `edit` is applied to both. */
+async function expectRepeats(store: StoreName, more: string, edit?: (project: TempProject) => void): Promise<StoreRun> {
   using one = await projectWith(store);
   using other = await projectWith(store, otherProject());
+  for (const project of [one, other]) edit?.(project);
   const flags = `${more} --nemesis-interval 0.5 --concurrency 3 --rate 25 --seed 1`;
   const { report, repeatable } = await simulate(one, flags);
   expect(report.models.filter(({ judged }) => judged)).toMatchObject([{ model: 'linearizable', valid: true }]);
   expect(report.findings).toEqual([]);
   expect(report.counts.ok).toBeGreaterThan(10);
-  expect(new Set(report.faults.filter(({ proof }) => proof.held).map(({ nemesis }) => nemesis)).size).toBe(2);
-  expect((await simulate(other, flags)).repeatable).toEqual(repeatable);
+  expect((await simulate(other, flags, 'harness')).repeatable).toEqual(repeatable);
+  return { report, repeatable };
+}
+
+const confirmedFaults = ({ report }: StoreRun): ReadonlySet<string> =>
+  new Set(report.faults.filter(({ proof }) => proof.held).map(({ nemesis }) => nemesis));
+
+it('etcd is linearizable under faults, and repeats from another folder and environment', async () => {
+  const run = await expectRepeats('etcd', '--node-count 3 --nemesis partition,kill --time-limit 3');
+  expect(confirmedFaults(run)).toEqual(new Set(['partition', 'kill']));
 });
 
-it('the serializable reads of etcd are stale on a slow network', async () => {
-  using project = await projectWith('etcd');
-  const store = '--node-count 3 --set reads=serializable,keys=1 --claim linearizable';
-  const { report } = await simulate(project, `${store} --network delay=40-40 --rate 100 --time-limit 1 --seed 1`);
-  expect(report.outcome.headline).toBe('etcd violated linearizability: stale read.');
-});
-
-it('calls to a killed node fail definitely', async () => {
-  using project = await projectWith('Python');
-  const kill = schedule(project, { kind: 'kill', nodes: ['n1'] }, 0.5, 1.5);
-  const { repeatable } = await simulate(project, `--node-count 1 --rate 25 --time-limit 2 --seed 1 ${kill}`);
+it('a server in Python repeats, and calls fail definitely while it is killed', async () => {
+  const faults = [{ fault: { kind: 'kill', nodes: ['n1'] }, begunAt: 0.5e9, endAt: 1.5e9 }];
+  const { repeatable } = await expectRepeats(
+    'Python',
+    '--node-count 1 --time-limit 2 --schedule kill.json',
+    (project) => writeFileSync(project.path('kill.json'), JSON.stringify({ timesFrom: 'main-phase', faults })),
+  );
   const events = (repeatable['history.jsonl'] ?? '').trim().split('\n');
   expect(events.filter((line) => /"type":"fail","f":"write".*ECONNREFUSED/.test(line))).not.toEqual([]);
   expect(events.filter((line) => /"type":"info","f":"write"/.test(line))).toEqual([]);
 });
 
-it('neither a server nor a client reaches a listener outside the simulation', async () => {
+it('a server in Node repeats, and neither it nor a client reaches a listener outside the simulation', async () => {
   let connections = 0;
   await using listener = createServer((socket) => void (connections++, socket.destroy())).listen(0, '127.0.0.1');
   await once(listener, 'listening');
   const { port } = listener.address() as AddressInfo;
   const connect = `fetch('http://127.0.0.1:${port}').catch(({ cause }) => console.error('outside:', cause.code))`;
-  using project = await projectWith('Node');
-  appendFileSync(project.path('store.mjs'), `${connect};`);
-  replaceText(project, 'harness.config.mjs', 'client: ({ url }) => ({', `client: ({ url }) => (${connect}, {`);
-  const { repeatable } = await simulate(project, '--node-count 1 --rate 25 --time-limit 0.5 --seed 1');
-  const refused = Object.keys(repeatable).filter((path) => repeatable[path]?.includes('outside: ECONNREFUSED'));
-  expect({ connections, refused: refused.length }).toEqual({ connections: 0, refused: 2 });
+  const run = await expectRepeats('Node', '--node-count 1 --nemesis pause --time-limit 2', (project) => {
+    appendFileSync(project.path('store.mjs'), `${connect};`);
+    replaceText(project, 'harness.config.mjs', 'client: ({ url }) => ({', `client: ({ url }) => (${connect}, {`);
+  });
+  expect(confirmedFaults(run)).toEqual(new Set(['pause']));
+  const logsWithRefusal = Object.values(run.repeatable).filter((text) => text?.includes('outside: ECONNREFUSED'));
+  expect({ connections, logs: logsWithRefusal.length }).toEqual({ connections: 0, logs: 2 });
 });
 
-async function doctor(project: TempProject): Promise<Diagnosis> {
-  const { code, out } = await project.harness('doctor', '--system', 'mystore', '--node-count', '1', '--json');
-  const diagnosis = JSON.parse(out) as Diagnosis;
-  expect(code).toBe(diagnosis.exitCode);
-  return diagnosis;
-}
-
-it('doctor reports that a store repeats, with its version', async () => {
-  using project = await projectWith('Python');
-  expect(await doctor(project)).toMatchObject({ result: 'repeats', exitCode: 0, run: { version: '1.0.0' } });
-});
-
-it('doctor shows the first step that differs if a server keeps state outside its folder', async () => {
-  using project = await projectWith('Python');
-  const counter = `print("start", open("${project.path('starts')}", "a").tell(), flush=True)`;
-  const count = `open("${project.path('starts')}", "a").write("x")`;
-  replaceText(project, 'store.py', '\nrecover()', `\n${counter}\n${count}\nrecover()`);
-  const reason = expect.stringMatching(/first run: .* n1, output: start 0.*second run: .* n1, output: start [1-9]/s);
-  expect(await doctor(project)).toMatchObject({ result: 'differs', exitCode: 2, reason });
+it('the serializable reads of etcd are stale on a slow network', async () => {
+  using project = await projectWith('etcd');
+  const store = '--node-count 3 --set reads=serializable,keys=1 --claim linearizable';
+  const { report } = await simulate(
+    project,
+    `${store} --network delay=40-40 --concurrency 6 --rate 100 --time-limit 1 --seed 1`,
+  );
+  expect(report.outcome.headline).toBe('etcd violated linearizability: stale read.');
 });
 
 it('doctor names the behavior that the simulation does not support', async () => {

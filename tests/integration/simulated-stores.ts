@@ -2,6 +2,7 @@
 import { copyFileSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import type { Diagnosis } from '../../src/cli/commands/doctor-system.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { TempProject } from './temp-project.ts';
 
@@ -42,9 +43,13 @@ export interface StoreRun {
   readonly repeatable: { readonly [name: string]: string | undefined };
 }
 
-/** Runs `harness test --env sim` with these flags. */
-export async function simulate(project: TempProject, flags: string): Promise<StoreRun> {
-  const { code, out, err } = await project.harness('test', '--env', 'sim', '--json', ...flags.split(' '));
+/** Runs `harness test --env sim` with these flags. Only a child process (`harness`) gets the project's variables. */
+export async function simulate(
+  project: TempProject,
+  flags: string,
+  how: 'inProcess' | 'harness' = 'inProcess',
+): Promise<StoreRun> {
+  const { code, out, err } = await project[how]('test', '--env', 'sim', '--json', ...flags.split(' '));
   if (code > 2 || code < 0) throw new Error(err);
   const report = JSON.parse(out) as RunReport;
   const folder = project.path('store', report.name);
@@ -54,4 +59,12 @@ export async function simulate(project: TempProject, flags: string): Promise<Sto
   expect(logs).not.toEqual([]);
   const files = ['history.jsonl', ...logs].map((path) => [path, readFileSync(join(folder, path), 'latin1')] as const);
   return { report, repeatable: { hash: report.trace?.hash, ...Object.fromEntries(files) } };
+}
+
+/** Runs `harness doctor` on one node of the project's own store. */
+export async function doctor(project: TempProject): Promise<Diagnosis> {
+  const { code, out } = await project.inProcess('doctor', '--system', 'mystore', '--node-count', '1', '--json');
+  const diagnosis = JSON.parse(out) as Diagnosis;
+  expect(code).toBe(diagnosis.exitCode);
+  return diagnosis;
 }
