@@ -101,9 +101,14 @@ export function decodeDiskEvent({ number, bytes }: ResponseEvent): FileEvent | D
       return { kind, inode, path, mode: value, oldSize, hasOtherName: length > 0, destroyed };
     case 'rename':
       return { kind, inode, from: path.slice(0, value), path: path.slice(value) };
-    default:
-      return { kind, inode, path };
+    case 'create':
+    case 'link':
+    case 'close':
+    case 'map':
+    case 'flush':
+      break;
   }
+  return { kind, inode, path };
 }
 
 function decodeExtents(bytes: Buffer, start: number): readonly Extent[] {

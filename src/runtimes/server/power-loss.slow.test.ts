@@ -30,7 +30,7 @@ class Oracle {
   readonly #open = new Map<string, File | undefined>();
 
   observe(probed: ProbedDisk, operation: string): void {
-    const [name, descriptor = '', path = ''] = operation.split(' ');
+    const [name, descriptor = '', opened = ''] = operation.split(' ');
     const [state, byInode] = [new Map<string, File>(), new Map<bigint, File>()];
     for (const [path, text] of Object.entries(probed.files())) {
       const inode = probed.inode(path);
@@ -41,7 +41,7 @@ class Oracle {
     }
     this.#byInode = byInode;
     this.#states.push(state);
-    if (name === 'open') this.#open.set(descriptor, state.get(path));
+    if (name === 'open') this.#open.set(descriptor, state.get(opened));
     if (name !== 'fsync') return;
     this.#states = [state];
     const file = this.#open.get(descriptor);
@@ -85,9 +85,8 @@ describe.runIf(isSupported)('a power loss', () => {
       const before = JSON.stringify(probed.files());
       const { paths } = probed.losePower(random.chance(0.2));
       const after = JSON.stringify(probed.files());
-      const context = `seed ${seed}: ${script.join(', ')}\n${after}`;
-      expect(oracle.allows(probed.files()), context).toBe(true);
-      expect(after === before || paths.length > 0, context).toBe(true);
+      const isValid = oracle.allows(probed.files()) && (after === before || paths.length > 0);
+      expect(isValid ? null : { seed, script, after, paths }).toBeNull();
       if (after !== before) losses++;
     }
     expect(losses).toBeGreaterThan(cases / 2);

@@ -157,9 +157,9 @@ class Rollback {
       const writeEnd = write.offset + write.length;
       const keptEnd = index < count ? writeEnd : index === count ? Math.max(end, write.offset) : write.offset;
       let lost = keptEnd < writeEnd ? undoFrom(descriptor, write, keptEnd) : 0;
-      for (let start = write.offset; reached !== null && start < keptEnd;) {
+      for (let start = write.offset; start < keptEnd;) {
         const sector = Math.floor(start / sectorBytes);
-        if (sector >= overwrittenSectors) break;
+        if (reached === null || sector >= overwrittenSectors) break;
         const stop = Math.min(keptEnd, (sector + 1) * sectorBytes);
         if (index >= reached(sector)) {
           restoreRange(descriptor, write, start, stop);
@@ -173,6 +173,8 @@ class Rollback {
   }
 
   #restore(removal: Removal, file: TrackedFile, path: Buffer): void {
+    // A socket or a pipe may have taken the name, and their creation is not tracked.
+    rmSync(path, { force: true });
     if (removal.hasOtherName) {
       const other = listFiles(this.#folder).get(file.inode);
       if (other !== undefined) linkSync(realPath(this.#folder, other), path);
