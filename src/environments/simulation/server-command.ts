@@ -1,8 +1,12 @@
 /** Turns the command of a store's definition into the launch of a supervised program. */
 import { existsSync, realpathSync } from 'node:fs';
+import { homedir } from 'node:os';
 import { delimiter, isAbsolute, resolve } from 'node:path';
 import type { ServiceLaunch } from '../../protocol/service.ts';
 import type { ProgramLaunch } from '../../runtimes/program/program-process.ts';
+
+/** Redis copies its environment and sends its memory use to its peers, so HOME has the same length for every user. */
+const homeLength = 64;
 
 /**
  * A shell looks up the program. Local processes start in the working directory of harness, but a server that sees that
@@ -12,7 +16,7 @@ export function toProgramLaunch({ command, environment = {} }: ServiceLaunch, di
   const words = splitWords([...command, ...Object.values(environment)].join(' '));
   const start = words.some((word) => isRelativePath(word)) ? process.cwd() : '.';
   const args = ['-c', 'cd "$0" && unset OLDPWD && exec "$@"', start, ...command.map(String)];
-  return { path: '/bin/sh', args, directory, variables: environment };
+  return { path: '/bin/sh', args, directory, variables: { HOME: homedir().padEnd(homeLength, '/'), ...environment } };
 }
 
 /**
