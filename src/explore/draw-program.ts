@@ -25,6 +25,8 @@ interface Style {
   readonly bursts: number;
   /** The probability that a run with short faults uses each nemesis. Defaults to those of a protocol. */
   readonly nemeses?: { readonly [Kind in 'churn' | 'bursts']: ReadonlyMap<string, number> };
+  /** The probability that a run with long faults uses each nemesis. Defaults to that of a protocol. */
+  readonly longFaults?: number;
   /** In seconds. */
   readonly maxPace: number;
   /** The longest delay of a late message, in seconds. */
@@ -58,6 +60,7 @@ const store: Style = {
     churn: new Map(Object.entries({ partition: 0.7, kill: 0.75, power: 0.25, pause: 0.35, packets: 0.25 })),
     bursts: new Map(Object.entries({ partition: 0.35, kill: 0.25, power: 0.65, pause: 0.2, packets: 0.15 })),
   },
+  longFaults: 0.3,
   maxPace: 60,
   maxLateness: 0,
 };
@@ -175,11 +178,11 @@ const drawBursts = ({ base, widest, style, nodeCount, pace }: Drawing, random: R
   timeLimit: base.timeLimit ?? rounded(10 * pace),
 });
 
-function drawLongFaults({ base, widest, nodeCount, pace }: Drawing, random: Random): Faults {
+function drawLongFaults({ base, widest, style, nodeCount, pace }: Drawing, random: Random): Faults {
   const interval = base.nemesisInterval ?? rounded(pace * logUniform(1, 2, random));
   const timeLimit = base.timeLimit ?? rounded(6 * interval);
   return {
-    nemesis: drawLongFaultNemeses(base, widest, nodeCount, random.fork('nemeses')),
+    nemesis: drawLongFaultNemeses(base, widest, nodeCount, random.fork('nemeses'), style.longFaults),
     nemesisInterval: base.nemesisInterval ?? Math.min(interval, timeLimit / 2),
     timeLimit,
   };

@@ -77,6 +77,7 @@ export function drawLongFaultNemeses(
   { selections }: Test,
   nodeCount: number,
   random: Random,
+  usualProbability: number = 0.5,
 ): string {
   const candidates = selections.flatMap(({ nemesis, variants }) => {
     const able = variants.filter(({ minimumNodes }) => minimumNodes <= nodeCount);
@@ -86,7 +87,7 @@ export function drawLongFaultNemeses(
   });
   if (candidates.length === 0) return 'none';
   // With only two nemeses, a bug often needs both of them.
-  const probability = candidates.length > 2 ? 0.5 : 0.8;
+  const probability = candidates.length > 2 ? usualProbability : 0.8;
   const on = candidates.filter(({ name }) => random.fork(name).chance(probability));
   const chosen = on.length > 0 ? on : [random.pick(candidates)];
   return chosen

@@ -47,12 +47,19 @@ type Stage = { readonly until: Instant } & (
   | { readonly kind: 'inspecting'; readonly round: number; readonly triggerNodes: readonly NodeId[] }
   /** The last fault of a burst is active. */
   | { readonly kind: 'holding' }
-  /** The first of `keys` is read again at `until`, unless the `deadline` has passed. */
-  | { readonly kind: 'reading'; readonly keys: readonly string[]; readonly deadline: Instant }
+  | ({ readonly kind: 'reading' } & ReadBack)
 );
 
+interface ReadBack {
+  /** The keys that are left. The first is read until that succeeds or the deadline has passed. */
+  readonly keys: readonly string[];
+  readonly deadline: Instant;
+  /** The time until the next attempt, in multiples of the pace. It grows, because a recovery may take long. */
+  readonly backoff: number;
+}
+
 /** In multiples of the pace. */
-const times = { restart: 0.05, minFault: 0.3, maxFault: 2.5, trigger: 2, readInterval: 0.15, recovery: 5 };
+const times = { restart: 0.05, minFault: 0.3, maxFault: 2.5, trigger: 2, firstBackoff: 0.2, recovery: 5 };
 
 /** The number of keys that are read back. */
 const maxKeys = 3;
@@ -102,9 +109,13 @@ export class TriggeredScheduler implements FaultScheduler {
       case 'inspecting':
         return this.#inject(now, stage.triggerNodes, effects);
       case 'holding':
-        return this.#readBack(now, this.#written, this.#after(now, times.recovery), effects);
+        return this.#readBack(
+          now,
+          { keys: this.#written, deadline: this.#after(now, times.recovery), backoff: times.firstBackoff },
+          effects,
+        );
       case 'reading':
-        return this.#readBack(now, stage.keys, stage.deadline, effects);
+        return this.#readBack(now, { ...stage, backoff: 1.4 * stage.backoff }, effects);
     }
   }
 
@@ -128,7 +139,7 @@ export class TriggeredScheduler implements FaultScheduler {
       this.#inspect(now, node === undefined ? [] : [node], effects);
     // Any success counts, because the workload may be unable to read a key that it has retired.
     if (stage?.kind === 'reading' && (result === 'read-ok' || result === 'write-ok'))
-      this.#readBack(now, stage.keys.slice(1), stage.deadline, effects);
+      this.#readBack(now, { ...stage, keys: stage.keys.slice(1) }, effects);
   }
 
   /** Waits for a trigger, and sends a write that is likely to cause it. */
@@ -178,14 +189,14 @@ export class TriggeredScheduler implements FaultScheduler {
     return times.minFault + (times.maxFault - times.minFault) * this.#random.unit();
   }
 
-  /** Reads the first of `keys`. Once all have been read, the clients resume, and the next burst follows shortly. */
-  #readBack(now: Instant, keys: readonly string[], deadline: Instant, effects: ScheduleEffects): void {
+  /** Reads the next key. Once all have been read, the clients resume, and the next burst follows shortly. */
+  #readBack(now: Instant, { keys, deadline, backoff }: ReadBack, effects: ScheduleEffects): void {
     const [key] = keys;
     if (key === undefined || now >= deadline) {
       this.#stage = { kind: 'resting', until: this.#after(now, 0.1 + 0.4 * this.#random.unit()) };
       return effects.pauseClients(now);
     }
-    this.#stage = { kind: 'reading', until: this.#after(now, times.readInterval), keys, deadline };
+    this.#stage = { kind: 'reading', until: this.#after(now, backoff), keys, deadline, backoff };
     effects.sendRequest(this.#random.pick(this.#context.nodes), 'read', key);
   }
 
