@@ -176,7 +176,8 @@ export class Servers {
   }
 
   warnings(): readonly string[] {
-    return [...new Set([...this.#servers.values()].flatMap(({ disk }) => disk.warnings()))];
+    // The warnings of the nodes differ only in the file that they give as an example.
+    return [...this.#servers.values()].flatMap(({ disk }) => disk.warnings()).slice(0, 1);
   }
 
   /** Must be called after all nodes are down. */
