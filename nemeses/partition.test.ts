@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { seconds } from '../src/core/time.ts';
-import { type Fault, type Link, isOneWay } from '../src/environments/faults.ts';
+import type { Fault, Link } from '../src/environments/faults.ts';
 import { leader, makeView, type ViewOptions } from '../src/nemesis/testing/view.ts';
 import type { PlannedFault } from '../src/nemesis/nemesis.ts';
 import { partition } from './partition.ts';
@@ -125,5 +125,7 @@ test.each([false, true])('short faults cut links in one direction unless the sys
     partition.strike?.(view.random.pick(view.nodes), view, context),
     partition.shifts?.sideline?.(view.nodes.slice(0, 1), view, context),
   ]);
-  expect(planned.some((one) => one != null && isOneWay(one.fault))).toBe(!isStore);
+  const cuts = planned.map((one) => (one == null ? [] : cutOf(one.fault).map((link) => link.join(' '))));
+  const hasOneWayLink = cuts.some((cut) => cut.some((link) => !cut.includes(link.split(' ').toReversed().join(' '))));
+  expect(hasOneWayLink).toBe(!isStore);
 });
