@@ -18,13 +18,16 @@ const runBursts = (seed: number, more: Partial<Parameters<typeof run>[0]> = {}) 
     ...more,
   });
 
-test('a fault follows within a microsecond of the step that a write has caused', () => {
-  for (const seed of seeds) {
-    const { faults, clientRequests } = runBursts(seed, { inputDelay: milliseconds(3) });
-    const [write] = clientRequests;
-    expect(write?.purpose).toBe('write');
-    expect((faults[0]?.startAt ?? 0) - (write?.at ?? 0)).toBe(milliseconds(3) + microseconds(1));
-  }
+test.each([
+  ['a step of a server', { inputDelay: milliseconds(3) }],
+  ['its acknowledgement', { completed: [{ at: milliseconds(503), f: 'write', key: 'a', result: 'write-ok' }] }],
+] as const)('in some runs, a write is sent and a fault follows within a microsecond of %s', (_, trigger) => {
+  const delays = seeds.map((seed) => {
+    const { faults, clientRequests } = runBursts(seed, trigger);
+    return (faults[0]?.startAt ?? 0) - (clientRequests.find(({ purpose }) => purpose === 'write')?.at ?? 0);
+  });
+  // The other runs wait for another trigger, until half a pace has passed.
+  expect(new Set(delays)).toEqual(new Set([3, 500].map((time) => milliseconds(time) + microseconds(1))));
 });
 
 test('faults are injected even if no trigger fires, and stop in time', () => {
