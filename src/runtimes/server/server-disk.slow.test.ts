@@ -106,6 +106,14 @@ describe.runIf(isSupported)('the disk of a server', () => {
     expect([probed.run('fsync 0'), probed.files()]).toEqual([[0], { f: 'b', g: 'b' }]);
   });
 
+  it('finishes a sync quickly if it has nothing to write', () => {
+    const probed = create(1);
+    probed.run('open 0 f, fsync 0');
+    const start = probed.timeline.now();
+    probed.run(Array(20).fill('fsync 0').join(', '));
+    expect(probed.timeline.now() - start).toBeLessThan(milliseconds(10));
+  });
+
   it('delays syncs while it is slow', () => {
     const probed = create(1);
     probed.disk.slowDown(milliseconds(100));

@@ -32,6 +32,8 @@ type Range = readonly [min: Duration, max: Duration];
 const quickWriteTime: Range = [microseconds(20), microseconds(60)];
 const slowWriteTime: Range = [microseconds(100), milliseconds(2)];
 export const syncTime: Range = [microseconds(200), milliseconds(4)];
+/** A sync that has nothing to write is faster. PostgreSQL syncs a thousand such files after a crash. */
+const cleanSyncTime: Range = [microseconds(20), microseconds(200)];
 /** Each disk picks one of these as the greatest number of quick writes between two slow ones. */
 const quickRuns = [1000, 100, 100, 6, 0];
 
@@ -140,11 +142,12 @@ export class ServerDisk {
 
   /** Performs a call that concerns no file, with the duration and the outcome of a call of the server. */
   probe(call: DiskCall, done: (hasFailed: boolean) => void): void {
-    this.#perform(call, done);
+    this.#perform(call, false, done);
   }
 
-  #perform(call: DiskCall, done: (hasFailed: boolean) => void): Cancel {
-    const time = call === 'write' ? this.#draw(slowWriteTime) : this.#draw(syncTime) + this.slowness;
+  #perform(call: DiskCall, isClean: boolean, done: (hasFailed: boolean) => void): Cancel {
+    const time =
+      call === 'write' ? this.#draw(slowWriteTime) : this.#draw(isClean ? cleanSyncTime : syncTime) + this.slowness;
     return this.#options.timeline.after(nanoseconds(time), () => done(this.isFailing(call)));
   }
 
@@ -152,7 +155,7 @@ export class ServerDisk {
     const { send, onActivity } = this.#options;
     const call = kind === 'write-request' ? 'write' : 'sync';
     const finishSync = call === 'sync' ? this.#changes.startSync(inode) : null;
-    const cancel = this.#perform(call, (hasFailed) => {
+    const cancel = this.#perform(call, this.#changes.isClean(inode), (hasFailed) => {
       this.#pending.delete(cancel);
       const error = hasFailed ? errors[call] : 0;
       send(call === 'write' ? this.#grantWrites(thread, error) : answer(thread, `${error}`));

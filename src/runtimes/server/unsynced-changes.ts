@@ -82,6 +82,13 @@ export class UnsyncedChanges {
     return false;
   }
 
+  /** Whether a sync of this file is known to have nothing to write. */
+  isClean(inode: bigint): boolean {
+    const file = this.files.get(inode);
+    if (inode === 0n || this.journal.length > 0) return false;
+    return file === undefined || (!file.isMapped && file.writes.length === 0);
+  }
+
   /** Starts a sync of a file, or of all files if the inode is 0. Returns the function that completes it. */
   startSync(inode: bigint): () => void {
     const position = this.#position;
