@@ -42,6 +42,11 @@ export function describeServers(runner: Runner): void {
       expect([outputs, existsSync(`${shared}.own`)]).toEqual([['a\n', 'a\na\n', 'a\n'], false]);
     });
 
+    it('is stopped if it lists the processes', () => {
+      const reason = 'it lists the processes in /proc, as ps does, which the supervisor does not emulate';
+      expect(run(['/bin/ls', '/proc']).end).toEqual({ kind: 'unsupported', reason });
+    });
+
     it('is stopped if it never waits for the processes that it forks', () => {
       const reason = 'more than 1000 of its child processes have exited without being reaped';
       expect(run([probe(), 'zombies']).end).toEqual({ kind: 'unsupported', reason });
