@@ -61,19 +61,19 @@ import { requireFile, requireFolder } from '../results/writable.ts';
  */
 const trackRecordPath = join('docs', 'generated', 'track-record.md');
 
-export async function bugsCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
-  requireSimulation(flags);
+function parseFilter(flags: FlagValues): BugFilter {
   // Only built-in systems have planted bugs, so the configuration is not loaded.
   const system = readString(flags, 'system');
   if (system !== undefined && Object.hasOwn(stores, system))
     throw new UsageError(
       `${system} is a store, which has no planted bugs. Search for real ones with: ${programName()} explore --system ${system}`,
     );
-  const wanted: BugFilter = {
-    system,
-    bug: readString(flags, 'bug'),
-    nemesis: readString(flags, 'nemesis'),
-  };
+  return { system, bug: readString(flags, 'bug'), nemesis: readString(flags, 'nemesis') };
+}
+
+export async function bugsCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
+  requireSimulation(flags);
+  const wanted = parseFilter(flags);
   const planted = plantedBugs(wanted);
   const campaigns = readCount(flags, 'campaigns', defaultEffort.campaigns);
   const effort = {
