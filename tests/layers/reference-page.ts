@@ -149,7 +149,7 @@ const nemesisSections = (): readonly string[] => [
     '- `--nemesis all` selects every fault that the environment and the system support and that the claims allow.',
     `- If a system has roles, as craq does, a fault can target a role: \`kill:tail\`, \`partition:head\`.`,
     '- In containers, `packets` needs kernel support; `harness doctor` checks for it.',
-    '- The environments in these tables are those of the built-in systems. [Node programs](../node-programs.md#latency-and-faults) and [simulated stores](../simulating-stores.md#faults) support other faults.',
+    '- The environments in these tables are those of the built-in systems, except that only stores support `power`. [Node programs](../node-programs.md#latency-and-faults) and [simulated stores](../simulating-stores.md#faults) support other faults.',
   ].join('\n'),
   '### Variants',
   rows(
