@@ -87,7 +87,7 @@ describe.runIf(isSupported)('the disk of a server', () => {
 
   it('warns that it keeps the writes to a mapped file', () => {
     const probed = create(1);
-    probed.run('open 0 f, ftruncate 0 1, fsync 0, mmap 0, store a');
+    probed.run('open 0 f, ftruncate 0 1, mmap 0, store a');
     probed.losePower();
     expect([probed.files(), probed.disk.warnings()]).toEqual([
       { f: 'a' },

@@ -9,7 +9,8 @@
  *   another file, and its close after a truncation to nothing (`auto_da_alloc`).
  * - Of the other writes, appended data survives as a prefix that ends at a write or at a sector. Each overwritten
  *   sector survives in any state that it has had since it was last durable.
- * - Writes to a file with a shared, writable mapping are never lost. Neither are changes to permissions.
+ * - Writes to a file with a shared, writable mapping are never lost, so its name and size are durable at once. Changes
+ *   to permissions are never lost either.
  */
 import { type Instant, seconds } from '../../core/time.ts';
 import type { FileEvent, NameChange, Resize, Write } from './disk-events.ts';
@@ -79,6 +80,7 @@ export class UnsyncedChanges {
       this.#bytes += memoryOf(event);
       return true;
     }
+    if (file.isMapped && (event.kind === 'map' || event.kind === 'resize')) this.commit(this.journal.length);
     return false;
   }
 

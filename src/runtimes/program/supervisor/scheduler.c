@@ -2,6 +2,7 @@
 #include "supervisor.h"
 
 #include <sys/ptrace.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 
 enum {
@@ -74,6 +75,12 @@ static void preempt(Thread *thread) {
   thread->is_throttled = true;
 }
 
+// The number of lookups depends on the folders in PATH, so they must not use up random choices.
+static bool is_path_lookup(const Thread *thread) {
+  long number = call_number(thread);
+  return number == SYS_stat || number == SYS_lstat || number == SYS_newfstatat || number == SYS_statx;
+}
+
 static void start_call(Thread *thread) {
   registers_load(thread);
   thread->deadline = NO_DEADLINE;
@@ -84,7 +91,7 @@ static void start_call(Thread *thread) {
   thread->call_postponed = clock_lead() >= MAX_LEAD;
   if (thread->call_postponed)
     thread->yields = true;
-  else if (preemption_period != 0 && random_choice(preemption_period) == 0)
+  else if (preemption_period != 0 && !is_path_lookup(thread) && random_choice(preemption_period) == 0)
     preempt(thread);
   else
     handle_call(thread);
