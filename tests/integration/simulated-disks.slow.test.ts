@@ -39,7 +39,7 @@ it('a store that syncs its writes passes, although it exits when its disk fails'
   expect(evidenceOf(report).map((text) => text.replace(' (N torn write)', ''))).toMatchInlineSnapshot(`
     [
       "the power of n1 was cut during a write; n1 lost N unsynced bytes in log",
-      "n1 restarted from disk and responding",
+      "n1 restarted from disk",
       "a write of n1 failed with ENOSPC",
       "n1 can write again",
       "a sync of n1 failed with EIO",

@@ -74,12 +74,17 @@ export class NodeFaults implements FaultHandler<NodeFault> {
   #undo(id: FaultId, fault: NodeFault, done: Done<string>): void {
     const { nodes } = fault;
     if (fault.kind === 'kill')
-      return this.release(id, nodes, () => this.confirmResponding(nodes, 'restarted and responding', done));
+      return this.release(id, nodes, () => this.confirmResponding(nodes, this.#describeRunning('restarted'), done));
     for (const node of nodes) {
       this.#paused.remove(node, id);
       if (!this.#paused.has(node)) getNode(this.#parts, node).resume(fault.shuffles);
     }
-    this.confirmResponding(nodes, 'resumed and responding', done);
+    this.confirmResponding(nodes, this.#describeRunning('resumed'), done);
+  }
+
+  /** Returns the evidence for `confirmResponding`. It sends no request to a server, which may still be recovering. */
+  #describeRunning(action: string): string {
+    return this.#parts.servers === undefined ? `${action} and responding` : action;
   }
 
   /** Kills the node, and keeps it down until `release`. */

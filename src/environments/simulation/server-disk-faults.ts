@@ -135,7 +135,7 @@ export class ServerDiskFaults implements FaultHandler<DiskFault> {
         done((took <= syncTime[1] ? success : failure)(`a sync on ${node} takes ${formatElapsed(took)}`)),
       );
     }
-    if (trouble.type === 'torn') return this.#restart(id, node, 'restarted from disk and responding', done);
+    if (trouble.type === 'torn') return this.#restart(id, node, 'restarted from disk', done);
     const call = trouble.type === 'full' ? 'write' : 'sync';
     disk.probe(call, (hasFailed) => {
       if (hasFailed && !disk.isFailing(call)) return done(failure(`a ${call} on ${node} still fails`));

@@ -61,6 +61,8 @@ interface Server {
   role: Inspection;
   /** Why the last incarnation has ended on its own. */
   exit: string | null;
+  /** Whether that was an exit with code 0, as that of a server that daemonizes. */
+  hasExitedCleanly: boolean;
 }
 
 const clientHost: StreamHost = { name: 'clients', address: '10.0.0.254', isNode: false };
@@ -176,8 +178,9 @@ export class Servers {
   }
 
   warnings(): readonly string[] {
-    // The warnings of the nodes differ only in the file that they give as an example.
-    return [...this.#servers.values()].flatMap(({ disk }) => disk.warnings()).slice(0, 1);
+    // The warnings of one kind differ only in their example, so that of the first node suffices.
+    const all = [...this.#servers.values()].toReversed().flatMap(({ disk }) => [...disk.warnings()]);
+    return [...new Map(all).values()];
   }
 
   /** Must be called after all nodes are down. */
@@ -202,7 +205,7 @@ export class Servers {
       onActivity: (kind) => this.#announce(node, kind),
     });
     const host = { name: node, address: `10.0.0.${index + 1}`, isNode: true };
-    return { host, folder, disk, machine: null, role: unknownRole, exit: null };
+    return { host, folder, disk, machine: null, role: unknownRole, exit: null, hasExitedCleanly: false };
   }
 
   async #startNode(node: NodeId): Promise<void> {
@@ -221,7 +224,13 @@ export class Servers {
     }
     if (why === null && server.exit === null) return;
     const silence = `${node} did not start: it did not respond within ${inSeconds(within)} s (${why})`;
-    const error = new HarnessError(server.exit ?? withOutput(silence, server.machine?.output ?? ''));
+    const listeners = this.#streams.listeners(server.host).join(', ');
+    const listening = listeners === '' ? 'It listens on no port.' : `It listens on ${listeners}.`;
+    const error = new HarnessError(
+      server.exit === null
+        ? `${withOutput(silence, server.machine?.output ?? '')}\n${listening}`
+        : `${server.exit}${server.hasExitedCleanly ? '\nA server must stay in the foreground.' : ''}`,
+    );
     throw explainStartFailure(error, { kind: 'tcp', host: server.host.address, port: system.ports.clients }, system);
   }
 
@@ -251,6 +260,7 @@ export class Servers {
       explainEnd: (end, output) => {
         const error = explainServerEnd(self, end, output);
         server.exit = error.message;
+        server.hasExitedCleanly = end.kind === 'exit' && end.code === 0;
         return error;
       },
     });

@@ -61,6 +61,14 @@ export interface DiskRequest {
   readonly inode: bigint;
 }
 
+/** The server has written a file of the machine, or has synced one in its own `/tmp` or `/dev/shm`. */
+export interface OutsideUse {
+  readonly kind: 'outside';
+  /** Absolute, in UTF-8. */
+  readonly path: string;
+  readonly isShared: boolean;
+}
+
 const kinds = [
   'write-request',
   'sync-request',
@@ -74,12 +82,13 @@ const kinds = [
   'close',
   'map',
   'flush',
+  'outside',
 ] as const;
 
 const headerBytes = 40;
 const extentHeaderBytes = 16;
 
-export function decodeDiskEvent({ number, bytes }: ResponseEvent): FileEvent | DiskRequest {
+export function decodeDiskEvent({ number, bytes }: ResponseEvent): FileEvent | DiskRequest | OutsideUse {
   const kind = kinds[number];
   if (kind === undefined) throw new Error(`unknown disk event ${number}`);
   const inode = bytes.readBigUInt64LE(0);
@@ -101,6 +110,8 @@ export function decodeDiskEvent({ number, bytes }: ResponseEvent): FileEvent | D
       return { kind, inode, path, mode: value, oldSize, hasOtherName: length > 0, destroyed };
     case 'rename':
       return { kind, inode, from: path.slice(0, value), path: path.slice(value) };
+    case 'outside':
+      return { kind, path: bytes.toString('utf8', headerBytes, pathEnd), isShared: value !== 0 };
     case 'create':
     case 'link':
     case 'close':

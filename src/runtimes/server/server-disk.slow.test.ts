@@ -1,5 +1,6 @@
+import { mkdtempSync, rmSync } from 'node:fs';
 import { constants } from 'node:os';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { milliseconds } from '../../core/time.ts';
 import { useProbedDisks } from './testing/probed-disk.ts';
 
@@ -89,7 +90,7 @@ describe.runIf(isSupported)('the disk of a server', () => {
     const probed = create(1);
     probed.run('open 0 f, ftruncate 0 1, mmap 0, store a');
     probed.losePower();
-    expect([probed.files(), probed.disk.warnings()]).toEqual([
+    expect([probed.files(), [...probed.disk.warnings().values()]]).toEqual([
       { f: 'a' },
       ['Power losses kept all writes to memory-mapped files, such as f, because the simulation cannot track them.'],
     ]);
@@ -112,6 +113,21 @@ describe.runIf(isSupported)('the disk of a server', () => {
     const start = probed.timeline.now();
     probed.run(Array(20).fill('fsync 0').join(', '));
     expect(probed.timeline.now() - start).toBeLessThan(milliseconds(10));
+  });
+
+  it('warns of files outside the folder, and stops a server that syncs a file of the machine', () => {
+    const [own, shared] = [mkdtempSync('/tmp/outside-'), mkdtempSync('/var/tmp/outside-')];
+    onTestFinished(() => [own, shared].forEach((folder) => rmSync(folder, { recursive: true })));
+    const probed = create(1);
+    probed.run(`open 0 f, write 0 a 1, fsync 0, open 1 /dev/null, write 1 a 1, open 2 ${own}/f, write 2 a 1`);
+    expect(probed.disk.warnings().size).toBe(0);
+    probed.run(`fsync 2, open 3 ${shared}/f, write 3 a 1`);
+    expect([...probed.disk.warnings().values()]).toEqual([
+      expect.stringContaining(`n1 synced "${own}/f"`),
+      expect.stringContaining(`n1 wrote to "${shared}/f"`),
+    ]);
+    probed.run('fsync 3');
+    expect(probed.end).toMatchObject({ kind: 'unsupported', reason: expect.stringContaining(`${shared}/f`) as string });
   });
 
   it('delays syncs while it is slow', () => {

@@ -7,7 +7,7 @@ import type { Random } from '../../core/random.ts';
 import { type Cancel, type Duration, microseconds, milliseconds, nanoseconds } from '../../core/time.ts';
 import { type RequestEvent, type ResponseEvent, eventKinds } from '../program/supervisor-channel.ts';
 import type { Timeline } from '../simulated/timeline.ts';
-import { type DiskRequest, decodeDiskEvent, describeFileEvent, displayPath } from './disk-events.ts';
+import { type DiskRequest, type OutsideUse, decodeDiskEvent, describeFileEvent, displayPath } from './disk-events.ts';
 import { type NodePowerLoss, losePower } from './power-loss.ts';
 import { UnsyncedChanges } from './unsynced-changes.ts';
 
@@ -52,7 +52,8 @@ export class ServerDisk {
   readonly #writeWatchers = new Set<() => void>();
   /** The first file that has had a shared, writable mapping. */
   #mappedPath: string | null = null;
-  #warning: string | null = null;
+  /** The first warning of each kind. */
+  readonly #warnings = new Map<string, string>();
   #hasFailed = false;
 
   constructor(options: ServerDiskOptions) {
@@ -82,6 +83,7 @@ export class ServerDisk {
     const { node, timeline, onActivity } = this.#options;
     const event = decodeDiskEvent(encoded);
     if ('thread' in event) return this.#serve(event);
+    if (event.kind === 'outside') return this.#warnOutside(event);
     if (event.kind !== 'close') timeline.trace(node, 'file', describeFileEvent(event));
     if (event.kind === 'map') this.#mappedPath ??= event.path;
     if (!this.#changes.record(event, timeline.now())) return;
@@ -100,9 +102,9 @@ export class ServerDisk {
     this.#changes.flush();
   }
 
-  /** Returns what the user should know about the limits of the tracking, in whole sentences. */
-  warnings(): readonly string[] {
-    return this.#warning === null ? [] : [this.#warning];
+  /** Returns what the user should know about the limits of the tracking, in whole sentences and by kind. */
+  warnings(): ReadonlyMap<string, string> {
+    return this.#warnings;
   }
 
   /** Discards unsynced changes. The server must be down. With `tearing`, the last write of each file is torn or lost. */
@@ -112,7 +114,10 @@ export class ServerDisk {
     const loss = losePower(folder, this.#changes, random, tearing);
     timeline.trace(node, 'power', JSON.stringify(loss));
     if (this.#mappedPath !== null)
-      this.#warning ??= `Power losses kept all writes to memory-mapped files, such as ${displayPath(this.#mappedPath)}, because the simulation cannot track them.`;
+      this.#warn(
+        'mapped',
+        `Power losses kept all writes to memory-mapped files, such as ${displayPath(this.#mappedPath)}, because the simulation cannot track them.`,
+      );
     return { node, ...loss };
   }
 
@@ -143,6 +148,21 @@ export class ServerDisk {
   /** Performs a call that concerns no file, with the duration and the outcome of a call of the server. */
   probe(call: DiskCall, done: (hasFailed: boolean) => void): void {
     this.#perform(call, false, done);
+  }
+
+  #warn(kind: string, text: string): void {
+    if (!this.#warnings.has(kind)) this.#warnings.set(kind, text);
+  }
+
+  #warnOutside({ path, isShared }: OutsideUse): void {
+    const file = `${JSON.stringify(path)}, which is outside me.folder`;
+    const { node } = this.#options;
+    if (isShared)
+      this.#warn(
+        'shared',
+        `${node} wrote to ${file}. All nodes and runs share that file, so data in it can cause false positives.`,
+      );
+    else this.#warn('private', `${node} synced ${file}. Power losses and disk faults do not affect that file.`);
   }
 
   #perform(call: DiskCall, isClean: boolean, done: (hasFailed: boolean) => void): Cancel {

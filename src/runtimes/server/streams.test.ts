@@ -44,6 +44,11 @@ function setUp(profile = reliableProfile, messages?: MessageObserver) {
 }
 
 describe('Streams', () => {
+  it('lists the listeners of a host', () => {
+    const { streams } = setUp();
+    expect([streams.listeners(caller), streams.listeners(server)]).toEqual([[], ['10.0.0.2:80']]);
+  });
+
   it('connects to a listener, and closes each direction separately', () => {
     const { connect, wait, a, b } = setUp();
     expect(connect()).toEqual(['connected 5 0', 'accept 4 3 10.0.0.2 10.0.0.1 40000']);

@@ -122,6 +122,11 @@ export class Streams {
     };
   }
 
+  /** Returns the addresses on which the host listens, as `address:port`. */
+  listeners(host: StreamHost): readonly string[] {
+    return Array.from(this.#running.get(host)?.listeners.values() ?? [], ({ address, port }) => `${address}:${port}`);
+  }
+
   /** Resets the connections between two hosts at both ends, as a firewall can. Data in flight is lost. */
   resetBetween(one: StreamHost, other: StreamHost): void {
     const ends = [one, other].flatMap((host) => [...(this.#running.get(host)?.ends.values() ?? [])]);

@@ -68,6 +68,25 @@ static long write_data(int file, off_t offset) {
   return count;
 }
 
+static bool starts_with(const char *text, const char *prefix) { return strncmp(text, prefix, strlen(prefix)) == 0; }
+
+// Checks a write or a sync that is not on the disk. A file of the machine outlives the run and is shared by all nodes,
+// so a server that keeps its data there would read the values of other runs. A synced file is taken for data.
+static void check_outside(Thread *thread, int index, bool is_sync) {
+  int number = (int)argument(thread, index);
+  if (descriptor_cached(thread->process, number).kind != DESCRIPTOR_FILE) return;
+  char link[64];
+  char path[PATH_MAX] = {0};
+  struct stat status;
+  snprintf(link, sizeof link, "/proc/%d/fd/%d", thread->tid, number);
+  if (stat(link, &status) != 0 || !S_ISREG(status.st_mode) || status.st_nlink == 0) return;
+  if (readlink(link, path, sizeof path - 1) < 0 || starts_with(path, "/proc/")) return;
+  bool is_shared = !starts_with(path, "/tmp/") && !starts_with(path, PRIVATE_FOLDER);
+  if (is_shared && is_sync)
+    unsupported("it keeps data outside me.folder, in %.300s, which all nodes and runs would share", path);
+  if (is_shared || is_sync) disk_report(REPORT_OUTSIDE, (Report){.value = is_shared}, path);
+}
+
 // Performs a write, and returns the result of the call.
 typedef long Writer(Thread *thread, int file);
 
@@ -81,6 +100,7 @@ static bool handle_write(Thread *thread, int index, Writer *writer) {
   if (thread->wake == WAKE_NONE) {
     thread->waited_for_disk = file >= 0 && is_writable(file);
     if (thread->waited_for_disk) disk_await_write(thread);
+    if (file < 0) check_outside(thread, index, false);
     return thread->waited_for_disk;
   }
   if (!thread->waited_for_disk) return false;
@@ -225,8 +245,12 @@ static bool find_synced_file(Thread *thread, ino_t *inode) {
   *inode = ALL_FILES;
   if (number == SYS_sync || number == SYS_syncfs) return true;
   if (number == SYS_msync) return (argument(thread, 2) & MS_SYNC) && find_mapped_file(thread, inode);
-  int file = number == SYS_sync_file_range ? -1 : disk_descriptor(thread, 0);
-  if (file >= 0) *inode = status_of(file).st_ino;
+  if (number == SYS_sync_file_range) return false;
+  int file = disk_descriptor(thread, 0);
+  if (file >= 0)
+    *inode = status_of(file).st_ino;
+  else
+    check_outside(thread, 0, true);
   return file >= 0;
 }
 

@@ -26,6 +26,7 @@ typedef enum {
   REPORT_CLOSE,
   REPORT_MAP,
   REPORT_FLUSH,
+  REPORT_OUTSIDE,
 } ReportKind;
 
 // The start of such an event. A path follows, and then the extents that disk_save has collected.
