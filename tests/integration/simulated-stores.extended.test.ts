@@ -33,7 +33,7 @@ it('doctor shows the first step that differs if a server keeps state between run
   const shared = mkdtempSync('/var/tmp/harness-');
   onTestFinished(() => rmSync(shared, { recursive: true }));
   using project = await projectWith('Python');
-  const count = `with open("${shared}/starts", "a") as starts: print("start", starts.tell(), starts.write("x"), flush=True)`;
+  const count = `import os\nstarts = len(os.listdir("${shared}"))\nos.mkdir(f"${shared}/{starts}")\nprint("start", starts, flush=True)`;
   replaceText(project, 'store.py', '\nrecover()', `\n${count}\nrecover()`);
   const reason = expect.stringMatching(/first run: .* n1, output: start 0.*second run: .* n1, output: start [1-9]/s);
   expect(await doctor(project)).toMatchObject({ result: 'differs', exitCode: 2, reason });

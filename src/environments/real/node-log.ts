@@ -30,6 +30,7 @@ export function withLog(sentence: string, folder: string, isExplained = false): 
 
 /** Like `withLog`, for the end of a log that is at hand. */
 export function withOutput(sentence: string, log: string, isExplained = false): string {
+  if (log.trim() === '') return `${sentence}. It printed nothing.`;
   const why = isExplained ? null : lastError(log);
   const lines = log.trimEnd().split('\n').slice(-tailLines);
   return [

@@ -61,12 +61,11 @@ export interface DiskRequest {
   readonly inode: bigint;
 }
 
-/** The server has written a file of the machine, or has synced one in its own `/tmp` or `/dev/shm`. */
+/** The server has synced a file in its own `/tmp` or `/dev/shm`. */
 export interface OutsideUse {
   readonly kind: 'outside';
   /** Absolute, in UTF-8. */
   readonly path: string;
-  readonly isShared: boolean;
 }
 
 const kinds = [
@@ -111,7 +110,7 @@ export function decodeDiskEvent({ number, bytes }: ResponseEvent): FileEvent | D
     case 'rename':
       return { kind, inode, from: path.slice(0, value), path: path.slice(value) };
     case 'outside':
-      return { kind, path: bytes.toString('utf8', headerBytes, pathEnd), isShared: value !== 0 };
+      return { kind, path: bytes.toString('utf8', headerBytes, pathEnd) };
     case 'create':
     case 'link':
     case 'close':

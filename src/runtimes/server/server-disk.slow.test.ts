@@ -115,18 +115,15 @@ describe.runIf(isSupported)('the disk of a server', () => {
     expect(probed.timeline.now() - start).toBeLessThan(milliseconds(10));
   });
 
-  it('warns of files outside the folder, and stops a server that syncs a file of the machine', () => {
+  it('warns of files outside the folder, and stops a server that writes a file of the machine', () => {
     const [own, shared] = [mkdtempSync('/tmp/outside-'), mkdtempSync('/var/tmp/outside-')];
     onTestFinished(() => [own, shared].forEach((folder) => rmSync(folder, { recursive: true })));
     const probed = create(1);
     probed.run(`open 0 f, write 0 a 1, fsync 0, open 1 /dev/null, write 1 a 1, open 2 ${own}/f, write 2 a 1`);
     expect(probed.disk.warnings().size).toBe(0);
-    probed.run(`fsync 2, open 3 ${shared}/f, write 3 a 1`);
-    expect([...probed.disk.warnings().values()]).toEqual([
-      expect.stringContaining(`n1 synced "${own}/f"`),
-      expect.stringContaining(`n1 wrote to "${shared}/f"`),
-    ]);
-    probed.run('fsync 3');
+    probed.run('fsync 2');
+    expect([...probed.disk.warnings().values()]).toEqual([expect.stringContaining(`n1 synced "${own}/f"`)]);
+    probed.run(`open 3 ${shared}/f, write 3 a 1`);
     expect(probed.end).toMatchObject({ kind: 'unsupported', reason: expect.stringContaining(`${shared}/f`) as string });
   });
 

@@ -154,15 +154,12 @@ export class ServerDisk {
     if (!this.#warnings.has(kind)) this.#warnings.set(kind, text);
   }
 
-  #warnOutside({ path, isShared }: OutsideUse): void {
+  #warnOutside({ path }: OutsideUse): void {
     const file = `${JSON.stringify(path)}, which is outside me.folder`;
-    const { node } = this.#options;
-    if (isShared)
-      this.#warn(
-        'shared',
-        `${node} wrote to ${file}. All nodes and runs share that file, so data in it can cause false positives.`,
-      );
-    else this.#warn('private', `${node} synced ${file}. Power losses and disk faults do not affect that file.`);
+    this.#warn(
+      'outside',
+      `${this.#options.node} synced ${file}. Power losses and disk faults do not affect that file.`,
+    );
   }
 
   #perform(call: DiskCall, isClean: boolean, done: (hasFailed: boolean) => void): Cancel {

@@ -71,7 +71,7 @@ static long write_data(int file, off_t offset) {
 static bool starts_with(const char *text, const char *prefix) { return strncmp(text, prefix, strlen(prefix)) == 0; }
 
 // Checks a write or a sync that is not on the disk. A file of the machine outlives the run and is shared by all nodes,
-// so a server that keeps its data there would read the values of other runs. A synced file is taken for data.
+// so a server that keeps its data there would read the values of other runs.
 static void check_outside(Thread *thread, int index, bool is_sync) {
   int number = (int)argument(thread, index);
   if (descriptor_cached(thread->process, number).kind != DESCRIPTOR_FILE) return;
@@ -82,9 +82,8 @@ static void check_outside(Thread *thread, int index, bool is_sync) {
   if (stat(link, &status) != 0 || !S_ISREG(status.st_mode) || status.st_nlink == 0) return;
   if (readlink(link, path, sizeof path - 1) < 0 || starts_with(path, "/proc/")) return;
   bool is_shared = !starts_with(path, "/tmp/") && !starts_with(path, PRIVATE_FOLDER);
-  if (is_shared && is_sync)
-    unsupported("it keeps data outside me.folder, in %.300s, which all nodes and runs would share", path);
-  if (is_shared || is_sync) disk_report(REPORT_OUTSIDE, (Report){.value = is_shared}, path);
+  if (is_shared) unsupported("it writes to %.300s, which is outside me.folder and would be shared by all runs", path);
+  if (is_sync) disk_report(REPORT_OUTSIDE, (Report){0}, path);
 }
 
 // Performs a write, and returns the result of the call.
