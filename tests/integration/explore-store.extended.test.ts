@@ -1,0 +1,38 @@
+/** `explore`, `shrink`, `replay` and `matrix` for a user's store. Needs Python, a C compiler and user namespaces. */
+import { beforeEach, expect, it } from 'vitest';
+import { findServerLimitation } from '../../src/runtimes/server/server-support.ts';
+import { projectWith, replaceText } from './simulated-stores.ts';
+
+const limitation = findServerLimitation();
+beforeEach(({ skip }) => skip(limitation !== null, limitation ?? ''));
+
+const syncFirst = 'os.fsync(log.fileno())\n    except';
+const syncLater = 'threading.Thread(target=os.fsync, args=[log.fileno()]).start()\n    except';
+
+it('finds and shrinks a write that is acknowledged during its sync, and the fixed store passes the script', async () => {
+  using project = await projectWith('Python');
+  replaceText(project, 'store.py', syncFirst, syncLater);
+  const found = await project.harness('explore', '--node-count', '1', '--seed', '1', '--seeds', '20', '--no-shrink');
+  expect([found.code, found.out]).toEqual([1, expect.stringContaining('violated linearizability')]);
+  const shrunk = await project.harness('shrink');
+  expect([shrunk.code, shrunk.out]).toEqual([1, expect.stringMatching(/to +1 fault, .*[23] operations,/)]);
+  const replayed = await project.harness('replay');
+  expect([replayed.code, replayed.out]).toEqual([1, expect.stringMatching(/steps +the same/)]);
+  replaceText(project, 'store.py', syncLater, syncFirst);
+  expect((await project.harness('replay')).code).toBe(0);
+});
+
+it('the shards of an exploration of a correct store pass together', async () => {
+  using project = await projectWith('Python');
+  const flags = '--node-count 1 --nemesis pause --time-limit 3 --seed 1 --seeds 2 --check-determinism 2'.split(' ');
+  for (const shard of ['1', '2']) await project.harness('explore', ...flags, '--shard', `${shard}/2`, '--store', shard);
+  const { code, out } = await project.harness('merge', '1', '2');
+  expect([code, out]).toEqual([0, expect.stringContaining('All 2 seeds passed.')]);
+});
+
+it('a matrix simulates three seeds per cell', async () => {
+  using project = await projectWith('Python');
+  const flags = '--env sim --nemesis kill,power --node-count 1 --rate 20 --time-limit 3 --nemesis-interval 1 --seed 1';
+  const { code, out } = await project.harness('matrix', ...flags.split(' '));
+  expect([code, out]).toEqual([0, expect.stringContaining('3 seeds')]);
+});
