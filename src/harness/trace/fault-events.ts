@@ -70,7 +70,7 @@ function startAndEnd(fault: LoggedFault, score: number, sources: StepSources): r
 function describeLoss(evidence: string): string {
   const clauses = evidence
     .split('; ')
-    .filter((clause) => /^no data was lost$|^\S+ lost [\d,]+ (?:unsynced|metadata) /.test(clause));
+    .filter((clause) => /^the disk kept all completed writes$|^\S+ lost [\d,]+ (?:unsynced|metadata) /.test(clause));
   return clauses.length === 0 ? '' : ` (${shorten(clauses.join('; '), 300)})`;
 }
 

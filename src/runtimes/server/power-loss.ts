@@ -54,7 +54,7 @@ export function losePower(folder: string, changes: UnsyncedChanges, random: Rand
 /** Returns the evidence of power losses: `n1 lost 600 unsynced bytes (1 torn write) in wal/0.log`. */
 export function describePowerLosses(losses: readonly NodePowerLoss[]): string {
   const texts = losses.filter(({ paths }) => paths.length > 0).map(describe);
-  return texts.length === 0 ? 'no data was lost' : texts.join('; ');
+  return texts.length === 0 ? 'the disk kept all completed writes' : texts.join('; ');
 }
 
 function describe({ node, bytes, metadataChanges, tornWrites, paths }: NodePowerLoss): string {

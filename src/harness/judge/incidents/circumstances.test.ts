@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Fault } from '../../../environments/faults.ts';
 import type { LoggedFault } from '../fault-log.ts';
-import { describeFault, withCircumstances } from './circumstances.ts';
+import { describeFault, withCircumstances, withLateReturn } from './circumstances.ts';
 
 const logged = (fault: unknown, targets: string, nodes: readonly string[], endedAt: number | null): LoggedFault => ({
   begin: { mark: 'begin', id: 1, nemesis: 'x', variant: 'x', targets, nodes, fault: fault as Fault },
@@ -61,4 +61,11 @@ describe('the circumstances of a failure', () => {
     const pause = logged({ kind: 'pause' }, 'n1', ['n1'], null);
     expect(withCircumstances('n2 crashed.', [pause], 15)).toBe('While n1 was paused, n2 crashed.');
   });
+});
+
+it('names the process of a slow read that the sentence does not mention', () => {
+  const read = { f: 'read', process: 7, invokedAt: 0, completedAt: 5e8 } as Parameters<typeof withLateReturn>[1];
+  expect(withLateReturn('Two calls of cas replaced 16.', read, [])).toBe(
+    'Two calls of cas replaced 16. The read of process 7 returned 500 ms after it was invoked.',
+  );
 });

@@ -35,12 +35,10 @@ export function withLateReturn(sentence: string, offending: Operation, faults: r
   const { f, invokedAt, completedAt } = offending;
   if (completedAt - invokedAt < minSlowLatency) return sentence;
   const ended = faults.find(({ endedAt }) => endedAt !== null && endedAt > invokedAt && endedAt <= completedAt);
-  const noun =
-    f === 'txn'
-      ? `transaction of process ${offending.process}`
-      : ['read', 'write', 'cas'].includes(f)
-        ? f
-        : `call to ${f}`;
+  const name = f === 'txn' ? 'transaction' : ['read', 'write', 'cas'].includes(f) ? f : `call to ${f}`;
+  // The sentence may describe other operations than the read that revealed the anomaly.
+  const needsProcess = f === 'txn' || (f === 'read' && !sentence.includes('read'));
+  const noun = needsProcess ? `${name} of process ${offending.process}` : name;
   const latency = formatElapsed(completedAt - invokedAt);
   if (ended === undefined) return `${sentence} The ${noun} returned ${latency} after it was invoked.`;
   const { kind } = ended.begin.fault;
