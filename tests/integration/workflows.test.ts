@@ -41,7 +41,10 @@ test('every change is tested on each major version of Node that harness supports
   const { tests, everything } = workflows.get(join(folder, 'ci.yml'))?.jobs ?? {};
   expect(tests?.strategy?.matrix).toEqual({ node: [20, 22, 24, 26] });
   const commands = [tests, everything].map((job) => job?.steps.flatMap(({ run }) => run ?? []));
-  expect(commands).toEqual([['npm ci', 'npm test'], ['sudo env "PATH=$PATH" .ci/run']]);
+  expect(commands).toEqual([
+    ['npm ci', 'npm test'],
+    ['sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0', 'sudo env "PATH=$PATH" .ci/run'],
+  ]);
 });
 
 test.for(['github', 'gitlab'])('the example for %s fails if one of its faults is skipped', (service) => {
