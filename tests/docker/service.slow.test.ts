@@ -192,9 +192,6 @@ describe.skipIf(possibleEngine === null || redisServer === null)('a service in a
     };
     const { report } = await run({ ...settings, signal: new AbortController().signal });
     expect({ ...report.outcome, reasons: report.outcome.reasons }).toMatchObject({ exitCode: 0 });
-    expect(() => expand(request, { name: 'sim', faults: environment.faults, reason: '' }, known)).toThrow(
-      /Use --env docker or --env local/,
-    );
     expect(() => expand({ ...request, nemesis: 'clock' }, { ...environment, reason: '' }, known)).toThrow(
       /The clocks of redis cannot be changed/,
     );

@@ -33,7 +33,13 @@ export async function projectWith(store: StoreName, project = new TempProject())
 /** Returns a project with a longer path, and the variables of another user's shell. */
 export const otherProject = (): TempProject =>
   new TempProject(
-    { TZ: 'Asia/Tokyo', LANG: 'C', UNRELATED: 'x'.repeat(3000), PATH: `/opt/unrelated/bin:${process.env['PATH']}` },
+    {
+      TZ: 'Asia/Tokyo',
+      LANG: 'C',
+      UNRELATED: 'x'.repeat(3000),
+      GEM_HOME: '/opt/gems',
+      PATH: `/opt/unrelated/bin:${process.env['PATH']}`,
+    },
     'harness-cli-in-a-folder-with-a-longer-name-',
   );
 

@@ -2,7 +2,7 @@ import { mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { listBinaries } from './server-command.ts';
+import { findRuntimes, listBinaries } from './server-command.ts';
 
 test('lists executables by the names that commands use, and the scripts inside a shell command', () => {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'binaries-')));
@@ -14,4 +14,13 @@ test('lists executables by the names that commands use, and the scripts inside a
   expect(listBinaries(executed, args, folder)).toEqual(
     ['python3', 'helper', 'server.py'].map((name) => join(folder, name)),
   );
+});
+
+test('finds the runtimes of a command, and assumes that a script may start any', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'runtimes-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const files = { etcd: 'ELF', 'python3.11': '#!/bin/sh', 'kv.py': '#!/usr/bin/python3', 'start.sh': '#!/bin/sh' };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  const commands = [['etcd', '--name', 'java'], ['python3.11', join(folder, 'kv.py')], [join(folder, 'start.sh')]];
+  expect(commands.map((words) => findRuntimes(words, folder))).toEqual([[], ['python'], undefined]);
 });

@@ -1,9 +1,10 @@
 /** Turns the command of a store's definition into the launch of a supervised program. */
-import { existsSync, realpathSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readSync, realpathSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { delimiter, isAbsolute, resolve } from 'node:path';
+import { basename, delimiter, isAbsolute, resolve } from 'node:path';
 import type { ServiceLaunch } from '../../protocol/service.ts';
 import type { ProgramLaunch } from '../../runtimes/program/program-process.ts';
+import { runtimeVariables } from '../../runtimes/program/supervised-environment.ts';
 
 /** Redis copies its environment and sends its memory use to its peers, so HOME has the same length for every user. */
 const homeLength = 64;
@@ -16,7 +17,40 @@ export function toProgramLaunch({ command, environment = {} }: ServiceLaunch, di
   const words = splitWords([...command, ...Object.values(environment)].join(' '));
   const start = words.some((word) => isRelativePath(word)) ? process.cwd() : '.';
   const args = ['-c', 'cd "$0" && unset OLDPWD && exec "$@"', start, ...command.map(String)];
-  return { path: '/bin/sh', args, directory, variables: { HOME: homedir().padEnd(homeLength, '/'), ...environment } };
+  const variables = { HOME: homedir().padEnd(homeLength, '/'), PYTHONUNBUFFERED: '1', ...environment };
+  const runtimes = findRuntimes(splitWords(command.join(' ')), process.env['PATH'] ?? '');
+  return { path: '/bin/sh', args, directory, variables, runtimes };
+}
+
+/**
+ * Returns the runtimes that the words of a command name, or undefined if it runs a script, which may start any. Each
+ * further variable changes the heap of a server, and with it the run, so a server inherits only those that it may need.
+ */
+export function findRuntimes(words: readonly string[], searchPath: string): readonly string[] | undefined {
+  const runtimes = new Set<string>();
+  for (const word of new Set(words)) {
+    const name = basename(word).replace(/[\d.]+$/, '');
+    const paths = word.includes('/') ? [word] : searchPath.split(delimiter).map((folder) => resolve(folder, word));
+    const path = paths.find((one) => existsSync(one));
+    if (path === undefined) continue;
+    if (runtimeVariables.has(name)) runtimes.add(name);
+    // The scripts that follow a runtime are its arguments.
+    else if (runtimes.size === 0 && isScript(path)) return undefined;
+  }
+  return [...runtimes];
+}
+
+function isScript(path: string): boolean {
+  const start = Buffer.alloc(2);
+  try {
+    if (!statSync(path).isFile()) return false;
+    const file = openSync(path, 'r');
+    readSync(file, start);
+    closeSync(file);
+  } catch {
+    return false;
+  }
+  return start.toString() === '#!';
 }
 
 /**

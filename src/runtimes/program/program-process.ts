@@ -10,6 +10,8 @@ export interface ProgramLaunch {
   readonly directory: string;
   /** Further environment variables. Only a supervised program gets them. */
   readonly variables?: { readonly [name: string]: string };
+  /** The keys of `runtimeVariables` whose variables a supervised program inherits. Default: all. */
+  readonly runtimes?: readonly string[] | undefined;
   /**
    * Whether reading a virtual clock takes no time. The program's timers then do not depend on how often its runtime
    * reads the clock, for example to collect garbage.

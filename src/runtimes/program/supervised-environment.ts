@@ -2,17 +2,23 @@
 import { isAbsolute } from 'node:path';
 import type { ProgramLaunch } from './program-process.ts';
 
-/** The variables that tell a runtime or a version manager where its files are. */
-const inherited = new RegExp(
-  `^(?:${[
-    'HOME|LD_LIBRARY_PATH|NIX_LD(?:_LIBRARY_PATH)?',
-    'GEM_(?:HOME|PATH)|RUBY(?:LIB|OPT)|BUNDLE_(?:GEMFILE|PATH)|RBENV_(?:ROOT|VERSION)',
-    'PYTHON(?:HOME|PATH|UNBUFFERED|USERBASE)|VIRTUAL_ENV|CONDA_PREFIX|PYENV_(?:ROOT|VERSION)',
-    'NODE_PATH|VOLTA_HOME|DENO_DIR|PERL5LIB|LUA_C?PATH|ERL_LIBS|DOTNET_ROOT',
-    'JAVA_(?:HOME|OPTS)|CLASSPATH|RUST_(?:BACKTRACE|LOG)|(?:CARGO|RUSTUP)_HOME|GO(?:PATH|ROOT)',
-    '(?:ASDF|MISE)_(?:DATA_DIR|[A-Z]+_VERSION)',
-  ].join('|')})$`,
-);
+/** The variables that any executable may need to find its files. */
+const generalVariables = 'HOME|LD_LIBRARY_PATH|NIX_LD(?:_LIBRARY_PATH)?|DOTNET_ROOT';
+const versionManagerVariables = '(?:ASDF|MISE)_(?:DATA_DIR|[A-Z]+_VERSION)';
+
+/** The variables that tell a runtime or its version manager where its files are, by the name of its program. */
+export const runtimeVariables: ReadonlyMap<string, string> = new Map([
+  ['ruby', 'GEM_(?:HOME|PATH)|RUBY(?:LIB|OPT)|BUNDLE_(?:GEMFILE|PATH)|RBENV_(?:ROOT|VERSION)'],
+  ['python', 'PYTHON(?:HOME|PATH|UNBUFFERED|USERBASE)|VIRTUAL_ENV|CONDA_PREFIX|PYENV_(?:ROOT|VERSION)'],
+  ['node', 'NODE_PATH|VOLTA_HOME'],
+  ['deno', 'DENO_DIR'],
+  ['perl', 'PERL5LIB'],
+  ['lua', 'LUA_C?PATH'],
+  ['erl', 'ERL_LIBS'],
+  ['java', 'JAVA_(?:HOME|OPTS)|CLASSPATH'],
+  ['cargo', 'RUST_(?:BACKTRACE|LOG)|(?:CARGO|RUSTUP)_HOME'],
+  ['go', 'GO(?:PATH|ROOT)'],
+]);
 
 const fixed = {
   LANG: 'C.UTF-8',
@@ -29,9 +35,11 @@ const totalUnitBytes = 8192;
  * determines the addresses on the stack, which some runtimes mix into their random seeds.
  */
 export function supervisedEnvironment(
-  { path, args, variables: added }: ProgramLaunch,
+  { path, args, variables: added, runtimes = [...runtimeVariables.keys()] }: ProgramLaunch,
   own: NodeJS.ProcessEnv,
 ): readonly string[] {
+  const specific = runtimes.flatMap((name) => [runtimeVariables.get(name), versionManagerVariables]);
+  const inherited = new RegExp(`^(?:${[generalVariables, ...specific].join('|')})$`);
   const variables = Object.entries({
     ...Object.fromEntries(Object.entries(own).filter(([name]) => inherited.test(name))),
     ...fixed,
