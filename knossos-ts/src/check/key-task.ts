@@ -69,6 +69,7 @@ export class KeyTask {
   #explanation: Generator<void, Counterexample> | undefined;
   #counting: Generator<void, Shortage | undefined> | undefined;
   #hasCounted = false;
+  #wasReleased = false;
   #spent = 0;
 
   constructor(dataType: DataType<unknown>, key: Value, operations: readonly Operation[], options: TaskOptions = {}) {
@@ -103,8 +104,9 @@ export class KeyTask {
     return this.#explanation !== undefined;
   }
 
-  /** Frees the memory of a search that has ended. An explanation can still continue. */
+  /** Frees the memory of the search. `advance` then continues the explanation, or restarts an unfinished search. */
   releaseSearch(): void {
+    this.#wasReleased = true;
     this.#search = undefined;
   }
 
@@ -127,7 +129,8 @@ export class KeyTask {
   /** Ends the check early. A key that is known to be violated stays violated, with a less readable explanation. */
   giveUp(reason: UnknownReason): Verdict {
     if (this.#explanation !== undefined) return { valid: false, counterexample: this.#bestCounterexample() };
-    if (this.#search === undefined) return unknown(reason, 'not started');
+    if (this.#search === undefined)
+      return unknown(reason, this.#wasReleased ? 'stopped while waiting for memory' : 'not started');
     const spent = duration(this.#spent * 1e6);
     const { reached } = this.#search;
     if (reached === undefined) return unknown(reason, `stopped after ${spent}, before the search started`);

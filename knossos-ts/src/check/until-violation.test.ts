@@ -35,6 +35,29 @@ test('without a violation, only the budget stops a hard key', () => {
   expect(measure(history, customMap, { budget: { bytes: 50_000 } }).verdicts).toEqual(['memory', true]);
 });
 
+/** Returns keys with six concurrent appends each, followed by a get that returns the given result. */
+function concurrentAppends(results: readonly string[]): HistoryEvent[] {
+  const values = ['a', 'b', 'c', 'd', 'e', 'f'];
+  const events = results.flatMap((result, key) => {
+    const script = new Script(key);
+    for (const [process, value] of values.entries()) script.invoke(process, 'append', value);
+    for (const process of values.keys()) script.ok(process, 'append');
+    return script.does(0, 'get', null, result).events;
+  });
+  return events.map((event, index) => ({ ...event, index, time: index }));
+}
+
+test.for([
+  ['fedcba', true],
+  ['corrupt', false],
+] as const)('keys that fit in memory only one at a time are decided if the last one reads %s', ([last, valid]) => {
+  const legal = Array.from({ length: 15 }, () => 'fedcba');
+
+  const { verdict } = measure(concurrentAppends([...legal, last]), customMap, { budget: { bytes: 2 ** 20 } });
+
+  expect(verdict.valid).toBe(valid);
+});
+
 test('the earliest violation is shrunk and verified', () => {
   const script = new Script().does(0, 'put', 'a', null);
   for (let get = 0; get < 50; get++) script.does(0, 'get', null, 'a');

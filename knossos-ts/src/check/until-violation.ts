@@ -2,6 +2,9 @@
  * Checks keys until one of them is violated. Keys take turns that are measured in search work rather than in time, so
  * the result is deterministic unless the deadline is reached. After the first violation, each remaining key gets only
  * its first turn, which is enough for a search that rarely backtracks.
+ *
+ * If the searches do not fit in memory together, some are evicted. Once the open keys are finished, the evicted keys
+ * start again one at a time, so a key runs out of memory only if it does not fit alone.
  */
 import { bruteForceLimit } from '../explain/brute-force.ts';
 import type { Counterexample, Verdict } from '../verdict.ts';
@@ -41,31 +44,47 @@ export function checkUntilViolation(tasks: readonly KeyTask[], limits: Limits): 
 /** Returns the verdicts of the keys that were decided, with counterexamples that are not shrunk. */
 function search(tasks: readonly KeyTask[], { clock, deadline, bytes }: Limits): Map<KeyTask, Verdict> {
   const verdicts = new Map<KeyTask, Verdict>();
+  /** The undecided keys whose search is in memory. */
+  const open = new Set<KeyTask>();
+  const evicted: KeyTask[] = [];
   let [held, isViolated] = [0, false];
+  const makeRoom = (running: KeyTask): void => {
+    for (const task of open) {
+      if (held + running.bytes <= bytes) return;
+      if (task === running) continue;
+      held -= task.bytes;
+      task.releaseSearch();
+      open.delete(task);
+      evicted.push(task);
+    }
+  };
   const turn = (task: KeyTask, work: number): void => {
+    open.add(task);
     held -= task.bytes;
     let verdict: Verdict | undefined;
     while (verdict === undefined && task.work < work) {
       verdict = clock() >= deadline ? task.giveUp('time') : task.advance(-Infinity, clock);
       if (task.needsExplanation) verdict ??= task.giveUp('aborted');
-      if (held + task.bytes > bytes) verdict ??= task.giveUp('memory');
+      if (task.bytes > bytes) verdict ??= task.giveUp('memory');
+      if (verdict === undefined) makeRoom(task);
     }
     if (verdict === undefined) held += task.bytes;
     else {
       verdicts.set(task, verdict);
       task.releaseSearch();
+      open.delete(task);
       isViolated ||= verdict.valid === false;
     }
   };
   for (const task of tasks) turn(task, firstTurn.atLeast + firstTurn.perOperation * task.size);
-  for (let open = tasks, work = firstTurn.atLeast; open.length > 0; work *= growth) {
-    open = open.filter((task) => !verdicts.has(task));
+  for (let work = firstTurn.atLeast; open.size > 0; work *= growth) {
     // A key that is stuck early gets more work, because it has fewer orders to rule out.
-    const minProgress = open.reduce((min, { progress }) => Math.min(min, progress), Infinity);
+    const minProgress = [...open].reduce((min, { progress }) => Math.min(min, progress), Infinity);
     for (const task of open) {
       if (isViolated) return verdicts;
       turn(task, work * Math.max(minWeight, (minProgress + 1) / (task.progress + 1)));
     }
   }
+  for (const task of evicted) if (!isViolated) turn(task, Infinity);
   return verdicts;
 }
