@@ -3,12 +3,15 @@
  * Node 20 does not have `module.enableCompileCache`.
  */
 'use strict';
-const { readFileSync, renameSync, statSync, unlinkSync, writeFileSync } = require('node:fs');
+const { closeSync, openSync, readSync, renameSync, statSync, unlinkSync, writeFileSync } = require('node:fs');
 const { Script } = require('node:vm');
 
+/** Replaces `performance` in the bundle, because that global loads ten modules. */
+const clock = { now: () => process.uptime() * 1000 };
+
 /**
- * Runs the bundle, which may require only Node's own modules. `saveCache` stores the bytecode of the functions that
- * have run so far, unless the cache was valid.
+ * Runs the bundle, which may use only named exports of Node's own modules. `saveCache` stores the bytecode of the
+ * functions that have run so far, unless the cache was valid.
  * @param {string} file
  * @param {string} cacheFile Holds executable code, so it must not be in a shared folder.
  * @returns {{ exports: object, saveCache: () => void }}
@@ -16,13 +19,17 @@ const { Script } = require('node:vm');
 exports.loadCached = function loadCached(file, cacheFile) {
   // V8 compares only the length of the source. Unlike the modification time, the change time cannot be set by npm.
   const { ino, size, ctimeMs } = statSync(file);
-  const key = Buffer.from(`${process.version} ${process.arch} ${process.execPath} ${ino} ${size} ${ctimeMs}\n`);
-  const script = new Script(`(function (exports, require, __filename) {${readFileSync(file, 'utf8')}\n})`, {
+  const identity = `${process.version} ${process.arch} ${process.execPath} ${ino} ${size} ${ctimeMs}\n`;
+  // V8 copies bytecode that is not aligned to 8 bytes.
+  const key = Buffer.alloc(8 * Math.ceil(Buffer.byteLength(identity) / 8), identity);
+  // Both files share one buffer, because touching new memory takes longer than reading them. Unused pages are free.
+  const buffer = Buffer.allocUnsafe(4 * size + 2 ** 16);
+  const script = new Script(readSource(file, buffer), {
     filename: file,
-    cachedData: readCache(cacheFile, key),
+    cachedData: attempt(() => readCache(cacheFile, key, buffer)),
   });
   const loaded = {};
-  script.runInThisContext()(loaded, require, file);
+  script.runInThisContext()(loaded, requireLazily, file, clock);
   const saveCache = () => {
     if (script.cachedDataRejected !== false) writeCache(cacheFile, key, script);
   };
@@ -30,17 +37,62 @@ exports.loadCached = function loadCached(file, cacheFile) {
 };
 
 /**
- * Returns the bytes that follow the key, or undefined if the file is unreadable or has another key.
- * @param {string} path
- * @param {Buffer} key
+ * Loads a module when one of its exports is first read. Most checks need no streams, sockets, threads or compression.
+ * @param {string} name
  */
-function readCache(path, key) {
-  const bytes = attempt(() => readFileSync(path));
-  return bytes?.subarray(0, key.length).equals(key) ? bytes.subarray(key.length) : undefined;
+function requireLazily(name) {
+  let loaded;
+  return new Proxy({}, { get: (_, member) => (loaded ??= require(name))[member] });
 }
 
 /**
- * Replaces the file atomically, because V8 does not detect corrupt bytecode.
+ * Reads a file into the buffer, up to the end of either, and returns the filled part.
+ * @param {string} path
+ * @param {Buffer} buffer
+ */
+function readInto(path, buffer) {
+  const descriptor = openSync(path, 'r');
+  try {
+    for (let length = 0; ;) {
+      const read = readSync(descriptor, buffer, length, buffer.length - length, length);
+      if (read === 0) return buffer.subarray(0, length);
+      length += read;
+    }
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+/**
+ * Returns the bundle as the source of a function.
+ * @param {string} path
+ * @param {Buffer} buffer
+ */
+function readSource(path, buffer) {
+  let length = buffer.write('(function (exports, require, __filename, performance) {');
+  length += readInto(path, buffer.subarray(length)).length;
+  length += buffer.write('\n})', length);
+  return buffer.toString('utf8', 0, length);
+}
+
+/**
+ * Returns the bytecode, or undefined if the file is corrupt or has another key.
+ *
+ * V8 crashes on corrupt bytecode, so the file holds the key and the bytecode twice. Comparing the copies takes a third
+ * of the time of a checksum, which needs either `node:zlib` or a loop that is not optimized yet.
+ * @param {string} path
+ * @param {Buffer} key
+ * @param {Buffer} buffer
+ */
+function readCache(path, key, buffer) {
+  const bytes = readInto(path, buffer);
+  if (!bytes.subarray(0, key.length).equals(key)) return undefined;
+  const half = bytes.length >>> 1;
+  return bytes.subarray(0, half).equals(bytes.subarray(half)) ? bytes.subarray(key.length, half) : undefined;
+}
+
+/**
+ * Replaces the file atomically, because other checks may be reading it.
  * @param {string} path
  * @param {Buffer} key
  * @param {import('node:vm').Script} script
@@ -51,7 +103,8 @@ function writeCache(path, key, script) {
   try {
     // In a read-only folder, this fails before the bytecode is serialized.
     writeFileSync(temporary, '');
-    writeFileSync(temporary, Buffer.concat([key, script.createCachedData()]), { flush: true });
+    const bytecode = script.createCachedData();
+    writeFileSync(temporary, Buffer.concat([key, bytecode, key, bytecode]));
     renameSync(temporary, path);
   } catch {
     attempt(() => unlinkSync(temporary));

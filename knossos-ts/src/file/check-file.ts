@@ -41,10 +41,13 @@ export async function checkFile(path: string, options: CheckFileOptions = {}): P
   return withPlainFile(path, (file) => checkPlain(file, options, startedAt), options);
 }
 
+/** A small file fits in any heap. Assuming a minimal heap for it avoids `node:v8`, which is slow to load. */
+const [maxSmallFileBytes, minHeapBytes] = [2 ** 16, 2 ** 26];
+
 async function checkPlain(path: string, options: CheckFileOptions, startedAt: number): Promise<FileAnalysis> {
   const choice = new ModelChoice(options.model);
-  const limit = options.bytesAtOnce ?? heapLimit() / 8;
   const { size } = statSync(path);
+  const limit = options.bytesAtOnce ?? (size <= maxSmallFileBytes ? minHeapBytes : heapLimit()) / 8;
   const deadline = startedAt + (options.budget?.milliseconds ?? Infinity);
   const pace: ReadLimits = { deadline, signal: options.signal };
   const limits = { pace, limit: limit / 4, temporaryFolder: options.temporaryFolder };
@@ -114,11 +117,12 @@ async function checkLinearizable(open: () => Reading, task: LargeTask): Promise<
   const { options, limit, size } = task;
   // Registers and lists are stored in columns, without an object per operation, so a file above the limit may still fit
   // in memory.
-  const mayFit = options.bytesAtOnce === undefined && hasColumns(options.model) && columnsFitInMemory(size);
+  const mayFit = (): boolean =>
+    options.bytesAtOnce === undefined && hasColumns(options.model) && columnsFitInMemory(size);
   const whole =
     size <= limit
       ? await checkWhole(open(), task)
-      : mayFit && (await checkWhole(open(), { ...task, maxSearched: limit / bytesPerOperation }));
+      : mayFit() && (await checkWhole(open(), { ...task, maxSearched: limit / bytesPerOperation }));
   return whole || checkPartitioned(open, task);
 }
 
