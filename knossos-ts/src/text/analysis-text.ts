@@ -75,22 +75,26 @@ const numbered = (lines: readonly string[]): string[] => [
   '',
 ];
 
+const spanText = ({ called, returned }: Operation): string => `[${called}, ${returned === Infinity ? '∞' : returned}]`;
+
 /** Lists both sides of a count. Each operation is shown with its id, so that a reader can find it in the history. */
 function shortageText(
   { sentence, operations, verified }: Counterexample,
   { value, changes, writers }: WriteShortage,
 ): string[] {
   const labels = new Map(
-    operations.map((one) => [one.id, `#${one.id} ${operationLabel(one)} (process ${one.process})`]),
+    operations.map((one) => [one.id, `#${one.id} ${operationLabel(one)} (process ${one.process}) ${spanText(one)}`]),
   );
   return [
     sentence,
     '',
-    `Each of these intervals needs its own write of ${showValue(value)} (# is the index of the invocation):`,
+    `Each of these intervals needs its own write of ${showValue(value)}:`,
     ...numbered(changes.map(({ before, after }) => `${labels.get(before)}, then ${labels.get(after)}`)),
     ...(writers.length === 0
       ? []
       : ['Possible writes (? marks an indeterminate outcome):', ...numbered(writers.map((id) => `${labels.get(id)}`))]),
+    '# is the index of the invocation. Brackets show the positions of the invocation and the completion in real-time order.',
+    '',
     ...(verified ? ['An independent check confirms the count against the whole history.', ''] : []),
   ];
 }
@@ -173,7 +177,10 @@ function witnessLines(keys: readonly KeyVerdict[]): string[] {
 function decidedBy(analysis: Analysis | FileAnalysis): string {
   const { keys, milliseconds } = analysis;
   const engines = new Map<string, number>();
-  for (const { engine } of keys) if (engine !== undefined) engines.set(engine, (engines.get(engine) ?? 0) + 1);
+  for (const { engine, verdict } of keys) {
+    const name = verdict.valid === false && verdict.counterexample.shortage !== undefined ? 'counting' : engine;
+    if (name !== undefined) engines.set(name, (engines.get(name) ?? 0) + 1);
+  }
   const names = [...engines].map(([name, times]) => (keys.length > 1 ? `${name} (${pluralize(times, 'key')})` : name));
   const by = names.length === 0 ? '' : `Decided by ${listed(names)}. `;
   if (!('readMilliseconds' in analysis)) return `${by}Total time: ${formatElapsed(milliseconds)}.`;

@@ -22,16 +22,18 @@ test('a count lists the intervals and the possible writes', () => {
     "linearizable as cas-register: false (violated)
     By the time process 1 read 3, the value must have changed to 3 in 2 separate intervals, but only 1 operation can have written it in any of them, even if every indeterminate write took effect.
 
-    Each of these intervals needs its own write of 3 (# is the index of the invocation):
-       1. #2 write 1 (process 0), then #4 read → 3 (process 1)
-       2. #44 write 1 (process 0), then #46 read → 3 (process 1)
+    Each of these intervals needs its own write of 3:
+       1. #2 write 1 (process 0) [2, 3], then #4 read → 3 (process 1) [4, 5]
+       2. #44 write 1 (process 0) [44, 45], then #46 read → 3 (process 1) [46, 47]
 
     Possible writes (? marks an indeterminate outcome):
-       1. #0 write 3 ? (process 9)
+       1. #0 write 3 ? (process 9) [0, ∞]
+
+    # is the index of the invocation. Brackets show the positions of the invocation and the completion in real-time order.
 
     An independent check confirms the count against the whole history.
 
-    Decided by search. Total time: 1 ms."
+    Decided by counting. Total time: 1 ms."
   `);
 });
 
