@@ -44,12 +44,12 @@ export interface DataType<S> {
   readonly overwrites?: boolean;
   /**
    * Whether the state is a single value with the operations in `register-values.ts`. This lets register engines and
-   * explanations of violations inspect values. Default: false.
+   * explanations of violations inspect values. Counting writes also requires `leaves`. Default: false.
    */
   readonly isRegister?: boolean;
   /**
    * Returns the state after an operation that is not read-only. Applies to data types with `overwrites`, and is
-   * optional even for them.
+   * optional even for them. Together with `isRegister`, it lets the checker refute a history by counting writes.
    */
   leaves?(mutator: Operation): S;
   /**

@@ -5,8 +5,11 @@
 import type { Operation } from '../history/operation.ts';
 import { Rejection, type DataType } from '../data-types/data-type.ts';
 
-/** The maximum number of operations in a proof that is verified by brute force. */
+/** The maximum number of operations in a short proof, for which brute force is cheap enough to run repeatedly. */
 export const bruteForceLimit = 12;
+
+/** The maximum number of operations that brute force accepts, because it stores sets of operations as bit masks. */
+export const maxBruteForceOperations = 30;
 
 /**
  * The limit on visited states, which takes a few tenths of a second to reach. It is needed because even a few
@@ -15,8 +18,11 @@ export const bruteForceLimit = 12;
 const maxStates = 20_000;
 
 /** Whether brute force proves that the operations have no legal order. False if there are too many to try. */
-export const hasNoOrder = (dataType: DataType<unknown>, operations: readonly Operation[]): boolean =>
-  operations.length <= bruteForceLimit && !hasLegalOrder(dataType, operations, maxStates);
+export const hasNoOrder = (
+  dataType: DataType<unknown>,
+  operations: readonly Operation[],
+  maxOperations: number = bruteForceLimit,
+): boolean => operations.length <= maxOperations && !hasLegalOrder(dataType, operations, maxStates);
 
 /**
  * Whether a legal order exists that contains all ok operations and any subset of the info operations. Accepts at most
@@ -28,9 +34,16 @@ export function hasLegalOrder<S>(
   limit: number = Infinity,
 ): boolean {
   const operations = history.filter((operation) => operation.type !== 'fail');
-  if (operations.length > 30) throw new Error(`Too many operations for brute force: ${operations.length}`);
-  let needed = 0;
-  for (const [index, operation] of operations.entries()) if (operation.type === 'ok') needed |= 1 << index;
+  if (operations.length > maxBruteForceOperations)
+    throw new Error(`Too many operations for brute force: ${operations.length}`);
+  const toMask = (isMember: (operation: Operation) => boolean): number =>
+    operations.reduce((mask, operation, index) => (isMember(operation) ? mask | (1 << index) : mask), 0);
+  const needed = toMask(({ type }) => type === 'ok');
+  const candidates = operations.map((operation, index) => ({
+    operation,
+    bit: 1 << index,
+    predecessors: toMask(({ returned }) => returned < operation.called),
+  }));
   const failed = new Set<string>();
   const extend = (placed: number, state: S): boolean => {
     if ((placed & needed) === needed) return true;
@@ -38,17 +51,13 @@ export function hasLegalOrder<S>(
     if (failed.has(key)) return false;
     if (failed.size >= limit) return true;
     failed.add(key);
-    for (const [index, operation] of operations.entries()) {
-      if ((placed & (1 << index)) !== 0 || !mayBeNext(operations, placed, operation)) continue;
+    for (const { operation, bit, predecessors } of candidates) {
+      if ((placed & bit) !== 0 || (placed & predecessors) !== predecessors) continue;
       if (operation.type === 'info' && operation.f === 'read') continue;
       const next = dataType.step(state, operation);
-      if (!(next instanceof Rejection) && extend(placed | (1 << index), next)) return true;
+      if (!(next instanceof Rejection) && extend(placed | bit, next)) return true;
     }
     return false;
   };
   return extend(0, dataType.init);
 }
-
-/** Whether every operation that returned before `operation` was called has already been placed. */
-const mayBeNext = (operations: readonly Operation[], placed: number, operation: Operation): boolean =>
-  operations.every((other, index) => (placed & (1 << index)) !== 0 || other.returned >= operation.called);

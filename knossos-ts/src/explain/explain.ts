@@ -8,10 +8,10 @@ import { completed, until } from '../history/prefix.ts';
 import { showKey } from '../history/value.ts';
 import { count, pluralize } from '../text/format.ts';
 import type { Counterexample } from '../verdict.ts';
-import { bruteForceLimit, hasNoOrder } from './brute-force.ts';
+import { bruteForceLimit, hasNoOrder, maxBruteForceOperations } from './brute-force.ts';
 import { coreProof } from './core.ts';
 import { explainShortage } from './counting/counterexample.ts';
-import { findShortage, lastObserver } from './counting/write-shortage.ts';
+import { findShortage } from './counting/write-shortage.ts';
 import { findDirectViolation } from './direct/find-violation.ts';
 import { isRefuted } from './direct/queue-verifier.ts';
 import type { DirectViolation } from './direct/violation.ts';
@@ -172,12 +172,11 @@ export function* explain(
   }
   const recorded = new Map(whole.map((operation) => [operation.id, operation]));
   const shortage = isLong && mayCount ? yield* findShortage(whole) : undefined;
-  const kept = yield* shrink(dataType, known, offending, onSmaller, shrinkBudget ?? (shortage && briefShrinking));
-  if (
-    shortage !== undefined &&
-    kept.length > (lastObserver(shortage).id === offending.id ? bruteForceLimit : maxReadable)
-  )
-    return explainShortage(dataType, key, shortage, whole);
+  const counted = shortage && explainShortage(dataType, key, shortage, whole);
+  const isCounted = counted?.verified === true;
+  const budget = shrinkBudget ?? (isCounted ? briefShrinking : undefined);
+  const kept = yield* shrink(dataType, known, offending, onSmaller, budget);
+  if (isCounted && kept.length > (counted.impossible === offending.id ? bruteForceLimit : maxReadable)) return counted;
   const few = dropNoOps(dataType, kept, offending, (operation) => recorded.get(operation.id) ?? operation);
   yield;
   return explainProof(dataType, key, { whole, proof: few }, offending, false);
@@ -216,7 +215,7 @@ export function explainProof(
     ...story,
     forced: forcedOrders(valueIndex, operations, dataType.words),
     alternatives,
-    verified: hasNoOrder(dataType, proof) || (isVerified && proof.length > bruteForceLimit),
+    verified: (isVerified && proof.length > bruteForceLimit) || hasNoOrder(dataType, proof, maxBruteForceOperations),
   };
 }
 

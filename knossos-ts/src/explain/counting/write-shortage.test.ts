@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { checkDataType } from '../../check/check-data-type.ts';
 import { checkSync } from '../../check/check.ts';
 import { casRegister } from '../../data-types/register.ts';
 import { pairOperations } from '../../history/pair-operations.ts';
@@ -62,4 +63,14 @@ test('the verifier rejects an interval that starts with the value', () => {
   expect(verifyShortage(casRegister(3), { value: 3, changes: [{ before: 0, after: 2 }], writers: [] }, history)).toBe(
     false,
   );
+});
+
+test('a count that cannot be verified does not replace the shrunk counterexample', () => {
+  const register = { ...casRegister(null) };
+  delete register.leaves;
+
+  const { verdict } = checkDataType(script.events, register);
+
+  expect(verdict).toMatchObject({ counterexample: { impossible: 46 } });
+  expect(verdict).not.toHaveProperty('counterexample.shortage');
 });
