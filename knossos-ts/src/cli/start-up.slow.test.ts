@@ -22,7 +22,7 @@ const check = (...nodeFlags: readonly string[]) =>
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'start-up-'));
-  for (const path of ['bin', bundle]) cpSync(new URL(`../../${path}`, import.meta.url), at(path), { recursive: true });
+  for (const path of ['bin', bundle]) cpSync(join(import.meta.dirname, '../..', path), at(path), { recursive: true });
   writeFileSync(at('history'), history);
 });
 afterEach(() => rmSync(folder, { recursive: true }));
