@@ -47,7 +47,7 @@ type ControllerPlan = ChurnFaultsPlan &
  */
 type WaitCondition =
   | ({ readonly kind: 'progress'; readonly batches: number } & Pick<WaitPlan, 'writes' | 'onNewLeader' | 'onNewTerm'>)
-  | { readonly kind: 'steps' | 'nothing' };
+  | { readonly kind: 'steps' | 'write' | 'nothing' };
 
 /** Upper bounds on latencies in the simulation. */
 const maxLatency = {
@@ -81,6 +81,8 @@ export class ChurnController {
   #members: readonly NodeId[];
   /** Whether the last transition consisted only of an operator request. */
   #wasRequestOnly = false;
+  /** The function of the last acknowledged write. */
+  #writeFunction: string | undefined;
 
   constructor(now: Instant, plan: ControllerPlan, faults: ChurnFaults, cluster: ClusterView, random: Random) {
     this.#plan = plan;
@@ -143,8 +145,7 @@ export class ChurnController {
     const transition = faults.tracker.isResultLate(now) ? fullRecovery : drawTransition(state);
     this.#apply(now, transition, leader !== null && state.triggerNodes.includes(leader), effects);
     this.#scheduleReads(now);
-    const { onlyReads } = this.#profile;
-    if (onlyReads > 0 && state.progress !== 'stuck' && random.chance(onlyReads)) return this.#awaitReads(now);
+    if (state.progress !== 'stuck' && (this.#maybeAwaitReads(now) || this.#maybeAwaitWrite(now, effects))) return;
     this.#exerciseMinority(now, transition.leader === 'sidelined' ? leader : null, isInScenario, effects);
     const { timeout, requestDelay, ...wait } = drawWaitPlan(
       transition,
@@ -173,6 +174,7 @@ export class ChurnController {
         return this.#scheduleTransition(now, noDelay, [node]);
       }
       case 'counted':
+        if (awaited.kind === 'write') return this.#scheduleTransition(now, noDelay, trigger.nodes);
         return awaited.kind === 'steps' ? this.#scheduleTransition(now, drawDelay(), trigger.nodes) : undefined;
       case 'broadcast':
         return undefined;
@@ -191,6 +193,7 @@ export class ChurnController {
     if (operation.result === 'read-ok' || operation.result === 'read-not-ok') return;
     if (operation.result === 'write-ok') {
       this.#progress.recordWrite(now);
+      this.#writeFunction = operation.f;
       // Unfreeze once the read has arrived, so that the node sees the read before it can learn of the write.
       if (clients.readBack(effects, operation))
         this.#timers.add(plus(now, maxLatency.request), (at, next) => this.#faults.replace(at, 'freeze', null, next));
@@ -256,10 +259,29 @@ export class ChurnController {
     if (mayRequest && random.chance(this.#profile.request)) this.#faults.request(now, effects);
   }
 
-  #awaitReads(now: Instant): void {
+  /** Sometimes schedules the next transition without any write before it. Returns whether it did. */
+  #maybeAwaitReads(now: Instant): boolean {
+    if (!this.#chance(this.#profile.onlyReads)) return false;
     this.#awaited = { kind: 'nothing' };
     this.#due = this.#after(now, 0.05 + 0.25 * this.#random.unit());
     this.#nextBatchAt = null;
+    return true;
+  }
+
+  /** Sometimes schedules the next transition for the step in which a node receives a write. Returns whether it did. */
+  #maybeAwaitWrite(now: Instant, effects: ScheduleEffects): boolean {
+    if (this.#writeFunction === undefined || !this.#chance(this.#profile.interruptWrite)) return false;
+    this.#awaited = { kind: 'write' };
+    this.#due = this.#after(now, 1);
+    this.#nextBatchAt = this.#after(now, 0.02 + 0.1 * this.#random.unit());
+    const steps = 1 + this.#random.below(this.#profile.maxBatchSize);
+    effects.countSteps({ steps, changesOf: null, name: `request ${this.#writeFunction}` });
+    return true;
+  }
+
+  /** Draws nothing at probability 0, so that a new profile field leaves the runs of the other profiles unchanged. */
+  #chance(probability: number): boolean {
+    return probability > 0 && this.#random.chance(probability);
   }
 
   #scheduleReads(now: Instant): void {

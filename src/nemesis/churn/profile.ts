@@ -62,6 +62,8 @@ export interface ChurnProfile {
   readonly onlyReads: number;
   /** Whether a node receives a read as soon as it takes a new role. */
   readonly readsOnNewRole: boolean;
+  /** Probability that the next transition happens when a node has received a write but has not yet sent it on. */
+  readonly interruptWrite: number;
 }
 
 /**
@@ -98,6 +100,7 @@ const defaults: Choices = {
   readsPerTransition: [0],
   onlyReads: [0],
   readsOnNewRole: [false],
+  interruptWrite: [0],
 };
 
 const presets: { readonly [name in ChurnPreset]: Partial<Choices> } = {
@@ -192,19 +195,30 @@ const presets: { readonly [name in ChurnPreset]: Partial<Choices> } = {
     maxWrites: [2, 3],
     readAfterWrite: [0.8],
   },
-  /** Like `minority-writes`, but transitions follow each other too quickly for repairs, and restart many nodes. */
+  /** Writes that stop at their first replica, and transitions that follow each other too quickly for repairs. */
   'partial-writes': {
     maxWrites: [1],
-    maxBatchSize: [1, 2, 4],
+    maxBatchSize: [1, 4, 4],
     readAfterWrite: [1],
-    minorityWrites: [1],
-    restart: [0, 0.5, 0.9],
-    healAll: [0, 0.3],
+    minorityWrites: [0, 0, 1],
+    restart: [0, 0.8, 0.8],
+    healAll: [0, 0, 0.3],
     hasLag: [true, false],
     skipRecovery: [0.9],
     quiescent: [0.1],
     readsPerTransition: [1, 2],
-    onlyReads: [0.7],
+    onlyReads: [0.2, 0.6],
+    interruptWrite: [0.5, 0.9],
+  },
+  /** Leaders that return with uncommitted writes after a completed failover, and later lead again. */
+  failover: {
+    healAll: [0],
+    targetLeader: [0.6, 1],
+    restart: [0, 0.4],
+    minorityWrites: [1],
+    maxBatchSize: [1],
+    readAfterWrite: [0.2, 1],
+    hasLag: [false],
   },
   /** Nodes that restart or are cut off just after a rare step, while writes are in flight. */
   'crash-recovery': {
@@ -245,6 +259,7 @@ export type ChurnPreset =
   | 'concurrency'
   | 'restarts'
   | 'partial-writes'
+  | 'failover'
   | 'crash-recovery'
   | 'rejoin';
 export const churnPresets = Object.keys(presets) as readonly ChurnPreset[];
