@@ -74,5 +74,5 @@ const wanted = mutatedSystems().flatMap((name) =>
   (flags.system ?? name).split(',').includes(name) ? selectMutants(name) : [],
 );
 const measured = await measureAll(wanted, { measure, describe, jobs: Number(flags.jobs), output: flags.output });
-process.stdout.write(`\n${formatSummary(measured)}\n`);
+process.stdout.write(`\n${formatSummary(measured, Number(flags.seconds))}\n`);
 if (measured.some(({ isFalse }) => isFalse)) process.exitCode = 1;

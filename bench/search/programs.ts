@@ -2,7 +2,7 @@
 import { appendFileSync, existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { execa } from 'execa';
+import { ExecaError, execa } from 'execa';
 import { createJiti } from 'jiti';
 import pLimit from 'p-limit';
 import { maxYoungGenerationSizeMb } from '../../src/cli/execution/seed-pool.ts';
@@ -39,6 +39,9 @@ export interface Programs {
   mutated(mutant: Mutant): Promise<{ readonly program: Program; readonly request: PlanRequest }>;
 }
 
+const isOutOfMemory = (error: unknown): boolean =>
+  error instanceof ExecaError && String(error.stderr).includes('JavaScript heap out of memory');
+
 /** The child has the same young generation size (three semi-spaces) as the threads of `explore`. */
 async function build(output: string, edits: readonly Edit[]): Promise<Program> {
   await bundleMutated({ root, source, output }, edits);
@@ -47,7 +50,15 @@ async function build(output: string, edits: readonly Edit[]): Promise<Program> {
     return JSON.parse((await execa(process.execPath, args, { input: JSON.stringify(plan) })).stdout);
   };
   return {
-    campaign: async (plan) => (await start(plan)) as CampaignResult,
+    async campaign(plan) {
+      try {
+        return (await start(plan)) as CampaignResult;
+      } catch (error) {
+        // A mutation can make the system's state grow exponentially. No checker has detected it, so this is a miss.
+        if (edits.length === 0 || !isOutOfMemory(error)) throw error;
+        return { seeds: 0, inconclusive: 0, cpuSeconds: plan.cpuSeconds, found: null };
+      }
+    },
     replay: async (plan) => Number(await start(plan)),
   };
 }

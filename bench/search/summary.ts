@@ -10,7 +10,8 @@ export interface Measured extends CampaignResult {
   readonly isFalse: boolean;
 }
 
-export function formatSummary(measured: readonly Measured[]): string {
+/** In the total time, a mutation that was not found counts as `budgetSeconds`. */
+export function formatSummary(measured: readonly Measured[], budgetSeconds: number): string {
   const systems = [...new Set(measured.map(({ system }) => system))].toSorted();
   const formatRow = (title: string, results: readonly Measured[]): readonly string[] => {
     const found = results.filter((one) => one.found !== null && !one.isFalse);
@@ -20,6 +21,7 @@ export function formatSummary(measured: readonly Measured[]): string {
       title,
       `${found.length} of ${results.length}`,
       formatMedian(results.map((one) => (found.includes(one) ? one.cpuSeconds : Infinity))),
+      results.reduce((sum, one) => sum + (found.includes(one) ? one.cpuSeconds : budgetSeconds), 0).toFixed(0),
       `${((100 * inconclusive) / Math.max(1, seeds)).toFixed(1)}%`,
       String(results.filter(({ isFalse }) => isFalse).length),
     ];
@@ -31,7 +33,7 @@ export function formatSummary(measured: readonly Measured[]): string {
     ),
   );
   return markdownTable([
-    ['system', 'found', 'median CPU seconds', 'inconclusive seeds', 'false positives'],
+    ['system', 'found', 'median CPU seconds', 'total CPU seconds', 'inconclusive seeds', 'false positives'],
     ...rows,
     formatRow('all', measured),
   ]).join('\n');

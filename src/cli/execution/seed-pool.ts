@@ -125,7 +125,7 @@ export class SeedWorker {
   /** `name` identifies the job in an error message. */
   #send<Value>(job: SeedJob | TrialJob, name: string): Promise<Value> {
     return new Promise((resolve, reject) => {
-      const fail = (error: Error): void => reject(error);
+      const fail = (error: Error): void => reject(explainCrash(error, name));
       this.#worker.once('error', fail);
       this.#worker.once('message', (reply: WorkerReply<Value>) => {
         this.#worker.off('error', fail);
@@ -137,4 +137,12 @@ export class SeedWorker {
       this.#worker.postMessage(job);
     });
   }
+}
+
+function explainCrash(error: NodeJS.ErrnoException, name: string): Error {
+  if (error.code !== 'ERR_WORKER_OUT_OF_MEMORY') return error;
+  return new HarnessError(
+    `${name} ran out of memory. Check whether the system's state or messages grow without bound, or raise the limit with NODE_OPTIONS=--max-old-space-size=MEGABYTES.`,
+    { cause: error },
+  );
 }
