@@ -264,7 +264,7 @@ export const exploreFlags = ({ systems, workloads, nemeses }: Choices): Flags =>
     ),
     search: withValue(
       'NAME',
-      'mixed: long faults, fault bursts and quorum churn; focused: more quorum churn, with lost and late messages; bursts: long faults and fault bursts; classic: long faults only, which reproduces the seeds of version 0.1.0 (default mixed)',
+      'focused: mostly quorum churn, tuned to find bugs soonest; mixed: long faults, fault bursts and quorum churn; bursts: long faults and fault bursts; classic: long faults only, which reproduces the seeds of version 0.1.0 (default focused)',
     ),
     'nemesis-interval': withValue('TIME', `average length of a fault, and of the pause between faults ${perSeed}`),
     'fault-bursts': faultBursts,

@@ -7,6 +7,7 @@ import type { PlanRequest } from '../harness/plan/expand.ts';
 import { longestTimeout, durationOptions } from '../harness/plan/options.ts';
 import { type Test, claimsOf } from '../harness/plan/plan.ts';
 import {
+  type Scaling,
   logUniform,
   drawSystem,
   drawTimes,
@@ -25,13 +26,36 @@ const nemesisProbabilities = new Map([
 ]);
 const defaultProbability = 0.45;
 
-/** The probability that a seed gets quorum churn, and replacements for `nemesisProbabilities`. */
-interface ChurnOdds {
-  readonly churn: number;
+/** The parameters in which the searches differ. */
+export interface ChurnTuning {
+  /** The probability that a seed gets quorum churn. */
+  readonly probability: number;
+  /** Replacements for `nemesisProbabilities`. */
   readonly nemeses: { readonly [name: string]: number };
+  /** The ratios of the system's times are raised to this power. At 0.65, ten heartbeats per timeout become 4.5. */
+  readonly exponent: number;
+  /** The candidates for `Scaling.spread`. */
+  readonly spreads: readonly number[];
+  /** The lower bound of the longest normal frame delay, as a multiple of the pace. */
+  readonly minDelay: number;
+  /** The probability that packet faults include the replay of old messages. */
+  readonly replay: number;
+  /** The number of transitions multiplied by the node count. */
+  readonly length: number;
+  /** Replacements for the workload options of `drawChurnKeys`. */
+  readonly workload: { readonly [name: string]: number };
 }
 
-const mixedOdds: ChurnOdds = { churn: 0.85, nemeses: {} };
+export const mixedTuning: ChurnTuning = {
+  probability: 0.85,
+  nemeses: {},
+  exponent: 0.65,
+  spreads: [1.2, 1.5],
+  minDelay: 0.002,
+  replay: 0.65,
+  length: 180,
+  workload: {},
+};
 
 /**
  * Three nodes find the most bugs for their cost. With four, a membership change also changes the size of a majority.
@@ -52,19 +76,19 @@ export function drawQuorumChurn(
   base: PlanRequest,
   widest: Test,
   seed: number,
-  odds: ChurnOdds = mixedOdds,
+  tuning: ChurnTuning = mixedTuning,
 ): PlanRequest | null {
   const random = seeded(seed).fork('shifts');
   const breaking = widest.selections.filter(({ variants }) => variants.length > 0);
   const burstCapable = breaking.filter(({ nemesis }) => nemesis.strike !== undefined);
-  // Quorum churn cannot use nemeses that have only long faults, so choose it less often if the user named such a
+  // Transitions cannot use nemeses that have only long faults, so draw churn less often if the user named such a
   // nemesis.
   const namesOthers = base.nemesis !== 'all' && burstCapable.length < breaking.length;
-  if (!random.chance(namesOthers ? 0.25 : odds.churn)) return null;
+  if (!random.chance(namesOthers ? 0.25 : tuning.probability)) return null;
   const drawn = drawChurnNemeses(
     burstCapable,
     random.fork('nemeses'),
-    new Map([...nemesisProbabilities, ...Object.entries(odds.nemeses)]),
+    new Map([...nemesisProbabilities, ...Object.entries(tuning.nemeses)]),
   );
   const changesMembership = drawn.some(({ nemesis }) => nemesis.needs.includes('membership'));
   const fixed = widest.system.countByzantine === undefined ? nodeCounts.fixed : nodeCounts.byzantine;
@@ -82,10 +106,12 @@ export function drawQuorumChurn(
     base.strikes,
     ...durationOptions(widest.system.options).map(({ name }) => given.system[name]),
   ].some((value) => value !== undefined);
-  const times = keepsTimes ? {} : drawTimes(widest, given.system, { nodeCount, ...drawScale(widest, random) }, random);
+  const times = keepsTimes
+    ? {}
+    : drawTimes(widest, given.system, { nodeCount, ...drawScale(widest, tuning, random) }, random);
   /** In seconds. */
   const pace = base.strikes ?? longestTimeout(widest.system.options, { ...widest.plan.systemOptions, ...times }) / 1000;
-  const shifts = Math.ceil(180 / nodeCount);
+  const shifts = Math.ceil(tuning.length / nodeCount);
   const timeLimit = base.timeLimit ?? rounded((20 + 5 * shifts) * pace);
   if (
     pace < paceLimits.min ||
@@ -94,7 +120,8 @@ export function drawQuorumChurn(
   )
     return null;
   /** The longest normal frame delay, as a multiple of the system's longest timeout. */
-  const delay = logUniform(0.002, 0.038, random.fork('delay'));
+  const delay = logUniform(tuning.minDelay, 0.038, random.fork('delay'));
+  const keys = new Map([...drawChurnKeys(widest, random.fork('keys')), ...Object.entries(tuning.workload)]);
   return {
     ...base,
     ...drawClients(base, { pace, delay, nodeCount }, random.fork('clients')),
@@ -105,10 +132,11 @@ export function drawQuorumChurn(
     shifts,
     timeLimit,
     liveness: base.liveness === true && random.chance(0.3),
-    weather: base.weather ?? drawNetworkProfile(nemeses, pace, delay, random.fork('weather')),
+    weather:
+      base.weather ?? drawNetworkProfile(nemeses, { pace, delay, replay: tuning.replay }, random.fork('weather')),
     set: [
       ...(base.set ?? []),
-      ...drawWorkload(given.workload, widest, drawChurnKeys(widest, random.fork('keys')), random.fork('knobs')),
+      ...drawWorkload(given.workload, widest, keys, random.fork('knobs')),
       ...drawSystem({ ...given.system, ...times }, widest, random.fork('system')),
       ...Object.entries(times).map(([name, value]) => `system.${name}=${value}`),
     ],
@@ -129,12 +157,16 @@ export function drawChurnNemeses(
   return on.some((one) => able.includes(one)) ? on : [random.pick(able), ...on];
 }
 
-/** Shrinks long times more than short ones, so ten heartbeats per timeout become four or five. */
-function drawScale({ system }: Test, random: Random): { scaled: (time: number) => number; spread: number } {
+/** Shrinks long times more than short ones. */
+function drawScale({ system }: Test, { exponent, spreads }: ChurnTuning, random: Random): Omit<Scaling, 'nodeCount'> {
   const longest = longestTimeout(system.options, {});
   const pace = Math.min(longest, random.pick([80, 100, 150]));
-  return { scaled: (time) => pace * (time / longest) ** 0.65, spread: random.pick([1.2, 1.5]) };
+  return { scaled: (time) => pace * (time / longest) ** exponent, spread: random.pick(spreads) };
 }
+
+/** Returns `factor` times the shortest useful operation timeout, but at most an hour. All times are in seconds. */
+export const scaleOperationTimeout = (pace: number, attemptTimeout: number, factor: number): number =>
+  rounded(Math.min(3600, Math.max(0.15, 1.5 * pace, attemptTimeout) * factor));
 
 /**
  * Draws the client settings. Most clients stay idle, so that every node has a free client when one is needed. The rate
@@ -151,7 +183,7 @@ function drawClients(
   const minAttemptTimeout = 1.5 * perNode * nodeCount * (delay * Math.min(1, pace) + longestSync);
   const drawn = rounded(Math.max(minAttemptTimeout, pace * logUniform(0.13, 5, random)));
   const attemptTimeout = base.attemptTimeout ?? Math.min(drawn, base.operationTimeout ?? Infinity);
-  const longer = rounded(Math.min(3600, Math.max(0.15, 1.5 * pace, attemptTimeout) * logUniform(1.5, 15, random)));
+  const longer = scaleOperationTimeout(pace, attemptTimeout, logUniform(1.5, 15, random));
   return {
     rate: base.rate ?? rounded(20 / pace),
     concurrency: base.concurrency ?? `${perNode}n`,
@@ -184,11 +216,15 @@ export function drawChurnKeys(test: Test, random: Random): ReadonlyMap<string, n
  * Draws a network profile mild enough for the systems' liveness claims. Echoes, duplicates and late requests require
  * the `packets` nemesis.
  */
-function drawNetworkProfile(nemeses: readonly string[], pace: number, delay: number, random: Random): string {
+function drawNetworkProfile(
+  nemeses: readonly string[],
+  { pace, delay, replay }: { readonly pace: number; readonly delay: number; readonly replay: number },
+  random: Random,
+): string {
   const times = (count: number): number => rounded(count * 1000 * Math.min(1, pace));
   const words = [`delay=${times(delay / 20)}-${times(delay)},slow=${random.pick([0.005, 0.1])},slow-max=${times(0.1)}`];
   if (!nemeses.includes('packets')) return words.join(',');
-  if (random.chance(0.65)) words.push(`replay=${random.pick([0.4, 0.9])},replay-max-age=${times(15)}`);
+  if (random.chance(replay)) words.push(`replay=${random.pick([0.4, 0.9])},replay-max-age=${times(15)}`);
   if (random.chance(0.2)) words.push('duplicate=0.2');
   if (random.chance(0.35))
     words.push(

@@ -43,9 +43,13 @@ const nodeCounts = [1, 2, 3, 3, 3, 4, 5, 5, 5, 6, maxNodes];
 const timeLimits = [5, 10, 10, 20];
 const concurrencies = ['1n', '2n', '2n', '3n'];
 
-/** `focused` is `mixed` with the changes in draw-focused.ts. `bursts` excludes quorum churn. `classic` also excludes fault bursts, as in version 0.1.0. */
-export const searches = ['mixed', 'bursts', 'classic', 'focused'] as const;
+/**
+ * `focused` is `mixed` with the changes in draw-focused.ts. `bursts` excludes quorum churn. `classic` also excludes fault
+ * bursts, as in version 0.1.0. The last three were defaults once, so their plans must not change.
+ */
+export const searches = ['focused', 'mixed', 'bursts', 'classic'] as const;
 export type Search = (typeof searches)[number];
+export const defaultSearch: Search = 'focused';
 export const usesChurn = (search: Search): boolean => search === 'focused' || search === 'mixed';
 export const isSearch = (name: string): name is Search => (searches as readonly string[]).includes(name);
 
@@ -54,7 +58,7 @@ export const isSearch = (name: string): name is Search => (searches as readonly 
  * includes every possible nemesis, variant and workload option. Long faults, fault bursts and quorum churn expose
  * different bugs, so all three are drawn.
  */
-export function drawSwarm(base: PlanRequest, widest: Test, seed: number, search: Search = 'mixed'): PlanRequest {
+export function drawSwarm(base: PlanRequest, widest: Test, seed: number, search: Search = defaultSearch): PlanRequest {
   const drawn = drawBeyondClockBound(base, widest, seed, search) ?? drawRequest(base, widest, seed, search);
   // A liveness phase that has to be skipped would make the seed inconclusive.
   return claimsProgress(widest) ? drawn : { ...drawn, liveness: false };
@@ -78,7 +82,7 @@ function drawBeyondClockBound(base: PlanRequest, widest: Test, seed: number, sea
   const random = seeded(seed).fork('beyond clock bound');
   if (!hasVerdict || base.nemesis?.includes(`${name}:`) === true || !random.chance(search === 'focused' ? 0.15 : 1 / 3))
     return null;
-  // Clock faults are long faults, which quorum churn cannot use.
+  // Quorum churn may end before a long fault starts.
   const drawn = drawRequest(base, widest, seed, usesChurn(search) ? 'bursts' : search);
   const others = drawn.nemesis?.split(',').filter((one) => one !== name) ?? [];
   const beyond = random.shuffle(variants.filter((one) => !clock.variants.includes(one))).slice(0, 2);

@@ -2,7 +2,7 @@
 import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { drawProgramRun } from '../../explore/draw-program.ts';
-import { type Search, drawSwarm, expandWidest, isSearch, searches } from '../../explore/swarm.ts';
+import { type Search, defaultSearch, drawSwarm, expandWidest, isSearch, searches } from '../../explore/swarm.ts';
 import type { Catalogue } from '../../harness/plan/catalogue.ts';
 import { type PlanRequest, expand } from '../../harness/plan/expand.ts';
 import type { ChosenEnvironment } from './environments.ts';
@@ -10,7 +10,7 @@ import { type FlagValues, readString } from '../flag-values.ts';
 
 /** Reads `--search`. Throws a UsageError for an unknown name. */
 export function parseSearch(flags: FlagValues): Search {
-  const search = readString(flags, 'search') ?? 'mixed';
+  const search = readString(flags, 'search') ?? defaultSearch;
   if (isSearch(search)) return search;
   throw unknownName('search', search, searches);
 }
@@ -23,7 +23,7 @@ export function createSwarm(
   request: PlanRequest,
   chosen: ChosenEnvironment,
   catalogue: Catalogue,
-  search: Search = 'mixed',
+  search: Search = defaultSearch,
   storeTimeout?: number,
 ): (seed: number) => PlanRequest {
   if (search === 'classic' && request.strikes !== undefined)
