@@ -41,3 +41,9 @@ test.for(['torn', 'sync-error', 'full'])('%s skips nodes that may not write for 
   expect(targetsOf(name, [{ kind: 'disk', nodes: [n3], trouble: { type: 'torn' } }])).toEqual(new Set(['n1', 'n2']));
   expect(targetsOf(name, [{ kind: 'kill', nodes: [n2, n3] }])).toEqual(new Set(['nothing']));
 });
+
+test.for(disk.variants)('$name skips diskless nodes', (variant) => {
+  const inspections = new Map([n1, n3].map((node) => [node, { role: 'cache', diskless: true }]));
+  const targets = Array.from({ length: 30 }, (_, seed) => variant.plan({ ...makeView(3, { seed }), inspections }));
+  expect(new Set(targets.map((planned) => planned?.nodes.join()))).toEqual(new Set(['n2']));
+});

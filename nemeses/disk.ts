@@ -24,7 +24,8 @@ function likelyWriters(view: NemesisView): NemesisView['nodes'] {
 
 const sizes: readonly TargetName[] = ['one', 'one', 'minority', 'primary'];
 
-function plan(view: NemesisView, trouble: DiskFault, available: NemesisView['nodes']): PlannedFault | null {
+function plan(view: NemesisView, trouble: DiskFault, candidates: NemesisView['nodes']): PlannedFault | null {
+  const available = candidates.filter((node) => view.inspections.get(node)?.diskless !== true);
   const nodes = choose(view.random.pick(sizes), view, available) ?? choose('one', view, available);
   return nodes && { fault: { kind: 'disk', nodes, trouble }, targets: describeNodes(nodes, view), nodes };
 }

@@ -15,6 +15,8 @@ export interface Inspection {
    * absent. Empty for a node outside all groups, such as a router. Default: the whole cluster is one group.
    */
   readonly groups?: readonly GroupStatus[];
+  /** Whether the node never writes to its disk. Disk faults skip it, because they could not take effect. */
+  readonly diskless?: boolean;
   /** Counters since the node last started. They never decrease within an incarnation. */
   readonly counters?: { readonly [name: string]: number };
   readonly [more: string]: Json | undefined;

@@ -53,7 +53,7 @@ class CacheNode implements Machine<CacheTypes> {
 
   inspect(): Inspection {
     if (this.#database !== null) return { role: 'database' };
-    return { role: 'cache', counters: { ...this.#cache.counters } };
+    return { role: 'cache', diskless: true, counters: { ...this.#cache.counters } };
   }
 
   /** A cache abstains for the keys that it does not hold, so `eventual` compares each cached value with the database. */
