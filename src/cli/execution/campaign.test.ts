@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { fakeSeedResult } from '../../harness/testing/seed-results.ts';
-import { saveRuns } from './campaign.ts';
+import { requireSameFailure, saveRuns } from './campaign.ts';
 
 const [four, seven] = [fakeSeedResult(4), fakeSeedResult(7)];
 const complete = { saveError: null };
@@ -26,4 +26,10 @@ it('records the error of a rerun and continues with the next seed', async () => 
     { result: four, run: null, error: 'the disk is full' },
     { result: seven, run: complete, error: null },
   ]);
+});
+
+it('rejects a failure that disappears when messages are serialized', () => {
+  const unhashed = fakeSeedResult(4, { kind: 'violated', trace: { events: 1, hash: '' } });
+  expect(() => requireSameFailure(unhashed, 0)).toThrow('Seed 4 failed, but passed when it was rerun');
+  expect(() => requireSameFailure(unhashed, 1)).not.toThrow();
 });

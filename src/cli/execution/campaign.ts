@@ -2,7 +2,7 @@
  * Runs a campaign: many consecutive seeds that are judged together. `test --seeds`, `explore` and each cell of `matrix`
  * are campaigns. They differ only in the request of each seed, the verdict, and the runs that they save.
  */
-import { UsageError, messageOf } from '../../core/errors.ts';
+import { HarnessError, UsageError, messageOf } from '../../core/errors.ts';
 import { MachineError } from '../../core/machine-error.ts';
 import type { DeterminismCheck } from '../../explore/determinism.ts';
 import type { BatchReport } from '../../harness/batch.ts';
@@ -104,9 +104,18 @@ async function runSimulated(
       const saved = await saveRuns(selected, (seed) =>
         rerun(command, campaign, seed, seed === totals.failures[0]?.seed),
       );
+      for (const { result, run } of saved) requireSameFailure(result, run?.report.outcome.exitCode);
       return { saved, folders: saved.flatMap(({ run }) => run?.folder?.name ?? []) };
     },
   };
+}
+
+/** Throws if a seed failed only with the shortcuts of explore-seed.ts, because they may have caused the failure. */
+export function requireSameFailure(result: SeedResult, rerunExitCode: number | undefined): void {
+  if (result.trace?.hash !== '' || !isFailing(result) || rerunExitCode !== 0) return;
+  throw new HarnessError(
+    `Seed ${result.seed} failed, but passed when it was rerun with serialized messages, so the failure is not confirmed. Run it with --check-determinism 1. If that passes, this is a bug in harness.`,
+  );
 }
 
 /** Reruns each seed in turn. An error is recorded with its seed and does not stop the others. */
