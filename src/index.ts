@@ -30,6 +30,7 @@ export { type Random, seeded } from './core/random.ts';
 export { type Duration, type Instant, type Now, instant, milliseconds, seconds } from './core/time.ts';
 
 // Writing a system as a protocol, which can also be simulated.
+export { assertion } from './protocol/assertion.ts';
 export { Attempts } from './protocol/attempts.ts';
 export type { Call, ClientContext, ClientEffects, ClientInput, ClientMachine } from './protocol/client.ts';
 export { answerOf, requestOf } from './protocol/key-value.ts';

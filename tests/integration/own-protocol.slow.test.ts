@@ -1,5 +1,5 @@
 /** `explore`, `replay`, `shrink` and `matrix` for a protocol, a workload and a nemesis from the user's configuration. */
-import { copyFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { TempProject } from './temp-project.ts';
 
@@ -16,6 +16,29 @@ it('explore finds and shrinks a failure, and its printed command and its script 
   copyFileSync(project.path(folder, 'script.json'), project.path('regression.json'));
   const replayed = await project.inProcess('replay', 'regression.json');
   expect([replayed.code, replayed.out]).toEqual([1, expect.stringMatching(/the same \d+ events/)]);
+});
+
+it('--no-assertions disables the assertions of a protocol', async () => {
+  using project = new TempProject();
+  const source = readFileSync(fixture, 'utf8').replace("if (type === 'write')", "assertion(false, () => 'oops'); $&");
+  writeFileSync(project.path('harness.config.mjs'), `import { assertion } from 'harness-ts';\n${source}`);
+  const explore = async (...more: string[]) =>
+    (await project.harness('explore', '--no-shrink', ...small.split(' '), ...more)).out.match(
+      /oops|violated linearizability/g,
+    );
+
+  expect([await explore(), await explore('--no-assertions')]).toEqual([['oops'], ['violated linearizability']]);
+});
+
+it('explore names the seed in which a protocol runs out of memory', async () => {
+  using project = new TempProject({ NODE_OPTIONS: '--max-old-space-size=128' });
+  const leak = 'for (let index = 0; index < 1e5; index++) values.set(index, Array(1000).fill(index));';
+  writeFileSync(
+    project.path('harness.config.mjs'),
+    readFileSync(fixture, 'utf8').replace("if (type === 'write')", `${leak} $&`),
+  );
+  const { code, err } = await project.harness('explore', '--seeds', '1', ...small.split(' '));
+  expect([code, err]).toEqual([255, expect.stringContaining('Seed 1 ran out of memory.')]);
 });
 
 it('matrix shrinks the failure of a cell', async () => {
