@@ -159,7 +159,7 @@ const faultTiming: Flags = {
   ),
   'churn-profile': withValue(
     'NAME',
-    'with --quorum-churn: the situations to aim for, such as elections, stale-reads or catch-up (default: chosen by the seed)',
+    'with --quorum-churn: the situations to aim for, such as elections, stale-reads or catch-up; docs/simulation.md lists them all (default: chosen by the seed)',
   ),
   liveness: toggle('at the end, keep some nodes healthy, fail the others permanently, and require progress'),
 };

@@ -79,11 +79,13 @@ function drawKeys({ keys }: Turn, widest: Test, random: Random): ChurnTuning['wo
 function drawClockFaults(turn: Turn, widest: Test, drawn: PlanRequest, random: Random): Partial<PlanRequest> {
   const { nemesis, strikes: pace = 0, nemesisInterval } = drawn;
   const hasClock = widest.selections.some((one) => one.nemesis.name === 'clock' && one.variants.length > 0);
-  if (!hasClock || nemesisInterval !== undefined || onlyConverges(widest)) return {};
+  if (!hasClock || onlyConverges(widest)) return {};
   if (!random.chance(turn.nemeses?.['clock'] ?? 0.15)) return {};
   // The first one starts after a third of the interval, and must not fall into the warmup, which includes an election.
-  const interval = widest.system.leadership === 'leaderless' ? 4 : 12;
-  return { nemesis: `${nemesis},clock`, nemesisInterval: rounded(interval * pace) };
+  const ideal = rounded((widest.system.leadership === 'leaderless' ? 4 : 12) * pace);
+  const interval = nemesisInterval ?? ideal;
+  const fitsRun = interval >= ideal / 2 && interval <= 4 * ideal;
+  return fitsRun ? { nemesis: `${nemesis},clock`, nemesisInterval: interval } : {};
 }
 
 /** Gives each option with `explored` values a second chance to take one. Times are scaled instead. */

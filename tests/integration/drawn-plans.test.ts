@@ -1,4 +1,5 @@
 /** Tests the plans that an exploration draws for the built-in systems, nemeses and workloads. */
+import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { catalogue } from '../../src/cli/catalogue.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
@@ -9,7 +10,7 @@ import { type PlanRequest, expand } from '../../src/harness/plan/expand.ts';
 const environment = { ...simulation(), reason: '' };
 
 /** Draws the plans for 100 seeds. Throws if one of them is invalid. */
-function drawPlans(given: Partial<PlanRequest>, search: Search = 'mixed') {
+function drawPlans(given: Partial<PlanRequest>, search?: Search) {
   const base = { system: 'raft', nemesis: 'all', liveness: true, seed: 0, ...given };
   const widest = expandWidest(base, (request) => expand(request, environment, catalogue));
   return Array.from({ length: 100 }, (_, seed) => {
@@ -48,6 +49,27 @@ it('consecutive seeds of the focused search use different churn profiles', () =>
   expect(new Set(profiles.slice(0, 10))).toEqual(
     new Set(['concurrency', 'partial-writes', 'crash-recovery', 'minority-writes']),
   );
+});
+
+it('the focused search adds clock faults to quorum churn only if they are selected and fit the run', () => {
+  const hasBoth = ({ request }: { request: PlanRequest }) =>
+    request.shifts !== undefined && request.nemesis?.includes('clock') === true;
+  expect(['all', 'partition,kill'].map((nemesis) => drawPlans({ nemesis }).some(hasBoth))).toEqual([true, false]);
+  expect([1, 19].map((nemesisInterval) => drawPlans({ nemesisInterval }).some(hasBoth))).toEqual([true, false]);
+});
+
+it('the earlier default searches keep their plans', () => {
+  const digests = (['classic', 'bursts', 'mixed'] as const).map((search) => {
+    const commands = drawPlans({}, search).map((test) => repeatCommand(test, 'harness'));
+    return createHash('sha256').update(commands.join()).digest('hex').slice(0, 12);
+  });
+  expect(digests).toMatchInlineSnapshot(`
+    [
+      "36ac6b6c0bbd",
+      "1e44df4d87b4",
+      "1705e844049b",
+    ]
+  `);
 });
 
 it('the command that repeats a seed keeps its churn profile and --no-assertions', () => {

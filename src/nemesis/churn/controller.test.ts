@@ -9,6 +9,7 @@ import type { Nemesis, ChurnHook } from '../nemesis.ts';
 import { ChurnFaults } from './transitions.ts';
 import { ChurnController } from './controller.ts';
 import { ClusterView } from './cluster-view.ts';
+import type { ChurnPreset } from './profile.ts';
 import { nemesis } from '../testing/schedule-run.ts';
 import { follower, leader } from '../testing/view.ts';
 
@@ -29,14 +30,14 @@ const ignore = (): void => {};
 /**
  * Creates a controller for a cluster led by n1. Each action returns the effects that it caused, such as `freeze n2`.
  */
-function makeController(seed: number) {
+function makeController(seed: number, preset?: ChurnPreset) {
   let [now, faults, requests] = [instant(0), 0, [] as string[]];
   const effects: ScheduleEffects = {
     start: ignore,
     end: ignore,
     inspect: ignore,
     watchTriggers: ignore,
-    countSteps: ignore,
+    countSteps: (count) => void (typeof count?.name === 'string' && requests.push(`await ${count.name}`)),
     pauseClients: ignore,
     finished: ignore,
     wakeAt: ignore,
@@ -54,9 +55,10 @@ function makeController(seed: number) {
     nextFault: () => ++faults,
   };
   const selections = [{ nemesis: withHooks, variants: withHooks.variants }];
-  const plan = { selections, pace: seconds(1), first: now, until: instant(1e12), transitions: 100 };
+  const plan = { selections, pace: seconds(1), first: now, until: instant(1e12), transitions: 100, preset };
   const [cluster, random] = [new ClusterView(nodes), seeded(seed)];
   for (const node of nodes) cluster.observe(node, node === n1 ? leader(1) : follower);
+  if (preset !== undefined) cluster.recordRead(n2);
   const controller = new ChurnController(now, plan, new ChurnFaults(plan, context, cluster, random), cluster, random);
   const act = (at: Instant, action: () => void): readonly string[] => {
     [now, requests] = [at, []];
@@ -72,6 +74,9 @@ function makeController(seed: number) {
     isDue: () => controller.due <= now,
     waitsOneTimeout: () => Math.abs(controller.due - now - seconds(1.2)) < seconds(0.2),
     transition: () => act(controller.due, transition),
+    /** Runs the timers up to the next transition. */
+    wait: () => act(controller.due, () => controller.expire(now, effects)),
+    counted: (node: NodeId) => controller.onTrigger(now, { kind: 'counted', nodes: [node] }, effects),
     write: () =>
       act(now, () => controller.onOperation(now, { f: 'write', key: 'k', node: n1, result: 'write-ok' }, effects)),
     turn: (node: NodeId, after: Inspection) =>
@@ -83,17 +88,19 @@ function makeController(seed: number) {
   };
 }
 
+const makeControllers = (preset?: ChurnPreset) => seeds.map((seed) => makeController(seed, preset));
+
 const fraction = <T>(items: readonly T[], holds: (item: T) => boolean): number =>
   items.filter(holds).length / items.length;
 
 test('a new leader almost always receives a write immediately', () => {
-  const controllers = seeds.map(makeController);
+  const controllers = makeControllers();
   for (const controller of controllers) controller.transition();
   expect(fraction(controllers, (controller) => controller.turn(n2, leader(2))[0] === 'write n2')).toBeGreaterThan(0.85);
 });
 
 test('splitVote freezes a candidate, then sidelines the winner of its term before any node has heard from the winner', () => {
-  const splitVotes = seeds.map(makeController).filter((controller) => {
+  const splitVotes = makeControllers().filter((controller) => {
     controller.transition();
     controller.turn(n1, follower);
     controller.turn(n2, { role: 'candidate', term: 2 });
@@ -109,7 +116,7 @@ test('splitVote freezes a candidate, then sidelines the winner of its term befor
 
 test('a second leader in the same term triggers no transition, but the leader of a later term does', () => {
   const interrupted = (term: number): number =>
-    fraction(seeds.map(makeController), (controller) => {
+    fraction(makeControllers(), (controller) => {
       controller.transition();
       controller.turn(n2, leader(term));
       return controller.isDue();
@@ -119,7 +126,7 @@ test('a second leader in the same term triggers no transition, but the leader of
 });
 
 test('deposeLeader freezes a follower while clients are idle, then sidelines the leader', () => {
-  const deposals = seeds.map(makeController).filter((controller) => {
+  const deposals = makeControllers().filter((controller) => {
     controller.transition();
     controller.write();
     const requests = controller.transition();
@@ -127,4 +134,33 @@ test('deposeLeader freezes a follower while clients are idle, then sidelines the
   });
   expect(deposals.length).toBeGreaterThan(12);
   expect(fraction(deposals, (controller) => controller.transition().includes('sideline n1'))).toBeGreaterThan(0.9);
+});
+
+test('partial-writes starts a transition in the step in which a node receives a write', () => {
+  const waiting = makeControllers('partial-writes').filter((controller) => {
+    controller.write();
+    return controller.transition().includes('await request write') && !controller.isDue();
+  });
+  for (const controller of waiting) controller.counted(n2);
+
+  expect(waiting.length).toBeGreaterThan(300);
+  expect(fraction(waiting, (controller) => controller.isDue())).toBe(1);
+});
+
+test('partial-writes awaits no write before one has been acknowledged', () => {
+  const effects = makeControllers('partial-writes').flatMap((controller) => controller.transition());
+  expect(effects.filter((effect) => effect.startsWith('await request'))).toEqual([]);
+});
+
+test('partial-writes sends reads between transitions, and often no write', () => {
+  const effects = makeControllers('partial-writes').map((one) => [...one.transition(), ...one.wait()].join());
+  expect(fraction(effects, (sent) => sent.includes('read'))).toBeGreaterThan(0.9);
+  expect(fraction(effects, (sent) => !sent.includes('write'))).toBeGreaterThan(0.6);
+});
+
+test.each([
+  ['rejoin', 'read n1'],
+  ['catch-up', ''],
+] as const)('with %s, a leader that steps down receives "%s"', (preset, expected) => {
+  expect(makeController(1, preset).turn(n1, follower).join()).toBe(expected);
 });
