@@ -7,10 +7,13 @@
  * - Clients usually give up soon. Their retries at nodes that cannot serve are otherwise up to a third of all steps.
  * - Some runs have clock faults, and messages that are lost or very late.
  */
+import { nodeNames } from '../core/ids.ts';
 import { type Random, seeded } from '../core/random.ts';
+import { inSeconds } from '../core/time.ts';
+import { recoveryGuarantee } from '../harness/drive/recovery.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
-import { maxDelay } from '../harness/plan/network.ts';
-import type { Test } from '../harness/plan/plan.ts';
+import { maxDelay, parseNetwork } from '../harness/plan/network.ts';
+import { type Test, claimsOf } from '../harness/plan/plan.ts';
 import { drawSystem, logUniform, needsAccurateTimeouts, nodeCountsFor, rounded, userSettings } from './draw-options.ts';
 import {
   type ChurnTuning,
@@ -34,12 +37,8 @@ export function drawFocusedChurn(base: PlanRequest, widest: Test, seed: number):
   const nodeCount = base.nodeCount ?? (fits ? size : undefined);
   const sizes = turn.prefersSmallSizes === true ? drawSizes(base, widest, random.fork('sizes')) : [];
   const set = [...(base.set ?? []), ...sizes];
-  const drawn = drawQuorumChurn(
-    { ...base, nodeCount, set },
-    widest,
-    seed,
-    drawTuning(turn, widest, random.fork('tuning')),
-  );
+  const tuning = drawTuning(turn, widest, random.fork('tuning'));
+  const drawn = drawRecovering({ ...base, nodeCount, set }, widest, seed, tuning);
   if (drawn === null) return null;
   return {
     ...drawn,
@@ -47,10 +46,29 @@ export function drawFocusedChurn(base: PlanRequest, widest: Test, seed: number):
     ...drawLength(widest, random.fork('length')),
     ...drawClockFaults(turn, widest, drawn, random.fork('clock')),
     ...(base.attemptTimeout === undefined && base.operationTimeout === undefined
-      ? drawTimeouts(turn, drawn, random.fork('timeouts'))
+      ? drawTimeouts(turn, widest, drawn, random.fork('timeouts'))
       : {}),
     ...(base.weather === undefined ? drawLateMessages(base, widest, drawn, random.fork('network')) : {}),
   };
+}
+
+/** Falls back to the mildest times of `mixed` if only they let the system claim recovery, because stalls are bugs too. */
+function drawRecovering(base: PlanRequest, widest: Test, seed: number, tuning: ChurnTuning): PlanRequest | null {
+  const recovers = (drawn: PlanRequest): boolean => recoveryGuarantee(withTimes(widest, drawn)).kind === 'guaranteed';
+  const tuned = drawQuorumChurn(base, widest, seed, tuning);
+  if (tuned === null || recovers(tuned)) return tuned;
+  const { exponent, minDelay } = mixedTuning;
+  const fallback = drawQuorumChurn(base, widest, seed, { ...tuning, exponent, minDelay, spreads: [1.2] });
+  return fallback !== null && recovers(fallback) ? fallback : tuned;
+}
+
+/** Applies the parts of a request that determine the time bounds of the system's claims. */
+function withTimes(widest: Test, drawn: PlanRequest): Test {
+  const { plan } = widest;
+  const nodes = nodeNames(drawn.nodeCount ?? plan.nodes.length);
+  const systemOptions = { ...plan.systemOptions, ...userSettings(drawn, widest).system };
+  const weather = drawn.weather === undefined ? plan.weather : parseNetwork(drawn.weather);
+  return { ...widest, plan: { ...plan, nodes, systemOptions, weather } };
 }
 
 function drawTuning(turn: Turn, widest: Test, random: Random): ChurnTuning {
@@ -96,11 +114,19 @@ function drawSizes(base: PlanRequest, widest: Test, random: Random): readonly st
   return drawSystem(userSettings(base, widest).system, { ...widest, system: { ...widest.system, options } }, random);
 }
 
-/** Draws the operation timeout from the two ends of the range of `mixed`. */
-function drawTimeouts({ longRetries = 0.25 }: Turn, drawn: PlanRequest, random: Random): Partial<PlanRequest> {
+/** Draws the operation timeout from the two ends of the range of `mixed`, but leaves an operation enough time. */
+function drawTimeouts(
+  { longRetries = 0.25 }: Turn,
+  widest: Test,
+  drawn: PlanRequest,
+  random: Random,
+): Partial<PlanRequest> {
   const { strikes: pace = 0, attemptTimeout = 0 } = drawn;
   const factor = random.chance(longRetries) ? 12 : 1.5;
-  return { operationTimeout: scaleOperationTimeout(pace, attemptTimeout, factor) };
+  const needed = claimsOf(withTimes(widest, drawn))
+    .flatMap(({ operationTime }) => operationTime ?? [])
+    .map(inSeconds);
+  return { operationTimeout: scaleOperationTimeout(pace, Math.max(attemptTimeout, ...needed), factor) };
 }
 
 /** Replicas are compared only at the end of a run. If that is the only check, many short runs beat a long one. */
