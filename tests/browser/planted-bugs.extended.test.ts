@@ -72,7 +72,7 @@ async function isValid(events: readonly HistoryEvent[], name: string): Promise<b
   if (ofTransactions !== undefined)
     return checkTransactions(events, { ties: 'ordered' }).verdicts.get(ofTransactions)?.valid ?? 'unknown';
   const model = name as ConsistencyModel;
-  return (await check(events, { models: [model] })).verdicts.get(model)?.valid ?? 'unknown';
+  return (await check(events, { models: [model], ties: 'ordered' })).verdicts.get(model)?.valid ?? 'unknown';
 }
 
 /** Whether the logs of an incident show that a node changed its role or state before the onset. */
