@@ -59,15 +59,16 @@ async function violatedAround(
   events: readonly HistoryEvent[],
   operation: number,
   model: string,
+  dataType = 'cas-register',
 ): Promise<readonly boolean[]> {
   const { process } = events[operation] as HistoryEvent;
   const end = events.findIndex(({ index, process: other }) => index > operation && other === process);
-  const verdicts = await Promise.all([end, end + 1].map((length) => isValid(events.slice(0, length), model)));
+  const verdicts = await Promise.all([end, end + 1].map((length) => isValid(events.slice(0, length), model, dataType)));
   return verdicts.map((valid) => valid === false);
 }
 
-async function isValid(events: readonly HistoryEvent[], name: string): Promise<boolean | 'unknown'> {
-  if (name === 'linearizable') return (await check(events, { model: 'cas-register', ties: 'ordered' })).verdict.valid;
+async function isValid(events: readonly HistoryEvent[], name: string, dataType: string): Promise<boolean | 'unknown'> {
+  if (name === 'linearizable') return (await check(events, { model: dataType, ties: 'ordered' })).verdict.valid;
   const ofTransactions = transactionModels.find((model) => model === name);
   if (ofTransactions !== undefined)
     return checkTransactions(events, { ties: 'ordered' }).verdicts.get(ofTransactions)?.valid ?? 'unknown';
@@ -99,7 +100,7 @@ describe.skipIf(executable === null)('the page of a planted bug shows the cause'
     // The page explains the weakest violated model.
     const broken = run.models.find(({ model }) => model === models[0])?.impliedBy ?? models[0] ?? '';
     const isCheckable = impossible !== null && libraryModels.includes(broken);
-    const sides = isCheckable ? await violatedAround(events, impossible, broken) : [false, true];
+    const sides = isCheckable ? await violatedAround(events, impossible, broken, run.dataType) : [false, true];
     expect(sides).toEqual([false, true]);
 
     const { page, errors } = await browser.visit(url);
