@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import {
   type ConsistencyModel,
+  type DataTypeName,
   type HistoryEvent,
   check,
   checkTransactions,
@@ -59,15 +60,25 @@ async function violatedAround(
   events: readonly HistoryEvent[],
   operation: number,
   model: string,
-  dataType = 'cas-register',
+  dataType: DataTypeName = 'cas-register',
 ): Promise<readonly boolean[]> {
   const { process } = events[operation] as HistoryEvent;
   const end = events.findIndex(({ index, process: other }) => index > operation && other === process);
-  const verdicts = await Promise.all([end, end + 1].map((length) => isValid(events.slice(0, length), model, dataType)));
+  // An operation that is still pending may explain the result, until it is known to have failed.
+  const rest = events.slice(end + 1);
+  const failures = rest.filter(
+    (event) => event.type === 'fail' && rest.find((one) => one.process === event.process) === event,
+  );
+  const cuts = [events.slice(0, end), [...events.slice(0, end + 1), ...failures]];
+  const verdicts = await Promise.all(cuts.map((cut) => isValid(cut, model, dataType)));
   return verdicts.map((valid) => valid === false);
 }
 
-async function isValid(events: readonly HistoryEvent[], name: string, dataType: string): Promise<boolean | 'unknown'> {
+async function isValid(
+  events: readonly HistoryEvent[],
+  name: string,
+  dataType: DataTypeName,
+): Promise<boolean | 'unknown'> {
   if (name === 'linearizable') return (await check(events, { model: dataType, ties: 'ordered' })).verdict.valid;
   const ofTransactions = transactionModels.find((model) => model === name);
   if (ofTransactions !== undefined)
