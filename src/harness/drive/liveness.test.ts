@@ -294,8 +294,10 @@ describe('the liveness phase', () => {
 
   it('does not count failed or indeterminate operations as progress', () => {
     const { phase, healthyNodes, answer, findings, wait } = startPhase(live({ concurrency: '5' }));
-    answer(healthyNodes[0], 11, 'fail');
-    answer(healthyNodes[1], 11, 'info');
+    for (const time of [11, 12]) {
+      answer(healthyNodes[0], time, 'fail');
+      answer(healthyNodes[1], time, 'info');
+    }
     expect(phase.state(false)).toBe('running');
     expect(findings()).toEqual([]);
     wait(90);
@@ -303,6 +305,32 @@ describe('the liveness phase', () => {
     expect(findings()).toEqual([
       `With only ${healthyNodes.join(', ')} healthy for 90 s, these operations never succeeded: read, write, cas. Last error: No.`,
     ]);
+  });
+
+  it('does not blame the system for operations that failed once and succeed at the next try', () => {
+    const { phase, healthyNodes, answer, findings, wait } = startPhase(live({ concurrency: '5' }));
+    answer(healthyNodes[0], 11, 'fail');
+    wait(90);
+    expect(phase.state(false)).toBe('running');
+    answer(healthyNodes[0], 91e9);
+    expect([phase.state(false), findings()]).toEqual(['done', []]);
+  });
+
+  it.each([
+    [2, 'note', 'the clients tried these operations fewer than 3 times: read, write, cas.'],
+    [3, 'finding', 'these operations never succeeded: read, write, cas. Last error: No.'],
+  ])('after four extensions, %i failed tries are a %s', (tries, mark, text) => {
+    const { phase, healthyNodes, answer, marks, wait } = startPhase(live({ concurrency: '5' }));
+    for (let left = tries; left > 0; left--) answer(healthyNodes[0], 11, 'fail');
+    const states = Array.from({ length: 5 }, () => {
+      wait(90);
+      return phase.state(false);
+    });
+    expect(states.indexOf('done')).toBe(4);
+    expect(marks.at(-1)).toMatchObject({
+      mark,
+      text: `With only ${healthyNodes.join(', ')} healthy for 450 s, ${text}`,
+    });
   });
 
   it('counts a transaction as progress only if it committed a write', () => {
@@ -333,7 +361,7 @@ describe('the liveness phase', () => {
   it('requires every healthy node to serve its own clients', () => {
     const { phase, healthyNodes, answer, findings, wait } = startPhase(live({ concurrency: '2n' }));
     answer(healthyNodes[0], 11);
-    answer(healthyNodes[1], 11, 'fail');
+    for (const time of [11, 12, 13, 14]) answer(healthyNodes[1], time, 'fail');
     expect(phase.state(false)).toBe('running');
     wait(90);
     expect(phase.state(false)).toBe('done');

@@ -8,6 +8,9 @@
  * own pace. The phase ends as soon as everything has succeeded, usually after a second or two; only a failure takes the
  * full time. If no recovery time is claimed, or the network is too unreliable for progress, a lack of progress makes
  * the run inconclusive and is not a finding.
+ *
+ * A rare operation may be tried only once before the deadline, and fail because of a conflict. The deadline is
+ * therefore extended while only a few operations have failed.
  */
 import type { NodeId } from '../../core/ids.ts';
 import { seeded, type Random } from '../../core/random.ts';
@@ -60,8 +63,11 @@ const defaultRecovery = seconds(30);
 /** The number of operations that may time out at a client before one succeeds. */
 const maxTimeouts = 12;
 
-/** The number of calls that must fail in a script. Fewer may fail in any system, for example because of a conflict. */
-const minScriptTries = 3;
+/** The number of calls that must fail. Fewer may fail in any system, for example because of a conflict. */
+const minTries = 3;
+/** The phase lasts up to `maxPeriods` times its limit, until the unmet requirements have had this many failures. */
+const conclusiveFailures = 10;
+const maxPeriods = 5;
 
 const recoveryTime = (recovery: Recovery): Duration =>
   recovery.kind === 'guaranteed' ? recovery.within : defaultRecovery;
@@ -78,6 +84,7 @@ export class Liveness {
   readonly #recovery: Recovery;
   readonly #limit: Duration;
   #deadline: Instant;
+  #periods = 1;
   /** When the faults of this phase became the only active faults. Null until then. */
   #settledAt: Instant | null = null;
 
@@ -168,8 +175,14 @@ export class Liveness {
     if (this.#settledAt === null) return late ? 'stuck' : 'running';
     if (this.#options.injector.unhealed > 0) return this.#skip();
     if (interrupted || this.#requirements.every(({ met }) => met)) return 'done';
-    if (late) this.#reportMissing();
-    return late ? 'done' : 'running';
+    if (!late) return 'running';
+    if (this.#needsMoreTries()) {
+      this.#periods++;
+      this.extend(this.#limit);
+      return 'running';
+    }
+    this.#reportMissing();
+    return 'done';
   }
 
   /**
@@ -203,6 +216,16 @@ export class Liveness {
     }
   }
 
+  #countFailures(): number {
+    return this.#requirements.reduce((sum, { met, tried }) => sum + (met ? 0 : tried), 0);
+  }
+
+  #needsMoreTries(): boolean {
+    if (this.#options.test.plan.script !== undefined || this.#recovery.kind === 'none') return false;
+    const failures = this.#countFailures();
+    return failures > 0 && failures < conclusiveFailures && this.#periods < maxPeriods;
+  }
+
   /** Skips the check, because a fault that did not heal may affect a healthy node. */
   #skip(): 'done' {
     const text = 'Not every fault was healed, so the healthy nodes were not required to make progress.';
@@ -211,16 +234,17 @@ export class Liveness {
   }
 
   /**
-   * Records a finding for guaranteed operations that were tried and never succeeded, and a note for any that no client
-   * tried.
+   * Records a finding for guaranteed operations that were tried and never succeeded, and a note for any that were
+   * tried too rarely.
    */
   #reportMissing(): void {
     const { mark, test, world } = this.#options;
-    const minTries = test.plan.script === undefined ? 1 : minScriptTries;
+    const isScript = test.plan.script !== undefined;
+    const neededTries = isScript || (this.#periods > 1 && this.#countFailures() < conclusiveFailures) ? minTries : 1;
     const missing = this.#requirements.filter(({ met }) => !met);
-    const failed = missing.filter(({ tried }) => tried >= minTries);
-    const untried = missing.filter(({ tried }) => tried < minTries);
-    const prefix = `With only ${this.#healthy.join(', ')} healthy for ${Number(inSeconds(this.#limit).toPrecision(3))} s`;
+    const failed = missing.filter(({ tried }) => tried >= neededTries);
+    const untried = missing.filter(({ tried }) => tried < neededTries);
+    const prefix = `With only ${this.#healthy.join(', ')} healthy for ${Number((this.#periods * inSeconds(this.#limit)).toPrecision(3))} s`;
     if (failed.length > 0) {
       const recovery = this.#recovery;
       const caveat = recovery.kind === 'guaranteed' ? '' : `, but ${recovery.why}`;
@@ -228,10 +252,9 @@ export class Liveness {
       if (recovery.kind === 'guaranteed') mark({ mark: 'finding', kind: 'liveness', node: '', at: world.now(), text });
       else mark({ mark: 'note', text });
     }
-    const problem =
-      test.plan.script === undefined
-        ? 'no client tried these operations'
-        : `the script tried these operations fewer than ${minTries} times after the recovery time`;
+    const rarely = `tried these operations fewer than ${minTries} times`;
+    const byClients = neededTries === 1 ? 'no client tried these operations' : `the clients ${rarely}`;
+    const problem = isScript ? `the script ${rarely} after the recovery time` : byClients;
     if (untried.length > 0) mark({ mark: 'note', text: `${prefix}, ${problem}: ${formatRequirements(untried)}.` });
   }
 }
