@@ -70,7 +70,8 @@ export function drawRequests(
   { bug, request }: PlantedBugRequest,
   chosen: ChosenEnvironment,
 ): Readonly<Record<'buggy' | 'correct', (seed: number) => PlanRequest>> {
-  const correct = createSwarm(request, chosen, catalogue);
+  // The plans of `mixed` never change, so track records of different versions are comparable.
+  const correct = createSwarm(request, chosen, catalogue, 'mixed');
   return { buggy: (seed) => ({ ...correct(seed), bug }), correct };
 }
 
