@@ -12,5 +12,5 @@ export const baselines: {
   client: { perCpuSecond: 45_900, target: 5_000 },
   simulator: { perCpuSecond: 212_800, target: 100_000 },
   realtime: { perCpuSecond: 299, target: 100 },
-  explore: { perCpuSecond: 4.5, target: 5 },
+  explore: { perCpuSecond: 6.1, target: 5 },
 };
