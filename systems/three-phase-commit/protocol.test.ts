@@ -283,3 +283,14 @@ testBugScripts(
   ],
   { Cluster },
 );
+
+test('a single node ends a decision whose END record was lost in a crash', () => {
+  const cluster = new TestCluster(threePhaseCommit, { nodes: 1, values: { maxOpen: 1 } });
+  cluster.delaySync('n1');
+  cluster.request('n1', write(5));
+  cluster.crash('n1', cluster.unsyncedWrites('n1') - 1);
+  cluster.start('n1');
+
+  expect(cluster.held('n1')).toEqual([5]);
+  expect(cluster.call('n1', write(6))).toBe('write_ok');
+});

@@ -88,6 +88,9 @@ class ThreePhaseMachine implements Machine<ThreePhaseTypes>, Site {
     const { heartbeat, suspectAfter, compactEvery, bugs } = this.settings;
     this.#journal = new Journal(parseJournalSettings({ bug: null, values: { compactEvery } }), records);
     this.#detector = new FailureDetector(context, { interval: heartbeat, timeout: suspectAfter }, step.effects);
+    // A single node logs END right after its decision, but the crash may have torn that record.
+    if (this.#peers.length === 0)
+      for (const { id } of this.#journal.decisionsBy(this.self)) this.#journal.end(id, step.effects);
     for (const transaction of this.#journal.ready()) {
       const { id } = transaction;
       step.effects.log?.(`recovered undecided ${formatTransaction(transaction)}`);

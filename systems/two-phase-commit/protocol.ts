@@ -215,7 +215,9 @@ class Coordinator {
    * is sent before it is logged.
    */
   recover(step: Step): void {
-    const { self, journal } = this.#node;
+    const { self, peers, journal } = this.#node;
+    // A single node logs END right after its decision, but the crash may have torn that record.
+    if (peers.length === 0) for (const { id } of journal.decisionsBy(self)) journal.end(id, step.effects);
     for (const { id } of journal.ready())
       if (id.coordinator === self) {
         step.effects.log?.(`aborted ${formatId(id)}: it was undecided when the node crashed`);

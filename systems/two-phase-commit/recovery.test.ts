@@ -200,3 +200,14 @@ test('compaction keeps unfinished transactions and the state needed to reject a 
   ]);
   for (const name of nodes) expect(cluster.machine(name).inspect()).toMatchObject({ ready: 0, unacknowledged: 0 });
 });
+
+test('a single node ends a decision whose END record was lost in a crash', () => {
+  const cluster = new TestCluster({ nodes: 1, values: { maxOpen: 1 } });
+  cluster.delaySync('n1');
+  cluster.request('n1', write(5));
+  cluster.crash('n1', cluster.unsyncedWrites('n1') - 1);
+  cluster.start('n1');
+
+  expect(cluster.held('n1')).toEqual([5]);
+  expect(cluster.call('n1', write(6))).toBe('write_ok');
+});
