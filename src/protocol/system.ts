@@ -208,7 +208,7 @@ interface SystemBase {
   /** Remarks about these options for readers of the report, in whole sentences. */
   remarks?(options: SystemOptions, nodes: readonly NodeId[]): readonly string[];
   /** Returns a known cause that would explain the violation, in whole sentences. */
-  likelyCause?(violation: Violation, options: SystemOptions): string | undefined;
+  likelyCause?(violation: Violation, options: SystemOptions, nodes?: readonly NodeId[]): string | undefined;
   readonly options: readonly OptionDefinition[];
   /**
    * Extra option sets to compare with the defaults: combinations of options, and numeric values that change the claims.

@@ -36,3 +36,10 @@ test.each([
   );
   expect(pbft.atRest?.(inspections, { bug: null, values: {} })?.summary).toBe(summary);
 });
+
+test('two Byzantine replicas are the likely cause of a violation among 6 replicas, but not among 7', () => {
+  const violation = { model: 'linearizable', functions: ['read'], faults: [], failover: false };
+  const hint = (nodes: number) =>
+    pbft.likelyCause?.(violation, { bug: null, values: { byzantine: 2 } }, nodeNames(nodes));
+  expect([hint(6), hint(7)]).toEqual([expect.stringContaining('more than f Byzantine'), undefined]);
+});

@@ -112,9 +112,9 @@ export const pbft: DeclaredSystem<PbftTypes> = {
   countByzantine: (given) => parseSettings(given).byzantine,
   atRest,
   remarks,
-  likelyCause: (_violation, given) => {
+  likelyCause: (_violation, given, nodes) => {
     const { byzantine, behavior } = parseSettings(given);
-    return byzantine > maxFaulty(minNodes) && given.bug === null ? causes[behavior] : undefined;
+    return byzantine > maxFaulty(nodes?.length ?? minNodes) && given.bug === null ? causes[behavior] : undefined;
   },
   figures,
   options: listOptions(options),

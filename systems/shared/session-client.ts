@@ -33,8 +33,8 @@ export const withRetryOption = <S extends System>(system: S): S => ({
     const claims = system.claims(options, nodes, roundTrip);
     return options.values['retry'] === 'blind' ? [] : claims;
   },
-  likelyCause: (violation, options) =>
-    system.likelyCause?.(violation, options) ??
+  likelyCause: (violation, options, nodes) =>
+    system.likelyCause?.(violation, options, nodes) ??
     (options.bug === null && options.values['retry'] === 'blind'
       ? 'With retry=blind, a client repeats a write whose reply was lost as a new request, so the write can take effect twice.'
       : undefined),

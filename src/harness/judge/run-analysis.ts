@@ -116,7 +116,7 @@ export async function analyze(
     divergence: replicas?.found.refutation?.sentence,
     byzantine: byzantineNodes(test),
     readLogs,
-    likelyCause: (violation) => test.system.likelyCause?.(violation, optionsWithByzantine(test)),
+    likelyCause: (violation) => test.system.likelyCause?.(violation, optionsWithByzantine(test), plan.nodes),
     dataType: keyType(test.workload),
   });
   const notes = [...assumptionNotes(test, conditions, incidents, excused), ...remarks];
