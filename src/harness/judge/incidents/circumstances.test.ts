@@ -24,6 +24,7 @@ describe('the circumstances of a failure', () => {
       'while n1 (primary) and n2 were cut off from n3, n4 and n5',
     ],
     [{ kind: 'partition', cut: [] }, 'n1 -/-> n2', 'while n1 could not reach n2'],
+    [{ kind: 'partition', cut: [] }, 'n1 <-/- n2 n3', 'while n2 and n3 could not reach n1'],
     [{ kind: 'partition', cut: [] }, 'ring n2 n1 n3', 'during the partition ring n2 n1 n3'],
     [{ kind: 'kill' }, 'n2', 'while n2 was down after a kill'],
     [{ kind: 'pause' }, 'n1 n2', 'while n1 and n2 were paused'],

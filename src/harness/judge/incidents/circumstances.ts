@@ -80,16 +80,17 @@ export function describeFault(fault: LoggedFault, at: number): string | null {
 }
 
 /**
- * Describes a partition. `targets` is `n1 (primary) n2 | n3 n4 n5` for a symmetric partition, `n1 -/-> n2` for a
- * one-way partition, and `n3 for good` in the liveness phase. `isStarting` means that the partition was requested but
- * not yet confirmed.
+ * Describes a partition. `targets` is `n1 (primary) n2 | n3 n4 n5` for a symmetric partition, `n1 -/-> n2` or
+ * `n2 <-/- n1` for a one-way partition, and `n3 for good` in the liveness phase. `isStarting` means that the partition
+ * was requested but not yet confirmed.
  */
 function describePartition(targets: string, isStarting: boolean): string {
-  const [, from = '', how, to = ''] = /^(.*?)(?: (\||-\/->) (.*)| for good)$/.exec(targets) ?? [];
+  const [, from = '', how, to = ''] = /^(.*?)(?: (\||-\/->|<-\/-) (.*)| for good)$/.exec(targets) ?? [];
   const [one, other] = [parseNodeList(from), how === undefined ? ['the others'] : parseNodeList(to)];
   if (one === null || other === null) return `during the partition ${targets}`;
   const [left, right] = [joinNames(one), joinNames(other)];
   if (how === '-/->') return `while ${left} could not reach ${right}`;
+  if (how === '<-/-') return `while ${right} could not reach ${left}`;
   return `while ${left} ${one.length === 1 ? 'was' : 'were'}${isStarting ? ' being' : ''} cut off from ${right}`;
 }
 
