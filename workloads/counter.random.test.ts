@@ -52,8 +52,6 @@ describe('the counter workload', () => {
     );
 
     expect(valid).toBe(false);
-    expect(settlement?.summary).toMatch(
-      /^in the final reads, k\d+ was \d+, but the attempted increments totaled only \d+$/,
-    );
+    expect(settlement?.summary).toMatch(/^k\d+ was \d+, but the attempted increments totaled only \d+$/);
   });
 });

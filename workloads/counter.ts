@@ -3,7 +3,7 @@
  * least the sum of the increments acknowledged before it started, and at most the sum of those attempted before it
  * ended. The report counts the reads outside these bounds.
  */
-import type { Operation, Value } from 'knossos-ts';
+import { type CounterAnalysis, type FinalCount, type Operation, type Value, checkEventualCounter } from 'knossos-ts';
 import { pluralize } from '../src/core/format.ts';
 import type { Json } from '../src/core/json.ts';
 import { changesAndReads } from '../src/generators/changes-and-reads.ts';
@@ -13,6 +13,7 @@ import type { Workload, Settlement } from '../src/generators/workload.ts';
 import type { OptionDefinition } from '../src/protocol/system.ts';
 import { countReaders } from './register.ts';
 import { formatRatio, groupByKey, formatValue } from './remarks.ts';
+import { mergeSettlements } from './settlement.ts';
 
 const options: readonly OptionDefinition[] = [
   { name: 'keys', summary: 'Number of counters in use at a time.', fallback: 5, range: [1, 1000] },
@@ -51,7 +52,7 @@ export const counter: Workload = {
     { model: 'eventual', dataModel: 'counter', operations: functions },
   ],
   remarks: (history) => describeReads(collectReads(history)),
-  settlement: (history, finalFrom) => checkConvergence(collectReads(history), finalFrom),
+  settlement: checkConvergence,
   generator(plan) {
     const { values } = plan;
     return changesAndReads({
@@ -83,9 +84,6 @@ interface CounterRead {
   readonly min: number;
   /** The sum of the increments that started before the read ended, excluding those that definitely failed. */
   readonly max: number;
-  /** The history index at which the read started. */
-  readonly called: number;
-  readonly node: string;
 }
 
 function collectReads(history: readonly Operation[]): readonly CounterRead[] {
@@ -93,15 +91,13 @@ function collectReads(history: readonly Operation[]): readonly CounterRead[] {
   return history
     .filter(({ f, type }) => f === 'count' && type === 'ok')
     .map((read): CounterRead => {
-      const { key, called, returned, output, node, process } = read;
+      const { key, called, returned, output } = read;
       const own = increments.get(key) ?? [];
       return {
         key,
         seen: Number(output),
         min: sumInputs(own.filter((increment) => increment.type === 'ok' && increment.returned < called)),
         max: sumInputs(own.filter((increment) => increment.called < returned)),
-        called,
-        node: node ?? `process ${process}`,
       };
     });
 }
@@ -137,16 +133,23 @@ function describeReads(counts: readonly CounterRead[]): readonly string[] {
 const describeLow = ({ key, seen, min }: CounterRead): string =>
   `${formatValue(key)} was ${seen}, but the acknowledged increments totaled ${min}`;
 
-const describeHigh = ({ key, seen, max }: CounterRead): string =>
+const describeHigh = ({ key, seen, max }: Omit<CounterRead, 'min'>): string =>
   `${formatValue(key)} was ${seen}, but the attempted increments totaled only ${max}`;
 
-/** Checks convergence from the last read of each counter at each node. */
-function checkConvergence(counts: readonly CounterRead[], finalFrom: number): Settlement {
-  const final = counts.filter(({ called }) => called > finalFrom);
-  const last = [...new Map(final.map((count) => [JSON.stringify([count.key, count.node]), count])).values()];
-  if (last.length === 0) return { valid: 'unknown', summary: 'no counter was read in the final phase' };
-  const [low, high] = [last.find(isLow), last.find(isHigh)];
-  if (low !== undefined) return { valid: false, summary: `in the final reads, ${describeLow(low)}` };
-  if (high !== undefined) return { valid: false, summary: `in the final reads, ${describeHigh(high)}` };
-  return { valid: true, summary: 'every acknowledged increment reached all nodes' };
+function checkConvergence(history: readonly Operation[], finalFrom: number): Settlement {
+  const counters = [...groupByKey(history).values()].map((own) => checkEventualCounter(own, finalFrom));
+  return mergeSettlements(counters, describeWrongCount, 'every acknowledged increment reached all nodes');
+}
+
+function describeWrongCount({ invented, counts }: CounterAnalysis): string {
+  if (invented !== undefined) {
+    const { read, value, bounds } = invented;
+    return describeHigh({ key: read.key, seen: Number(value), max: Number(bounds[1]) });
+  }
+  const { read, value, acknowledged, allowed } = counts.find(({ isAllowed }) => !isAllowed) as FinalCount;
+  const expected =
+    value < acknowledged
+      ? `the acknowledged increments totaled ${acknowledged}`
+      : `the increments allow only ${allowed.toString()}`;
+  return `in the final reads, ${formatValue(read.key)} was ${value}, but ${expected}`;
 }

@@ -1,5 +1,5 @@
 /**
- * Follows each element of a grow-only set through the reads of a history, as Jepsen's set-full checker does. It takes
+ * Follows each element of a grow-only set through the reads of a history, for the figures of Jepsen's set-full checker. It takes
  * time proportional to the total length of the reads, and memory proportional to the number of elements.
  */
 import { type Operation, type Value, valueKey } from 'knossos-ts';
@@ -62,15 +62,3 @@ const untouched = (value: Value): Tracked => ({
   lastPresent: undefined,
   lastAbsent: undefined,
 });
-
-/** Returns a function that sorts those of the reads that started after an element was known by whether they have it. */
-export function splitReads(
-  reads: readonly Operation[],
-): (element: ElementHistory) => { readonly having: readonly Operation[]; readonly lacking: readonly Operation[] } {
-  const contents = new Map(reads.map((read) => [read, new Set(elementsOf(read).map(valueKey))]));
-  return ({ value, known }) => {
-    const later = reads.filter(({ called }) => called > (known?.returned ?? Infinity));
-    const has = (read: Operation): boolean => contents.get(read)?.has(valueKey(value)) === true;
-    return { having: later.filter(has), lacking: later.filter((read) => !has(read)) };
-  };
-}

@@ -3,7 +3,7 @@
  * must be present at the end. Elements are unique per key, so a read shows exactly which adds it saw. The report counts
  * the elements that were lost, became visible late, or disappeared and came back.
  */
-import type { Operation, Value } from 'knossos-ts';
+import { type Operation, type SetAnalysis, type Value, checkEventualSet, valueKey } from 'knossos-ts';
 import { pluralize } from '../src/core/format.ts';
 import type { Json } from '../src/core/json.ts';
 import { changesAndReads } from '../src/generators/changes-and-reads.ts';
@@ -13,7 +13,8 @@ import type { Workload, Settlement } from '../src/generators/workload.ts';
 import type { OptionDefinition } from '../src/protocol/system.ts';
 import { countReaders } from './register.ts';
 import { formatRatio, groupByKey, formatValue } from './remarks.ts';
-import { type ElementHistory, splitReads, traceElements } from './set-elements.ts';
+import { type ElementHistory, traceElements } from './set-elements.ts';
+import { mergeSettlements } from './settlement.ts';
 
 const options: readonly OptionDefinition[] = [
   { name: 'keys', summary: 'Number of sets in use at a time.', fallback: 5, range: [1, 1000] },
@@ -44,8 +45,8 @@ export const set: Workload = {
     { model: 'linearizable', dataModel: 'set', operations: functions },
     { model: 'eventual', dataModel: 'set', operations: functions },
   ],
-  remarks: (history, _values, finalFrom = Infinity) => describeElements(classifyElements(history, finalFrom)),
-  settlement: (history, finalFrom) => checkConvergence(classifyElements(history, finalFrom)),
+  remarks: (history, _values, finalFrom = Infinity) => describeElements(analyzeSets(history, finalFrom).elements),
+  settlement: (history, finalFrom) => checkConvergence(analyzeSets(history, finalFrom)),
   generator(plan) {
     const { values } = plan;
     return changesAndReads({
@@ -91,34 +92,39 @@ interface Element {
   readonly status: ElementStatus;
 }
 
-/** Classifies every known element. `finalFrom` is the history index at which the final reads started. */
-function classifyElements(history: readonly Operation[], finalFrom: number): readonly Element[] {
-  const byKey = groupByKey(history);
-  return [...byKey].flatMap(([key, own]) =>
-    classifySet(own, finalFrom).map(([value, status]) => ({ key, value, status })),
-  );
+interface Sets {
+  readonly analyses: readonly SetAnalysis[];
+  /** Every known element. */
+  readonly elements: readonly Element[];
 }
 
-function classifySet(
-  operations: readonly Operation[],
-  finalFrom: number,
-): readonly (readonly [Value, ElementStatus])[] {
-  const adds = operations.filter(({ f, type }) => f === 'add' && type !== 'fail');
+/** `finalFrom` is the history index at which the final reads started. */
+function analyzeSets(history: readonly Operation[], finalFrom: number): Sets {
+  const sets = [...groupByKey(history)].map(([key, own]) => ({ key, own, analysis: checkEventualSet(own, finalFrom) }));
+  return {
+    analyses: sets.map(({ analysis }) => analysis),
+    elements: sets.flatMap(({ key, own, analysis }) => classifySet(key, own, analysis)),
+  };
+}
+
+function classifySet(key: Value, operations: readonly Operation[], analysis: SetAnalysis): readonly Element[] {
+  const adds = operations.filter(({ f }) => f === 'add');
   const reads = operations.filter(({ f, type }) => f === 'elements' && type === 'ok');
-  const final = reads.filter(({ called }) => called > finalFrom);
-  const split = splitReads([...new Map(final.map((read) => [read.node ?? read.process, read])).values()]);
-  const classify = (element: ElementHistory, since: number): ElementStatus => {
-    const { add, firstPresent, lastAbsent } = element;
-    if (add === undefined) return 'invented';
+  const anomalies = new Map<unknown, ElementStatus>([
+    ...analysis.missing.map(({ value, isLost }) => [valueKey(value), isLost ? 'lost' : 'missing'] as const),
+    ...analysis.invented.map(({ value }) => [valueKey(value), 'invented'] as const),
+  ]);
+  const classify = ({ firstPresent, lastAbsent }: ElementHistory, since: number): ElementStatus => {
     if (lastAbsent === undefined || lastAbsent.called <= since)
       return (reads.at(-1)?.called ?? -1) > since ? 'present' : 'unread';
-    const { having, lacking } = split(element);
-    if (lacking.length > 0) return having.length > 0 ? 'missing' : 'lost';
     return lastAbsent.called > (firstPresent?.returned ?? Infinity) ? 'reappeared' : 'late';
   };
-  return traceElements(adds, reads).flatMap((element) =>
-    element.known === undefined ? [] : [[element.value, classify(element, element.known.returned)] as const],
-  );
+  return traceElements(adds, reads).flatMap((element) => {
+    const { value, known } = element;
+    return known === undefined
+      ? []
+      : [{ key, value, status: anomalies.get(valueKey(value)) ?? classify(element, known.returned) }];
+  });
 }
 
 function describeElements(elements: readonly Element[]): readonly string[] {
@@ -148,14 +154,19 @@ function describeAnomaly(status: keyof typeof descriptions, affected: readonly E
   return `${formatRatio(affected.length, total, 'element')} ${verb} ${descriptions[status]}${example}`;
 }
 
-function checkConvergence(elements: readonly Element[]): Settlement {
+function checkConvergence({ analyses, elements }: Sets): Settlement {
   const read = elements.filter(({ status }) => status !== 'unread');
-  if (read.length === 0) return { valid: 'unknown', summary: 'no set was read after an element had been added' };
-  const anomalies = (['lost', 'missing', 'invented'] as const).flatMap((status) => {
-    const affected = read.filter((element) => element.status === status);
-    return affected.length === 0 ? [] : [describeAnomaly(status, affected, read.length)];
-  });
-  const [first] = anomalies;
-  if (first !== undefined) return { valid: false, summary: first };
-  return { valid: true, summary: `every known element reached all nodes (${pluralize(read.length, 'element')})` };
+  const describe = ({ invented, missing }: SetAnalysis): string => {
+    const status = invented.length > 0 ? 'invented' : missing.some(({ isLost }) => isLost) ? 'lost' : 'missing';
+    return describeAnomaly(
+      status,
+      read.filter((element) => element.status === status),
+      read.length,
+    );
+  };
+  return mergeSettlements(
+    analyses,
+    describe,
+    `every known element reached all nodes (${pluralize(read.length, 'element')})`,
+  );
 }

@@ -10,7 +10,7 @@ const finalFrom = 10_000;
 function check(adds: readonly (readonly [number, NonNullable<Step['type']>])[], finalReads: readonly number[]) {
   const steps = [
     ...adds.map(([input, type], index) => ({ f: 'add', from: 10 * index, input, type })),
-    { f: 'read', from: finalFrom - 10, output: 1000 },
+    { f: 'read', from: finalFrom - 10, output: 0 },
     ...finalReads.map((output, node) => ({ f: 'read', from: finalFrom + 1 + node, node, output })),
   ];
   return pnCounter.property?.check(operationsOf(steps), finalFrom);

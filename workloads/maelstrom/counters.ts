@@ -1,8 +1,8 @@
 /**
  * Maelstrom's g-counter and pn-counter: one counter. Every final read must be the sum of the acknowledged adds and any
- * subset of the indeterminate ones. Earlier reads are not checked.
+ * subset of the indeterminate ones. Unlike in Maelstrom, an earlier read must not exceed what the adds so far can reach.
  */
-import { type Operation, showValue } from 'knossos-ts';
+import { type CounterAnalysis, type Operation, PossibleSums, checkEventualCounter } from 'knossos-ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import { brief } from '../../src/core/json.ts';
 import { integerInput, keylessCallsWith, noInput } from '../../src/generators/inputs.ts';
@@ -12,9 +12,7 @@ import type { ResponseBody } from '../../src/protocol/wire.ts';
 import { formatRatio, locate } from '../remarks.ts';
 import {
   allowForBacklog,
-  finalReadsIn,
   lateConvergenceRemarks,
-  noFinalRead,
   readUntilSettled,
   recordedUpdatesAndReads,
   updatesAndReads,
@@ -74,97 +72,62 @@ function checkValue({ value }: ResponseBody): string | null {
   return integerInput(value) ? null : `the field "value" must be an integer of at most 53 bits, but is ${brief(value)}`;
 }
 
-type Range = readonly [min: number, max: number];
-
-/** Large amounts can make the number of ranges exponential. The amounts that the workloads generate soon merge. */
-const maxRanges = 4096;
-
-/** Returns the sums of `base` and any subset of `deltas`, as ascending ranges. Null if there are too many ranges. */
-function possibleSums(base: number, deltas: readonly number[]): readonly Range[] | null {
-  let ranges: readonly Range[] = [[base, base]];
-  for (const delta of deltas.toSorted((one, other) => Math.abs(one) - Math.abs(other))) {
-    ranges = mergeRanges([...ranges, ...ranges.map(([min, max]): Range => [min + delta, max + delta])]);
-    if (ranges.length > maxRanges) return null;
-  }
-  return ranges;
-}
-
-function mergeRanges(ranges: readonly Range[]): readonly Range[] {
-  const merged: [min: number, max: number][] = [];
-  for (const [min, max] of ranges.toSorted((one, other) => one[0] - other[0])) {
-    const last = merged.at(-1);
-    if (last !== undefined && min <= last[1] + 1) last[1] = Math.max(last[1], max);
-    else merged.push([min, max]);
-  }
-  return merged;
-}
-
-/** Returns how far a value is from the nearest range, or 0 if it is in one. */
-const distance = (ranges: readonly Range[], value: number): number =>
-  Math.min(...ranges.map(([min, max]) => Math.max(0, min - value, value - max)));
-
 function expectSum(completions: readonly Completion[]): IsSettled {
   const deltas = (type: 'ok' | 'info'): readonly number[] =>
     completions.flatMap(({ call, outcome }) => (call.f === 'add' && outcome.type === type ? Number(call.value) : []));
   const sum = deltas('ok').reduce((total, delta) => total + delta, 0);
-  const allowed = possibleSums(sum, deltas('info'));
-  return (read) => allowed === null || distance(allowed, Number(read)) === 0;
+  const allowed = new PossibleSums(sum, deltas('info'));
+  return (read) => allowed.distance(Number(read)) === 0;
 }
 
 const maxListed = 8;
 
-const listSome = (items: readonly string[], separator: string): string =>
-  `${items.slice(0, maxListed).join(separator)}${items.length > maxListed ? ` and ${formatCount(items.length - maxListed)} more` : ''}`;
-
-const formatRanges = (ranges: readonly Range[]): string =>
-  listSome(
-    ranges.map(([min, max]) => (min === max ? `${min}` : `${min} to ${max}`)),
-    ' or ',
-  );
-
 function checkCounter(history: readonly Operation[], finalFrom: number | null): PropertyResult {
-  const reads = finalReadsIn(history, finalFrom);
-  if (reads.length === 0) return noFinalRead;
-  const adds = history.filter(({ f, input }) => f === 'add' && input !== 0);
-  const acknowledged = adds.filter(({ type }) => type === 'ok');
-  const indeterminate = adds.filter(({ type }) => type === 'info').map(({ input }) => Number(input));
-  const sum = acknowledged.reduce((total, { input }) => total + Number(input), 0);
-  const allowed = possibleSums(sum, indeterminate);
-  if (allowed === null)
-    return {
-      valid: 'unknown',
-      summary: `the indeterminate adds allow more than ${formatCount(maxRanges)} ranges of sums`,
-    };
+  const analysis = checkEventualCounter(history, finalFrom);
+  const result = describeCounter(analysis, history);
+  const values = analysis.counts.map(({ value }) => Number(value));
+  const allowed = analysis.counts.at(-1)?.allowed;
+  if (allowed?.isExact !== true) return result;
+  const more = values.length > maxListed ? ` and ${formatCount(values.length - maxListed)} more` : '';
   const figures = {
-    values: { finalReads: reads.map(({ output }) => Number(output)), allowed },
-    lines: [
-      `final reads: ${listSome(
-        reads.map(({ output }) => showValue(output)),
-        ', ',
-      )}; allowed: ${formatRanges(allowed)}`,
-    ],
+    values: { finalReads: values, allowed: allowed.ranges.map((range) => range.map(Number)) },
+    lines: [`final reads: ${values.slice(0, maxListed).join(', ')}${more}; allowed: ${allowed.toString()}`],
   };
-  const wrong = reads.filter(({ output }) => distance(allowed, Number(output)) > 0);
-  // Without negative adds, waiting cannot correct a count that is too high.
-  const limit = adds.some(({ input }) => Number(input) < 0) ? Infinity : (allowed.at(-1)?.[1] ?? sum);
-  const excessive = wrong.find(({ output }) => Number(output) > limit);
-  const offending = excessive ?? wrong[0];
-  if (offending === undefined) {
-    if (acknowledged.length === 0)
-      return { valid: 'unknown', summary: 'no add other than 0 was acknowledged', figures };
-    const counts = pluralize(reads.length, 'final read');
-    return { valid: true, summary: `every final read is a possible sum of the adds (${counts})`, figures };
-  }
-  const leeway = indeterminate.length === 0 ? '' : `, and the indeterminate adds allow only ${formatRanges(allowed)}`;
-  const sentence = `The final read ${locate(offending)} returned ${showValue(offending.output)}, but the acknowledged adds total ${sum}${leeway}.`;
+  return { ...result, figures };
+}
+
+function describeCounter(analysis: CounterAnalysis, history: readonly Operation[]): PropertyResult {
+  const { verdict, invented, counts, backlog } = analysis;
+  if (verdict.valid === 'unknown' && backlog === undefined) return { valid: 'unknown', summary: verdict.detail };
+  const adds = history.filter(({ f, input }) => f === 'add' && input !== 0);
   // The history does not show which add is at fault, unless there are so few that all can be shown.
   const others = adds.length <= maxListed ? adds : [];
-  const overdue = excessive === undefined ? ({ isOverdue: true } as const) : {};
-  const result: PropertyResult = {
-    valid: false,
-    summary: `${formatRatio(wrong.length, reads.length, 'final read')} returned an impossible sum`,
-    violation: { name: 'wrong final count', sentence, offending, others, needsFinalPhase: true, ...overdue },
-    figures,
-  };
-  return allowForBacklog(result, history, finalFrom, ({ output }) => -distance(allowed, Number(output)));
+  const wrong = counts.filter(({ isAllowed }) => !isAllowed);
+  const shown = invented === undefined ? wrong[0] : wrong.find(({ read }) => read.id === invented.read.id);
+  if (shown !== undefined) {
+    const { read, value, acknowledged, allowed } = shown;
+    const sums = allowed.toString();
+    const leeway = sums === `${acknowledged}` ? '' : `, and the indeterminate adds allow only ${sums}`;
+    const sentence = `The final read ${locate(read)} returned ${value}, but the acknowledged adds total ${acknowledged}${leeway}.`;
+    const overdue = invented === undefined ? ({ isOverdue: true } as const) : {};
+    const violation = {
+      name: 'wrong final count',
+      sentence,
+      offending: read,
+      others,
+      needsFinalPhase: true as const,
+      ...overdue,
+    };
+    const summary = `${formatRatio(wrong.length, counts.length, 'final read')} returned an impossible sum`;
+    return allowForBacklog({ valid: false, summary, violation }, analysis);
+  }
+  if (invented === undefined)
+    return {
+      valid: true,
+      summary: `every final read is a possible sum of the adds (${pluralize(counts.length, 'final read')})`,
+    };
+  const { read, value, bounds } = invented;
+  const sentence = `The read ${locate(read)} returned ${value}, but the adds up to that point allow only ${[...new Set(bounds)].join(' to ')}.`;
+  const violation = { name: 'impossible count', sentence, offending: read, others };
+  return { valid: false, summary: 'a read returned a count that the adds cannot reach', violation };
 }

@@ -1,5 +1,5 @@
 /** What Maelstrom's eventually consistent workloads share: one object, updates mixed with reads, and final reads. */
-import type { Operation } from 'knossos-ts';
+import type { EventualAnalysis, Operation } from 'knossos-ts';
 import { groupBy } from '../../src/core/group-by.ts';
 import { noKey } from '../../src/core/ids.ts';
 import type { Json } from '../../src/core/json.ts';
@@ -73,47 +73,15 @@ export const recordedUpdatesAndReads = (update: string, field: string): ProgramW
 export const successfulReads = (history: readonly Operation[]): readonly Operation[] =>
   history.filter(({ f, type }) => f === 'read' && type === 'ok');
 
-/** Returns the final reads of each process, including failed ones. harness reads each node with one process. */
-const finalAttempts = (history: readonly Operation[], finalFrom: number | null): readonly (readonly Operation[])[] => [
-  ...groupBy(
-    history.filter(({ f, called }) => f === 'read' && called > (finalFrom ?? Infinity)),
-    ({ process }) => process,
-  ).values(),
-];
-
-/** Returns the last successful final read of each process, sorted by invocation. */
-export const finalReadsIn = (history: readonly Operation[], finalFrom: number | null): readonly Operation[] =>
-  finalAttempts(history, finalFrom)
-    .flatMap((attempts) => successfulReads(attempts).slice(-1))
-    .toSorted((one, other) => one.called - other.called);
-
-/**
- * Turns an overdue update into an unknown result if the repeated final reads show that the nodes were still catching up.
- * `progress` scores a read: higher is closer to convergence.
- */
-export function allowForBacklog(
-  result: PropertyResult,
-  history: readonly Operation[],
-  finalFrom: number | null,
-  progress: (read: Operation) => number,
-): PropertyResult {
-  if (result.valid !== false || result.violation.isOverdue !== true) return result;
-  const repeated = finalAttempts(history, finalFrom).filter((attempts) => attempts.length > 1);
-  const last = repeated.flatMap((attempts) => attempts.slice(-1));
-  const failed = last.find(({ type }) => type !== 'ok');
-  if (failed !== undefined) return excuseOverdue(result, `the last read ${locate(failed)} failed`);
-  const since = Math.max(...last.map(({ invokedAt }) => invokedAt)) - convergenceTime;
-  const closer = repeated
-    .flatMap((attempts) => lastImprovement(successfulReads(attempts), progress) ?? [])
-    .find(({ invokedAt }) => invokedAt > since);
-  return closer === undefined ? result : excuseOverdue(result, `the read ${locate(closer)} still showed progress`);
-}
-
-/** Returns the first read with the best score, unless that is the first of all. Oscillating values are no progress. */
-function lastImprovement(reads: readonly Operation[], progress: (read: Operation) => number): Operation | undefined {
-  const scores = reads.map(progress);
-  const best = scores.indexOf(Math.max(...scores));
-  return best > 0 ? reads[best] : undefined;
+/** Returns the result for a violation that the library found, or excuses it if the nodes were still catching up. */
+export function allowForBacklog(result: PropertyResult, { backlog }: EventualAnalysis): PropertyResult {
+  if (backlog === undefined) return result;
+  const { read: evidence, reason } = backlog;
+  const where = locate(evidence);
+  return excuseOverdue(
+    result,
+    reason === 'failed' ? `the last read ${where} failed` : `the read ${where} still showed progress`,
+  );
 }
 
 /** Returns a remark if the history passes `check`, but would not if each process had made only one final read. */
@@ -122,16 +90,14 @@ export function lateConvergenceRemarks(
   finalFrom: number | null,
   check: Property['check'],
 ): readonly string[] {
-  const repeats = new Set(finalAttempts(history, finalFrom).flatMap((attempts) => successfulReads(attempts).slice(1)));
-  const last = finalReadsIn(history, finalFrom).at(-1);
-  if (repeats.size === 0 || last === undefined || check(history, finalFrom).valid !== true) return [];
+  const attempts = successfulReads(history).filter(({ called }) => called > (finalFrom ?? Infinity));
+  const repeats = new Set([...groupBy(attempts, ({ process }) => process).values()].flatMap((own) => own.slice(1)));
+  const [first, last] = [attempts[0], attempts.at(-1)];
+  if (repeats.size === 0 || first === undefined || last === undefined) return [];
   const unrepeated = history.filter((operation) => !repeats.has(operation));
-  const first = finalReadsIn(unrepeated, finalFrom)[0];
-  if (first === undefined || check(unrepeated, finalFrom).valid !== false) return [];
+  if (check(history, finalFrom).valid !== true || check(unrepeated, finalFrom).valid !== false) return [];
   const extra = ((last.invokedAt - first.invokedAt) / 1e9).toPrecision(3);
   return [
     `The nodes had not converged after ${inSeconds(convergenceTime)} s, but had ${extra} s later. Maelstrom does not repeat its final reads, so it may fail this program.`,
   ];
 }
-
-export const noFinalRead: PropertyResult = { valid: 'unknown', summary: 'there is no successful final read' };

@@ -3,7 +3,13 @@
  * in the final read of every node, and no read may return an element that was not added. The figures are those of
  * Jepsen's set-full checker.
  */
-import type { Operation } from 'knossos-ts';
+import {
+  type InventedElement,
+  type MissingElement,
+  type Operation,
+  type SetAnalysis,
+  checkEventualSet,
+} from 'knossos-ts';
 import { capitalize, formatCount, pluralize } from '../../src/core/format.ts';
 import { type Json, brief } from '../../src/core/json.ts';
 import { integerInput, keylessCallsWith, noInput } from '../../src/generators/inputs.ts';
@@ -11,12 +17,10 @@ import type { Completion, IsSettled } from '../../src/generators/settled-reads.t
 import type { ProgramWorkload, Property, PropertyResult } from '../../src/generators/workload.ts';
 import type { ResponseBody } from '../../src/protocol/wire.ts';
 import { formatRatio, locate, showReplied } from '../remarks.ts';
-import { type ElementHistory, splitReads, traceElements } from '../set-elements.ts';
+import { type ElementHistory, traceElements } from '../set-elements.ts';
 import {
   allowForBacklog,
-  finalReadsIn,
   lateConvergenceRemarks,
-  noFinalRead,
   readUntilSettled,
   recordedUpdatesAndReads,
   successfulReads,
@@ -93,36 +97,41 @@ function expectElements(completions: readonly Completion[]): IsSettled {
   };
 }
 
-const countElements = ({ output }: Operation): number => new Set(output as readonly Json[] | null).size;
-
 function checkSet(history: readonly Operation[], finalFrom: number | null, names: Names): PropertyResult {
-  const adds = history.filter(({ f }) => f === names.add);
-  const elements = traceElements(adds, successfulReads(history));
-  const finalReads = finalReadsIn(history, finalFrom);
-  const invented = findInvented(elements, names);
+  const analysis = checkEventualSet(history, finalFrom);
+  const result = withRecordedOperations(describeSet(analysis, names), history);
   // Without a final read, the figures would count elements that are still on their way as lost.
-  if (finalReads.length === 0) return invented ?? noFinalRead;
-  const result =
-    invented ?? allowForBacklog(checkFinalReads(elements, finalReads, names), history, finalFrom, countElements);
-  return { ...result, figures: measure(elements, names) };
+  if (analysis.finalReads.length === 0) return result;
+  const adds = history.filter(({ f }) => f === names.add);
+  return { ...result, figures: measure(traceElements(adds, successfulReads(history)), names) };
 }
 
-/** Finds the elements that a read returned although no add could have inserted them by then. */
-function findInvented(elements: readonly ElementHistory[], names: Names): PropertyResult | undefined {
-  const invented = elements.flatMap(({ value, add, known }) =>
-    known !== undefined && (add === undefined || add.type === 'fail' || known.returned < add.called)
-      ? [{ value, add, read: known }]
-      : [],
-  );
-  const [first] = invented.toSorted((one, other) => one.read.returned - other.read.returned);
-  if (first === undefined) return undefined;
-  const { value, add, read } = first;
-  const failed = add !== undefined && add.called < read.returned ? add : undefined;
+/** The library renames the functions, and shortens the results of reads. */
+function withRecordedOperations(result: PropertyResult, history: readonly Operation[]): PropertyResult {
+  if (result.valid !== false) return result;
+  const recorded = (one: Operation): Operation => history.find(({ id }) => id === one.id) ?? one;
+  const { offending, others } = result.violation;
+  return {
+    ...result,
+    violation: { ...result.violation, offending: recorded(offending), others: others.map(recorded) },
+  };
+}
+
+function describeSet(analysis: SetAnalysis, names: Names): PropertyResult {
+  const { verdict, invented, missing, due, finalReads, backlog } = analysis;
+  if (verdict.valid === 'unknown' && backlog === undefined) return { valid: 'unknown', summary: verdict.detail };
+  if (invented[0] !== undefined) return describeInvented(invented[0], invented.length, names);
+  if (missing[0] !== undefined) return allowForBacklog(describeMissing(missing[0], analysis, names), analysis);
+  const counts = `${pluralize(due, names.element)}, ${pluralize(finalReads.length, 'final read')}`;
+  return { valid: true, summary: `every known ${names.element} is in every final read (${counts})` };
+}
+
+function describeInvented({ value, read, failed }: InventedElement, total: number, names: Names): PropertyResult {
   const reason =
     failed === undefined ? `no client had sent that ${names.element}` : `its ${names.add} ${locate(failed)} failed`;
   return {
     valid: false,
-    summary: `reads returned ${pluralize(invented.length, names.element)} that had not been added`,
+    summary: `reads returned ${pluralize(total, names.element)} that had not been added`,
     violation: {
       name: failed === undefined ? `invented ${names.element}` : 'aborted read',
       sentence: `The read ${locate(read)} returned ${showReplied(value)}, but ${reason}.`,
@@ -132,33 +141,24 @@ function findInvented(elements: readonly ElementHistory[], names: Names): Proper
   };
 }
 
-function checkFinalReads(
-  elements: readonly ElementHistory[],
-  reads: readonly Operation[],
+function describeMissing(
+  first: MissingElement,
+  { missing, due, finalReads }: SetAnalysis,
   names: Names,
 ): PropertyResult {
-  const split = splitReads(reads);
-  const due = elements
-    .map((element) => ({ ...element, ...split(element) }))
-    .filter(({ having, lacking }) => having.length + lacking.length > 0);
-  if (due.length === 0) return { valid: 'unknown', summary: `no ${names.add} was acknowledged before the final reads` };
-  const missing = due.filter(({ lacking }) => lacking.length > 0);
-  const { value = null, known, lacking = [] } = missing[0] ?? {};
-  const [offending] = lacking;
-  if (known === undefined || offending === undefined) {
-    const counts = `${pluralize(due.length, names.element)}, ${pluralize(reads.length, 'final read')}`;
-    return { valid: true, summary: `every known ${names.element} is in every final read (${counts})` };
-  }
+  const { value, lacking } = first;
+  // The set starts empty, so an operation proves each element.
+  const [offending, known] = [lacking[0], first.evidence] as [Operation, Operation];
   const element = `${capitalize(names.element)} ${showReplied(value)}`;
   const others = lacking.length === 1 ? '' : ` and from ${pluralize(lacking.length - 1, 'other final read')}`;
   const proof =
-    known.f === 'read' ? `the read ${locate(known)} returned it` : `its ${known.f} ${locate(known)} was acknowledged`;
+    known.f === 'read' ? `the read ${locate(known)} returned it` : `its ${names.add} ${locate(known)} was acknowledged`;
   const verb = missing.length === 1 ? 'is' : 'are';
   return {
     valid: false,
-    summary: `${formatRatio(missing.length, due.length, names.element)} ${verb} missing from at least one final read`,
+    summary: `${formatRatio(missing.length, due, names.element)} ${verb} missing from at least one final read`,
     violation: {
-      name: `${lacking.length === reads.length ? 'lost' : 'missing'} ${names.element}`,
+      name: `${lacking.length === finalReads.length ? 'lost' : 'missing'} ${names.element}`,
       sentence: `${element} is missing from the final read ${locate(offending)}${others}, although ${proof}.`,
       offending,
       others: [known],

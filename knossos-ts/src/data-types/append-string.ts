@@ -6,7 +6,7 @@ import { reportsNotFound, reportsNoEffect } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { showValue } from '../history/value.ts';
 import { Rejection, type DataType, type Words, type Lookahead } from './data-type.ts';
-import { failed, malformed, unknownFunction } from './malformed.ts';
+import { InvalidInitialValue, failed, malformed, unknownFunction } from './malformed.ts';
 
 export const appendString = (initial: Value): DataType<string> => ({
   name: 'append-string',
@@ -26,7 +26,7 @@ export const appendString = (initial: Value): DataType<string> => ({
 function parseInitial(initial: Value): string {
   if (initial === null) return '';
   if (typeof initial === 'string') return initial;
-  throw new Error(`The initial value of append-string must be a string; got ${showValue(initial)}`);
+  throw new InvalidInitialValue(`The initial value of append-string must be a string; got ${showValue(initial)}`);
 }
 
 /** Returns the value as a string. Null ("not found") is the empty string. */

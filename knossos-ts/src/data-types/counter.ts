@@ -5,7 +5,7 @@
 import { tookEffect } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { showValue, valueKey } from '../history/value.ts';
-import { malformed, unknownFunction } from './malformed.ts';
+import { InvalidInitialValue, malformed, unknownFunction } from './malformed.ts';
 import { Rejection, type DataType, type Words } from './data-type.ts';
 import { renamer, vocabularies } from './function-names.ts';
 
@@ -63,7 +63,7 @@ export const sum = (one: Count, other: Count): Count => {
 };
 
 function notWhole(initial: Value): never {
-  throw new Error(`The initial value of a counter must be an integer; got ${showValue(initial)}`);
+  throw new InvalidInitialValue(`The initial value of a counter must be an integer; got ${showValue(initial)}`);
 }
 
 function step(state: Count, operation: Operation): Count | Rejection {

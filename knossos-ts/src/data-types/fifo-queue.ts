@@ -7,7 +7,7 @@ import type { Operation, Value } from '../history/operation.ts';
 import { abridged, isList, sameValue, showValue, valueKey, type ValueKey } from '../history/value.ts';
 import { Rejection, type DataType, type Words, type Lookahead } from './data-type.ts';
 import { drained, withDrainOrder, withoutDrains } from './drains.ts';
-import { failed, malformed, unknownFunction } from './malformed.ts';
+import { InvalidInitialValue, failed, malformed, unknownFunction } from './malformed.ts';
 import { queueOrder } from './queue-order.ts';
 
 export type Contents = readonly Value[];
@@ -33,7 +33,9 @@ export const fifoQueue = (initial: Value): DataType<Contents> => ({
 export function contentsOf(initial: Value): Contents {
   if (initial === null) return [];
   if (isList(initial) && !initial.includes(null)) return initial;
-  throw new Error(`The initial value of a queue must be a list of values other than null; got ${showValue(initial)}`);
+  throw new InvalidInitialValue(
+    `The initial value of a queue must be a list of values other than null; got ${showValue(initial)}`,
+  );
 }
 
 /** Returns the state key for a list, with a fast path for numbers, which nearly all values are. */

@@ -13,7 +13,7 @@ const queue = {
 };
 const lock = { acquire: ['lock', 'trylock'], release: ['unlock'] };
 
-export const growOnlySet: Vocabulary = { add: ['broadcast', 'insert'], read: ['get', 'elements'] };
+export const growOnlySet: Vocabulary = { add: ['broadcast', 'insert'], read: ['get', 'elements', 'finalread'] };
 
 export type DataTypeName =
   | 'register'
@@ -37,7 +37,7 @@ export const vocabularies: { readonly [name in DataTypeName]: Vocabulary } = {
   set: { ...growOnlySet, remove: ['delete'], contains: [] },
   'fifo-queue': queue,
   'unordered-queue': queue,
-  counter: { add: ['increment', 'incr', 'inc'], read: ['get', 'count'] },
+  counter: { add: ['increment', 'incr', 'inc'], read: ['get', 'count', 'finalread'] },
   mutex: lock,
   'owned-lock': lock,
   'append-string': { get: ['read'], put: ['write', 'set'], append: [] },

@@ -22,12 +22,12 @@ import {
   type Micro,
 } from './cells.ts';
 import { Rejection, type DataType, type Words, type Lookahead } from './data-type.ts';
-import { failed, malformed, unknownFunction } from './malformed.ts';
+import { InvalidInitialValue, failed, malformed, unknownFunction } from './malformed.ts';
 
 /** `initial` is null or the initial list of every key. */
 export const listAppend = (initial: Value): DataType<Cells> => {
   if (initial !== null && !isList(initial)) {
-    throw new Error(`The initial value of a list must be a list; got ${showValue(initial)}`);
+    throw new InvalidInitialValue(`The initial value of a list must be a list; got ${showValue(initial)}`);
   }
   const valueAt = (cells: Cells, key: Value): Value => cells.get(valueKey(key))?.value ?? initial ?? [];
   const reading = { valueAt, agrees };

@@ -5,7 +5,7 @@
 import { tookEffect } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { isList, sameValue, showValue } from '../history/value.ts';
-import { failed, malformed, unknownFunction } from './malformed.ts';
+import { InvalidInitialValue, failed, malformed, unknownFunction } from './malformed.ts';
 import { Rejection, type DataType, type Words } from './data-type.ts';
 
 export type Lock = 'free' | 'held';
@@ -27,7 +27,9 @@ export const mutex = (initial: Value): DataType<Lock> => ({
 function parseInitial(initial: Value): Lock {
   if (initial === 'held' || initial === true) return 'held';
   if (initial === 'free' || initial === false || initial === null) return 'free';
-  throw new Error(`The initial value of a mutex must be "held" (true) or "free" (false); got ${showValue(initial)}`);
+  throw new InvalidInitialValue(
+    `The initial value of a mutex must be "held" (true) or "free" (false); got ${showValue(initial)}`,
+  );
 }
 
 export function isRefusedAcquire(operation: Operation): boolean {

@@ -5,7 +5,7 @@
 import type { InsertResult } from '../history/results.ts';
 import type { CasResult, Operation, Value } from '../history/operation.ts';
 import { isList, showValue } from '../history/value.ts';
-import { malformed } from './malformed.ts';
+import { MalformedOperation, malformed } from './malformed.ts';
 
 /** The value after the operation, if it takes effect; undefined if it writes nothing. */
 export function producedValue(operation: Operation): Value | undefined {
@@ -22,7 +22,8 @@ export function attemptedValue({ f, input }: Operation): Value | undefined {
 /** Returns the value after an operation, which must be a mutator. */
 export function leftValue(mutator: Operation): Value {
   const value = producedValue(mutator);
-  if (value === undefined) throw new Error(`Operation ${mutator.id} (${mutator.f}) does not write a value`);
+  if (value === undefined)
+    throw new MalformedOperation(`Operation ${mutator.id} (${mutator.f}) does not write a value`);
   return value;
 }
 
@@ -88,7 +89,9 @@ function undone({ f, output }: Operation): Refusal | undefined {
 export function casInput(operation: Operation): readonly [Value, Value] {
   const { input } = operation;
   if (isList(input) && input.length === 2) return input as readonly [Value, Value];
-  throw new Error(`Operation ${operation.id}: expected the input of a cas to be [from, to], found ${showValue(input)}`);
+  throw new MalformedOperation(
+    `Operation ${operation.id}: expected the input of a cas to be [from, to], found ${showValue(input)}`,
+  );
 }
 
 /** Returns the result of a cas, or undefined if it is not ok. An indeterminate cas that takes effect always swaps. */

@@ -7,7 +7,7 @@ import type { Operation, Value } from '../history/operation.ts';
 import { abridged, isList, sameValue, showValue, valueKey, type ValueKey } from '../history/value.ts';
 import { Rejection, type DataType, type Words, type Lookahead } from './data-type.ts';
 import { contentsKey, byValue } from './fifo-queue.ts';
-import { malformed, unknownFunction } from './malformed.ts';
+import { MalformedOperation, InvalidInitialValue, malformed, unknownFunction } from './malformed.ts';
 import { renamer, vocabularies } from './function-names.ts';
 
 /** The members of a set, sorted and without duplicates. */
@@ -31,7 +31,7 @@ export const set = (initial: Value): DataType<Members> => ({
 function membersOf(initial: Value): Members {
   if (initial === null) return [];
   if (isList(initial)) return sortedOnce(initial);
-  throw new Error(`The initial value of a set must be a list of values; got ${showValue(initial)}`);
+  throw new InvalidInitialValue(`The initial value of a set must be a list of values; got ${showValue(initial)}`);
 }
 
 function sortedOnce(values: readonly Value[]): Members {
@@ -90,7 +90,9 @@ function reader(history: readonly Operation[]): (operation: Operation) => Operat
 }
 
 export const missingElement = ({ id, f }: Operation): Error =>
-  new Error(`Operation ${id}: the ${f} has no element; record it, and do not omit zeros (no omitempty in Go)`);
+  new MalformedOperation(
+    `Operation ${id}: the ${f} has no element; record it, and do not omit zeros (no omitempty in Go)`,
+  );
 
 function read(operation: Operation): Operation {
   const { f, type, input, output } = operation;

@@ -75,6 +75,8 @@ export interface FileAnalysis extends ReadingFacts, Analysis {
     readonly count: number;
     readonly first: { readonly operation: number; readonly f: string; readonly result: Value };
   };
+  /** Sentences about suspicious results that the model allows, and about updates that no read checked. */
+  readonly warnings?: readonly string[];
   /** The parse error, if the last event is truncated and was ignored. */
   readonly torn?: string;
   /** Number of parts in which the file was checked; 1 if it fits in memory. */

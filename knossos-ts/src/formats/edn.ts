@@ -179,6 +179,7 @@ export function formatEdn(event: HistoryEvent, invocation?: HistoryEvent): strin
     ...(result === undefined ? [] : [`:result ${writeEdn(result)}`]),
     ...(error === undefined ? [] : [`:error ${writeEdn(error)}`]),
     ...(node === undefined ? [] : [`:node ${JSON.stringify(node)}`]),
+    ...(event.final === true ? [':final? true'] : []),
   ]
     .join(', ')
     .concat('}');

@@ -34,6 +34,7 @@ export interface JepsenMap {
   error?: Value | undefined;
   node?: Value | undefined;
   result?: Value | undefined;
+  'final?'?: Value | undefined;
 }
 
 export const jepsenFields: ReadonlySet<string> = new Set([
@@ -47,6 +48,7 @@ export const jepsenFields: ReadonlySet<string> = new Set([
   'error',
   'node',
   'result',
+  'final?',
 ]);
 
 /** The fields that are parsed even with `asWritten`: the position, time, process and type of an event. */
@@ -251,7 +253,8 @@ const isType = (name: string | undefined): name is EventType =>
 
 const isPair = (value: Value): value is readonly [Value, Value] => isList(value) && value.length === 2;
 
-function withRest(event: HistoryEvent, { error: rawError = null, node }: JepsenMap): HistoryEvent {
+function withRest(plain: HistoryEvent, { error: rawError = null, node, 'final?': final }: JepsenMap): HistoryEvent {
+  const event = final === true ? { ...plain, final } : plain;
   const error = normalizeError(rawError);
   if (error === undefined) return typeof node === 'string' ? { ...event, node } : event;
   return typeof node === 'string' ? { ...event, error, node } : { ...event, error };

@@ -44,6 +44,7 @@ function formatLine(event: HistoryEvent, time: WrittenTime): string {
   let line = `{"index":${event.index},"time":${time},"process":${who},"type":"${event.type}","f":${JSON.stringify(event.f)},"key":${writeJson(event.key)},"value":${writeJson(event.value)}`;
   if (error !== undefined) line += `,"error":{"code":${error.code},"text":${JSON.stringify(error.text)}}`;
   if (node !== undefined) line += `,"node":${JSON.stringify(node)}`;
+  if (event.final === true) line += ',"final":true';
   return `${line}}`;
 }
 
@@ -175,7 +176,8 @@ function toEvent(record: Fields, written: unknown, line: number, times: Times): 
   if (isTooDeep(data) || isTooDeep(key)) {
     throw new HistoryError(`Line ${line}: expected values nested at most ${maxValueDepth} deep`, { line });
   }
-  const event = { index, time, process, type, f, key, value: data };
+  const plain = { index, time, process, type, f, key, value: data };
+  const event = record['final'] === true || record['final?'] === true ? { ...plain, final: true as const } : plain;
   if (error === undefined) return withWrittenTime(node === undefined ? event : { ...event, node }, written);
   return withWrittenTime(node === undefined ? { ...event, error } : { ...event, error, node }, written);
 }

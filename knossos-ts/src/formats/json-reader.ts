@@ -85,6 +85,7 @@ function* formatJson(events: Iterable<HistoryEvent>): Generator<string> {
       ...(result === undefined ? {} : { result }),
       ...(error === undefined ? {} : { error: plainCode(error) }),
       ...(node === undefined ? {} : { node }),
+      ...(event.final === true ? { 'final?': true } : {}),
     };
     // A time may have more digits than a number holds.
     const times = `{"index":${index},"time":${writtenTime(event)},`;

@@ -6,7 +6,7 @@ import type { HistoryEvent, Value } from '../history/operation.ts';
  */
 export function withValue(event: HistoryEvent, value: Value): HistoryEvent {
   if (value === event.value) return event;
-  const { index, time, process, type, f, key, error, node } = event;
-  if (error !== undefined || node !== undefined) return { ...event, value };
+  const { index, time, process, type, f, key, error, node, final } = event;
+  if (error !== undefined || node !== undefined || final !== undefined) return { ...event, value };
   return { index, time, process, type, f, key, value };
 }

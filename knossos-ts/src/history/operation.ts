@@ -23,6 +23,8 @@ export interface HistoryEvent {
   readonly error?: { readonly code: number | null; readonly text: string };
   /** The node that replied, if known. */
   readonly node?: string;
+  /** Jepsen's `:final? true`: the operation ran after the faults had ended and the nodes had time to converge. */
+  readonly final?: true;
 }
 
 /** The result of a cas. `current` is missing if the store does not return it. */

@@ -4,7 +4,7 @@
  * are not examined.
  */
 import { sum, wholeNumber, type Count } from '../data-types/counter.ts';
-import { malformed } from '../data-types/malformed.ts';
+import { InvalidInitialValue, malformed } from '../data-types/malformed.ts';
 import { describeLocation } from '../explain/phrases.ts';
 import { count } from '../text/format.ts';
 import { reportsNoEffect } from '../history/results.ts';
@@ -48,7 +48,9 @@ class Bank implements KeyChecker {
     if (initial === null || this.#total !== undefined) return;
     const balances = parseBalances(initial);
     if (balances === undefined)
-      throw new Error(`The initial value of a bank must be its total or its balances; got ${showValue(initial)}`);
+      throw new InvalidInitialValue(
+        `The initial value of a bank must be its total or its balances; got ${showValue(initial)}`,
+      );
     this.#total = sumBalances(balances);
     this.#accounts = new Set(balances.map(([account]) => account));
   }

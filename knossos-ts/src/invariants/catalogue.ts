@@ -1,6 +1,7 @@
 /** The registry of invariants, and the list of all models that a file can be checked against. */
 import { dataTypeNamed, dataTypeNames, type DataTypeName } from '../data-types/catalogue.ts';
 import { vocabularies, type Vocabulary } from '../data-types/function-names.ts';
+import { InvalidInitialValue } from '../data-types/malformed.ts';
 import type { Value } from '../history/operation.ts';
 import { bank } from './bank.ts';
 import { eventualCounter } from './eventual-counter.ts';
@@ -34,6 +35,7 @@ export function initialProblem(model: FileModel, initial: Value): string | undef
     else dataTypeNamed(model, initial);
     return undefined;
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    if (error instanceof InvalidInitialValue) return error.message;
+    throw error;
   }
 }

@@ -1,22 +1,51 @@
 /**
- * An eventually consistent counter, as in the g-counter and pn-counter workloads of Maelstrom. A read may include any
- * add that was invoked before the read returned. The final read must include every add that was acknowledged before the
- * read started. The checker tests only the lower and upper bounds of the possible sums.
+ * An eventually consistent counter, as in the g-counter and pn-counter workloads of Maelstrom. Any read must lie between
+ * the smallest and the largest sum of the adds that were invoked before it returned. A final read must be the sum of
+ * the acknowledged adds and a subset of the indeterminate ones.
  */
 import { amountOf, counter, countSeen, sum, type Count } from '../data-types/counter.ts';
 import { vocabularies } from '../data-types/function-names.ts';
 import { describeLocation } from '../explain/phrases.ts';
 import { reportsNoEffect } from '../history/results.ts';
 import type { Operation } from '../history/operation.ts';
+import { count } from '../text/format.ts';
 import type { Verdict } from '../verdict.ts';
+import type { FinalPhase } from './final-phase.ts';
 import { undecided, violation, type Invariant, type InvariantOptions, type KeyChecker } from './invariant.ts';
+import {
+  TrailingReads,
+  uncheckedUpdates,
+  unlessUnserved,
+  type EventualAnalysis,
+  type LastReads,
+} from './last-reads.ts';
+import { maxRanges, PossibleSums, showRange, type SumRange } from './possible-sums.ts';
 
 /** The initial value may be an integer, or null for 0. */
 export const eventualCounter: Invariant = {
   vocabulary: vocabularies.counter,
-  rule: 'no add may be lost or invented, and reads before the final one may be stale',
+  rule: 'no add may be lost or invented, and reads before the final ones may be stale',
+  needsFinalReads: true,
   checker: (options) => new EventualCounter(options),
 };
+
+export interface CounterAnalysis extends EventualAnalysis {
+  /** The first read that no subset of the adds invoked so far can reach, with the bounds that those adds allow. */
+  readonly invented: { readonly read: Operation; readonly value: Count; readonly bounds: SumRange } | undefined;
+  /** One for each of `finalReads`. */
+  readonly counts: readonly FinalCount[];
+}
+
+export interface FinalCount {
+  readonly read: Operation;
+  readonly value: Count;
+  /** The initial value plus the adds that were acknowledged before the read. */
+  readonly acknowledged: Count;
+  /** The last of those adds, not counting adds of 0. */
+  readonly lastAdd: Operation | undefined;
+  readonly allowed: PossibleSums;
+  readonly isAllowed: boolean;
+}
 
 interface Counted {
   readonly operation: Operation;
@@ -24,74 +53,103 @@ interface Counted {
   readonly value: Count;
 }
 
-type Bounds = readonly [min: Count, max: Count];
-
 /** Widens the bounds to allow for an add that a read may or may not include. */
-const widened = ([min, max]: Bounds, amount: Count): Bounds =>
+const widened = ([min, max]: SumRange, amount: Count): SumRange =>
   amount < 0 ? [sum(min, amount), max] : [min, sum(max, amount)];
 
-const isWithin = (value: Count, [min, max]: Bounds): boolean => min <= value && value <= max;
+const valueOf = (read: Operation): Count => (read.output === null ? 0 : (countSeen(read) as Count));
 
-const showBounds = ([min, max]: Bounds): string => (min === max ? `${min}` : `${min} to ${max}`);
-
-class EventualCounter implements KeyChecker {
+export class EventualCounter implements KeyChecker {
   readonly #precedes: InvariantOptions['precedes'];
   readonly #initial: Count;
   readonly #adds: Counted[] = [];
   readonly #reads: Counted[] = [];
+  readonly #trailing = new TrailingReads();
 
-  constructor({ initial, precedes }: InvariantOptions) {
+  constructor({ initial, precedes }: Pick<InvariantOptions, 'initial' | 'precedes'>) {
     this.#precedes = precedes;
     this.#initial = counter(initial).init;
   }
 
   add(operation: Operation): void {
-    const { f, type, output } = operation;
-    if (f === 'add' && type !== 'fail') this.#adds.push({ operation, value: amountOf(operation) });
-    if (f === 'read' && type === 'ok')
-      this.#reads.push({ operation, value: output === null ? 0 : (countSeen(operation) as Count) });
+    const { f, type } = operation;
+    if (f === 'add') {
+      if (type !== 'fail') this.#adds.push({ operation, value: amountOf(operation) });
+      return this.#trailing.addUpdate(operation);
+    }
+    if (type === 'ok') this.#reads.push({ operation, value: valueOf(operation) });
+    this.#trailing.addRead(operation);
   }
 
-  verdict(): Verdict {
-    if (this.#reads.length === 0) return undecided('no read succeeded, so a lost add would not have been noticed');
-    const adds = this.#adds.toSorted((one, other) => one.operation.called - other.operation.called);
-    return this.#invented(adds) ?? this.#lost(adds);
+  verdict(phase: FinalPhase): Verdict {
+    const last = this.#trailing.select(phase);
+    return unlessUnserved(this.#analyze(last).verdict, last);
   }
 
-  /** Finds a read whose result is impossible given the adds invoked so far. `adds` must be ordered by invocation. */
-  #invented(adds: readonly Counted[]): Verdict | undefined {
-    let bounds: Bounds = [this.#initial, this.#initial];
+  analyze(phase: FinalPhase): CounterAnalysis {
+    return this.#analyze(this.#trailing.select(phase));
+  }
+
+  warnings(): readonly string[] {
+    return this.#trailing.hasUncheckedUpdate ? [uncheckedUpdates] : [];
+  }
+
+  #analyze(last: LastReads): CounterAnalysis {
+    this.#adds.sort((one, other) => one.operation.called - other.operation.called);
+    this.#reads.sort((one, other) => one.operation.returned - other.operation.returned);
+    const invented = this.#findInvented();
+    const counts = last.reads.map((read) => this.#count(read));
+    const facts = { finalReads: last.finalReads, invented, counts: last.areFinal ? counts : [] };
+    if (invented !== undefined) return { ...facts, verdict: this.#reportInvented(invented) };
+    const wrong = counts.find(({ isAllowed }) => !isAllowed);
+    if (wrong === undefined) return { ...facts, verdict: verdictOnAllowed(counts) };
+    const { read, value, allowed, lastAdd } = wrong;
+    const sentence = `Process ${read.process}'s final read${describeLocation(read)} returned ${value}, but with all acknowledged adds the count is ${allowed.toString()}, so an add was lost or miscounted.`;
+    const lost = violation(sentence, read, lastAdd === undefined ? [] : [lastAdd]);
+    const problem = `process ${read.process}'s last read returned ${value} instead of ${allowed.toString()}`;
+    return { ...facts, ...last.unlessLate(lost, problem, (one) => -allowed.distance(valueOf(one))) };
+  }
+
+  #findInvented(): CounterAnalysis['invented'] {
+    const adds = this.#adds;
+    let bounds: SumRange = [this.#initial, this.#initial];
     let invoked = 0;
     for (const { operation: read, value } of this.#reads) {
       for (let add = adds[invoked]; add !== undefined && !this.#precedes(read, add.operation); add = adds[++invoked])
         bounds = widened(bounds, add.value);
-      if (isWithin(value, bounds)) continue;
-      const sentence = `Process ${read.process} read ${value}${describeLocation(read)}, but the adds up to that point allow only ${showBounds(bounds)}.`;
-      const isFirst = invoked === 0 && read === this.#reads[0]?.operation;
-      return violation(sentence, read, [], isFirst ? { initial: value } : {});
+      if (value < bounds[0] || value > bounds[1]) return { read, value, bounds };
     }
     return undefined;
   }
 
-  #lost(adds: readonly Counted[]): Verdict {
-    const { operation: read, value } = this.#reads.reduce((last, one) =>
-      one.operation.called > last.operation.called ? one : last,
-    );
-    let bounds: Bounds = [this.#initial, this.#initial];
-    let acknowledged: Operation | undefined;
-    for (const { operation: add, value: amount } of adds) {
-      if (add.type === 'ok' && !reportsNoEffect(add.output) && this.#precedes(add, read)) {
-        bounds = [sum(bounds[0], amount), sum(bounds[1], amount)];
-        acknowledged = add;
-      } else if (!this.#precedes(read, add)) bounds = widened(bounds, amount);
-    }
-    if (acknowledged === undefined) return undecided('no read succeeded after an add was acknowledged');
-    if (isWithin(value, bounds)) return { valid: true };
-    if (adds.some(({ operation }) => operation.called > read.called))
-      return undecided(
-        'the last read misses adds, which may be delayed or lost; end the history with a read after all adds',
-      );
-    const sentence = `Process ${read.process}'s final read${describeLocation(read)} returned ${value}, but with all acknowledged adds the count is ${showBounds(bounds)}, so an add was lost.`;
-    return violation(sentence, read, [acknowledged]);
+  #reportInvented({ read, value, bounds }: NonNullable<CounterAnalysis['invented']>): Verdict {
+    const sentence = `Process ${read.process} read ${value}${describeLocation(read)}, but the adds up to that point allow only ${showRange(bounds)}.`;
+    const isFirst =
+      read === this.#reads[0]?.operation && this.#adds.every(({ operation }) => this.#precedes(read, operation));
+    return violation(sentence, read, [], isFirst ? { initial: value } : {});
   }
+
+  #count(read: Operation): FinalCount {
+    let acknowledged = this.#initial;
+    let lastAdd: Operation | undefined;
+    const optional: Count[] = [];
+    for (const { operation: add, value: amount } of this.#adds) {
+      if (amount === 0 || this.#precedes(read, add)) continue;
+      if (add.type === 'ok' && !reportsNoEffect(add.output) && this.#precedes(add, read)) {
+        acknowledged = sum(acknowledged, amount);
+        lastAdd = add;
+      } else optional.push(amount);
+    }
+    const [value, allowed] = [valueOf(read), new PossibleSums(acknowledged, optional)];
+    return { read, value, acknowledged, lastAdd, allowed, isAllowed: allowed.distance(value) === 0 };
+  }
+}
+
+/** Returns the verdict if no read returned an impossible sum. */
+function verdictOnAllowed(counts: readonly FinalCount[]): Verdict {
+  if (counts.length === 0) return undecided('no final read succeeded, so a lost add would not have been noticed');
+  if (counts.every(({ lastAdd }) => lastAdd === undefined))
+    return undecided('no read succeeded after an add other than 0 was acknowledged');
+  if (counts.every(({ allowed }) => allowed.isExact)) return { valid: true };
+  return undecided(`the indeterminate adds allow more than ${count(maxRanges)} ranges of sums`);
 }

@@ -1,7 +1,7 @@
 /**
  * An eventually consistent grow-only set, as in the `set-full` checker of Jepsen and the broadcast and g-set workloads
  * of Maelstrom. Reads may be stale. An element is invented if it appears in a read although no add could have inserted
- * it. An element is lost if it was acknowledged or read earlier, but is missing from the final read.
+ * it. An element is lost if it was acknowledged or read earlier, but is missing from a final read.
  */
 import { membersSeen, missingElement, set } from '../data-types/set.ts';
 import { growOnlySet } from '../data-types/function-names.ts';
@@ -9,46 +9,86 @@ import { describeLocation } from '../explain/phrases.ts';
 import { pluralize } from '../text/format.ts';
 import { reportsNoEffect } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';
-import { showValue, valueKey, type ValueKey } from '../history/value.ts';
+import { isList, showValue, valueKey, type ValueKey } from '../history/value.ts';
 import type { Verdict } from '../verdict.ts';
+import type { FinalPhase } from './final-phase.ts';
 import { undecided, violation, type Invariant, type InvariantOptions, type KeyChecker } from './invariant.ts';
+import {
+  TrailingReads,
+  uncheckedUpdates,
+  unlessUnserved,
+  type EventualAnalysis,
+  type LastReads,
+} from './last-reads.ts';
 
 /** The initial value may be null or a list of members. */
 export const eventualSet: Invariant = {
   vocabulary: growOnlySet,
-  rule: 'no element may be lost or invented, and reads before the final one may be stale',
+  rule: 'no element may be lost or invented, and reads before the final ones may be stale',
+  needsFinalReads: true,
   checker: (options) => new EventualSet(options),
 };
+
+export interface SetAnalysis extends EventualAnalysis {
+  /** In the order of the reads that first returned them. */
+  readonly invented: readonly InventedElement[];
+  /** The number of elements that some final read had to return. */
+  readonly due: number;
+  readonly missing: readonly MissingElement[];
+}
+
+export interface InventedElement {
+  readonly value: Value;
+  /** The first read that returned the element. */
+  readonly read: Operation;
+  /** An add of the element that is recorded as failed. */
+  readonly failed: Operation | undefined;
+}
+
+export interface MissingElement {
+  readonly value: Value;
+  /** The acknowledged add or the read that proves that the set had the element. Undefined for an initial element. */
+  readonly evidence: Operation | undefined;
+  /** The reads that lack the element although they started after `evidence`. Never empty. */
+  readonly lacking: readonly Operation[];
+  /** Whether no such read has the element. */
+  readonly isLost: boolean;
+}
 
 interface Element {
   readonly value: Value;
   readonly adds: Operation[];
-  /** The first read that returned the element. To save memory, the stored output contains only this element. */
+  /** The first read to return the element. To save memory, the stored output contains only this element. */
   firstRead?: Operation;
+  /** The largest number of times that one read listed the element, and that read's process, if it is more than one. */
+  repeats?: { readonly copies: number; readonly process: number };
 }
 
-class EventualSet implements KeyChecker {
+export class EventualSet implements KeyChecker {
   readonly #precedes: InvariantOptions['precedes'];
   readonly #initial: ReadonlySet<ValueKey>;
   readonly #elements = new Map<ValueKey, Element>();
-  /** The successful read that was invoked last. */
-  #lastRead: Operation | undefined;
-  #lastAddCalled = -1;
+  readonly #reads = new TrailingReads();
 
-  constructor({ initial, precedes }: InvariantOptions) {
+  constructor({ initial, precedes }: Pick<InvariantOptions, 'initial' | 'precedes'>) {
     this.#precedes = precedes;
     this.#initial = new Set(set(initial).init.map((value) => valueKey(this.#element(value).value)));
   }
 
   add(operation: Operation): void {
-    const { f, type, input, called } = operation;
-    if (f === 'add') {
-      this.#element(input).adds.push(operation);
-      if (type !== 'fail') this.#lastAddCalled = Math.max(this.#lastAddCalled, called);
-    } else if (type === 'ok') {
-      for (const value of membersSeen(operation)) this.#element(value).firstRead ??= { ...operation, output: [value] };
-      if (called > (this.#lastRead?.called ?? -1)) this.#lastRead = operation;
+    if (operation.f === 'add') {
+      this.#element(operation.input).adds.push(operation);
+      return this.#reads.addUpdate(operation);
     }
+    this.#reads.addRead(operation);
+    const { type, output, returned } = operation;
+    if (type !== 'ok') return;
+    const members = membersSeen(operation);
+    for (const value of members) {
+      const element = this.#element(value);
+      if (returned < (element.firstRead?.returned ?? Infinity)) element.firstRead = { ...operation, output: [value] };
+    }
+    if (isList(output) && output.length > members.length) this.#countRepeats(output, operation.process);
   }
 
   #element(value: Value): Element {
@@ -59,32 +99,83 @@ class EventualSet implements KeyChecker {
     return element;
   }
 
-  verdict(): Verdict {
-    const last = this.#lastRead;
-    if (last === undefined) return undecided('no read succeeded, so a lost element would not have been noticed');
-    const { adds: [bare] = [], firstRead: readNull } = this.#elements.get(valueKey(null)) ?? {};
-    if (bare !== undefined && readNull === undefined) return undecided(missingElement(bare).message);
-    const elements = [...this.#elements.values()];
-    const invented = elements.find((element) => this.#isInvented(element));
-    if (invented !== undefined) return reportInvented(invented, this.#precedes);
-
-    const members = new Set(membersSeen(last).map((value) => valueKey(value)));
-    const due = elements.filter((one) => this.#initial.has(valueKey(one.value)) || this.#evidence(one, last));
-    const missing = due.filter(({ value }) => !members.has(valueKey(value)));
-    const [lost] = missing;
-    if (lost === undefined) {
-      const isTested = due.some((element) => this.#evidence(element, last));
-      return isTested ? { valid: true } : undecided('no read succeeded after an add was acknowledged');
+  #countRepeats(values: readonly Value[], process: number): void {
+    const counts = new Map<Element, number>();
+    for (const element of values.map((value) => this.#element(value))) {
+      const copies = (counts.get(element) ?? 0) + 1;
+      counts.set(element, copies);
+      if (copies > (element.repeats?.copies ?? 1)) element.repeats = { copies, process };
     }
-    if (last.called > this.#lastAddCalled) return reportLost(lost, last, this.#evidence(lost, last), missing.length);
-    return undecided(
-      `the last read misses ${pluralize(missing.length, 'element')}, which may be delayed or lost; end the history with a read after all adds`,
-    );
   }
 
-  #isInvented({ value, adds, firstRead }: Element): boolean {
-    if (firstRead === undefined || this.#initial.has(valueKey(value))) return false;
-    return adds.every((add) => add.type === 'fail' || this.#precedes(firstRead, add));
+  verdict(phase: FinalPhase): Verdict {
+    const last = this.#reads.select(phase);
+    return unlessUnserved(this.#analyze(last).verdict, last);
+  }
+
+  analyze(phase: FinalPhase): SetAnalysis {
+    return this.#analyze(this.#reads.select(phase));
+  }
+
+  warnings(): readonly string[] {
+    const { value = null, repeats } =
+      [...this.#elements.values()].find((one) => (one.repeats?.copies ?? 0) > one.adds.length) ?? {};
+    const duplicate =
+      repeats &&
+      `Process ${repeats.process} read ${showValue(value)} more than once in one result, and more often than it was added. If duplicates are an error, use --model set.`;
+    return [duplicate ?? [], this.#reads.hasUncheckedUpdate ? uncheckedUpdates : []].flat();
+  }
+
+  #analyze(last: LastReads): SetAnalysis {
+    const invented = this.#findInvented();
+    const { due, isTested, missing } = this.#findMissing(last.reads);
+    const facts = {
+      finalReads: last.finalReads,
+      invented,
+      ...(last.areFinal ? { due, missing } : { due: 0, missing: [] }),
+    };
+    const { adds: [bare] = [], firstRead: readNull } = this.#elements.get(valueKey(null)) ?? {};
+    if (bare !== undefined && readNull === undefined)
+      return { ...facts, verdict: undecided(missingElement(bare).message) };
+    if (invented[0] !== undefined) return { ...facts, verdict: this.#reportInvented(invented[0]) };
+    if (last.reads.length === 0)
+      return { ...facts, verdict: undecided('no final read succeeded, so a lost element would not have been noticed') };
+    const [first] = missing;
+    if (first === undefined)
+      return {
+        ...facts,
+        verdict: isTested ? { valid: true } : undecided('no read succeeded after an add was acknowledged'),
+      };
+    const problem = `process ${first.lacking[0]?.process}'s last read misses ${showValue(first.value)}`;
+    const lost = reportMissing(first, missing.length);
+    return { ...facts, ...last.unlessLate(lost, problem, (read) => membersSeen(read).length) };
+  }
+
+  #findInvented(): readonly InventedElement[] {
+    return [...this.#elements.values()]
+      .flatMap(({ value, adds, firstRead: read }) => {
+        if (read === undefined || this.#initial.has(valueKey(value))) return [];
+        const earlier = adds.filter((add) => !this.#precedes(read, add));
+        return earlier.every(({ type }) => type === 'fail') ? [{ value, read, failed: earlier[0] }] : [];
+      })
+      .toSorted((one, other) => one.read.returned - other.read.returned);
+  }
+
+  #findMissing(reads: readonly Operation[]): Pick<SetAnalysis, 'due' | 'missing'> & { readonly isTested: boolean } {
+    const contents = new Map(reads.map((read) => [read, new Set(membersSeen(read).map((value) => valueKey(value)))]));
+    const missing: MissingElement[] = [];
+    let [due, isTested] = [0, false];
+    for (const [key, element] of this.#elements) {
+      const evidence = (read: Operation): Operation | undefined => this.#evidence(element, read);
+      const later = reads.filter((read) => this.#initial.has(key) || evidence(read) !== undefined);
+      if (later.length > 0) due++;
+      isTested ||= later.some(evidence);
+      const lacking = later.filter((read) => contents.get(read)?.has(key) !== true);
+      if (lacking[0] === undefined) continue;
+      const isLost = lacking.length === later.length;
+      missing.push({ value: element.value, evidence: evidence(lacking[0]), lacking, isLost });
+    }
+    return { due, isTested, missing };
   }
 
   /** Returns an add or a read that proves that the element was in the set before `read` started. */
@@ -94,25 +185,25 @@ class EventualSet implements KeyChecker {
     );
     return acknowledged ?? (firstRead !== undefined && this.#precedes(firstRead, read) ? firstRead : undefined);
   }
+
+  #reportInvented({ value, read, failed }: InventedElement): Verdict {
+    const start = `Process ${read.process} read a set with ${showValue(value)}${describeLocation(read)}, but`;
+    if (failed !== undefined)
+      return violation(`${start} process ${failed.process}'s add of it failed.`, read, [failed], { failed: failed.id });
+    const when = this.#element(value).adds.length === 0 ? 'was ever invoked' : 'had been invoked yet';
+    return violation(`${start} no add of it ${when}.`, read);
+  }
 }
 
-function reportInvented({ value, adds, firstRead }: Element, precedes: InvariantOptions['precedes']): Verdict {
-  const read = firstRead as Operation;
-  const failed = adds.find((add) => !precedes(read, add));
-  const start = `Process ${read.process} read a set with ${showValue(value)}${describeLocation(read)}, but`;
-  if (failed !== undefined)
-    return violation(`${start} process ${failed.process}'s add of it failed.`, read, [failed], { failed: failed.id });
-  return violation(`${start} no add of it ${adds.length === 0 ? 'was ever invoked' : 'had been invoked yet'}.`, read);
-}
-
-function reportLost({ value }: Element, last: Operation, evidence: Operation | undefined, lost: number): Verdict {
+function reportMissing({ value, evidence, lacking, isLost }: MissingElement, missing: number): Verdict {
+  const read = lacking[0] as Operation;
   const known =
     evidence === undefined
       ? 'the set started with it'
       : evidence.f === 'add'
         ? `process ${evidence.process}'s add of it had been acknowledged`
         : `process ${evidence.process} had read it`;
-  const total = lost > 1 ? ` In all, ${pluralize(lost, 'element')} were lost.` : '';
-  const sentence = `Element ${showValue(value)} was lost: ${known}, but process ${last.process}'s final read${describeLocation(last)} misses it.${total}`;
-  return violation(sentence, last, evidence === undefined ? [] : [evidence]);
+  const total = missing > 1 ? ` In all, ${pluralize(missing, 'element')} ${isLost ? 'were lost' : 'are missing'}.` : '';
+  const sentence = `Element ${showValue(value)} ${isLost ? 'was lost' : 'did not reach every node'}: ${known}, but process ${read.process}'s final read${describeLocation(read)} misses it.${total}`;
+  return violation(sentence, read, evidence === undefined ? [] : [evidence]);
 }

@@ -1,13 +1,14 @@
 /** Checks an invariant on a stream of events. Each key has its own checker. */
 import { buildAnalysis } from '../check/summary.ts';
-import { unknownFunction } from '../data-types/malformed.ts';
+import { InvalidInitialValue, MalformedOperation, unknownFunction } from '../data-types/malformed.ts';
 import { renamer } from '../data-types/function-names.ts';
 import { listed } from '../text/format.ts';
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
 import { valueKey, type ValueKey } from '../history/value.ts';
 import { createOperation } from '../intake/packed-operations.ts';
 import type { TieRule } from '../intake/time-ties.ts';
-import type { Analysis } from '../verdict.ts';
+import type { Analysis, Verdict } from '../verdict.ts';
+import { FinalPhaseFinder } from './final-phase.ts';
 import { invariants, type InvariantName } from './catalogue.ts';
 import { undecided, type InvariantOptions, type KeyChecker } from './invariant.ts';
 
@@ -16,6 +17,8 @@ interface Options {
   readonly ties?: TieRule;
   readonly allowNegativeBalances?: boolean;
 }
+
+const maxWarnings = 3;
 
 export class InvariantCheck {
   readonly #name: InvariantName;
@@ -28,6 +31,7 @@ export class InvariantCheck {
    * so the verdict of every key is `unknown`.
    */
   #problem: string | undefined;
+  readonly #finalPhase = new FinalPhaseFinder();
   #position = 0;
 
   constructor(name: InvariantName, { initial = null, ties, allowNegativeBalances = false }: Options) {
@@ -42,9 +46,12 @@ export class InvariantCheck {
   add(event: HistoryEvent): void {
     const { process, type, key } = event;
     const position = this.#position++;
-    if (process === 'nemesis' || (type !== 'invoke' && this.#problem !== undefined)) return;
+    if (process === 'nemesis') return this.#finalPhase.addNemesis(event, position);
+    if (type !== 'invoke' && this.#problem !== undefined) return;
     if (type === 'invoke') {
-      this.#open.set(process, { invocation: this.#rename(event), called: position });
+      const invocation = this.#rename(event);
+      this.#open.set(process, { invocation, called: position });
+      this.#finalPhase.add(event, position, invocation.f === 'read');
       const known = this.#keys.get(valueKey(key));
       if (known === undefined) this.#keys.set(valueKey(key), { key, operations: 1 });
       else known.operations++;
@@ -52,21 +59,33 @@ export class InvariantCheck {
     }
     const open = this.#open.get(process);
     this.#open.delete(process);
-    if (open !== undefined)
-      this.#dispatch(createOperation(open.invocation, event, { called: open.called, returned: position }));
+    if (open === undefined) return;
+    this.#finalPhase.add(event, open.called, open.invocation.f === 'read');
+    this.#dispatch(createOperation(open.invocation, event, { called: open.called, returned: position }));
   }
 
   /** Returns the analysis. Call this after adding the last event. */
-  judge(): Analysis {
+  judge(): Analysis & { readonly warnings?: readonly string[] } {
     for (const { invocation, called } of this.#open.values())
       this.#dispatch(createOperation(invocation, undefined, { called, returned: Infinity }));
     this.#open.clear();
     const keys = [...this.#keys.values()].map(({ key, operations, checker }) => ({
       key,
       operations,
-      verdict: this.#problem === undefined ? (checker as KeyChecker).verdict() : undecided(this.#problem),
+      verdict: this.#problem === undefined ? this.#verdict(checker as KeyChecker) : undecided(this.#problem),
     }));
-    return buildAnalysis(keys, 0, 0);
+    const warnings = new Set([...this.#keys.values()].flatMap(({ checker }) => checker?.warnings?.() ?? []));
+    return {
+      ...buildAnalysis(keys, 0, 0),
+      ...(warnings.size === 0 ? {} : { warnings: [...warnings].slice(0, maxWarnings) }),
+    };
+  }
+
+  #verdict(checker: KeyChecker): Verdict {
+    const verdict = checker.verdict(this.#finalPhase.phase);
+    const isUnconfirmed =
+      verdict.valid === true && invariants[this.#name].needsFinalReads && this.#finalPhase.isInterrupted;
+    return isUnconfirmed ? undecided('the run ended before its final reads were complete') : verdict;
   }
 
   #dispatch(operation: Operation): void {
@@ -79,7 +98,8 @@ export class InvariantCheck {
       else if (operation.type !== 'fail')
         throw unknownFunction(operation, `The model ${this.#name}`, listed(Object.keys(vocabulary)));
     } catch (error) {
-      this.#problem = error instanceof Error ? error.message : String(error);
+      if (!(error instanceof MalformedOperation || error instanceof InvalidInitialValue)) throw error;
+      this.#problem = error.message;
     }
   }
 }

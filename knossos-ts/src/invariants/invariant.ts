@@ -5,12 +5,15 @@
 import type { Vocabulary } from '../data-types/function-names.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import type { Counterexample, Verdict } from '../verdict.ts';
+import type { FinalPhase } from './final-phase.ts';
 
 export interface Invariant {
   readonly vocabulary: Vocabulary;
   /** A human-readable clause that states the invariant. */
   readonly rule: string;
-  /** Creates a checker for one key. @throws Error when the initial value is invalid. */
+  /** Set if a history cannot be valid once its run is known to have ended before the final reads. */
+  readonly needsFinalReads?: true;
+  /** Creates a checker for one key. @throws InvalidInitialValue when the initial value is invalid. */
   readonly checker: (options: InvariantOptions) => KeyChecker;
 }
 
@@ -24,10 +27,12 @@ export interface InvariantOptions {
 export interface KeyChecker {
   /**
    * Adds an operation. Operations arrive in completion order, followed by those that never completed.
-   * @throws Error when the input or the result cannot be interpreted.
+   * @throws MalformedOperation when the input or the result cannot be interpreted.
    */
   add(operation: Operation): void;
-  verdict(): Verdict;
+  verdict(phase: FinalPhase): Verdict;
+  /** Returns sentences about suspicious results that the invariant allows, and about what was not checked. */
+  warnings?(): readonly string[];
 }
 
 /**

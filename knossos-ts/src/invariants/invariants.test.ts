@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { sequentialEdn } from '../cli/testing/sequential-edn.ts';
+import { formatHistory } from '../formats/catalogue.ts';
 import { readHistory } from '../formats/read-history.ts';
 import type { InvariantName } from './catalogue.ts';
 import { InvariantCheck } from './invariant-check.ts';
@@ -98,7 +99,7 @@ test.each<[string, true | string]>([
   ['fail add 1; read -> [1]', "Process 1 read a set with 1, but process 0's add of it failed."],
   [
     'add 1; read -> []; add 2',
-    'unknown: the last read misses 1 element, which may be delayed or lost; end the history with a read after all adds',
+    "unknown: process 1's last read misses 1, but it may be stale; end the test with a read on every node, after a pause of 5 s or flagged with :final? true",
   ],
 ])('eventual-set: %s', (line, expected) => {
   expect(outcome('eventual-set', line)).toBe(expected);
@@ -109,8 +110,60 @@ test.each<[string, true | string]>([
   ['add 2; read -> 3', 'Process 1 read 3, but the adds up to that point allow only 0 to 2.'],
   [
     'add 2; add 3; read -> 2',
-    "Process 2's final read returned 2, but with all acknowledged adds the count is 5, so an add was lost.",
+    "Process 2's final read returned 2, but with all acknowledged adds the count is 5, so an add was lost or miscounted.",
   ],
 ])('eventual-counter: %s', (line, expected) => {
   expect(outcome('eventual-counter', line)).toBe(expected);
+});
+
+test.each<[InvariantName, string, boolean | 'unknown']>([
+  ['eventual-set', 'add 1; read -> []; add 2; read -> [1]', 'unknown'],
+  ['eventual-set', 'add 1; read -> []; add 2; read -> [1]; read -> [1 2]', 'unknown'],
+  ['eventual-set', 'add 1; read -> [1]; add 2; fail read', 'unknown'],
+  ['eventual-set', 'add 1; read -> []; add 2; final-read -> [1]; final-read -> [1 2]', false],
+  ['eventual-set', 'add 1; read -> []; final-read -> [1]; fail final-read', 'unknown'],
+  ['eventual-set', 'add 1; read -> []; info final-read; final-read -> [1]', true],
+  ['eventual-counter', 'add 1; read -> 0; add 2; read -> 1', 'unknown'],
+  ['eventual-counter', 'add 1; read -> 0; add 2; final-read -> 1', false],
+  ['eventual-counter', 'add 9007199254740993; info add 2; final-read -> 9007199254740994', false],
+])('only a final read shows a loss in an %s: %s is %s', (name, line, valid) => {
+  const check = new InvariantCheck(name, {});
+  for (const event of readHistory(sequentialEdn(line))) check.add(event);
+
+  expect(check.judge().verdict.valid).toBe(valid);
+});
+
+test.each([
+  [3, 'unknown'],
+  [100, false],
+])('a stale read right after %i adds that no read separates is %s', (adds, valid) => {
+  const line = [...Array.from({ length: adds }, () => 'add 1'), 'read -> 1'].join('; ');
+  const check = new InvariantCheck('eventual-counter', {});
+  for (const event of readHistory(sequentialEdn(line))) check.add({ ...event, time: event.index * 1e6 });
+
+  expect(check.judge().verdict.valid).toBe(valid);
+});
+
+test.each([
+  [
+    'add 1; read -> [1 1]',
+    [
+      'Process 1 read 1 more than once in one result, and more often than it was added. If duplicates are an error, use --model set.',
+    ],
+  ],
+  ['add 1; add 1; read -> [1 1]', undefined],
+  ['add 1; read -> [1]; add 2', ['Some adds follow the last read, so their loss would not have been noticed.']],
+])('the warnings about %s', (line, warnings) => {
+  const check = new InvariantCheck('eventual-set', {});
+  for (const event of readHistory(sequentialEdn(line))) check.add(event);
+
+  expect(check.judge().warnings).toEqual(warnings);
+});
+
+test.each(['edn', 'json', 'jsonl'] as const)('the flag of a final read survives the format %s', (format) => {
+  const events = [...readHistory(sequentialEdn('add 1; read -> [1]').replaceAll(':f :read', ':final? true, :f :read'))];
+
+  const copy = [...readHistory(`${[...formatHistory(events, format)].join('\n')}\n`)];
+
+  expect(copy.map(({ final }) => final)).toEqual([undefined, undefined, true, true]);
 });

@@ -11,7 +11,7 @@ import { initFlag } from './analysis-text.ts';
 
 type FileFacts = Pick<
   FileAnalysis,
-  'operations' | 'observed' | 'torn' | 'disorder' | 'detected' | 'suggested' | 'ignoredResults'
+  'operations' | 'observed' | 'torn' | 'disorder' | 'detected' | 'suggested' | 'ignoredResults' | 'warnings'
 > &
   Pick<ModelsFileAnalysis, 'initialRead'> &
   Requested &
@@ -29,6 +29,7 @@ export function readingNotes(analysis: FileFacts, holds: boolean, ties?: TieRule
     suggested && `Note: the operations match --model ${suggested}. Omit --model to detect the model automatically.`,
     initialRead && initialNote(initialRead),
     holds && ignoredResults !== undefined ? ignoredNote(ignoredResults) : undefined,
+    ...(holds ? (analysis.warnings ?? []) : []).map((warning) => `Warning: ${warning}`),
     torn === undefined ? undefined : tornWarning(torn),
     orderWarning(disorder === undefined ? {} : { disorder }),
     analysis.ignoredFields && ignoredFieldsWarning(analysis.ignoredFields),

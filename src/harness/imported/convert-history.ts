@@ -2,10 +2,10 @@
  * Converts a history that Maelstrom recorded into the events and marks of a run. Each completion is turned back into the
  * node's reply, so that the workload checks and interprets it as in a run.
  */
-import { type EdnEvent, HistoryError, type HistoryEvent, type Value } from 'knossos-ts';
+import { type EdnEvent, HistoryError, type HistoryEvent, type Value, minQuietPeriod } from 'knossos-ts';
 import { noKey } from '../../core/ids.ts';
 import { type Json, brief, markNumber } from '../../core/json.ts';
-import { instant, seconds } from '../../core/time.ts';
+import { instant } from '../../core/time.ts';
 import type { ProgramWorkload, RecordedConverter, RecordedEvent } from '../../generators/workload.ts';
 import type { Call } from '../../protocol/client.ts';
 import { type OperationError, type Outcome, classifyCode, codes } from '../../protocol/outcomes.ts';
@@ -14,9 +14,6 @@ import { nemesisMarks } from './nemesis-marks.ts';
 
 /** An event whose values have been converted to JSON. */
 type Entry = Omit<EdnEvent, 'fields'> & Omit<RecordedEvent, 'process'>;
-
-/** Maelstrom waits this long between the main phase and the final reads. */
-const recoveryTime = seconds(10);
 
 /** @throws HistoryError with the line of the first event that does not belong to the workload or breaks the order. */
 export function convertHistory(
@@ -45,7 +42,7 @@ function findFinalPhase(entries: readonly Entry[]): Entry | undefined {
   return (
     ofClients.find(({ fields }) => fields['final?'] === true) ??
     ofClients.findLast(
-      ({ type, time }, at) => type === 'invoke' && time - (ofClients[at - 1]?.time ?? time) >= recoveryTime,
+      ({ type, time }, at) => type === 'invoke' && time - (ofClients[at - 1]?.time ?? time) >= minQuietPeriod,
     )
   );
 }

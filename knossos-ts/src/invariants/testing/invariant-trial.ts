@@ -17,6 +17,7 @@ interface Call {
   readonly input: number;
   readonly start: number;
   end: number;
+  isFinal: boolean;
   type: 'ok' | 'fail' | 'info';
   result: readonly number[];
 }
@@ -34,9 +35,9 @@ const total = (numbers: readonly number[]): number => numbers.reduce((sum, one) 
 const isBefore = (one: Call, other: Call): boolean => one.type === 'ok' && one.end < other.start;
 const mayReach = (update: Call, read: Call): boolean => update.type !== 'fail' && !isBefore(read, update);
 
-/** Returns the last read, unless an update that may have taken effect started after it. */
+/** Returns the reads that are flagged as final, unless an update that may have taken effect started later. */
 const finalOf = (reads: readonly Call[], updates: readonly Call[]): readonly Call[] =>
-  reads.slice(-1).filter((read) => updates.every(({ type, start }) => type === 'fail' || start < read.start));
+  reads.filter((read) => read.isFinal && updates.every(({ type, start }) => type === 'fail' || start < read.start));
 
 /** Returns all possible sums of the inputs, using every call in `certain` and any subset of `optional`. */
 const sums = (certain: readonly Call[], optional: readonly Call[]): readonly number[] =>
@@ -97,30 +98,35 @@ const workloads: { readonly [name in InvariantName]: Workload } = {
       ) ||
       finalOf(reads, adds).some((final) => {
         const certain = adds.filter((add) => isBefore(add, final));
-        return isOutside(
-          final,
-          sums(
-            certain,
-            adds.filter((add) => !certain.includes(add) && mayReach(add, final)),
-          ),
-        );
+        const optional = adds.filter((add) => !certain.includes(add) && mayReach(add, final));
+        return !sums(certain, optional).includes(total(final.result));
       }),
   },
 };
 
-/** Returns calls in start order. The last read returns the current state, and the others return any earlier state. */
+/** Returns calls in start order. Final reads return the current state, and the others return any earlier state. */
 function simulate({ initial, apply }: Workload, random: Random): Call[] {
   const states = [initial];
   const calls = Array.from({ length: 2 + below(random, 8) }, (_, process): Call => {
     const [start, type] = [process * 2, pick(random, ['ok', 'ok', 'ok', 'ok', 'fail', 'info'] as const)];
     // If `end` is even, it ties with the start of a later call.
     const end = start + 1 + below(random, 4);
-    return { process, isRead: random() < 0.5, input: below(random, 6) - 2, start, end, type, result: [] };
+    return {
+      process,
+      isRead: random() < 0.5,
+      input: below(random, 6) - 2,
+      start,
+      end,
+      type,
+      isFinal: false,
+      result: [],
+    };
   });
-  const last = calls.findLast(({ isRead, type }) => isRead && type === 'ok');
+  const firstFinal = calls.length - below(random, 4);
   for (const call of calls) {
     const state = states.at(-1) ?? initial;
-    if (call.isRead) call.result = call === last ? state : pick(random, states);
+    call.isFinal = call.isRead && call.process >= firstFinal;
+    if (call.isRead) call.result = call.isFinal ? state : pick(random, states);
     else if (call.type === 'ok' || (call.type === 'info' && random() < 0.5)) states.push(apply(state, call.input));
   }
   return calls;
@@ -137,8 +143,13 @@ function corrupt(calls: readonly Call[], random: Random): void {
 }
 
 function eventsOf(workload: Workload, calls: readonly Call[], random: Random): HistoryEvent[] {
-  const events = calls.flatMap(({ process, isRead, input, start, end, type, result }) => {
-    const fields = { process, f: isRead ? 'read' : workload.update, key: null };
+  const events = calls.flatMap(({ process, isRead, input, start, end, type, isFinal, result }) => {
+    const fields = {
+      process,
+      f: isRead ? 'read' : workload.update,
+      key: null,
+      ...(isFinal ? { final: true as const } : {}),
+    };
     const invocation = {
       ...fields,
       time: start,
@@ -148,7 +159,9 @@ function eventsOf(workload: Workload, calls: readonly Call[], random: Random): H
     const value = isRead && type === 'ok' ? workload.shown(result, random) : null;
     return type === 'info' && random() < 0.5 ? [invocation] : [invocation, { ...fields, time: end, type, value }];
   });
-  return events.toSorted((one, other) => one.time - other.time).map((event, index) => ({ ...event, index }));
+  return events
+    .toSorted((one, other) => one.time - other.time)
+    .map((event, index) => ({ ...event, index, time: 1e6 * event.time }));
 }
 
 /** Returns the verdict as a label. @throws Error when the check and the oracle disagree. */

@@ -1,0 +1,41 @@
+/** Checks the eventual set and the eventual counter on operations in memory, for a caller that ran the test itself. */
+import { renamer, type Vocabulary } from '../data-types/function-names.ts';
+import type { Operation } from '../history/operation.ts';
+import { eventualCounter, EventualCounter, type CounterAnalysis } from './eventual-counter.ts';
+import { eventualSet, EventualSet, type SetAnalysis } from './eventual-set.ts';
+import { finalPhaseAfter, type FinalPhase } from './final-phase.ts';
+import { undecided } from './invariant.ts';
+import { MalformedOperation } from '../data-types/malformed.ts';
+import type { EventualAnalysis } from './last-reads.ts';
+
+/**
+ * Checks the operations of one set that starts empty. The final reads are those with `called > finalFrom`; null means
+ * that the test ended before them. The caller must check that every node served a final read. The operations in the
+ * result have the functions `add` and `read`.
+ */
+export const checkEventualSet = (operations: readonly Operation[], finalFrom: number | null): SetAnalysis =>
+  analyze(() => new EventualSet(options), eventualSet.vocabulary, operations, finalFrom);
+
+/** Like `checkEventualSet`, for one counter that starts at 0. */
+export const checkEventualCounter = (operations: readonly Operation[], finalFrom: number | null): CounterAnalysis =>
+  analyze(() => new EventualCounter(options), eventualCounter.vocabulary, operations, finalFrom);
+
+const options = { initial: null, precedes: (one: Operation, other: Operation) => one.returned < other.called };
+
+function analyze<Result extends EventualAnalysis>(
+  createChecker: () => { add(operation: Operation): void; analyze(phase: FinalPhase): Result },
+  vocabulary: Vocabulary,
+  operations: readonly Operation[],
+  finalFrom: number | null,
+): Result {
+  const [checker, rename, phase] = [createChecker(), renamer(vocabulary), finalPhaseAfter(finalFrom)];
+  try {
+    for (const operation of operations.map(rename)) if (Object.hasOwn(vocabulary, operation.f)) checker.add(operation);
+  } catch (error) {
+    if (!(error instanceof MalformedOperation)) throw error;
+    return { ...createChecker().analyze(phase), verdict: undecided(error.message) };
+  }
+  const found = checker.analyze(phase);
+  const isUnconfirmed = found.verdict.valid !== false && found.finalReads.length === 0;
+  return isUnconfirmed ? { ...found, verdict: undecided('there is no successful final read') } : found;
+}

@@ -1,0 +1,77 @@
+/**
+ * Finds the final reads of a history. Only a final read can prove that an eventually consistent object lost an update,
+ * because any earlier read may be stale. The last reads of an interrupted test are not final.
+ */
+import type { HistoryEvent, Operation } from '../history/operation.ts';
+import { isList, valueKey, type ValueKey } from '../history/value.ts';
+
+/** The pause in nanoseconds, without any client event, after which reads count as final. */
+export const minQuietPeriod = 5e9;
+
+/**
+ * The number of updates without a read between them that shows that a test reads only at its end. After fewer, the
+ * first read may be an ordinary one of a test that was interrupted.
+ */
+const minUnreadUpdates = 100;
+
+/** Selects the final reads among the reads of a key that follow all its updates, given in invocation order. */
+export type FinalPhase = (reads: readonly Operation[]) => readonly Operation[];
+
+/** The phase that starts after `position`. Null means that there is none. */
+export const finalPhaseAfter =
+  (position: number | null): FinalPhase =>
+  (reads) =>
+    reads.filter(({ called }) => called > (position ?? Infinity));
+
+export class FinalPhaseFinder {
+  /** The positions of the invocations that the history flags as final. */
+  readonly #flagged = new Set<number>();
+  /** Set if the history has the `phase` events of harness. */
+  #run: { finalFrom: number | null; isComplete: boolean } | undefined;
+  #pausedAt: number | null = null;
+  #lastTime = Infinity;
+  #hasTimes = false;
+  #updates = 0;
+  readonly #readKeys = new Set<ValueKey>();
+  #hasEarlyRead = false;
+
+  addNemesis({ f, value }: HistoryEvent, position: number): void {
+    if (f !== 'phase' || typeof value !== 'object' || value === null || isList(value) || value['mark'] !== f) return;
+    this.#run ??= { finalFrom: null, isComplete: false };
+    if (value['phase'] === 'final') this.#run.finalFrom = position;
+    if (value['phase'] === 'end') this.#run.isComplete = value['interrupted'] !== true && value['fellBehind'] !== true;
+  }
+
+  /** Adds a client's event. `called` is the position of its invocation. */
+  add(event: HistoryEvent, called: number, isRead: boolean): void {
+    const { type, f, key, time, index } = event;
+    const isAfterPause = time - this.#lastTime >= minQuietPeriod;
+    this.#lastTime = time;
+    // A history without timestamps uses its indices as times.
+    this.#hasTimes ||= Math.abs(time - index) > 1_000;
+    if (isRead && (event.final === true || /^final/i.test(f))) this.#flagged.add(called);
+    if (type !== 'invoke') return;
+    if (isRead) {
+      this.#readKeys.add(valueKey(key));
+      if (isAfterPause) this.#pausedAt ??= called - 1;
+      return;
+    }
+    this.#updates++;
+    this.#pausedAt = null;
+    this.#hasEarlyRead ||= this.#readKeys.has(valueKey(key));
+  }
+
+  /** Whether the history belongs to a run that is known to have ended early. */
+  get isInterrupted(): boolean {
+    return this.#run?.isComplete === false;
+  }
+
+  get phase(): FinalPhase {
+    if (this.#run !== undefined) return finalPhaseAfter(this.#run.isComplete ? this.#run.finalFrom : null);
+    if (this.#flagged.size > 0) return (reads) => reads.filter(({ called }) => this.#flagged.has(called));
+    if (this.#pausedAt !== null || this.#hasEarlyRead) return finalPhaseAfter(this.#pausedAt);
+    // The test reads only after its updates, like Jepsen's `set` test.
+    if (this.#updates >= minUnreadUpdates) return (reads) => reads;
+    return this.#hasTimes ? finalPhaseAfter(null) : (reads) => reads.filter(({ type }) => type === 'ok').slice(-1);
+  }
+}

@@ -1,0 +1,20 @@
+/** Combines the library's verdicts on the sets or counters of a run. */
+import type { EventualAnalysis } from 'knossos-ts';
+import type { Settlement } from '../src/generators/workload.ts';
+
+/**
+ * A key that tested nothing, such as the newest one, does not count. `describe` returns the clause for a violated key,
+ * and `passed` is the clause for a valid run.
+ */
+export function mergeSettlements<Analysis extends EventualAnalysis>(
+  keys: readonly Analysis[],
+  describe: (violated: Analysis) => string,
+  passed: string,
+): Settlement {
+  const violated = keys.find(({ verdict }) => verdict.valid === false);
+  if (violated !== undefined) return { valid: false, summary: describe(violated) };
+  const late = keys.find(({ backlog }) => backlog !== undefined);
+  if (late === undefined && keys.some(({ verdict }) => verdict.valid === true)) return { valid: true, summary: passed };
+  const { verdict } = late ?? keys[0] ?? {};
+  return { valid: 'unknown', summary: verdict?.valid === 'unknown' ? verdict.detail : 'there were no operations' };
+}
