@@ -1,5 +1,6 @@
-import { describe, expect, it } from 'vitest';
-import { findProgram, parseLdd } from './host-programs.ts';
+import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { findProgram, hostNode, parseLdd } from './host-programs.ts';
 
 describe('parseLdd', () => {
   it('parses the output on 64-bit ARM', () => {
@@ -44,5 +45,18 @@ describe('findProgram', () => {
   it('also searches system folders that are not on the PATH', async () => {
     expect(await findProgram('sh', '/nowhere')).toMatch(/^\/(?:usr\/)?bin\/sh$/);
     expect(await findProgram('no-such-program', '/nowhere')).toBeNull();
+  });
+});
+
+describe.runIf(process.platform === 'linux')('hostNode', () => {
+  it('moves a Node that is installed in /tmp, which containers cover with a mount', async () => {
+    const folder = mkdtempSync('/tmp/node-');
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    copyFileSync('/bin/sh', `${folder}/node`);
+    const entries = await hostNode(null, `${folder}/node`);
+    expect(entries.filter(({ path }) => path.endsWith('/node'))).toEqual([
+      { kind: 'copy', path: `root/harness/host${folder}/node`, from: `${folder}/node`, executable: true },
+      { kind: 'link', path: 'root/usr/local/bin/node', to: `/harness/host${folder}/node` },
+    ]);
   });
 });

@@ -1,7 +1,7 @@
 /**
  * Collects this machine's programs and their libraries for an image FROM scratch, which needs no registry. The
- * libraries come from ldd, so nothing here depends on an architecture or a distribution. Every file keeps its path,
- * because search paths are compiled into the loader and the libraries.
+ * libraries come from ldd, so nothing here depends on an architecture or a distribution. Files keep their paths
+ * where possible, because search paths are compiled into the loader and the libraries.
  */
 import { realpath, stat, readFile } from 'node:fs/promises';
 import { delimiter, dirname, join, basename } from 'node:path';
@@ -13,6 +13,15 @@ import type { ContextEntry } from './recipe.ts';
 const imageRoot = 'root';
 
 export const inImage = (path: string): string => `${imageRoot}${path}`;
+
+/** The folders that a container's mounts cover. A build has no such mounts, so it would not notice a hidden file. */
+const mountedFolder = /^\/(?:tmp|run|var\/run|data|dev)\//;
+
+/**
+ * Returns the path that a file of this machine gets in the image. Moved files keep their positions relative to each other,
+ * so a relocatable installation, such as conda's, still finds its libraries.
+ */
+const visiblePath = (path: string): string => (mountedFolder.test(path) ? `/harness/host${path}` : path);
 
 /** The output of `ldd` for one or several files. */
 export interface Libraries {
@@ -37,10 +46,10 @@ export async function withLibraries(files: readonly string[]): Promise<readonly 
   return [...files, ...found].map(copyEntry);
 }
 
-/** Returns an entry that copies a file to the same path in the image, following symbolic links. */
+/** Returns an entry that copies a file into the image, following symbolic links. */
 const copyEntry = (path: string): ContextEntry => ({
   kind: 'copy',
-  path: inImage(path),
+  path: inImage(visiblePath(path)),
   from: path,
   executable: true,
 });
@@ -89,8 +98,11 @@ type DockerFolder = string;
  * Returns entries for this machine's Node, linked at the path that the harness expects, and for its shell, which runs
  * nodes that consist of several programs.
  */
-export async function hostNode(faketime: string | null): Promise<readonly ContextEntry[]> {
-  const node = await realpath(process.execPath);
+export async function hostNode(
+  faketime: string | null,
+  program: string = process.execPath,
+): Promise<readonly ContextEntry[]> {
+  const node = await realpath(program);
   const shell = await realpath('/bin/sh');
   const target = '/usr/local/bin/node';
   return [
@@ -106,7 +118,7 @@ export async function hostNode(faketime: string | null): Promise<readonly Contex
 
 async function faketimeEntries(library: string): Promise<readonly ContextEntry[]> {
   const own = { ...copyEntry(library), path: inImage('/harness/lib/libfaketimeMT.so.1') } as ContextEntry;
-  return [...(await withLibraries([library])).filter(({ path }) => path !== inImage(library)), own];
+  return [...(await withLibraries([library])).filter(({ path }) => path !== copyEntry(library).path), own];
 }
 
 /**
@@ -178,4 +190,9 @@ export const script = async (docker: DockerFolder, name: string): Promise<Contex
   executable: true,
 });
 
-const link = (path: string, to: string): ContextEntry => ({ kind: 'link', path: inImage(path), to });
+/** Returns an entry that links a path to the copy of a file of this machine. */
+const link = (path: string, file: string): ContextEntry => ({
+  kind: 'link',
+  path: inImage(path),
+  to: visiblePath(file),
+});
