@@ -15,7 +15,11 @@ function mockEngine(...images: readonly MockImage[]): {
   readonly engine: Engine;
   readonly left: () => readonly string[];
 } {
-  const there = new Map(images.flatMap((image) => (image.tags ?? [image.id]).map((name) => [name, image])));
+  const there = new Map(
+    images.flatMap((image) =>
+      (image.tags?.[0]?.startsWith('harness') === true ? image.tags : [image.id]).map((name) => [name, image]),
+    ),
+  );
   const docker = {
     listImages: ({ filters }: { readonly filters: unknown }) => {
       expect(filters).toEqual({ label: ['harness.image'] });
@@ -50,8 +54,8 @@ describe('removeImages', () => {
     expect(left()).toEqual(['harness-node:1']);
   });
 
-  it('removes an untagged image by its ID', async () => {
-    const { engine, left } = mockEngine({ id: 'sha256:3', tags: null, usedBy: [] });
+  it.each([[null], [[]], [['<none>:<none>']]])('removes an image with the tags %j by its ID', async (tags) => {
+    const { engine, left } = mockEngine({ id: 'sha256:3', tags, usedBy: [] });
     expect(await removeImages(engine)).toEqual(['sha256:3']);
     expect(left()).toEqual([]);
   });

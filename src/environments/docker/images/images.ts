@@ -150,9 +150,11 @@ export async function removeImages({ docker }: Engine): Promise<readonly string[
   // An image can be removed only after its children, so repeat until a pass removes nothing.
   for (let gone = -1; gone !== removed.length;) {
     gone = removed.length;
-    for (const { Id, RepoTags } of await docker.listImages({ filters: { label: [imageLabel] } }))
-      for (const name of RepoTags?.filter((tag) => tag !== '<none>:<none>') ?? [Id])
-        if (await tryRemove(docker.getImage(name))) removed.push(name);
+    for (const { Id, RepoTags } of await docker.listImages({ filters: { label: [imageLabel] } })) {
+      // If two processes build the same image at once, one of the results loses its tag.
+      const tags = RepoTags?.filter((tag) => tag !== '<none>:<none>') ?? [];
+      for (const name of tags.length > 0 ? tags : [Id]) if (await tryRemove(docker.getImage(name))) removed.push(name);
+    }
   }
   return removed;
 }
