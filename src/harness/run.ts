@@ -46,7 +46,7 @@ export interface RunSettings {
    * Returns the final version of the test once the cluster is up. The capabilities of a user's client are unknown until
    * then.
    */
-  readonly completed?: () => Test;
+  readonly completed?: (() => Test) | undefined;
   readonly environment: Environment;
   /** The results folder. Null writes nothing to disk. */
   readonly resultsFolder: string | null;
@@ -166,9 +166,9 @@ function applyKeepData(
 
 /** Returns a source that gets the messages of a run by repeating it. */
 function repeating(settings: RunSettings, events: readonly HistoryEvent[]): MessageSource {
-  const { test, version, program, limits } = settings;
+  const { test, completed, version, program, limits } = settings;
   const repeat = async (environment: Environment, signal: AbortSignal): Promise<readonly HistoryEvent[]> => {
-    const unsaved = { test, environment, resultsFolder: null, version, program, limits, signal };
+    const unsaved = { test, completed, environment, resultsFolder: null, version, program, limits, signal };
     return (await record(unsaved, null, silentLog, () => {})).events;
   };
   const advice = describeUnrepeatable(test, program);
