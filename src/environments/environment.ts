@@ -33,6 +33,15 @@ export interface Environment {
   deploy(deployment: Deployment, signal: AbortSignal): Promise<Cluster>;
 }
 
+/** A system call that works on Linux, but that the simulation has failed. Later failures are not blamed on the system. */
+export interface Refusal {
+  /** A node, or `clients`. */
+  readonly node: string;
+  /** Completes "The simulation refused ...", as in `a UDP send`. */
+  readonly call: string;
+  readonly at: number;
+}
+
 export interface Deployment {
   readonly system: System;
   /** The user's file that defines the system, and the flag that loads it. A simulated store is loaded from it again. */
@@ -142,6 +151,8 @@ export interface Cluster extends AsyncDisposable {
    * not count against the system. The first one ends the run as inconclusive.
    */
   failures?(): readonly string[];
+  /** Returns the first refusal of each call so far, in order. Simulation only. */
+  refusals?(): readonly Refusal[];
   /**
    * Returns the suspicions so far whose incarnation was not known to have ended. Empty unless the deployment
    * `watchesSuspicions`.

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { SeedResult } from './seed-result.ts';
 import { batchReport, checkRerun } from './batch.ts';
 import { noClaimReason } from './judge/outcome.ts';
+import { refusalReason } from './judge/refusals.ts';
 import { addUp } from './testing/add-up.ts';
 
 const result = (seed: number, more: Partial<SeedResult> = {}): SeedResult => ({
@@ -51,6 +52,17 @@ describe('batchReport', () => {
       exitCode: 2,
       headline: 'No crashes in 3 seeds, but there was no claim to check.',
       reasons: [noClaimReason],
+    });
+  });
+
+  it('does not pass if a seed failed after a refused call', () => {
+    const reason = refusalReason(['a UDP send']);
+    const mixed = seeds(10, (seed) => (seed === 9 ? { kind: 'inconclusive', reasons: [reason] } : {}));
+    expect(batchReport(addUp(mixed), 10, ['kill']).outcome).toEqual({
+      kind: 'inconclusive',
+      exitCode: 2,
+      headline: '1 of 10 seeds failed after a refused system call.',
+      reasons: [`Seed 9: ${reason}`],
     });
   });
 

@@ -7,6 +7,7 @@ import { formatPercentFloor, pluralize } from '../core/format.ts';
 import { coverageLabel } from '../report/labels.ts';
 import type { RunOutcome } from '../report/run-report.ts';
 import { noClaimReason } from './judge/outcome.ts';
+import { isRefusalReason } from './judge/refusals.ts';
 import { type SeedResult, isFailing } from './seed-result.ts';
 import type { SeedTotals } from './seed-totals.ts';
 
@@ -78,6 +79,11 @@ function decideOutcome(totals: SeedTotals, gate: CoverageGate): RunOutcome {
     const headline = `${kinds.unknown} of ${pluralize(count, 'seed')} could not be decided.`;
     const reasons = undecided.map(({ seed, reason }) => `Seed ${seed}: ${reason}`);
     return { kind: 'unknown', exitCode: 2, headline, reasons };
+  }
+  const refused = doubts.find(({ reason }) => isRefusalReason(reason));
+  if (refused !== undefined) {
+    const headline = `${refused.seeds} of ${pluralize(count, 'seed')} failed after a refused system call.`;
+    return { kind: 'inconclusive', exitCode: 2, headline, reasons: [`Seed ${refused.first}: ${refused.reason}`] };
   }
   if (doubts.some(({ reason, seeds }) => reason === noClaimReason && seeds === count)) {
     const headline = `No crashes in ${pluralize(count, 'seed')}, but there was no claim to check.`;

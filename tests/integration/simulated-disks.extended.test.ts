@@ -35,7 +35,7 @@ it('a store that syncs its writes passes, although it exits when its disk fails'
   const troubles = [{ type: 'torn' }, { type: 'full' }, { type: 'sync-error' }, { type: 'slow', sync: 2e7 }];
   const report = await inject(troubles.map(disk));
   expect([report.outcome.headline, report.findings]).toEqual(['Mystore passed: the history is linearizable.', []]);
-  // The write is torn only if it spans two sectors.
+  // The write is torn only if it spans two blocks.
   expect(evidenceOf(report).map((text) => text.replace(' (N torn write)', ''))).toMatchInlineSnapshot(`
     [
       "the power of n1 was cut during a write; n1 lost N unsynced bytes in log",

@@ -2,7 +2,7 @@
 import { execa } from 'execa';
 import { beforeEach, expect, it } from 'vitest';
 import { findServerLimitation } from '../../src/runtimes/server/server-support.ts';
-import { confirmedFaults, doctor, expectRepeats, projectWith, replaceText } from './simulated-stores.ts';
+import { confirmedFaults, doctor, expectRepeats, projectWith, replaceText, simulate } from './simulated-stores.ts';
 import { program } from './temp-project.ts';
 
 const limitation = findServerLimitation();
@@ -11,6 +11,28 @@ beforeEach(({ skip }) => skip(limitation !== null, limitation ?? ''));
 it('etcd is linearizable under faults, and repeats from another folder and environment', async () => {
   const run = await expectRepeats('etcd', '--node-count 3 --nemesis partition,kill --time-limit 3');
   expect(confirmedFaults(run)).toEqual(new Set(['partition', 'kill']));
+});
+
+const shortRun = '--node-count 1 --concurrency 2 --rate 25 --time-limit 1 --seed 1';
+const ignoreWrites = ['    data[path] = value\n\n\nclass', '\n\nclass'] as const;
+
+it('a violation is repeated for its diagram, although the client turned out to have no cas', async () => {
+  using project = await projectWith('Python');
+  replaceText(project, 'store.py', ...ignoreWrites);
+  const { report } = await simulate(project, shortRun);
+  expect([report.outcome.kind, 'messageTrace' in report]).toEqual(['violated', true]);
+});
+
+it('a violation after a refused UDP send is inconclusive', async () => {
+  using project = await projectWith('Python');
+  replaceText(project, 'store.py', ...ignoreWrites);
+  const send = `import contextlib, socket
+with contextlib.suppress(OSError): socket.socket(type=socket.SOCK_DGRAM).sendto(b"", ("127.0.0.1", 7000))`;
+  replaceText(project, 'store.py', '\nrecover()', `\n${send}`);
+  expect((await simulate(project, shortRun)).report.outcome).toMatchObject({
+    exitCode: 2,
+    headline: 'Inconclusive: Mystore failed after the simulation had refused a UDP send.',
+  });
 });
 
 it('doctor names the behavior that the simulation does not support', async () => {

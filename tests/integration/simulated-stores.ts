@@ -91,6 +91,8 @@ export async function expectRepeats(
   const { report, repeatable } = await simulate(one, flags);
   expect(report.models.filter(({ judged }) => judged)).toMatchObject([{ model: 'linearizable', valid: true }]);
   expect(report.findings).toEqual([]);
+  // A refused call would turn the store's real failures into inconclusive runs.
+  expect(repeatable['history.jsonl']).not.toContain('"refusal"');
   expect(report.counts.ok).toBeGreaterThan(10);
   expect((await simulate(other, flags, 'harness')).repeatable).toEqual(repeatable);
   return { report, repeatable };

@@ -1,5 +1,12 @@
 import { chosenStream } from '../../core/choices.ts';
-import { HarnessError, Interruption, StartupError, UnsupportedError, messageOf } from '../../core/errors.ts';
+import {
+  HarnessError,
+  Interruption,
+  StartupError,
+  UnsupportedError,
+  UsageError,
+  messageOf,
+} from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { merge } from '../../core/merge.ts';
 import { type Random, seeded } from '../../core/random.ts';
@@ -30,6 +37,7 @@ import type {
   Executable,
   Finding,
   NetworkProfile,
+  Refusal,
   Sequencer,
   StoreVersion,
   Suspicion,
@@ -74,6 +82,7 @@ export class SimulatedCluster implements Cluster {
   readonly #sent: MessageCounters = { serverMessages: 0, clientMessages: 0 };
   readonly #findings: Finding[] = [];
   readonly #failures: string[] = [];
+  readonly #refusals: Refusal[] = [];
   readonly #falseSuspicions: Suspicion[] = [];
   readonly #triggers: TriggerDetector;
   readonly #interruptions: Interruptions | undefined;
@@ -96,7 +105,7 @@ export class SimulatedCluster implements Cluster {
       return cluster;
     } catch (error) {
       await cluster[Symbol.asyncDispose]();
-      throw error;
+      throw explainRefusedStart(error, cluster.#refusals);
     }
   }
 
@@ -134,6 +143,7 @@ export class SimulatedCluster implements Cluster {
         random: chosenStream(choices, 'services', random.fork('services')),
         wake: (node) => this.#loop instanceof RealTime && this.#loop.post(() => this.#nodes.get(node)?.fire(wakeTimer)),
         send: (from, to, frame) => this.#send(from, to, frame),
+        onRefusal: (node, call) => this.#refused(node, call),
         onLine: onProgramLine && ((line) => onProgramLine({ ...line, at: timeline.now() })),
       });
     const [inputWaiter, triggers] = [new InputWaiter(), new TriggerDetector(random.fork('cues'))];
@@ -176,6 +186,10 @@ export class SimulatedCluster implements Cluster {
 
   failures(): readonly string[] {
     return this.#failures;
+  }
+
+  refusals(): readonly Refusal[] {
+    return this.#refusals;
   }
 
   falseSuspicions(): readonly Suspicion[] {
@@ -281,6 +295,7 @@ export class SimulatedCluster implements Cluster {
       messages: this.#messages,
       node: (id) => this.#nodes.get(id) as SimulatedNode,
       logClient: logs === null ? undefined : (line) => logs.addClientLine(line),
+      onRefusal: (node, call) => this.#refused(node, call),
       onFailure: (text) => void this.#failures.push(text),
     });
   }
@@ -337,6 +352,10 @@ export class SimulatedCluster implements Cluster {
     this.#programs.serve(to, frame.toString());
   }
 
+  #refused(node: string, call: string): void {
+    if (this.#refusals.every((one) => one.call !== call)) this.#refusals.push({ node, call, at: this.#timeline.now() });
+  }
+
   #crashed(node: NodeId, { finding, error }: Crash): void {
     this.#clients.reset(node);
     const at = this.#timeline.now();
@@ -348,6 +367,16 @@ export class SimulatedCluster implements Cluster {
       this.#failures.push(`harness could not run ${node}: ${messageOf(error)}`);
     else if (finding) this.#findings.push({ kind: 'crash', node, at, text: crashDetails(error) });
   }
+}
+
+/** A start that fails after a refused call is a limit of the simulation. */
+function explainRefusedStart(error: unknown, refusals: readonly Refusal[]): unknown {
+  if (refusals.length === 0 || !(error instanceof UsageError) || error instanceof UnsupportedError) return error;
+  const calls = refusals.map(({ node, call }) => `${call} on ${node}`).join(' and ');
+  return new UnsupportedError(
+    `The start failed after the simulation had refused ${calls}, which Linux supports. Test on real time with --env local.\n${error.message}`,
+    { cause: error },
+  );
 }
 
 const createWorld = (timeline: Timeline, clients: SimulatedClients): World => ({

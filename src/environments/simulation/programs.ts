@@ -35,6 +35,7 @@ export interface ProgramsOptions {
   readonly wake: (node: NodeId) => void;
   /** Sends a frame from a service to a node or a client. */
   readonly send: (from: NodeId, to: NodeId, frame: string) => void;
+  readonly onRefusal: (node: NodeId, call: string) => void;
   readonly onLine: ((line: Omit<ProgramLine, 'at'>) => void) | undefined;
 }
 
@@ -62,7 +63,8 @@ export class Programs {
         const { self, nodes, life } = context;
         const directory = this.#folder.subfolder(self);
         const seeds = { random: context.random.below(2 ** 32), pid: 100 * (life % 100) + nodes.indexOf(self) };
-        const process = launcher.start({ ...system.command, directory }, seeds, () => wake(self));
+        const onRefusal = (call: string): void => options.onRefusal(self, call);
+        const process = launcher.start({ ...system.command, directory, onRefusal }, seeds, () => wake(self));
         this.#processes.set(self, process);
         const machine = new ProgramNode(now, context, effects, {
           process,

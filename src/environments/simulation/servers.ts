@@ -46,6 +46,7 @@ export interface ServersOptions {
   /** They see the steps `write`, `sync`, `reply`, `message` and `status`. */
   readonly watchers: readonly StepWatcher[];
   readonly logClient: ((line: string) => void) | undefined;
+  readonly onRefusal: (node: string, call: string) => void;
   /** Called with a whole sentence if the clients can no longer run. */
   readonly onFailure: (text: string) => void;
 }
@@ -110,6 +111,7 @@ export class Servers {
       directory: this.#scratch.subfolder('.clients'),
       log: options.logClient,
       onOperations: (operations) => system.setOperations?.(operations),
+      onRefusal: (call) => options.onRefusal(clientHost.name, call),
       onFailure: options.onFailure,
     });
     this.world = { ...clock, connect: (client, receiver) => this.#clients.connect(client, receiver) };
@@ -248,8 +250,9 @@ export class Servers {
     const seeds = { random: random.below(2 ** 32), pid: 100 * (life % 100) + nodes.indexOf(self) };
     const preemption = preemptionPeriods[seeds.random % preemptionPeriods.length] ?? 0;
     const network = { kind: eventKinds.network, number: preemption, data: `${host.address} ${self}` };
+    const onRefusal = (call: string): void => this.#options.onRefusal(self, call);
     server.machine = new ServerNode(context, {
-      supervisor: supervise(toProgramLaunch(launch, folder), seeds, [network, ...disk.attach()]),
+      supervisor: supervise({ ...toProgramLaunch(launch, folder), onRefusal }, seeds, [network, ...disk.attach()]),
       host,
       disk,
       streams: this.#streams,

@@ -40,6 +40,7 @@ export interface StoreClientsOptions {
   /** Receives the lines that the clients print. */
   readonly log: ((line: string) => void) | undefined;
   readonly onOperations: (operations: readonly string[]) => void;
+  readonly onRefusal: (call: string) => void;
   /** Called if the process ends, with a whole sentence. */
   readonly onFailure: (text: string) => void;
 }
@@ -87,10 +88,16 @@ export class StoreClients {
   #cancelStep: Cancel = () => {};
 
   constructor(options: StoreClientsOptions) {
-    const { host, streams, seed, directory } = options;
+    const { host, streams, seed, directory, onRefusal } = options;
     this.#options = options;
     this.#sockets = streams.attach(host, (event) => this.#send(event));
-    const launch = { path: process.execPath, args: [...nodeFlags, clientProgram()], directory, hasFreeClock: true };
+    const launch = {
+      path: process.execPath,
+      args: [...nodeFlags, clientProgram()],
+      directory,
+      hasFreeClock: true,
+      onRefusal,
+    };
     const network = { kind: eventKinds.network, number: 0, data: `${host.address} ${host.name}` };
     this.#supervisor = supervise(launch, { random: seed, pid: 0 }, [network]);
   }

@@ -467,6 +467,7 @@ class EventRecorder {
   #findings = 0;
   #failures = 0;
   #suspicions = 0;
+  #refusals = 0;
 
   constructor(cluster: Cluster, mark: (mark: Mark) => void) {
     this.#cluster = cluster;
@@ -484,8 +485,11 @@ class EventRecorder {
     return aborted;
   }
 
-  /** Records the findings, false suspicions and environment failures since the last call. */
+  /** Records the refusals, findings, false suspicions and environment failures since the last call. */
   report(): void {
+    const refusals = (this.#cluster.refusals?.() ?? []).slice(this.#refusals);
+    for (const refusal of refusals) this.#mark({ mark: 'refusal', ...refusal });
+    this.#refusals += refusals.length;
     for (const { kind, node, at, text } of this.#cluster.findings().slice(this.#findings))
       this.#mark({ mark: 'finding', kind, node, at, text });
     this.#findings = this.#cluster.findings().length;

@@ -6,6 +6,7 @@ import { capitalize, formatCount, pluralize } from '../../core/format.ts';
 import { modelNoun } from '../../report/labels.ts';
 import type { CoverageItem, FindingReport, ModelReport, RunOutcome } from '../../report/run-report.ts';
 import { type Repeats, failedNodes, firstLine, groupFindings } from './findings.ts';
+import { refusalReason } from './refusals.ts';
 
 export interface OutcomeInput {
   /** The system's name, including any planted bug: `Raft with the bug stale-read`. */
@@ -28,6 +29,8 @@ export interface OutcomeInput {
   readonly isScript?: boolean;
   /** Whether any operation succeeded. If not, no claim was checked, and the coverage items give the reason. */
   readonly hasResults?: boolean;
+  /** The calls that the simulation had refused before a failure, which therefore does not count. */
+  readonly refusedCalls?: readonly string[] | undefined;
 }
 
 /** The first reason of a run whose options claim nothing. Batches recognize such runs by it. */
@@ -47,6 +50,7 @@ export function judge({
   claimsNothing = false,
   isScript = false,
   hasResults = true,
+  refusedCalls,
 }: OutcomeInput): RunOutcome {
   const judged = models.filter((model) => model.judged);
   const violated = judged.filter(({ valid }) => valid === false);
@@ -61,6 +65,10 @@ export function judge({
   if (findings.length > 0) {
     const headline = `${subject} ${summarizeFindings(groups)}.`;
     return { kind: 'finding', exitCode: 1, headline, reasons: [...findingTexts, ...unmet, ...notes] };
+  }
+  if (refusedCalls !== undefined) {
+    const headline = `Inconclusive: ${subject} failed after the simulation had refused ${refusedCalls.join(' and ')}.`;
+    return { kind: 'inconclusive', exitCode: 2, headline, reasons: [refusalReason(refusedCalls), ...notes] };
   }
   if (undecided.some(({ model }) => decidable.includes(model))) {
     const headline = `Undecided: the checker could not determine whether ${subject} satisfies ${listModels(undecided)}.`;

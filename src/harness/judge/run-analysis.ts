@@ -39,6 +39,7 @@ import { type CheckLimits, modelReports, unclaimedFunctions } from './model-repo
 import { operationErrors } from './operation-errors.ts';
 import { type OutcomeInput, judge } from './outcome.ts';
 import { checkProperty, checkSettlement } from './property.ts';
+import { excuseAfterRefusals } from './refusals.ts';
 import { checkConvergence, checkReplicaCoverage, stalenessReport } from './replicas.ts';
 import { checkScriptCoverage, scriptRemarks } from './script-coverage.ts';
 import { findDecider } from './transactions.ts';
@@ -97,35 +98,35 @@ export async function analyze(
   const judgedFrom = isComplete ? finite(finalFrom) : null;
   const { property, ...figures } = checkProperty(test.workload, operations, judgedFrom, end?.fellBehind === true);
   // A script that stops after its last call gives the replicas no time to converge.
-  const models = (await modelReports({ test, events, ...conditions, limits, property, ...eventual })).filter(
+  const checked = (await modelReports({ test, events, ...conditions, limits, property, ...eventual })).filter(
     ({ model }) => model !== 'eventual' || plan.script?.ending.kind !== 'stop',
   );
   const { findings: recorded, excused } = extractFindings(test, marks, conditions);
   // A finding may end the run, and with it the calls in progress.
-  const findings = isComplete && recorded.length === 0 ? checkAvailability(operations, plan.availability) : recorded;
+  const failed = isComplete && recorded.length === 0 ? checkAvailability(operations, plan.availability) : recorded;
+  const { models, findings, refusedCalls, notes: refusals } = excuseAfterRefusals(marks, checked, failed);
   const injected = { nemeses: faultNemesisNames(test), operations, faults, marks, schedule: plan.schedule };
   const compared = checkReplicaCoverage(replicas, models, plan.nodes.length);
   const coverage = [...findCoverage(recording, injected, end, finalFrom), ...compared];
   const remarks = collectNotes(recording, injected, finalFrom);
   const shrunk = findShrinkage(plan, end?.trace?.hash);
-  const found = { ...conditions, models, operations, marks, shrunk, peeks: replicas?.divergent ?? [] };
+  const found = { ...conditions, models, operations, marks, shrunk, readLogs, peeks: replicas?.divergent ?? [] };
   const { incidents, roles } = await findIncidents({
     ...found,
-    findings: recorded,
+    findings: recorded.length === 0 ? [] : findings,
     onlyClaims: findings.some(({ kind }) => kind === 'availability'),
     divergence: replicas?.found.refutation?.sentence,
     byzantine: byzantineNodes(test),
-    readLogs,
     likelyCause: (violation) => test.system.likelyCause?.(violation, optionsWithByzantine(test), plan.nodes),
     dataType: keyType(test.workload),
   });
-  const notes = [...assumptionNotes(test, conditions, incidents, excused), ...remarks];
+  const notes = [...refusals, ...assumptionNotes(test, conditions, incidents, excused), ...remarks];
   const subject = describeTest(test, operations, replicas !== null);
   return {
     schema: 1,
     ...identifyRun(recording),
     ...describeRepeat(recording),
-    outcome: judge({ ...subject, models, anomaly: findAnomaly(incidents), findings, coverage, notes }),
+    outcome: judge({ ...subject, models, anomaly: findAnomaly(incidents), findings, coverage, notes, refusedCalls }),
     incidents: incidents.map((incident) => withClockOffsets(incident, clocks)),
     roles,
     ...describeCluster(test, conditions, marks),

@@ -17,6 +17,8 @@ export interface ProgramLaunch {
    * reads the clock, for example to collect garbage.
    */
   readonly hasFreeClock?: boolean;
+  /** Called when the supervisor fails a call that works on Linux. `call` completes "The simulation refused ...". */
+  readonly onRefusal?: (call: string) => void;
 }
 
 /** A running program with all its child processes. Either the supervisor runs it on virtual time, or it runs freely. */

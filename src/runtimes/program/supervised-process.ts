@@ -81,6 +81,7 @@ export interface SupervisorStep {
 
 /** One supervisor with its program. */
 export class Supervisor {
+  readonly #onRefusal: ProgramLaunch['onRefusal'];
   #channel: Channel | null;
   /** The events that start the program, until the first step has sent them. */
   #startEvents: readonly RequestEvent[] | null;
@@ -90,6 +91,7 @@ export class Supervisor {
     const { random, pid, cpuLimitMs, memoryLimitMib } = numbers;
     // In nanoseconds. By default, no two readings are equal even in microseconds.
     const clockReadTime = launch.hasFreeClock === true ? 0 : 1000;
+    this.#onRefusal = launch.onRefusal;
     this.#startEvents = [
       ...[launch.path, ...launch.args].map((text) => event(eventKinds.argument, text)),
       ...supervisedEnvironment(launch, process.env).map((text) => event(eventKinds.variable, text)),
@@ -112,6 +114,10 @@ export class Supervisor {
     const response = this.#channel.exchange({ monotonic, wall, events: sent });
     if (response === null) this.#end = { kind: 'unsupported', reason: 'its supervisor ended unexpectedly' };
     let events = response?.events ?? [];
+    if (events.some(isRefusal)) {
+      for (const { bytes } of events.filter(isRefusal)) this.#onRefusal?.(bytes.toString());
+      events = events.filter((one) => !isRefusal(one));
+    }
     const last = events.at(-1);
     if (last !== undefined && last.kind >= eventKinds.exit && last.kind <= eventKinds.unsupported) {
       this.#end = decodeEnd(last);
@@ -159,6 +165,8 @@ export class SupervisedProcess implements ProgramProcess {
 }
 
 const event = (kind: number, data: string): RequestEvent => ({ kind, number: 0, data });
+
+const isRefusal = ({ kind }: ResponseEvent): boolean => kind === eventKinds.refused;
 
 function decodeEnd({ kind, number, bytes }: ResponseEvent): ProgramEnd {
   switch (kind) {

@@ -25,6 +25,8 @@ export const eventKinds = {
   reset: 17,
   executed: 18,
   disk: 19,
+  inodes: 20,
+  refused: 21,
 } as const;
 
 /** The numbers of the standard streams. Higher numbers are sockets. */

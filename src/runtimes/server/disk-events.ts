@@ -68,6 +68,16 @@ export interface OutsideUse {
   readonly path: string;
 }
 
+/** The number and the times of a file have changed. */
+export interface InodeUpdate {
+  readonly kind: 'inode';
+  readonly inode: bigint;
+  /** The inode number that the server sees, or 0 if it has not seen the file yet. */
+  readonly number: number;
+  /** The supervisor's `Inode` without its first field, which is the real inode. */
+  readonly status: Buffer;
+}
+
 const kinds = [
   'write-request',
   'sync-request',
@@ -82,15 +92,18 @@ const kinds = [
   'map',
   'flush',
   'outside',
+  'inode',
 ] as const;
 
 const headerBytes = 40;
 const extentHeaderBytes = 16;
 
-export function decodeDiskEvent({ number, bytes }: ResponseEvent): FileEvent | DiskRequest | OutsideUse {
+export function decodeDiskEvent({ number, bytes }: ResponseEvent): FileEvent | DiskRequest | OutsideUse | InodeUpdate {
   const kind = kinds[number];
   if (kind === undefined) throw new Error(`unknown disk event ${number}`);
   const inode = bytes.readBigUInt64LE(0);
+  if (kind === 'inode')
+    return { kind, inode, number: Number(bytes.readBigUInt64LE(8)), status: Buffer.from(bytes.subarray(8)) };
   const [oldSize, offset, length] = [bytes.readDoubleLE(8), bytes.readDoubleLE(16), bytes.readDoubleLE(24)];
   const value = bytes.readUInt32LE(32);
   const pathEnd = headerBytes + bytes.readUInt32LE(36);
@@ -130,6 +143,14 @@ function decodeExtents(bytes: Buffer, start: number): readonly Extent[] {
     start = end;
   }
   return extents;
+}
+
+/** Returns the data of the event that passes the numbers and times of the files to a new incarnation. */
+export function encodeInodes(files: Iterable<{ readonly inode: bigint; readonly status: Buffer | null }>): Buffer {
+  const parts = [...files].flatMap(({ inode, status }) =>
+    status === null ? [] : [Buffer.from(BigUint64Array.of(inode).buffer), status],
+  );
+  return Buffer.concat(parts);
 }
 
 /** Describes an event without the details that depend on the real file system. */

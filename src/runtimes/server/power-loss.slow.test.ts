@@ -5,16 +5,17 @@ import { type ProbedDisk, useProbedDisks } from './testing/probed-disk.ts';
 
 const isSupported = process.platform === 'linux' && process.arch === 'x64';
 const sectorBytes = 512;
+const blockBytes = 4096;
 
 function drawOperation(random: Random): string {
   const path = (): string => random.pick(['a', 'b', 'c', 'd/a', 'd/b', 'e/a']);
-  const [file, size] = [random.below(3), (): number => random.pick([0, 1, 300, 512, 700, 1500])];
+  const [file, size] = [random.below(3), (): number => random.pick([0, 1, 300, 512, 1500, 4096, 5000])];
   const data = `${String.fromCharCode(97 + random.below(26))} ${1 + size()}`;
   const writes = [`write ${file} ${data}`, `pwrite ${file} ${data} ${size()}`];
   const open = `open ${file} ${path()} ${random.pick(['', '', 'a', 't'])}`;
   const names = [`rename ${path()} ${path()}`, `link ${path()} ${path()}`, `unlink ${path()}`];
   const folders = ['mkdir d', 'rename d e', 'rmdir d', 'rmdir e', 'symlink nowhere s', 'unlink s'];
-  const sizes = [`ftruncate ${file} ${size()}`, `truncate ${path()} ${size()}`, `fallocate ${file} 2000`];
+  const sizes = [`ftruncate ${file} ${size()}`, `truncate ${path()} ${size()}`, `fallocate ${file} 9000`];
   return random.pick(random.pick([writes, writes, writes, [open], [open], names, names, folders, sizes]));
 }
 
@@ -57,10 +58,10 @@ class Oracle {
   }
 }
 
-/** Whether the size is that of a version or a sector boundary between two, and each sector is that of a version. */
+/** Whether the size is that of a version or a block boundary between two, and each sector is that of a version. */
 function isMixOf(versions: readonly string[], text: string): boolean {
   const sizes = versions.map(({ length }) => length);
-  const isCut = text.length % sectorBytes === 0 && text.length > Math.min(...sizes) && text.length < Math.max(...sizes);
+  const isCut = text.length % blockBytes === 0 && text.length > Math.min(...sizes) && text.length < Math.max(...sizes);
   if (!isCut && !sizes.includes(text.length)) return false;
   for (let start = 0; start < text.length; start += sectorBytes) {
     const sector = text.slice(start, start + sectorBytes);

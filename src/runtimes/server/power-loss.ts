@@ -8,6 +8,7 @@ import {
   lstatSync,
   mkdirSync,
   openSync,
+  readSync,
   readdirSync,
   renameSync,
   rmSync,
@@ -34,6 +35,7 @@ interface PowerLoss {
 export type NodePowerLoss = PowerLoss & { readonly node: string };
 
 const sectorBytes = 512;
+const blockBytes = 4096;
 const maxNamedFiles = 3;
 
 /** Cuts the power. With `tearing`, each file keeps only a part of its last unsynced write, or none of it. */
@@ -41,11 +43,12 @@ export function losePower(folder: string, changes: UnsyncedChanges, random: Rand
   // Most often nothing has been written back, and that also exposes the most bugs.
   const style = tearing ? 'tear' : random.chance(0.5) ? 'all' : 'some';
   if (style !== 'all') changes.commit(tearing ? changes.journal.length : random.below(changes.journal.length + 1));
-  const rollback = new Rollback(folder, changes.files);
+  const rollback = new Rollback(folder, changes.files, changes.journal[0]?.position ?? Infinity);
   for (const entry of changes.journal.toReversed()) rollback.undoEntry(entry);
   for (const [inode, path] of listFiles(folder)) {
     const file = changes.files.get(inode);
-    if (file !== undefined) rollback.undoData(file, path, (writes) => drawSurvivors(writes, style, random));
+    if (file !== undefined)
+      rollback.undoData(file, path, (writes, unitAt) => drawSurvivors(writes, unitAt, style, random));
   }
   changes.clear();
   return rollback.result();
@@ -71,31 +74,68 @@ function describe({ node, bytes, metadataChanges, tornWrites, paths }: NodePower
 interface Survivors {
   readonly count: number;
   readonly end: number;
-  /** Returns the number of writes that have reached an overwritten sector. Null if the order was kept. */
-  readonly reached: ((sector: number) => number) | null;
+  /** Returns the number of writes that have reached the overwritten unit at an offset. Null if the order was kept. */
+  readonly reached: ((offset: number) => number) | null;
 }
 
-function drawSurvivors(writes: readonly Write[], style: 'all' | 'some' | 'tear', random: Random): Survivors {
+/** Returns the size of the aligned unit that contains an offset, and that reaches the disk entirely or not at all. */
+type UnitAt = (offset: number) => number;
+
+type DrawSurvivors = (writes: readonly Write[], unitAt: UnitAt) => Survivors;
+
+const roundDown = (offset: number, unit: number): number => offset - (offset % unit);
+
+function drawSurvivors(
+  writes: readonly Write[],
+  unitAt: UnitAt,
+  style: 'all' | 'some' | 'tear',
+  random: Random,
+): Survivors {
   if (style === 'all') return { count: 0, end: 0, reached: null };
   const count = style === 'tear' ? writes.length - 1 : random.below(writes.length + 1);
-  const { offset = 0, length = 1 } = writes[count] ?? {};
-  const first = Math.floor(offset / sectorBytes);
-  const boundaries = Math.floor((offset + length - 1) / sectorBytes) - first;
-  const kept = style === 'tear' && boundaries > 0 ? 1 + random.below(boundaries) : random.below(boundaries + 1);
-  const end = (first + kept) * sectorBytes;
+  const { offset = 0, length = 0, oldSize = 0 } = writes[count] ?? {};
+  const cuts: number[] = [];
+  for (let cut = roundDown(offset, sectorBytes) + sectorBytes; cut < offset + length; cut += sectorBytes)
+    if (cut % blockBytes === 0 || (cut <= oldSize && unitAt(cut) === sectorBytes)) cuts.push(cut);
+  const kept = style === 'tear' && cuts.length > 0 ? 1 + random.below(cuts.length) : random.below(cuts.length + 1);
+  const end = cuts[kept - 1] ?? 0;
   if (random.chance(0.5)) return { count, end, reached: null };
-  const sectors = new Map<number, number>();
-  const reached = (sector: number): number => {
-    const drawn = sectors.get(sector) ?? random.below(2 * (count + 1));
-    sectors.set(sector, drawn);
+  const units = new Map<number, number>();
+  const reached = (unit: number): number => {
+    const drawn = units.get(unit) ?? random.below(2 * (count + 1));
+    units.set(unit, drawn);
     return drawn;
   };
   return { count, end, reached };
 }
 
+/** Returns the units of a file whose unsynced writes these are. Only a block with durable data can be torn. */
+function findUnits(descriptor: number, writes: readonly Write[]): UnitAt {
+  const writesByBlock = new Map<number, Write[]>();
+  for (const write of writes)
+    for (let start = roundDown(write.offset, blockBytes); start < write.offset + write.length; start += blockBytes) {
+      const own = writesByBlock.get(start) ?? [];
+      own.push(write);
+      writesByBlock.set(start, own);
+    }
+  const hasData = new Set<number>();
+  for (const [start, own] of writesByBlock) {
+    const block = Buffer.alloc(blockBytes);
+    readSync(descriptor, block, 0, blockBytes, start);
+    for (const write of own.toReversed()) {
+      const [from, to] = [Math.max(start, write.offset), Math.min(start + blockBytes, write.offset + write.length)];
+      readDestroyed(write, from, to).copy(block, from - start);
+    }
+    if (block.some((byte) => byte !== 0)) hasData.add(start);
+  }
+  return (offset) => (hasData.has(roundDown(offset, blockBytes)) ? sectorBytes : blockBytes);
+}
+
 class Rollback {
   readonly #folder: string;
   readonly #files: Map<bigint, TrackedFile>;
+  /** The position of the first lost entry of the journal. */
+  readonly #limit: number;
   /** The lost changes of size, latest first. They are undone together with the writes. */
   readonly #resizes = new Map<TrackedFile, { readonly position: number; readonly change: Resize }[]>();
   readonly #paths = new Set<string>();
@@ -103,9 +143,10 @@ class Rollback {
   #metadataChanges = 0;
   #tornWrites = 0;
 
-  constructor(folder: string, files: Map<bigint, TrackedFile>) {
+  constructor(folder: string, files: Map<bigint, TrackedFile>, limit: number) {
     this.#folder = folder;
     this.#files = files;
+    this.#limit = limit;
   }
 
   result(): PowerLoss {
@@ -113,7 +154,8 @@ class Rollback {
     return { bytes: this.#bytes, metadataChanges: this.#metadataChanges, tornWrites: this.#tornWrites, paths };
   }
 
-  undoEntry({ change, file, position }: JournalEntry): void {
+  undoEntry({ change, file, position, oldStatuses }: JournalEntry): void {
+    for (const [changed, status] of oldStatuses) changed.status = status;
     if (change.kind === 'close') return;
     if (change.kind !== 'replace') this.#metadataChanges++;
     if (change.kind === 'resize') {
@@ -129,15 +171,16 @@ class Rollback {
       if (lstatSync(path, { throwIfNoEntry: false })) renameSync(path, realPath(this.#folder, change.from));
     } else if ('mode' in change) this.#restore(change, file, path);
     else rmSync(path, { force: true, recursive: true });
-    if (change.kind === 'create') for (const write of file.writes) this.#bytes += write.change.length;
+    if (change.kind !== 'create') return;
+    for (const write of file.writes) this.#bytes += write.change.length;
+    if (this.#files.get(file.inode) === file) this.#files.delete(file.inode);
   }
 
   /** Must be called after the journal has been undone. */
-  undoData(file: TrackedFile, path: string, draw: (writes: readonly Write[]) => Survivors): void {
+  undoData(file: TrackedFile, path: string, draw: DrawSurvivors): void {
     const resizes = this.#resizes.get(file) ?? [];
     if (resizes.length + file.writes.length === 0) return;
-    // The writes after a lost change of size are lost with it.
-    const limit = resizes.at(-1)?.position ?? Infinity;
+    const limit = this.#limit;
     const later = [...resizes, ...file.writes.filter(({ position }) => position > limit)];
     const earlier = file.writes.filter(({ position }) => position < limit).map(({ change }) => change);
     const before = this.#bytes;
@@ -146,22 +189,25 @@ class Rollback {
         if (change.kind === 'write') this.#bytes += undoFrom(descriptor, change, 0);
         else restoreContents(descriptor, change);
       }
-      if (earlier.length > 0) this.#undoWrites(descriptor, earlier, draw(earlier));
+      if (earlier.length > 0) this.#undoWrites(descriptor, earlier, draw);
     });
     if (this.#bytes > before || resizes.length > 0) this.#paths.add(path);
   }
 
-  #undoWrites(descriptor: number, writes: readonly Write[], { count, end, reached }: Survivors): void {
-    const overwrittenSectors = Math.floor((writes[0]?.oldSize ?? 0) / sectorBytes);
+  #undoWrites(descriptor: number, writes: readonly Write[], draw: DrawSurvivors): void {
+    const unitAt = findUnits(descriptor, writes);
+    const { count, end, reached } = draw(writes, unitAt);
+    const durableSize = writes[0]?.oldSize ?? 0;
     for (const [index, write] of [...writes.entries()].toReversed()) {
       const writeEnd = write.offset + write.length;
       const keptEnd = index < count ? writeEnd : index === count ? Math.max(end, write.offset) : write.offset;
       let lost = keptEnd < writeEnd ? undoFrom(descriptor, write, keptEnd) : 0;
       for (let start = write.offset; start < keptEnd;) {
-        const sector = Math.floor(start / sectorBytes);
-        if (reached === null || sector >= overwrittenSectors) break;
-        const stop = Math.min(keptEnd, (sector + 1) * sectorBytes);
-        if (index >= reached(sector)) {
+        const unit = roundDown(start, unitAt(start));
+        const unitEnd = unit + unitAt(start);
+        if (reached === null || unitEnd > durableSize) break;
+        const stop = Math.min(keptEnd, unitEnd);
+        if (index >= reached(unit)) {
           restoreRange(descriptor, write, start, stop);
           lost += stop - start;
         }
@@ -207,11 +253,11 @@ function listFiles(folder: string, directory = '.', found = new Map<bigint, stri
   return found;
 }
 
-/** Opens a file for writing, even if it is read-only. */
+/** Opens a file for reading and writing, whatever its permissions. */
 function withFile(path: Buffer, use: (descriptor: number) => void): void {
   const { mode } = lstatSync(path);
-  chmodSync(path, mode | constants.S_IWUSR);
-  const descriptor = openSync(path, constants.O_WRONLY | constants.O_NOFOLLOW);
+  chmodSync(path, mode | constants.S_IRUSR | constants.S_IWUSR);
+  const descriptor = openSync(path, constants.O_RDWR | constants.O_NOFOLLOW);
   try {
     use(descriptor);
   } finally {
@@ -233,10 +279,15 @@ function undoFrom(descriptor: number, write: Write, offset: number): number {
   return end - start;
 }
 
-function restoreRange(descriptor: number, { destroyed }: Write, start: number, end: number): void {
+function restoreRange(descriptor: number, write: Write, start: number, end: number): void {
+  writeSync(descriptor, readDestroyed(write, start, end), 0, end - start, start);
+}
+
+/** Returns what a part of a write's range held before it. Holes and the space after the end are zeros. */
+function readDestroyed({ destroyed }: Write, start: number, end: number): Buffer {
   const old = Buffer.alloc(end - start);
   for (const { offset, bytes } of destroyed)
     if (offset < end && offset + bytes.length > start)
       bytes.copy(old, Math.max(0, offset - start), Math.max(0, start - offset));
-  writeSync(descriptor, old, 0, old.length, start);
+  return old;
 }

@@ -67,22 +67,79 @@ describe.runIf(isSupported)('the disk of a server', () => {
     expect(outcomes(`${script}, sleep 6`)).toEqual(['f=bb']);
   });
 
-  it('tears appended data at a sector, and preallocated data in any sector', () => {
-    expect(outcomes('open 0 f a, write 0 a 1100', 12, true)).toEqual(['f=a*1024', 'f=a*512']);
-    expect(outcomes('open 0 f, fallocate 0 1536, write 0 a 1100', 40, true)).toEqual([
-      'f=.*1536',
-      'f=.*512a*512.*512',
-      'f=a*1024.*512',
-      'f=a*512.*1024',
+  it('cuts appended data only at a block', () => {
+    expect(outcomes('open 0 f a, write 0 a 9000', 12, true)).toEqual(['f=a*4096', 'f=a*8192']);
+    expect(outcomes('open 0 f s, write 0 a 4096, open 0 f a, write 0 b 4096', 8, true)).toEqual(['f=a*4096']);
+    expect(outcomes('open 0 f s, write 0 a 100, open 0 f a, write 0 b 5000', 8, true)).toEqual(['f=a*100b*3996']);
+  });
+
+  it('tears preallocated space in any block, and overwritten data in any sector', () => {
+    expect(outcomes('open 0 f, fallocate 0 12288, write 0 a 9000', 40, true)).toEqual([
+      'f=.*12288',
+      'f=.*4096a*4096.*4096',
+      'f=a*4096.*8192',
+      'f=a*8192.*4096',
+    ]);
+    expect(outcomes('open 0 f, write 0 b 1536, fsync 0, pwrite 0 a 1100 0', 40, true)).toEqual([
+      'f=a*1024b*512',
+      'f=a*512b*1024',
+      'f=b*1536',
+      'f=b*512a*512b*512',
+    ]);
+  });
+
+  it('never keeps an append that follows a lost change of a name', () => {
+    expect(outcomes('open 0 f, open 1 g, sync, unlink g, write 0 a 2', 30)).toEqual(['f=', 'f= g=', 'f=aa']);
+  });
+
+  /** Prints the name, the inode number, and the last digits of the seconds of the birth, mtime and ctime. */
+  const stat = (names: string): string => `stat -c '%n %i %W %Y %Z' ${names} | sed 's/ 17356896/ /g'`;
+
+  it('keeps inode numbers and times across a kill and a power loss', () => {
+    const probed = create(1);
+    const before = probed.runShell(`sleep 1; echo >a; sleep 1; echo >b; sleep 1; echo >>a; ${stat('a b')}; sync`);
+    expect(before).toBe('a 2 01 03 03\nb 3 02 02 02\n');
+    probed.kill();
+    expect(probed.runShell(`: >c; ${stat('c b a')}; sync`)).toBe('c 4 03 03 03\nb 3 02 02 02\na 2 01 03 03\n');
+    probed.losePower();
+    expect(probed.runShell(stat('a b'))).toBe(before);
+  });
+
+  it.each([
+    ['mv d/f d/g; mv d/g d/f', '00 01', '01 01'],
+    ['ln d/f g', '00 01', '00 00'],
+    ['mkdir d/e', '00 00', '01 01'],
+    ['rm d/other', '00 00', '01 01'],
+    ['chmod 600 d/f', '00 01', '00 00'],
+    [': >d/f', '01 01', '00 00'],
+    ['touch d/f', '01 01', '00 00'],
+    ['touch -a d/f', '00 01', '00 00'],
+    ['touch -c -d @1735689650 d/f', '50 01', '00 00'],
+  ])('sets the mtime and ctime of a file and its directory as Linux does after: %s', (command, file, directory) => {
+    const output = create(1).runShell(`mkdir d; : >d/f; : >d/other; sleep 1; ${command}; ${stat('d/f d')}`);
+    expect(output.replaceAll(/^(\S+) \d+ 00/gm, '$1')).toBe(`d/f ${file}\nd ${directory}\n`);
+  });
+
+  it('undoes the times together with the changes that a power loss undoes', () => {
+    const states = Array.from({ length: 12 }, (_, seed) => {
+      const probed = create(seed);
+      probed.run('sleep 1, open 0 f, write 0 a 1, sync, sleep 1, ftruncate 0 0, sleep 1, unlink f');
+      probed.losePower();
+      return probed.runShell(`${stat('.')}; test -e f && ${stat('f')} && cat f`).replaceAll('\n', ', ');
+    });
+    expect([...new Set(states)].toSorted()).toEqual([
+      '. 2 00 01 01, f 3 01 01 01, a',
+      '. 2 00 01 01, f 3 01 02 02, ',
+      '. 2 00 03 03, ',
     ]);
   });
 
   it('loses nothing at a kill, but at a later power loss, and reports it', () => {
     const probed = create(1);
-    probed.run('mkdir d, open 0 d/f, write 0 a 600');
+    probed.run('mkdir d, open 0 d/f, write 0 a 5000');
     probed.kill();
     probed.run('sleep 1');
-    expect(probed.files()).toEqual({ d: '/', 'd/f': 'a'.repeat(600) });
+    expect(probed.files()).toEqual({ d: '/', 'd/f': 'a'.repeat(5000) });
     expect(probed.losePower(true)).toMatchObject({ metadataChanges: 0, tornWrites: 1, paths: ['d/f'] });
   });
 
@@ -141,7 +198,7 @@ describe.runIf(isSupported)('the disk of a server', () => {
       '2',
       'c 3 1735689660 1 8',
       'a 4 1735689660 4096 8',
-      '. 5 1735689600 4096 8',
+      '. 5 1735689660 4096 8',
       '.',
       '..',
       'a',

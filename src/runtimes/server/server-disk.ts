@@ -7,7 +7,14 @@ import type { Random } from '../../core/random.ts';
 import { type Cancel, type Duration, microseconds, milliseconds, nanoseconds } from '../../core/time.ts';
 import { type RequestEvent, type ResponseEvent, eventKinds } from '../program/supervisor-channel.ts';
 import type { Timeline } from '../simulated/timeline.ts';
-import { type DiskRequest, type OutsideUse, decodeDiskEvent, describeFileEvent, displayPath } from './disk-events.ts';
+import {
+  type DiskRequest,
+  type OutsideUse,
+  decodeDiskEvent,
+  describeFileEvent,
+  displayPath,
+  encodeInodes,
+} from './disk-events.ts';
 import { type NodePowerLoss, losePower } from './power-loss.ts';
 import { UnsyncedChanges } from './unsynced-changes.ts';
 
@@ -55,6 +62,7 @@ export class ServerDisk {
   /** The first warning of each kind. */
   readonly #warnings = new Map<string, string>();
   #hasFailed = false;
+  #maxInodeNumber = 0;
 
   constructor(options: ServerDiskOptions) {
     this.#options = options;
@@ -75,7 +83,8 @@ export class ServerDisk {
   /** Returns the events that make the supervisor of a new incarnation track the folder. */
   attach(): readonly RequestEvent[] {
     this.#hasFailed = false;
-    return [this.#grantWrites(0, 0)];
+    const data = encodeInodes(this.#changes.files.values());
+    return [this.#grantWrites(0, 0), { kind: eventKinds.inodes, number: this.#maxInodeNumber, data }];
   }
 
   /** Handles an event of the kind `disk`. */
@@ -84,6 +93,10 @@ export class ServerDisk {
     const event = decodeDiskEvent(encoded);
     if ('thread' in event) return this.#serve(event);
     if (event.kind === 'outside') return this.#warnOutside(event);
+    if (event.kind === 'inode') {
+      this.#maxInodeNumber = Math.max(this.#maxInodeNumber, event.number);
+      return this.#changes.updateStatus(event);
+    }
     if (event.kind !== 'close') timeline.trace(node, 'file', describeFileEvent(event));
     if (event.kind === 'map') this.#mappedPath ??= event.path;
     if (!this.#changes.record(event, timeline.now())) return;

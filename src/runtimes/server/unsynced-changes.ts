@@ -1,19 +1,21 @@
 /**
- * The changes to a server's folder that a power loss can undo. The model is ext4 with its default options (see ext4(5),
- * and Pillai et al., "All File Systems Are Not Created Equal", OSDI 2014). In case of doubt it loses less.
+ * The changes to a server's folder that a power loss can undo. The model is ext4 with its default options (see Pillai et
+ * al., "All File Systems Are Not Created Equal", OSDI 2014, section 2.2, and `mpage_map_and_submit_extent` in Linux). In case of doubt it loses less.
  *
  * - Changes to names and explicit changes to sizes go through a journal. A prefix of the journal survives. Any sync
- *   commits the earlier entries, and so do 5 s.
+ *   commits the earlier entries, and so do 5 s. The writes and the changes to times after a lost entry are lost too.
  * - A write is durable after a sync of its file that started later, or after 30 s. Files are independent of each other.
  * - A file's earlier writes are durable before these entries: a change of its size, a rename that makes it replace
  *   another file, and its close after a truncation to nothing (`auto_da_alloc`).
- * - Of the other writes, appended data survives as a prefix that ends at a write or at a sector. Each overwritten
- *   sector survives in any state that it has had since it was last durable.
+ * - Of the other writes, appended data survives as a prefix that ends at a write or at a block of 4,096 bytes, because a
+ *   new block becomes part of the file only after it has been written. For the same reason, a block of a hole or of
+ *   preallocated space is never torn. Any block of zeros counts as such, since real file systems differ in their holes.
+ * - Each overwritten sector of 512 bytes survives in any state that it has had since it was last durable.
  * - Writes to a file with a shared, writable mapping are never lost, so its name and size are durable at once. Changes
  *   to permissions are never lost either.
  */
 import { type Instant, seconds } from '../../core/time.ts';
-import type { FileEvent, NameChange, Resize, Write } from './disk-events.ts';
+import type { FileEvent, InodeUpdate, NameChange, Resize, Write } from './disk-events.ts';
 
 interface Stamp {
   /** Increases with each change. */
@@ -28,6 +30,8 @@ export interface TrackedFile {
   isMapped: boolean;
   /** Whether it has been truncated to nothing since it was last closed. */
   wasEmptied: boolean;
+  /** Its number and times. Null if the supervisor has not reported them. */
+  status: Buffer | null;
 }
 
 export interface JournalEntry extends Stamp {
@@ -35,6 +39,8 @@ export interface JournalEntry extends Stamp {
   readonly file: TrackedFile;
   /** Whether the file's earlier writes are durable before this entry. */
   readonly followsWrites: boolean;
+  /** The previous status of the files whose status has changed between this entry and the next. */
+  readonly oldStatuses: Map<TrackedFile, Buffer | null>;
 }
 
 const commitInterval = seconds(5);
@@ -84,6 +90,12 @@ export class UnsyncedChanges {
     return false;
   }
 
+  updateStatus({ inode, status }: InodeUpdate): void {
+    const [file, oldStatuses] = [this.#find(inode), this.journal.at(-1)?.oldStatuses];
+    if (oldStatuses?.has(file) === false) oldStatuses.set(file, file.status);
+    file.status = status;
+  }
+
   /** Whether a sync of this file is known to have nothing to write. */
   isClean(inode: bigint): boolean {
     const file = this.files.get(inode);
@@ -121,21 +133,21 @@ export class UnsyncedChanges {
     }
   }
 
-  /** Forgets everything. No process may be using the folder. */
+  /** Forgets all changes. No process may be using the folder. */
   clear(): void {
-    this.files.clear();
+    for (const [inode, { status }] of this.files) this.files.set(inode, { ...unchangedFile(inode), status });
     this.journal.length = 0;
     this.#bytes = 0;
   }
 
   #find(inode: bigint): TrackedFile {
-    const file = this.files.get(inode) ?? { inode, writes: [], isMapped: false, wasEmptied: false };
+    const file = this.files.get(inode) ?? unchangedFile(inode);
     this.files.set(inode, file);
     return file;
   }
 
-  #append(entry: JournalEntry): void {
-    this.journal.push(entry);
+  #append(entry: Omit<JournalEntry, 'oldStatuses'>): void {
+    this.journal.push({ ...entry, oldStatuses: new Map() });
     this.#bytes += memoryOf(entry.change);
   }
 
@@ -148,6 +160,14 @@ export class UnsyncedChanges {
     for (const { change } of writes.splice(0, count)) this.#bytes -= memoryOf(change);
   }
 }
+
+const unchangedFile = (inode: bigint): TrackedFile => ({
+  inode,
+  writes: [],
+  isMapped: false,
+  wasEmptied: false,
+  status: null,
+});
 
 const memoryOf = (change: JournalEntry['change'] | Write): number =>
   'destroyed' in change ? change.destroyed.reduce((sum, { bytes }) => sum + bytes.length, changeBytes) : changeBytes;

@@ -27,18 +27,20 @@ void clock_start(void) {
 void clock_set_read_time(Time time) { clocks->read_time = time; }
 
 void clock_set(Time monotonic, Time wall) {
-  Time last_wall_reading = clocks->monotonic + clocks->wall_offset;
+  Time last_wall_reading = clock_wall();
   step_monotonic = MONOTONIC_START + monotonic;
   clock_advance_to(step_monotonic);
   clocks->wall_offset = WALL_START + wall - step_monotonic;
   // While the program is ahead, a wall clock that merely runs slowly must not go back.
-  if (wall >= step_wall && clocks->monotonic + clocks->wall_offset < last_wall_reading)
+  if (wall >= step_wall && clock_wall() < last_wall_reading)
     clocks->wall_offset = last_wall_reading - clocks->monotonic;
   step_wall = wall;
   clocks->reads_left = READS_PER_STOP;
 }
 
 Time clock_now(void) { return clocks->monotonic; }
+
+Time clock_wall(void) { return clocks->monotonic + clocks->wall_offset; }
 
 static bool is_wall_clock(clockid_t clock) {
   return clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_TAI;

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
+#include <time.h>
 #include <unistd.h>
 
 // Stands for the file position in place of an offset.
@@ -60,10 +61,10 @@ static long write_data(int file, off_t offset) {
       offset == AT_POSITION ? write(file, data.bytes, data.length) : pwrite(file, data.bytes, data.length, offset);
   if (count < 0 && errno != ENOSPC && errno != EDQUOT) return -errno;
   if ((size_t)count != data.length) unsupported("the real disk that holds its files is full");
-  inode_touch(before.st_ino);
   const Report report = {reported_inode(&before), (double)before.st_size, (double)start, (double)count,
                          .value = digest(data.bytes, count)};
   if (count > 0) disk_report(REPORT_WRITE, report, "");
+  inode_touch_contents(before.st_ino, clock_read(CLOCK_REALTIME));
   disk_count_usage(count);
   return count;
 }
@@ -158,9 +159,9 @@ static long copy_range(Thread *thread, int file) {
 bool on_disk_copy(Thread *thread) { return handle_write(thread, 2, copy_range); }
 
 void disk_report_resize(const struct stat *before, off_t size) {
-  if (size == before->st_size) return;
-  inode_touch(before->st_ino);
-  disk_report(REPORT_RESIZE, (Report){reported_inode(before), (double)before->st_size, .offset = (double)size}, "");
+  const Report report = {reported_inode(before), (double)before->st_size, .offset = (double)size};
+  if (size != before->st_size) disk_report(REPORT_RESIZE, report, "");
+  inode_touch_contents(before->st_ino, size != before->st_size ? clock_read(CLOCK_REALTIME) : clock_wall());
 }
 
 // Handles truncate and ftruncate.
@@ -187,7 +188,11 @@ static long allocate(Thread *thread, int file) {
   off_t offset = (off_t)argument(thread, 2);
   off_t length = (off_t)argument(thread, 3);
   if (offset < 0 || length <= 0 || length > INT64_MAX - offset) return -EINVAL;
-  if (argument(thread, 1) != 0) return (int)argument(thread, 1) == FALLOC_FL_KEEP_SIZE ? 0 : -EOPNOTSUPP;
+  if ((int)argument(thread, 1) == FALLOC_FL_KEEP_SIZE) return 0;
+  if ((int)argument(thread, 1) != 0) {
+    report_refusal("fallocate with a mode such as FALLOC_FL_PUNCH_HOLE");
+    return -EOPNOTSUPP;
+  }
   struct stat before = status_of(file);
   if (offset + length <= before.st_size) return 0;
   if (ftruncate(file, offset + length) != 0) return -errno;
@@ -231,6 +236,8 @@ static bool find_mapped_file(const Thread *thread, ino_t *inode) {
     Entry entry;
     if (!disk_find_path(path, true, &entry)) continue;
     bool is_only_file = entry.exists && (!found || *inode == entry.status.st_ino);
+    // Writes to a mapping are not seen, and Linux sets the times by this call at the latest.
+    if (entry.exists && rest[strlen(" r")] == 'w') inode_touch_contents(entry.status.st_ino, clock_wall());
     *inode = is_only_file ? entry.status.st_ino : ALL_FILES;
     found = true;
   }

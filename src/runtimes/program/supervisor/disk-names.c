@@ -6,13 +6,15 @@
 #include <stdio.h>
 #include <sys/syscall.h>
 
-static bool succeeds(Thread *thread) { return call_finish(thread) && (long)thread->registers.rax >= 0; }
-
 static void report_creation(ReportKind kind, const char *path) {
   struct stat status;
   if (lstat(path, &status) != 0) fail("lstat");
-  if (kind == REPORT_CREATE) inode_create(status.st_ino);
   disk_report(kind, (Report){.inode = status.st_ino}, path);
+  if (kind == REPORT_CREATE)
+    inode_create(status.st_ino);
+  else
+    inode_touch_status(status.st_ino);
+  inode_touch_parent(path);
   disk_count_usage(BLOCK_BYTES);
 }
 
@@ -50,7 +52,7 @@ bool on_disk_create(Thread *thread) {
   bool has_directory = number == SYS_mkdirat || number == SYS_symlinkat || number == SYS_linkat;
   Entry entry;
   if (!disk_find(thread, has_directory ? path - 1 : -1, path, false, &entry)) return false;
-  if (succeeds(thread))
+  if (call_succeeds(thread))
     report_creation(number == SYS_link || number == SYS_linkat ? REPORT_LINK : REPORT_CREATE, entry.path);
   return true;
 }
@@ -70,7 +72,10 @@ bool on_disk_remove(Thread *thread) {
   Entry entry;
   if (!disk_find(thread, path - 1, path, false, &entry) || !entry.exists) return false;
   Report report = prepare_removal(&entry);
-  if (succeeds(thread)) disk_report(REPORT_REMOVE, report, entry.path);
+  if (!call_succeeds(thread)) return true;
+  disk_report(REPORT_REMOVE, report, entry.path);
+  if (report.length > 0) inode_touch_status(entry.status.st_ino);
+  inode_touch_parent(entry.path);
   return true;
 }
 
@@ -83,16 +88,23 @@ bool on_disk_rename(Thread *thread) {
   bool has_target = disk_find(thread, is_plain ? -1 : 2, is_plain ? 1 : 3, false, &to);
   if (!has_source && !has_target) return false;
   if (!has_source || !has_target || (call_number(thread) == SYS_renameat2 && (argument(thread, 4) & RENAME_EXCHANGE))) {
-    if (succeeds(thread)) disk_report(REPORT_FLUSH, (Report){0}, "");
+    if (!call_succeeds(thread)) return true;
+    disk_report(REPORT_FLUSH, (Report){0}, "");
+    if (has_source) inode_touch_parent(from.path);
+    if (has_target) inode_touch_parent(to.path);
     return true;
   }
   if (!from.exists || (to.exists && to.status.st_ino == from.status.st_ino)) return false;
   Report removal = to.exists ? prepare_removal(&to) : (Report){0};
-  if (!succeeds(thread)) return true;
+  if (!call_succeeds(thread)) return true;
   if (to.exists) disk_report(REPORT_REPLACE, removal, to.path);
   char paths[2 * PATH_MAX];
   int length = snprintf(paths, sizeof paths, "%s", from.path);
   snprintf(paths + length, sizeof paths - length, "%s", to.path);
   disk_report(REPORT_RENAME, (Report){.inode = from.status.st_ino, .value = length}, paths);
+  if (removal.length > 0) inode_touch_status(to.status.st_ino);
+  inode_touch_status(from.status.st_ino);
+  inode_touch_parent(from.path);
+  inode_touch_parent(to.path);
   return true;
 }

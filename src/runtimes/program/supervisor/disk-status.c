@@ -6,7 +6,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/magic.h>
-#include <search.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -20,44 +19,21 @@
 #define REPORTED_BLOCKS (((off_t)64 << 30) / BLOCK_BYTES)
 enum { DEVICE_MAJOR = 240 };
 
-typedef struct {
-  ino_t real;
-  ino_t number; // The number that the program sees, or 0 if it has not seen the file yet.
-  Time modified;
-} Inode;
-
-static int compare_inodes(const void *one, const void *other) {
-  ino_t a = ((const Inode *)one)->real;
-  ino_t b = ((const Inode *)other)->real;
-  return (a > b) - (a < b);
+static struct timespec to_timespec(Time time) {
+  Time nanoseconds = (time % SECOND + SECOND) % SECOND;
+  return (struct timespec){(time - nanoseconds) / SECOND, nanoseconds};
 }
 
-// A file that this incarnation has not changed dates from the start of the wall clock.
-static Inode *find_inode(ino_t real) {
-  static void *inodes;
-  Inode **known = (Inode **)tfind(&(Inode){.real = real}, &inodes, compare_inodes);
-  if (known != NULL) return *known;
-  Inode *inode = resize(NULL, sizeof *inode);
-  *inode = (Inode){.real = real, .modified = WALL_START};
-  if (tsearch(inode, &inodes, compare_inodes) == NULL) fail("tsearch");
-  return inode;
+static struct statx_timestamp to_timestamp(Time time) {
+  const struct timespec parts = to_timespec(time);
+  return (struct statx_timestamp){.tv_sec = parts.tv_sec, .tv_nsec = parts.tv_nsec};
 }
 
-void inode_create(ino_t real) { *find_inode(real) = (Inode){.real = real, .modified = clock_read(CLOCK_REALTIME)}; }
-
-void inode_touch(ino_t real) { find_inode(real)->modified = clock_read(CLOCK_REALTIME); }
-
-static ino_t virtual_number(ino_t real) {
-  static ino_t last_number = 1;
-  Inode *inode = find_inode(real);
-  if (inode->number == 0) inode->number = ++last_number;
-  return inode->number;
-}
-
-static struct stat virtual_status(struct stat status) {
-  Time time = find_inode(status.st_ino)->modified;
-  status.st_atim = status.st_mtim = status.st_ctim = (struct timespec){time / SECOND, time % SECOND};
-  status.st_ino = virtual_number(status.st_ino);
+static struct stat virtual_status(struct stat status, const Inode *inode) {
+  status.st_atim = to_timespec(inode->accessed);
+  status.st_mtim = to_timespec(inode->modified);
+  status.st_ctim = to_timespec(inode->changed);
+  status.st_ino = inode->number;
   status.st_dev = makedev(DEVICE_MAJOR, 0);
   if (S_ISDIR(status.st_mode)) {
     status.st_size = BLOCK_BYTES;
@@ -69,9 +45,8 @@ static struct stat virtual_status(struct stat status) {
   return status;
 }
 
-static struct statx to_statx(const struct stat *status) {
-  const struct statx_timestamp time = {.tv_sec = status->st_mtim.tv_sec, .tv_nsec = status->st_mtim.tv_nsec};
-  return (struct statx){.stx_mask = STATX_BASIC_STATS,
+static struct statx to_statx(const struct stat *status, const Inode *inode) {
+  return (struct statx){.stx_mask = STATX_BASIC_STATS | STATX_BTIME,
                         .stx_blksize = status->st_blksize,
                         .stx_nlink = status->st_nlink,
                         .stx_uid = status->st_uid,
@@ -80,14 +55,14 @@ static struct statx to_statx(const struct stat *status) {
                         .stx_ino = status->st_ino,
                         .stx_size = status->st_size,
                         .stx_blocks = status->st_blocks,
-                        .stx_atime = time,
-                        .stx_ctime = time,
-                        .stx_mtime = time,
+                        .stx_atime = to_timestamp(inode->accessed),
+                        .stx_btime = to_timestamp(inode->created),
+                        .stx_ctime = to_timestamp(inode->changed),
+                        .stx_mtime = to_timestamp(inode->modified),
                         .stx_dev_major = DEVICE_MAJOR};
 }
 
-// Looks up the descriptor in the first argument without making a copy of it.
-static bool find_descriptor(const Thread *thread, Entry *entry) {
+bool disk_find_descriptor(const Thread *thread, Entry *entry) {
   int number = (int)argument(thread, 0);
   Descriptor known = descriptor_cached(thread->process, number);
   if (known.kind != DESCRIPTOR_UNKNOWN) return known.kind == DESCRIPTOR_DISK && fstat(known.copy, &entry->status) == 0;
@@ -99,25 +74,29 @@ static bool find_descriptor(const Thread *thread, Entry *entry) {
   return disk_contains(link) && stat(link, &entry->status) == 0;
 }
 
-static bool find_subject(const Thread *thread, Entry *entry) {
-  long number = call_number(thread);
-  if (number == SYS_fstat || number == SYS_fstatfs) return find_descriptor(thread, entry);
-  if (number != SYS_newfstatat && number != SYS_statx)
-    return disk_find(thread, -1, 0, number != SYS_lstat, entry) && entry->exists;
-  uint64_t flags = argument(thread, number == SYS_statx ? 2 : 3);
+bool disk_find_at(const Thread *thread, uint64_t flags, Entry *entry) {
   char first = '\0';
   if (flags & AT_EMPTY_PATH) memory_read(thread, argument(thread, 1), &first, sizeof first);
-  if ((flags & AT_EMPTY_PATH) && first == '\0') return find_descriptor(thread, entry);
+  if ((flags & AT_EMPTY_PATH) && first == '\0') return disk_find_descriptor(thread, entry);
   return disk_find(thread, 0, 1, !(flags & AT_SYMLINK_NOFOLLOW), entry) && entry->exists;
+}
+
+static bool find_subject(const Thread *thread, Entry *entry) {
+  long number = call_number(thread);
+  if (number == SYS_fstat || number == SYS_fstatfs) return disk_find_descriptor(thread, entry);
+  if (number != SYS_newfstatat && number != SYS_statx)
+    return disk_find(thread, -1, 0, number != SYS_lstat, entry) && entry->exists;
+  return disk_find_at(thread, argument(thread, number == SYS_statx ? 2 : 3), entry);
 }
 
 // Handles stat, lstat, fstat, newfstatat and statx.
 bool on_disk_stat(Thread *thread) {
   Entry entry;
   if (!find_subject(thread, &entry)) return false;
-  const struct stat status = virtual_status(entry.status);
+  const Inode *inode = inode_reveal(entry.status.st_ino);
+  const struct stat status = virtual_status(entry.status, inode);
   if (call_number(thread) == SYS_statx) {
-    const struct statx extended = to_statx(&status);
+    const struct statx extended = to_statx(&status, inode);
     call_return_bytes(thread, 0, argument(thread, 4), &extended, sizeof extended);
   } else {
     Address address = argument(thread, call_number(thread) == SYS_newfstatat ? 2 : 1);
@@ -178,7 +157,7 @@ bool on_disk_getdents(Thread *thread) {
     if (records.length + length > (unsigned)argument(thread, 2)) break;
     struct dirent record;
     memset(&record, 0, sizeof record);
-    record.d_ino = virtual_number(entry->d_ino);
+    record.d_ino = inode_reveal(entry->d_ino)->number;
     record.d_off = index + 1;
     record.d_reclen = length;
     record.d_type = entry->d_type;

@@ -27,6 +27,7 @@ typedef enum {
   REPORT_MAP,
   REPORT_FLUSH,
   REPORT_OUTSIDE,
+  REPORT_INODE, // Consists of an Inode instead of a Report.
 } ReportKind;
 
 // The start of such an event. A path follows, and then the extents that disk_save has collected.
@@ -78,11 +79,34 @@ DiskHandler on_disk_write, on_disk_copy, on_disk_truncate, on_disk_allocate, on_
 
 DiskHandler on_disk_open, on_disk_create, on_disk_remove, on_disk_rename;
 
-// disk-status.c
+// disk-inodes.c
 
+typedef struct {
+  uint64_t real;
+  uint64_t number; // The number that the program sees, or 0 if it has not seen the file yet.
+  Time created;
+  Time accessed; // Reads do not change it, as with the mount option noatime.
+  Time modified;
+  Time changed;
+} Inode;
+
+// Returns the inode of a file that the program is about to see.
+const Inode *inode_reveal(ino_t real);
 // Gives a new file a new number. Whether the real number is new depends on the file system.
 void inode_create(ino_t real);
-void inode_touch(ino_t real);
+// These update the times. They must follow the report of the change, so that a power loss undoes both or neither.
+void inode_touch_contents(ino_t real, Time time);
+void inode_touch_status(ino_t real);
+// Updates the times of the directory that contains the path.
+void inode_touch_parent(const char *path);
+DiskHandler on_disk_set_times, on_disk_set_status;
+
+// disk-status.c
+
+// Looks up the descriptor in the first argument without making a copy of it.
+bool disk_find_descriptor(const Thread *thread, Entry *entry);
+// Looks up the existing file that the first two arguments and the flags of a call such as fstatat name.
+bool disk_find_at(const Thread *thread, uint64_t flags, Entry *entry);
 DiskHandler on_disk_stat, on_disk_statfs, on_disk_getdents;
 
 #endif

@@ -60,6 +60,9 @@ static void handle(const Event *event) {
   case EVENT_DISK:
     disk_receive(event);
     break;
+  case EVENT_INODES:
+    inodes_receive(event);
+    break;
   case EVENT_ARGUMENT:
     append_string(&arguments, copy_text(event));
     break;
@@ -111,6 +114,13 @@ void unsupported(const char *format, ...) {
   vsnprintf(reason, sizeof reason, format, values);
   va_end(values);
   session_end(EVENT_UNSUPPORTED, 0, reason);
+}
+
+void report_refusal(const char *call) {
+  // A program may repeat the call in a loop.
+  static const char *last;
+  if (call != last) memcpy(channel_add_event(EVENT_REFUSED, 0, strlen(call)), call, strlen(call));
+  last = call;
 }
 
 void fail(const char *call) { unsupported("%s failed in its supervisor (%s)", call, strerror(errno)); }

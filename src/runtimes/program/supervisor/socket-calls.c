@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 #include <sys/syscall.h>
 
+enum { DNS_PORT = 53 };
 enum { FIRST_EPHEMERAL_PORT = 32768, EPHEMERAL_PORTS = 28232, SOCKET_FLAGS = SOCK_NONBLOCK | SOCK_CLOEXEC };
 
 static Descriptor first_argument(Thread *thread) { return descriptor_find(thread, (int)argument(thread, 0)); }
@@ -223,12 +224,28 @@ bool socket_refuse_read(Thread *thread, Descriptor descriptor) {
   return true;
 }
 
+// Returns the destination of the current write, or of its first message.
+static Endpoint find_destination(const Thread *thread, const Socket *socket) {
+  struct msghdr message = {0};
+  if (call_number(thread) == SYS_sendto) message.msg_name = (void *)argument(thread, 4);
+  if (call_number(thread) == SYS_sendmsg || call_number(thread) == SYS_sendmmsg)
+    memory_read(thread, argument(thread, 1), &message, sizeof message);
+  struct sockaddr_in address;
+  if (message.msg_name == NULL || !memory_read(thread, (Address)message.msg_name, &address, sizeof address))
+    return socket->peer;
+  return (Endpoint){address.sin_addr.s_addr, ntohs(address.sin_port)};
+}
+
+// Many programs look up names at startup. That fails on Linux too if the name server in resolv.conf does not run.
+static bool is_name_server(Endpoint endpoint) { return endpoint.port == DNS_PORT && is_loopback(endpoint.address); }
+
 bool socket_refuse_write(Thread *thread, Descriptor descriptor, uint64_t flags) {
   const Socket *socket = descriptor.socket;
   if (socket == NULL || (socket->state == SOCKET_CONNECTED && !socket->output_ended)) return false;
   if (thread->written > 0) {
     call_return(thread, (long)thread->written);
   } else if (socket->type == SOCK_DGRAM) {
+    if (!is_name_server(find_destination(thread, socket))) report_refusal("a UDP send");
     call_return(thread, -ENETUNREACH);
   } else if (socket->state == SOCKET_CONNECTING) {
     io_await(thread, descriptor, POLLOUT, flags);
@@ -242,7 +259,9 @@ bool socket_refuse_write(Thread *thread, Descriptor descriptor, uint64_t flags) 
   return true;
 }
 
-// The C library sends its DNS queries with this call. For other sockets, programs fall back to sendmsg.
+// The C library sends its DNS queries with this call. For other sockets, most programs fall back to sendmsg.
 void on_sendmmsg(Thread *thread) {
-  if (!socket_refuse_write(thread, first_argument(thread), argument(thread, 3))) call_return(thread, -ENOSYS);
+  if (socket_refuse_write(thread, first_argument(thread), argument(thread, 3))) return;
+  report_refusal("sendmmsg");
+  call_return(thread, -ENOSYS);
 }

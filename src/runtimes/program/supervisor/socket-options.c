@@ -20,7 +20,7 @@ static SocketOption stored(const Socket *socket, int level, int name) {
   return index < socket->options.count ? socket->options.list[index] : (SocketOption){0};
 }
 
-bool socket_reuses_address(const Socket *socket) { return stored(socket, SOL_SOCKET, SO_REUSEADDR).value.number != 0; }
+bool socket_has_option(const Socket *socket, int name) { return stored(socket, SOL_SOCKET, name).value.number != 0; }
 
 Deadline socket_deadline(const Socket *socket, short events) {
   struct timeval time = stored(socket, SOL_SOCKET, events == POLLIN ? SO_RCVTIMEO : SO_SNDTIMEO).value.time;

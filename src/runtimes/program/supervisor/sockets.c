@@ -214,8 +214,11 @@ bool socket_is_port_taken(const Socket *socket, Endpoint local) {
     if (other == socket || other->type != socket->type || other->local.port != local.port) continue;
     if (other->local.address != local.address && other->local.address != INADDR_ANY && local.address != INADDR_ANY)
       continue;
-    if (other->state == SOCKET_LISTENING || !socket_reuses_address(socket) || !socket_reuses_address(other))
-      return true;
+    bool both_reuse = socket_has_option(socket, SO_REUSEADDR) && socket_has_option(other, SO_REUSEADDR);
+    if (both_reuse && other->state != SOCKET_LISTENING) continue;
+    if (socket_has_option(socket, SO_REUSEPORT) && socket_has_option(other, SO_REUSEPORT))
+      report_refusal("a second bind with SO_REUSEPORT");
+    return true;
   }
   return false;
 }

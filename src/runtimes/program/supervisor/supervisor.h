@@ -170,6 +170,8 @@ typedef enum {
   EVENT_RESET,     // To the supervisor: the peer has reset the connection. No further event follows for it.
   EVENT_EXECUTED,  // From the supervisor: the path of an executable that a process has started.
   EVENT_DISK,      // In both directions: a change to the files in the working directory.
+  EVENT_INODES,    // To the supervisor: the inodes of earlier incarnations. The number is the highest one in use.
+  EVENT_REFUSED,   // From the supervisor, for any program: a call that works on Linux has failed. The bytes name it.
 } EventKind;
 
 typedef struct {
@@ -207,6 +209,9 @@ _Noreturn void session_run(void);
 _Noreturn void session_end(EventKind kind, uint32_t number, const char *text);
 // Ends the session with a reason that completes "The simulation cannot run the program on n0, because ...".
 _Noreturn void unsupported(const char *format, ...) __attribute__((format(printf, 1, 2)));
+// Tells harness that a call fails although it works on Linux, so that a later failure is not blamed on the program.
+// `call` is a constant that completes "The simulation refused ...".
+void report_refusal(const char *call);
 // Ends the session because a system call of the supervisor has failed with errno.
 _Noreturn void fail(const char *call);
 
@@ -262,6 +267,8 @@ long call_inject(Thread *thread, long number, const uint64_t arguments[6]);
 long call_with(Thread *thread, int index, uint64_t value);
 // Lets the kernel finish the current system call, and loads the registers. Returns false if the thread has died.
 bool call_finish(Thread *thread);
+// Like call_finish, but also returns false if the call has failed.
+bool call_succeeds(Thread *thread);
 void registers_load(Thread *thread);
 void registers_store(const Thread *thread, const struct user_regs_struct *registers);
 bool memory_read(const Thread *thread, Address address, void *bytes, size_t length);
@@ -379,6 +386,8 @@ void clock_set_read_time(Time time);
 void clock_set(Time monotonic, Time wall);
 // The program's monotonic clock.
 Time clock_now(void);
+// The program's wall clock.
+Time clock_wall(void);
 // Reads a clock on behalf of the program, which takes time.
 Time clock_read(clockid_t clock);
 void clock_advance_to(Time monotonic);
@@ -569,7 +578,8 @@ Handler on_socket, on_bind, on_listen, on_accept, on_network_connect, on_getsock
 
 // socket-options.c
 
-bool socket_reuses_address(const Socket *socket);
+// Whether an option of the level SOL_SOCKET is on.
+bool socket_has_option(const Socket *socket, int name);
 // Returns the deadline of a call that starts to wait for POLLIN or POLLOUT.
 Deadline socket_deadline(const Socket *socket, short events);
 Handler on_setsockopt, on_getsockopt;
@@ -590,6 +600,11 @@ bool disk_tracks_call(unsigned number);
 bool disk_contains(const char *link);
 // Handles the current call like a Handler. Returns false if the call does not concern a tracked file.
 bool disk_handle(Thread *thread);
+
+// disk-inodes.c
+
+// Handles an EVENT_INODES.
+void inodes_receive(const Event *event);
 
 // streams.c
 

@@ -22,14 +22,16 @@ typedef struct {
   int error;
 } Call;
 
-static Handler on_unsupported;
+static Handler on_unsupported, on_missing, on_pwritev2;
 
 #define HANDLE(name, handler) [SYS_##name] = {#name, handler, 0}
 #define UNSUPPORTED(name) [SYS_##name] = {#name, on_unsupported, 0}
 // The call succeeds without effect.
 #define IGNORE(name) [SYS_##name] = {#name, NULL, 0}
-// The call fails, and programs fall back to other calls.
+// The call fails, as it does on older kernels or in containers, so programs expect that. Many runtimes probe for it.
 #define REFUSE(name, error) [SYS_##name] = {#name, NULL, error}
+// The call fails although a program may rely on it. Most fall back to other calls, so the program continues.
+#define MISSING(name, error) [SYS_##name] = {#name, on_missing, error}
 
 static const Call calls[LAST_KNOWN_CALL + 1] = {
     // Time.
@@ -112,11 +114,11 @@ static const Call calls[LAST_KNOWN_CALL + 1] = {
     HANDLE(epoll_pwait, on_epoll_wait),
     HANDLE(epoll_pwait2, on_epoll_wait),
     REFUSE(preadv2, ENOSYS),
-    REFUSE(pwritev2, ENOSYS),
-    REFUSE(sendfile, EINVAL),
-    REFUSE(splice, EINVAL),
-    REFUSE(tee, EINVAL),
-    REFUSE(vmsplice, ENOSYS),
+    HANDLE(pwritev2, on_pwritev2),
+    MISSING(sendfile, EINVAL),
+    MISSING(splice, EINVAL),
+    MISSING(tee, EINVAL),
+    MISSING(vmsplice, ENOSYS),
     REFUSE(io_setup, ENOSYS),
     REFUSE(io_uring_setup, ENOSYS),
 
@@ -168,7 +170,7 @@ static const Call server_calls[LAST_KNOWN_CALL + 1] = {
     HANDLE(setsockopt, on_setsockopt),
     HANDLE(shutdown, on_shutdown),
     HANDLE(sendmmsg, on_sendmmsg),
-    REFUSE(recvmmsg, ENOSYS),
+    MISSING(recvmmsg, ENOSYS),
 
     // Signals and file locks.
     HANDLE(signalfd, on_signalfd),
@@ -184,6 +186,18 @@ static const Call *find_call(unsigned long number) {
 static void on_unsupported(Thread *thread) {
   unsupported("it uses the system call %s, which the supervisor does not emulate",
               find_call(call_number(thread))->name);
+}
+
+static void on_missing(Thread *thread) {
+  const Call *call = find_call(call_number(thread));
+  report_refusal(call->name);
+  call_return(thread, -call->error);
+}
+
+// Without flags, the C library falls back to pwritev.
+static void on_pwritev2(Thread *thread) {
+  if ((int)argument(thread, 5) != 0) report_refusal("pwritev2 with flags");
+  call_return(thread, -ENOSYS);
 }
 
 void syscalls_handle(Thread *thread) {

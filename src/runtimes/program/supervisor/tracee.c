@@ -54,6 +54,8 @@ bool call_finish(Thread *thread) {
   return true;
 }
 
+bool call_succeeds(Thread *thread) { return call_finish(thread) && (long)thread->registers.rax >= 0; }
+
 long call_inject(Thread *thread, long number, const uint64_t arguments[6]) {
   // Block signals, so that no handler runs in between.
   uint64_t mask = 0;

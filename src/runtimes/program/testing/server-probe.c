@@ -1,6 +1,8 @@
 // A program for the tests of the calls that only servers may use. Its argument selects a scenario.
 #define _GNU_SOURCE
+#include <arpa/inet.h>
 #include <fcntl.h>
+#include <netdb.h>
 #include <semaphore.h>
 #include <signal.h>
 #include <stdio.h>
@@ -8,8 +10,10 @@
 #include <sys/epoll.h>
 #include <sys/file.h>
 #include <sys/inotify.h>
+#include <sys/sendfile.h>
 #include <sys/shm.h>
 #include <sys/signalfd.h>
+#include <sys/uio.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -92,6 +96,26 @@ static void zombies(void) {
   }
 }
 
+// The calls with which runtimes find out what the machine supports.
+static void probes(void) {
+  struct addrinfo *found;
+  getaddrinfo("unknown.invalid", NULL, NULL, &found);
+  socket(AF_INET6, SOCK_STREAM, 0);
+  pwritev2(creat("file", 0600), &(struct iovec){"a", 1}, 1, 0, 0);
+}
+
+static void refusals(void) {
+  const struct sockaddr_in address = {AF_INET, htons(7000), {htonl(INADDR_LOOPBACK)}};
+  for (int i = 0; i < 2; i++) sendto(socket(AF_INET, SOCK_DGRAM, 0), "a", 1, 0, (void *)&address, sizeof address);
+  sendfile(STDOUT_FILENO, open("/bin/sh", O_RDONLY), NULL, 1);
+  pwritev2(creat("file", 0600), &(struct iovec){"a", 1}, 1, 0, RWF_DSYNC);
+  for (int i = 0; i < 2; i++) {
+    int listener = socket(AF_INET, SOCK_STREAM, 0);
+    setsockopt(listener, SOL_SOCKET, SO_REUSEPORT, &(int){1}, sizeof(int));
+    bind(listener, (void *)&address, sizeof address);
+  }
+}
+
 #define SCENARIO(name) if (strcmp(arguments[count - 1], #name) == 0) name()
 
 int main(int count, char **arguments) {
@@ -101,4 +125,6 @@ int main(int count, char **arguments) {
   SCENARIO(shared_memory);
   SCENARIO(notifications);
   SCENARIO(zombies);
+  SCENARIO(probes);
+  SCENARIO(refusals);
 }

@@ -42,6 +42,18 @@ export function describeServers(runner: Runner): void {
       expect([outputs, existsSync(`${shared}.own`)]).toEqual([['a\n', 'a\na\n', 'a\n'], false]);
     });
 
+    it('has its refused calls reported, except for the probes of runtimes', () => {
+      const refusals = (...command: readonly string[]): readonly string[] => {
+        const calls: string[] = [];
+        run(command, { onRefusal: (call) => void calls.push(call) });
+        return calls;
+      };
+      expect([refusals(probe(), 'probes'), refusals(probe(), 'refusals')]).toEqual([
+        [],
+        ['a UDP send', 'sendfile', 'pwritev2 with flags', 'a second bind with SO_REUSEPORT'],
+      ]);
+    });
+
     it('is stopped if it lists the processes', () => {
       const reason = 'it lists the processes in /proc, as ps does, which the supervisor does not emulate';
       expect(run(['/bin/ls', '/proc']).end).toEqual({ kind: 'unsupported', reason });

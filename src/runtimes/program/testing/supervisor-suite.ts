@@ -21,6 +21,7 @@ interface Settings {
   readonly memoryLimitMib?: number;
   readonly directory?: string;
   readonly isServer?: boolean;
+  readonly onRefusal?: (call: string) => void;
 }
 
 interface Result {
@@ -54,7 +55,8 @@ export function useSupervisor(flags: readonly string[]): Runner {
     const directory = settings.directory ?? mkdtempSync(join(folder, 'node-'));
     const defaults = { random: 1, pid: 0, cpuLimitMs: 60_000, memoryLimitMib: 2048 };
     const events = settings.isServer === true ? [{ kind: eventKinds.network, number: 0, data: '10.0.0.1 n1' }] : [];
-    return new SupervisedProcess(launcher, { path, args, directory }, { ...defaults, ...settings }, events);
+    const { onRefusal = () => {} } = settings;
+    return new SupervisedProcess(launcher, { path, args, directory, onRefusal }, { ...defaults, ...settings }, events);
   };
   const run: Runner['run'] = (command, settings = {}) => {
     const program = start(command, settings);

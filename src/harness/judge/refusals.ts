@@ -1,0 +1,64 @@
+/**
+ * Excuses the failures that follow a system call which works on Linux, but which the simulation has refused. A failure
+ * that was complete before the first refusal still counts.
+ */
+import type { Operation } from 'knossos-ts';
+import { formatElapsed } from '../../environments/faults.ts';
+import { modelNoun } from '../../report/labels.ts';
+import type { FindingReport, ModelReport } from '../../report/run-report.ts';
+import type { MarkEvent } from '../results/marks.ts';
+import { firstLine } from './findings.ts';
+
+const reasonStart = 'The failure may be due to the simulation';
+
+/** Returns the first reason of a run whose failures were excused. */
+export const refusalReason = (calls: readonly string[]): string =>
+  `${reasonStart}, which does not support ${calls.join(' or ')}. Test on real time with --env local.`;
+
+export const isRefusalReason = (reason: string): boolean => reason.startsWith(reasonStart);
+
+export interface AfterRefusals {
+  readonly models: readonly ModelReport[];
+  readonly findings: readonly FindingReport[];
+  /** The refused calls, such as `a UDP send`. Set only if a failure was excused. */
+  readonly refusedCalls?: readonly string[];
+  /** Whole sentences on the refusals and the excused failures. */
+  readonly notes: readonly string[];
+}
+
+export function excuseAfterRefusals(
+  marks: readonly MarkEvent[],
+  models: readonly ModelReport[],
+  findings: readonly FindingReport[],
+): AfterRefusals {
+  const refusals = marks.flatMap(({ mark }) => (mark.mark === 'refusal' ? [mark] : []));
+  const [first] = refusals;
+  if (first === undefined) return { models, findings, notes: [] };
+  const isEarlier = ({ model, impliedBy = model }: ModelReport): boolean =>
+    models.some((one) => one.model === impliedBy && isViolatedBefore(one, first.at));
+  const violated = models.filter((one) => one.judged && one.valid === false && !isEarlier(one));
+  // The availability is that of the whole run.
+  const excused = findings.filter(({ kind, at }) => at >= first.at || kind === 'availability');
+  return {
+    models: models.map((one) => (violated.includes(one) ? { ...one, judged: false } : one)),
+    findings: findings.filter((one) => !excused.includes(one)),
+    ...(violated.length + excused.length === 0 ? {} : { refusedCalls: refusals.map(({ call }) => call) }),
+    notes: [
+      ...refusals.map(
+        ({ node, call, at }) => `The simulation refused ${call}, first on ${node} at ${formatElapsed(at)}.`,
+      ),
+      ...violated.map(({ model }) => `Not counted: the history violates ${modelNoun(model)}.`),
+      ...excused.slice(0, 1).map(({ text }) => `Not counted: ${firstLine(text)}`),
+    ],
+  };
+}
+
+/** Only a counterexample or a cycle shows when a violation was complete. */
+function isViolatedBefore({ counterexamples, refutation }: ModelReport, time: number): boolean {
+  const proofs = [
+    ...counterexamples,
+    ...(refutation === undefined || refutation.cycle.length === 0 ? [] : [refutation]),
+  ];
+  const isOver = ({ completedAt }: Operation): boolean => completedAt < time;
+  return proofs.some(({ operations }) => operations.every(isOver));
+}
