@@ -5,7 +5,7 @@ import { UsageError, messageOf } from '../core/errors.ts';
 import { stores } from '../../stores/index.ts';
 import { currentFlagName } from '../core/aliases.ts';
 import type { Catalogue } from '../harness/plan/catalogue.ts';
-import type { Source } from '../harness/plan/plan.ts';
+import { type Source, defaultConfigFiles } from '../harness/plan/plan.ts';
 import type { ProgramSystem, System } from '../protocol/system.ts';
 import type { Reporter } from '../report/reporter.ts';
 import { isolated } from '../runtimes/real/isolation.ts';
@@ -13,8 +13,6 @@ import { type Configuration, type MatrixDefaults, defineConfig } from '../stores
 import { programCatalogue } from './catalogue.ts';
 import { type FlagValues, readString } from './flag-values.ts';
 import { locateProgram } from './node-program-file.ts';
-
-const defaultFiles = ['ts', 'mts', 'js', 'mjs'].map((extension) => `harness.config.${extension}`);
 
 export interface Configured {
   readonly catalogue: Catalogue;
@@ -38,7 +36,7 @@ export async function configure(given: FlagValues, own: Catalogue): Promise<Conf
   if (bin !== undefined && conflict !== undefined)
     throw new UsageError(`--bin selects the program to test. Remove --${conflict}.`);
   if (bin !== undefined) return configureProgram(given, locateProgram(bin, args));
-  const found = readString(given, 'config') ?? defaultFiles.find((name) => existsSync(name));
+  const found = readString(given, 'config') ?? defaultConfigFiles.find((name) => existsSync(name));
   const config = found === undefined ? {} : await loadConfiguration(found);
   const flags = withDefaults(given, config);
   const system = readString(flags, 'system');
@@ -80,22 +78,46 @@ function configureProgram(flags: FlagValues, command: ProgramSystem['command']):
 export const isFile = (system: string): boolean => /^\.{0,2}\/|\.[cm]?[jt]s$/.test(system);
 
 /**
- * Loads the configuration that a saved run used. `config` is the value of `--config`, which overrides the saved path.
+ * Loads the definitions that a plan refers to, for a saved run, a worker thread or the clients of a simulated store.
+ * `config` is the value of `--config`, which overrides a saved path.
  */
 export async function configureForSavedRun(
   source: Source | null,
   own: Catalogue,
   config?: string,
 ): Promise<Configured> {
-  if (config !== undefined) return await configure({ config }, own);
+  if (config !== undefined) return await configure(await replaceFile(source, config), own);
   if (source === null) return await configure({}, own);
   // The history of a program can be analyzed without the program.
   if (source.flag === 'bin') return configureProgram({}, { path: source.path, args: source.args ?? [] });
-  if (!existsSync(source.path))
+  requireSavedFile(source.path);
+  // The run did not use the configuration's default system, which may be a file.
+  if (source.flag === 'config') return await configure({ config: source.path, system: '' }, own);
+  return await configure({ system: source.path, config: findSavedConfig(source) }, own);
+}
+
+/** Returns the flags with which `file` replaces one file of a saved run. The run keeps its other file, if it had two. */
+async function replaceFile(source: Source | null, file: string): Promise<FlagValues> {
+  if (source?.flag !== 'system') return { config: file };
+  const { systems = [], ...others } = await loadConfiguration(file);
+  const isOnlyStore = systems.length === 1 && Object.keys(others).length === 0;
+  if (isOnlyStore && source.config !== undefined) return { system: resolve(file), config: findSavedConfig(source) };
+  const keepsStore = existsSync(source.path) && (systems.length === 0 || source.config !== undefined);
+  return keepsStore ? { system: source.path, config: file } : { config: file };
+}
+
+/** A configuration that harness found by itself may be missing now, because the run may not have needed it. */
+function findSavedConfig({ config }: Source): string | undefined {
+  if (config === undefined || (defaultConfigFiles.includes(basename(config)) && !existsSync(config))) return undefined;
+  requireSavedFile(config);
+  return config;
+}
+
+function requireSavedFile(path: string): void {
+  if (!existsSync(path))
     throw new UsageError(
-      `This run needs ${basename(source.path)}, which was not found at ${source.path}. Run the command in your project folder, or give the file with --config.`,
+      `This run needs ${basename(path)}, which was not found at ${path}. Run the command in your project folder, or give the file with --config.`,
     );
-  return await configure({ [source.flag]: source.path }, own);
 }
 
 function describeSource(
@@ -104,7 +126,8 @@ function describeSource(
   parts: Configuration,
 ): Source | undefined {
   const defaults = Object.keys(parts.defaults ?? {}).map(currentFlagName);
-  if (system !== undefined) return { flag: 'system', path: resolve(system), defaults };
+  const beside = config === undefined ? {} : { config: resolve(config) };
+  if (system !== undefined) return { flag: 'system', path: resolve(system), ...beside, defaults };
   return config === undefined ? undefined : { flag: 'config', path: resolve(config), defaults };
 }
 

@@ -8,9 +8,9 @@ import { reportToOwner } from '../runtimes/real/isolation.ts';
 async function loadSystems({ source }: HostSettings): Promise<{ readonly [name: string]: System }> {
   if (source === undefined) return stores;
   // Loaded here, because every run pays for the start of this process.
-  const { configure } = await import('./configuration.ts');
-  return (await configure({ [source.flag]: source.path }, { systems: {}, workloads: {}, nemeses: {} })).catalogue
-    .systems;
+  const { configureForSavedRun } = await import('./configuration.ts');
+  return (await configureForSavedRun({ ...source, defaults: [] }, { systems: {}, workloads: {}, nemeses: {} }))
+    .catalogue.systems;
 }
 
 async function loadStore(settings: HostSettings): Promise<ServiceSystem> {

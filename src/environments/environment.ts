@@ -45,7 +45,9 @@ export interface Refusal {
 export interface Deployment {
   readonly system: System;
   /** The user's file that defines the system, and the flag that loads it. A simulated store is loaded from it again. */
-  readonly source?: { readonly flag: string; readonly path: string } | undefined;
+  readonly source?:
+    | { readonly flag: 'system' | 'config' | 'bin'; readonly path: string; readonly config?: string | undefined }
+    | undefined;
   readonly options: SystemOptions;
   readonly bug: Bug | null;
   readonly nodes: readonly NodeId[];

@@ -2,11 +2,12 @@
  * Builds the command that repeats a run: its seed, its environment, and every option that differs from the defaults.
  * It spells out the defaults that a planted bug changes, so that the command without `--bug` is the control run.
  */
+import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { inSeconds } from '../../core/time.ts';
 import type { OptionValues } from '../../generators/workload.ts';
 import { currentFlagName } from '../../core/aliases.ts';
-import { type Test, defaultNodeCount, defaultsForSystem, defaultsOf } from './plan.ts';
+import { type Test, defaultConfigFiles, defaultNodeCount, defaultsForSystem, defaultsOf } from './plan.ts';
 import { withFallbacks, workloadFallbacks } from './options.ts';
 import { activePattern } from './fault-pattern.ts';
 import { formatNetwork } from './network.ts';
@@ -129,22 +130,27 @@ export function bugDefaults(test: Test): readonly string[] {
   ];
 }
 
-/**
- * Returns the arguments that select the system. Omits `--config` for a file that the harness finds in the working
- * directory.
- */
+/** Returns the arguments that select the system and the user's other definitions. */
 function systemArgs({ system, source }: Test['plan']): readonly string[] {
   if (source === null) return ['--system', system];
   const path = relative('.', source.path);
   const file = quote(path.startsWith('..') ? path : `./${path}`);
-  if (source.flag === 'system') return ['--system', file];
+  if (source.flag === 'system') return [...configArgs(source.config), '--system', file];
   if (source.flag === 'bin')
     return [
       '--bin',
       path.startsWith('..') ? quote(source.path) : file,
       ...(source.args ?? []).map((arg) => quote(`--bin-arg=${arg}`)),
     ];
-  return [...(path.startsWith('harness.config.') ? [] : ['--config', quote(path)]), '--system', system];
+  return [...configArgs(source.path), '--system', system];
+}
+
+/** Omits `--config` for the file that harness finds in the working directory. */
+function configArgs(config: string | undefined): readonly string[] {
+  if (config === undefined) return [];
+  const path = relative('.', config);
+  const isFound = defaultConfigFiles.find((name) => name === path || existsSync(name)) === path;
+  return isFound ? [] : ['--config', quote(path.startsWith('-') ? `./${path}` : path)];
 }
 
 /** Formats a multiple of the node count as `2n`, the way most users would type it. */

@@ -16,12 +16,17 @@ import type { Shrinkage } from '../../report/shrinkage.ts';
 import type { Script } from '../script/script.ts';
 import { type PlannedNetwork, maxRoundTrip } from './network.ts';
 
+/** The files in which harness looks for a configuration without `--config`, in order. */
+export const defaultConfigFiles: readonly string[] = ['ts', 'mts', 'js', 'mjs'].map((end) => `harness.config.${end}`);
+
 /** A user's file that defines parts of the run. */
 export interface Source {
   /** The flag that selects the file. */
   readonly flag: 'system' | 'config' | 'bin';
   /** The absolute path of the file. */
   readonly path: string;
+  /** The absolute path of the configuration that was loaded beside `--system FILE`. */
+  readonly config?: string | undefined;
   /** The arguments of a node program. */
   readonly args?: readonly string[] | undefined;
   /** The flags whose defaults the file overrides. */

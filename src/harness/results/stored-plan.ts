@@ -81,6 +81,7 @@ const network = v.pipe(
 const sourceSchema = v.object({
   flag: v.picklist(['system', 'config', 'bin']),
   path: v.string(),
+  config: v.optional(v.string()),
   args: v.optional(v.array(v.string())),
   startedIn: v.optional(v.string()),
   defaults: v.array(v.string()),
@@ -255,6 +256,7 @@ export interface StoredSource extends Omit<Source, 'path'> {
 const toStoredSource = ({ args, ...source }: Source, runFolder: string): StoredSource => ({
   ...source,
   path: source.flag === 'bin' ? toLocalPath(source.path) : relative('.', source.path),
+  ...(source.config === undefined ? {} : { config: relative('.', source.config) }),
   ...(args === undefined ? {} : { args: args.map(toLocalPath) }),
   startedIn: relative(realPath(resolve(runFolder)), '.'),
 });
@@ -270,6 +272,7 @@ function locateSource({ startedIn = '', args, ...source }: StoredSource, runFold
   return {
     ...source,
     path: locate(source.path) ?? resolve(source.path),
+    ...(source.config === undefined ? {} : { config: locate(source.config) ?? resolve(source.config) }),
     ...(args === undefined ? {} : { args: args.map((arg) => (arg.startsWith('./') ? (locate(arg) ?? arg) : arg)) }),
   };
 }
