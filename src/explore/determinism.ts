@@ -39,16 +39,24 @@ export const runTwice =
   async (seed) => {
     const one = await first.run(seed);
     if (!check.runsTwice(one)) return one;
-    const other = await second.run(seed);
-    if (one.trace === null || other.trace === null)
-      throw new HarnessError(`Seed ${seed} produced no trace to compare.`);
-    const compared = { ...one, compared: true };
-    if (one.trace.hash === other.trace.hash) return compared;
-    const difference = await describeDivergence(seed, first, second);
-    const limit = check.describeLimit?.(seed) ?? null;
-    return limit === null
-      ? reportDivergence(compared, other, difference)
-      : reportLimit(compared, other, limit, difference);
+    // A failure stands even if it cannot be confirmed, for example after an interruption.
+    let failed = isFailing(one) ? one : null;
+    try {
+      const other = await second.run(seed);
+      failed ??= isFailing(other) ? other : null;
+      if (one.trace === null || other.trace === null)
+        throw new HarnessError(`Seed ${seed} produced no trace to compare.`);
+      const compared = { ...one, compared: true };
+      if (one.trace.hash === other.trace.hash) return compared;
+      const difference = await describeDivergence(seed, first, second);
+      const limit = check.describeLimit?.(seed) ?? null;
+      return limit === null
+        ? reportDivergence(compared, other, difference)
+        : reportLimit(compared, other, limit, difference);
+    } catch (error) {
+      if (failed === null) throw error;
+      return failed;
+    }
   };
 
 const nondeterminism = 'The run is not deterministic';

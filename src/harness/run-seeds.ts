@@ -37,21 +37,26 @@ const maxAhead = 1_000;
 /**
  * Distributes the seeds, in order, over `workers` until a seed fails or the signal aborts. The totals end at the lowest
  * failing seed, so they do not depend on worker speed. `onResult` receives the results that count toward the
- * totals, in seed order.
+ * totals, in seed order. An error in one seed stops the others from starting. It is thrown unless a seed has failed,
+ * and is then passed to `onError`.
  */
 export async function runSeeds(
   seeds: Seeds,
   workers: readonly RunSeed[],
   onResult: (result: SeedResult) => void,
   signal: AbortSignal,
+  onError: (error: unknown) => void = () => {},
 ): Promise<SeedTotals> {
-  /** Results that wait for a lower seed to finish. Null marks a run that was aborted without a result. */
+  /** Results that wait for a lower seed to finish. Null marks a run that ended without a result. */
   const waiting = new Map<number, SeedResult | null>();
   let totals = emptyTotals;
   let next = seeds.first;
   /** The lowest seed that has not been added to the totals. */
   let due = seeds.first;
   let end = seeds.first + seeds.count;
+  /** After a seed without a result, only failures count, so that a pass never covers a range with a gap. */
+  let hasGap = false;
+  const errors: unknown[] = [];
   let wake: (() => void) | undefined;
   const waitForProgress = (): Promise<void> => new Promise((resolve) => (wake = resolve));
   let progress = waitForProgress();
@@ -63,7 +68,8 @@ export async function runSeeds(
     const before = due;
     for (let result = waiting.get(due); due < end && result !== undefined; result = waiting.get(due)) {
       waiting.delete(due++);
-      if (result === null) continue;
+      hasGap ||= result === null;
+      if (result === null || (hasGap && !isFailing(result))) continue;
       totals = mergeTotals(totals, toTotals(result));
       onResult(result);
       if (looksPastExits && hasLookedPastExits(totals)) end = due;
@@ -74,15 +80,15 @@ export async function runSeeds(
   };
 
   const work = async (run: RunSeed): Promise<void> => {
-    while (next < end && !signal.aborted) {
+    while (next < end && !signal.aborted && errors.length === 0) {
       if (next - due >= maxAhead) {
         await progress;
         continue;
       }
       const seed = next++;
       const result = await run(seed).catch((error: unknown) => {
-        if (signal.aborted) return null;
-        throw error;
+        if (!signal.aborted) errors.push(error);
+        return null;
       });
       waiting.set(seed, result);
       if (result !== null && isLast(result)) end = Math.min(end, seed + 1);
@@ -90,5 +96,7 @@ export async function runSeeds(
     }
   };
   await Promise.all(workers.map(work));
+  if (errors.length > 0 && totals.failures.length === 0) throw errors[0];
+  if (errors.length > 0) onError(errors[0]);
   return looksPastExits ? withFirstExitLast(totals) : totals;
 }

@@ -2,10 +2,10 @@
  * Runs one test: creates its folder, deploys the cluster, drives it through all phases, analyzes the history and writes
  * the reports.
  */
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { type HistoryEvent, formatEdnLines } from 'knossos-ts';
 import type { Choices } from '../core/choices.ts';
-import { messageOf } from '../core/errors.ts';
+import { Interruption, messageOf } from '../core/errors.ts';
 import { MachineError, inResultsFolder } from '../core/machine-error.ts';
 import type { Deployment, Environment } from '../environments/environment.ts';
 import { setAssertionsEnabled } from '../protocol/assertion.ts';
@@ -50,6 +50,8 @@ export interface RunSettings {
   readonly environment: Environment;
   /** The results folder. Null writes nothing to disk. */
   readonly resultsFolder: string | null;
+  /** The result of `savePlan`, if the run's folder exists already. */
+  readonly folder?: RunFolder | undefined;
   readonly version: string;
   /** How the user invokes the harness, such as `./bin/harness`. Used in the repeat command. */
   readonly program: string;
@@ -78,12 +80,27 @@ export interface FinishedRun {
   readonly warnings: readonly string[];
 }
 
+type PlanSettings = Pick<RunSettings, 'test' | 'version' | 'program' | 'customResultsFolder'>;
+
+const commandOf = ({ test, program, customResultsFolder }: PlanSettings): string =>
+  test.plan.script === undefined
+    ? repeatCommand(test, program, customResultsFolder)
+    : `${program} replay ${scriptFile}`;
+
+/** Creates the folder of a run with only its plan, which is all that `replay` and `shrink` need for a simulated run. */
+export function savePlan(resultsFolder: string, settings: PlanSettings): RunFolder {
+  const [started, { plan }] = [new Date(), settings.test];
+  const versions = { harness: settings.version, node: process.versions.node };
+  const stored = { schema: 1, startedAt: started.toISOString(), versions, command: commandOf(settings), plan } as const;
+  const name = runName(plan);
+  const path = join(resultsFolder, name, formatFolderTime(started));
+  const script = plan.script && { [scriptFile]: formatScriptFile(stored, plan.script, path) };
+  return createRunFolder(resultsFolder, name, started, formatStoredPlan(stored, path), script);
+}
+
 export async function run(settings: RunSettings): Promise<FinishedRun> {
   const { resultsFolder, version, program, customResultsFolder } = settings;
-  const command =
-    settings.test.plan.script === undefined
-      ? repeatCommand(settings.test, program, customResultsFolder)
-      : `${program} replay ${scriptFile}`;
+  const command = commandOf(settings);
   const started = new Date();
   let versions: RunReport['versions'] = { harness: version, node: process.versions.node };
   const startedAt = started.toISOString();
@@ -93,8 +110,7 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
       { schema: 1, startedAt, versions, command, plan },
       join(resultsFolder ?? '', planned, formatFolderTime(started)),
     );
-  let folder =
-    resultsFolder === null ? null : createRunFolder(resultsFolder, planned, started, formatPlan(settings.test));
+  let folder = resultsFolder === null ? null : (settings.folder ?? savePlan(resultsFolder, settings));
   const log = folder === null ? silentLog : fileLog(() => folder?.path ?? '');
   try {
     const { plan } = settings.test;
@@ -102,7 +118,6 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
       const stored = { schema: 1, startedAt, versions, command, plan } as const;
       if (plan.script !== undefined) folder?.write(scriptFile, formatScriptFile(stored, plan.script, folder.path));
     };
-    saveScript();
     log.write(`harness ${version}, node ${process.version}: ${command}`);
     // Save the versions immediately, so that they are available to the analysis even if the run is killed.
     const onVersion = (found: Partial<RunReport['versions']>): void => {
@@ -113,7 +128,8 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
     const { test, inputs, warnings, saveError, ...recorded } = await record(settings, folder, log, onVersion);
     const name = runName(test.plan);
     if (test !== settings.test) folder?.write('test.json', formatPlan(test));
-    if (resultsFolder !== null && folder !== null && name !== planned) folder = renameRun(resultsFolder, folder, name);
+    if (resultsFolder !== null && folder !== null && name !== dirname(folder.name))
+      folder = renameRun(resultsFolder, folder, name);
     const recording: Recording = {
       test,
       name: folder?.name ?? name,
@@ -140,7 +156,9 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
     };
   } catch (error) {
     applyKeepData(settings, folder, false, log);
-    log.write(error instanceof Error ? (error.stack ?? error.message) : String(error));
+    log.write(
+      error instanceof Error && !(error instanceof Interruption) ? (error.stack ?? error.message) : messageOf(error),
+    );
     throw error;
   }
 }

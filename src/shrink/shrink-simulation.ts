@@ -32,8 +32,8 @@ export interface ShrinkOptions {
   readonly runners: readonly RunTrial[];
   /** Returns the fraction of the time limit that has been used. At 1, the smallest run so far is the result. */
   readonly timeUsed: () => number;
-  /** Called with the size of each run that is the smallest so far. */
-  readonly onProgress?: ((size: RunSize) => void) | undefined;
+  /** Called for each run that is the smallest so far, with its size and a function that returns its plan. */
+  readonly onProgress?: ((size: RunSize, getPlan: () => RunPlan) => void) | undefined;
 }
 
 const firstPassesOf: { readonly [Kind in Test['system']['kind']]: readonly Pass[] } = {
@@ -62,10 +62,11 @@ export async function shrinkSimulation(options: ShrinkOptions): Promise<RunPlan 
   const { test, failure, runners, timeUsed, onProgress } = options;
   const { plan } = test;
   let smallest = Infinity;
-  const onChange = ({ best }: Search): void => {
+  const onChange = ({ problem, best, verified, result }: Search): void => {
     if (cost(best) > smallest) return;
     smallest = cost(best);
-    onProgress?.(measure(best));
+    const known = { from: options.from, before, isComplete: false, trace: result.trace };
+    onProgress?.(measure(best), () => describePlan(problem, verified, known, false));
   };
   const { kind } = test.system;
   const trials = new Trials(kind === 'service' ? withoutRepeats(runners) : runners, timeUsed);
@@ -225,10 +226,11 @@ const keepsCluster =
 
 /** Drops the draws that the failure does not need, and returns the final plan. */
 async function toPlan(
-  { problem: { plan, failure, trials }, best, verified, result }: Search,
+  { problem, best, verified, result }: Search,
   known: Pick<Shrinkage, 'from' | 'before' | 'isComplete'>,
   areNeeded: boolean,
 ): Promise<RunPlan> {
+  const { plan, failure, trials } = problem;
   const end = result.visibleAt ?? best.script.end.at;
   const lean = [
     filterDraws(best, () => false),
@@ -240,13 +242,22 @@ async function toPlan(
     lean.map((candidate) => ({ plan: candidatePlan({ plan, failure }, candidate), failure, candidate })),
     ({ unconfirmed }) => unconfirmed.length <= result.unconfirmed.length,
   );
-  const candidate = found?.request.candidate ?? verified;
+  const { trace } = found?.failed ?? result;
+  return describePlan(problem, found?.request.candidate ?? verified, { ...known, trace }, areNeeded);
+}
+
+/** Returns the plan of a candidate as a shrunk run. */
+function describePlan(
+  { plan, failure }: Problem,
+  candidate: Candidate,
+  known: Pick<Shrinkage, 'from' | 'before' | 'isComplete' | 'trace'>,
+  areNeeded: boolean,
+): RunPlan {
   const script = failure.kind === 'violation' ? { ...candidate.script, needsSuccess: true as const } : candidate.script;
   const nemeses = [...new Set(faultsIn(script).map(({ nemesis }) => nemesis))];
   const shrunk: Shrinkage = {
     ...known,
     ...(script.seed === plan.seed ? {} : { seed: script.seed }),
-    trace: (found?.failed ?? result).trace,
     after: measure(candidate),
     neededFaults: areNeeded ? faultsIn(script).map((_, index) => index + 1) : [],
     neededDisturbances: areNeeded ? script.disturbances : [],

@@ -163,9 +163,11 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
     determinism: checkDeterminism(command, options),
     selectSeedsToSave: ({ failures }) => failures.slice(0, maxSavedRuns),
     onResult: followSeeds(command, seeds),
+    repeat: (seed) => singleSeedCommand(workFlags, seed),
     onVerdict: (verdict, elapsed) => {
       // The JSON and the log of a CI job wait for the shrunk run, so they cannot show the verdict at once.
-      if (willShrink(verdict) && (json || rows.isQuiet)) terminal.note(verdict.outcome.headline);
+      if (json ? willShrink(verdict) : rows.isQuiet && verdict.failing !== null)
+        terminal.note(verdict.outcome.headline);
       if (!json) rows.print(formatVerdict(verdict));
       else if (!willShrink(verdict)) terminal.print(formatJson(verdict, elapsed, fullCommand));
     },
@@ -248,10 +250,11 @@ async function shrinkFirst(
 /** `shrunk` is the shrunk run of the first failure. */
 const savedFailures = (saved: readonly SavedRun[], shrunk?: SavedShrunkRun): ReadonlyMap<number, SavedFailure> =>
   new Map(
-    saved.flatMap(({ result, run }, index) => {
+    saved.flatMap(({ result, run, unfinished }, index): (readonly [number, SavedFailure])[] => {
+      if (unfinished !== undefined) return [[result.seed, { path: unfinished.path, cause: null, isUnfinished: true }]];
       if (run?.folder == null) return [];
       const cause = savedRunRow(run)?.sentence ?? null;
-      return [[result.seed, { path: run.folder.path, cause, shrunk: index === 0 ? shrunk : undefined }] as const];
+      return [[result.seed, { path: run.folder.path, cause, shrunk: index === 0 ? shrunk : undefined }]];
     }),
   );
 

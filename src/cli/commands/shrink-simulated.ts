@@ -7,7 +7,7 @@ import { run } from '../../harness/run.ts';
 import { type Failure, describeFailure, findFailure } from '../../shrink/failure.ts';
 import { formatRunCommand, savingSettings, showRun } from '../execution/run-test.ts';
 import { SeedPool } from '../execution/seed-pool.ts';
-import { shrinkBudget, shrinkRun } from '../execution/shrink-run.ts';
+import { describeScript, shrinkBudget, shrinkRun } from '../execution/shrink-run.ts';
 import type { FlagValues } from '../flag-values.ts';
 import { linkShrunkRun } from '../results/update-verdict.ts';
 import { type Terminal, interruptible } from '../terminal.ts';
@@ -36,8 +36,8 @@ export async function shrinkSimulatedRun(
   const test = resolveSimulated(saved);
   const { plan } = test;
   const timeLimit = givenLimit ?? shrinkBudget(test.system).shrink;
-  const giveUp = (headline: string): number => {
-    const outcome = { kind: 'inconclusive', exitCode: 2, headline, reasons: [] };
+  const giveUp = (headline: string, verdict = { kind: 'inconclusive', exitCode: 2 }): number => {
+    const outcome = { ...verdict, headline, reasons: [] };
     terminal.print(json ? JSON.stringify({ outcome, shrunk: null }, null, 2) : headline);
     return outcome.exitCode;
   };
@@ -65,6 +65,11 @@ export async function shrinkSimulatedRun(
           ? interrupted
           : `Repeating the run takes over ${limit}, so nothing was saved. Raise --time-limit.`,
       );
+    if (result.kind === 'script')
+      return giveUp(describeScript(result, store), {
+        kind: failure.kind === 'violation' ? 'violated' : 'finding',
+        exitCode: 1,
+      });
     await showRun({ terminal, reports, json }, result.run);
     const changed = findChangedBinaries(saved.versions, result.run.report.versions) ?? [];
     for (const line of formatBinariesRow(changed)) (json ? terminal.note : terminal.print)(line);

@@ -47,6 +47,8 @@ export interface SavedFailure {
   /** The description of its first incident, or null. */
   readonly cause: string | null;
   readonly shrunk?: SavedShrunkRun | undefined;
+  /** Set if the folder has the plan of the run, but no report. */
+  readonly isUnfinished?: true;
 }
 
 /** A shrunk run in the results folder. */
@@ -121,7 +123,7 @@ function formatFailure(
   const causes = [...new Set([...violation, ...reasons])].slice(0, verbose ? maxReasons : 2);
   return [
     ...(causes.length === 0 ? [] : [field('incident', causes.join('\n'))]),
-    ...(saved === undefined ? [] : formatLinks(saved.path, runCommand)),
+    ...(saved === undefined ? [] : formatLinks(saved.path, runCommand, saved.isUnfinished)),
     ...(verbose && !hasSummary ? [field('repeat', fullCommand(seed))] : []),
     ...(!verbose && saved === undefined ? [field('repeat', shortCommand(seed))] : []),
   ];
@@ -135,9 +137,9 @@ const formatShrunkRun = (shrunk: SavedShrunkRun, runCommand: RunCommandFormat): 
   ...formatLinks(shrunk.path, runCommand),
 ];
 
-const formatLinks = (path: string, runCommand: RunCommandFormat): readonly string[] => [
+const formatLinks = (path: string, runCommand: RunCommandFormat, isUnfinished = false): readonly string[] => [
   field('replay', runCommand('replay', path)),
-  field('report', `${path}/index.html`),
+  field('report', isUnfinished ? 'not written; the replay writes one' : `${path}/index.html`),
 ];
 
 function formatExplorationStatistics({

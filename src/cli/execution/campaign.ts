@@ -2,18 +2,22 @@
  * Runs a campaign: many consecutive seeds that are judged together. `test --seeds`, `explore` and each cell of `matrix`
  * are campaigns. They differ only in the request of each seed, the verdict, and the runs that they save.
  */
-import { HarnessError, UsageError, messageOf } from '../../core/errors.ts';
+import { HarnessError, Interruption, UsageError, messageOf } from '../../core/errors.ts';
 import { MachineError } from '../../core/machine-error.ts';
 import type { DeterminismCheck } from '../../explore/determinism.ts';
 import type { BatchReport } from '../../harness/batch.ts';
 import type { PlanRequest } from '../../harness/plan/expand.ts';
-import { faultNemesisNames } from '../../harness/plan/plan.ts';
+import { type Test, faultNemesisNames } from '../../harness/plan/plan.ts';
+import { discardRun } from '../../harness/results/old-runs.ts';
+import type { RunFolder } from '../../harness/results/run-folders.ts';
 import { writeReports, type FinishedRun } from '../../harness/run.ts';
 import { type Seeds, runSeeds } from '../../harness/run-seeds.ts';
 import { type SeedResult, isFailing, seedResult } from '../../harness/seed-result.ts';
 import type { SeedTotals } from '../../harness/seed-totals.ts';
 import { reporters, reportersOfBatches } from '../reporters.ts';
 import { formatSeedRate } from './campaign-text.ts';
+import { FoundFailures } from './found-failures.ts';
+import { GracePeriod } from './grace-period.ts';
 import type { SeedPool } from './seed-pool.ts';
 import { type RunCommand, runTest, showRun, planTest } from './run-test.ts';
 
@@ -26,7 +30,12 @@ export interface Campaign<Report extends BatchReport> {
   /** Simulation only: selects the seeds to save. `first` is the result of the lowest seed that finished. */
   readonly selectSeedsToSave: (totals: SeedTotals, first: SeedResult) => readonly SeedResult[];
   readonly onResult: (result: SeedResult) => void;
-  /** Called before simulated runs are saved, so that a full disk cannot prevent the verdict from being shown. */
+  /** Simulation only: returns the command that repeats a seed. Default: the `test` command of its plan. */
+  readonly repeat?: (seed: number) => string;
+  /**
+   * Called before simulated runs are saved, so that nothing can prevent the verdict from being shown. It must name the
+   * first failing seed. By default, that seed is printed with its command.
+   */
   readonly onVerdict?: (report: Report, seconds: number) => void;
   /** Receives the console summary of the first failed run. Null skips that summary. */
   readonly printSummary: ((text: string) => void) | null;
@@ -51,6 +60,8 @@ export interface SavedRun<Run = FinishedRun> {
   readonly run: Run | null;
   /** Why the run folder is missing or incomplete; null if it is complete. */
   readonly error: string | null;
+  /** Set if the rerun was interrupted or failed. The folder has the plan of the run, but no report. */
+  readonly unfinished?: RunFolder;
 }
 
 /** Runs simulated seeds in parallel on `pool`. If `pool` is null, runs the seeds one at a time on real nodes. */
@@ -72,7 +83,7 @@ export async function runCampaign<Report extends BatchReport>(
   return { report, totals, startedAt, seconds, ...(await save()) };
 }
 
-type RunOptions = Omit<Campaign<BatchReport>, 'judge' | 'onVerdict'>;
+type RunOptions = Omit<Campaign<BatchReport>, 'judge' | 'onVerdict'> & { readonly onVerdict?: unknown };
 
 interface FinishedSeeds {
   readonly totals: SeedTotals;
@@ -91,19 +102,33 @@ async function runSimulated(
     first ??= result;
     campaign.onResult(result);
   };
-  const totals = await runSeeds(
-    campaign.seeds,
-    pool.runners(campaign.requestFor, campaign.determinism),
-    onResult,
-    signal,
+  const testFor = (seed: number): Test => planTest({ ...command, request: campaign.requestFor(seed) }, seed);
+  const found = new FoundFailures(command, testFor, campaign.repeat);
+  const onFailure = (result: SeedResult): void => found.add(result);
+  const runners = pool.runners(campaign.requestFor, campaign.determinism, { signal, onFailure });
+  const totals = await runSeeds(campaign.seeds, runners, onResult, signal, (error) =>
+    command.terminal.note(`The remaining seeds could not be run. ${messageOf(error)}`),
   );
+  const [failing] = totals.failures;
+  if (failing !== undefined && campaign.onVerdict === undefined) found.print(failing);
+  const selected = first === null ? [] : campaign.selectSeedsToSave(totals, first);
+  const folders = found.keep(selected.map(({ seed }) => seed));
   return {
     totals,
     async save() {
-      const selected = first === null ? [] : campaign.selectSeedsToSave(totals, first);
-      const saved = await saveRuns(selected, (seed) =>
-        rerun(command, campaign, seed, seed === totals.failures[0]?.seed),
-      );
+      if (selected[0] === undefined) return { saved: [], folders: [] };
+      using grace = new GracePeriod(signal, testFor(selected[0].seed).system);
+      const chosen = { ...command.chosen, environment: grace.environment };
+      const reruns = await saveRuns(selected, (seed) => {
+        if (grace.isOver) throw new Interruption('The run was interrupted.');
+        return rerun({ ...command, chosen, folder: folders.get(seed) }, campaign, seed, seed === failing?.seed);
+      });
+      const saved = reruns.map((one) => {
+        const unfinished = one.run === null ? folders.get(one.result.seed) : undefined;
+        if (unfinished !== undefined && isFailing(one.result)) return { ...one, unfinished };
+        if (unfinished !== undefined) discardRun(command.store, unfinished);
+        return one;
+      });
       for (const { result, run } of saved) requireSameFailure(result, run?.report.outcome.exitCode);
       return { saved, folders: saved.flatMap(({ run }) => run?.folder?.name ?? []) };
     },
@@ -129,16 +154,13 @@ export async function saveRuns<Run extends Pick<FinishedRun, 'saveError'>>(
       const run = await runSeed(result.seed);
       saved.push({ result, run, error: run.saveError });
     } catch (error) {
-      saved.push({ result, run: null, error: messageOf(error) });
+      saved.push({ result, run: null, error: error instanceof Interruption ? null : messageOf(error) });
     }
   }
   return saved;
 }
 
-/**
- * Reruns a seed and writes its reports. The rerun cannot be interrupted, because it takes only seconds and a
- * partial trace cannot be compared.
- */
+/** Reruns a seed and writes its reports. The rerun does not end early, because a partial run has another verdict. */
 async function rerun(
   command: RunCommand,
   { requestFor, printSummary }: RunOptions,

@@ -19,7 +19,7 @@ import { StatusFile } from '../results/running-tests.ts';
 import type { Terminal } from '../terminal.ts';
 
 /** Everything that is needed to run the seeds of one plan. */
-export interface RunCommand extends Pick<RunSettings, 'onProgramLine' | 'keepData'> {
+export interface RunCommand extends Pick<RunSettings, 'onProgramLine' | 'keepData' | 'folder'> {
   readonly request: PlanRequest;
   readonly chosen: ChosenEnvironment;
   readonly catalogue: Catalogue;
@@ -84,6 +84,7 @@ const buildRunSettings = (command: RunCommand, test: Test, signal: AbortSignal):
   completed: () => (test.system.kind === 'service' ? planTest(command, test.plan.seed) : test),
   environment: command.chosen.environment,
   ...savingSettings(command),
+  folder: command.folder,
   onProgramLine: command.onProgramLine,
   signal,
 });

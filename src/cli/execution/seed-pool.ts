@@ -1,8 +1,8 @@
 /** A pool of worker threads that run simulated seeds or shrinking trials, at most one per processor at a time. */
-import { once, setMaxListeners } from 'node:events';
+import { setMaxListeners } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
-import { HarnessError, UsageError } from '../../core/errors.ts';
+import { HarnessError, Interruption, UsageError } from '../../core/errors.ts';
 import { type DeterminismCheck, type SeedThread, runTwice, type Step } from '../../explore/determinism.ts';
 import type { PlanRequest } from '../../harness/plan/expand.ts';
 import type { RunSeed } from '../../harness/run-seeds.ts';
@@ -11,6 +11,13 @@ import type { RunTrial, TrialRequest, TrialResult } from '../../shrink/trial.ts'
 import type { SeedJob, SeedRun, TrialJob, WorkerReply, WorkerTask } from '../seed-program.ts';
 
 export type SeedRunner = Pick<SeedWorker, 'run' | 'record' | 'trial' | 'close'>;
+
+export interface RunnerOptions {
+  /** Aborting it rejects the unfinished seeds, and terminates their threads. */
+  readonly signal?: AbortSignal;
+  /** Called as soon as a seed has failed, before it is run again. */
+  readonly onFailure?: (result: SeedResult) => void;
+}
 
 export class SeedPool implements AsyncDisposable {
   /** Each worker is started when it is first needed. */
@@ -31,10 +38,23 @@ export class SeedPool implements AsyncDisposable {
   runners(
     requestFor: (seed: number) => PlanRequest,
     check: DeterminismCheck = { runsTwice: () => false },
+    { signal = new AbortController().signal, onFailure }: RunnerOptions = {},
   ): readonly RunSeed[] {
-    return Array.from({ length: this.#size }, (_, index) =>
-      runTwice(this.#thread(2 * index, requestFor, check), this.#thread(2 * index + 1, requestFor, check), check),
-    );
+    const thread = (index: number): SeedThread => ({
+      run: async (seed) => {
+        const request = requestFor(seed);
+        const result = await this.#use(index, signal, (worker) => worker.run(request, check.needsHash?.(seed)));
+        if (!isFailing(result)) return result;
+        onFailure?.(result);
+        if (check.hashesFailures !== true || result.trace?.hash !== '') return result;
+        const hashed = await this.#use(index, signal, (worker) => worker.run(request)).catch(() => result);
+        return isFailing(hashed) ? hashed : result;
+      },
+      record: (seed) => this.#use(index, signal, (worker) => worker.record(requestFor(seed))),
+    });
+    // Each running seed listens to the signal.
+    setMaxListeners(0, signal);
+    return Array.from({ length: this.#size }, (_, index) => runTwice(thread(2 * index), thread(2 * index + 1), check));
   }
 
   /**
@@ -52,43 +72,38 @@ export class SeedPool implements AsyncDisposable {
   }
 
   async #runTrial(index: number, request: TrialRequest, signal: AbortSignal): Promise<TrialResult> {
-    const abandoned: TrialResult = { steps: 0, failed: null };
-    if (signal.aborted) return abandoned;
-    const worker = this.#worker(index);
-    const listening = new AbortController();
-    const aborted = once(signal, 'abort', { signal: listening.signal }).then(() => null);
-    let result: TrialResult | null = null;
     try {
-      result = await Promise.race([worker.trial(request), aborted]);
-      return result ?? abandoned;
-    } finally {
-      listening.abort();
-      // The thread is still busy, or it may have crashed. Later seeds must not wait for it.
-      if (result === null) {
-        this.#workers.delete(index);
-        await worker.close();
-      }
+      return await this.#use(index, signal, (worker) => worker.trial(request));
+    } catch (error) {
+      if (signal.aborted) return { steps: 0, failed: null };
+      throw error;
     }
   }
 
-  #worker(index: number): SeedRunner {
+  /** Runs a job on a worker. Rejects with an Interruption as soon as `signal` is aborted. */
+  async #use<Value>(index: number, signal: AbortSignal, job: (worker: SeedRunner) => Promise<Value>): Promise<Value> {
+    if (signal.aborted) throw interruption();
     const worker = this.#workers.get(index) ?? this.#start();
     this.#workers.set(index, worker);
-    return worker;
-  }
-
-  #thread(index: number, requestFor: (seed: number) => PlanRequest, check: DeterminismCheck): SeedThread {
-    return {
-      run: async (seed) => {
-        const result = await this.#worker(index).run(requestFor(seed), check.needsHash?.(seed));
-        if (check.hashesFailures !== true || result.trace?.hash !== '' || !isFailing(result)) return result;
-        const hashed = await this.#worker(index).run(requestFor(seed));
-        return isFailing(hashed) ? hashed : result;
-      },
-      record: (seed) => this.#worker(index).record(requestFor(seed)),
-    };
+    let abort: (() => void) | undefined;
+    try {
+      return await new Promise((resolve, reject) => {
+        abort = () => reject(interruption());
+        signal.addEventListener('abort', abort);
+        job(worker).then(resolve, reject);
+      });
+    } catch (error) {
+      // The thread is still busy, or it may have crashed. Later jobs must not wait for it.
+      this.#workers.delete(index);
+      await worker.close();
+      throw error;
+    } finally {
+      if (abort !== undefined) signal.removeEventListener('abort', abort);
+    }
   }
 }
+
+const interruption = (): Error => new Interruption('Interrupted before there was a result.');
 
 /** Nearly all objects in a simulation are short-lived, so a large young generation avoids copying them. */
 export const maxYoungGenerationSizeMb = 96;
@@ -126,9 +141,10 @@ export class SeedWorker {
   #send<Value>(job: SeedJob | TrialJob, name: string): Promise<Value> {
     return new Promise((resolve, reject) => {
       const fail = (error: Error): void => reject(explainCrash(error, name));
-      this.#worker.once('error', fail);
+      const exited = (code: number): void => fail(new HarnessError(`${name}: its thread exited with code ${code}.`));
+      this.#worker.once('error', fail).once('exit', exited);
       this.#worker.once('message', (reply: WorkerReply<Value>) => {
-        this.#worker.off('error', fail);
+        this.#worker.off('error', fail).off('exit', exited);
         if (reply.ok) resolve(reply.value);
         else if (reply.isUsageError) reject(new UsageError(reply.error));
         else reject(new HarnessError(`${name}: ${reply.error}`));

@@ -8,7 +8,7 @@ import { type SeedResult, isRepeatedBy } from '../../harness/seed-result.ts';
 import type { ShrunkSummary } from '../../report/run-summary.ts';
 import { findFailure } from '../../shrink/failure.ts';
 import { type RunCommand, formatRunCommand, showRun } from './run-test.ts';
-import { type ShrinkSettings, shrinkRun } from './shrink-run.ts';
+import { type ShrinkSettings, describeScript, shrinkRun } from './shrink-run.ts';
 
 export interface FoundFailure extends Pick<ShrinkSettings, 'plan' | 'pool' | 'timeLimit' | 'progressEvery'> {
   /** The name of the failure in messages, such as `seed 7`. */
@@ -47,6 +47,10 @@ export async function shrinkFailure(
     if (shrunk.kind === 'unrepeatable') return giveUp(shrunk.reason);
     if (shrunk.kind === 'unfinished')
       return giveUp(`There was not enough time. To try again: ${formatRunCommand('shrink', folder.path, command)}`);
+    if (shrunk.kind === 'script') {
+      terminal.note(describeScript(shrunk, store));
+      return null;
+    }
     const { run } = shrunk;
     const summary = run.folder === null ? undefined : summarizeShrunkRun(run.report, run.folder.name);
     if (summary === undefined) return giveUp(run.saveError ?? 'The shrunk run could not be saved.');

@@ -1,19 +1,21 @@
 /** Shrinks a simulated failure on a pool of threads, within a time limit, and saves the result as a run of its own. */
-import { simulation } from '../../environments/simulation/simulation.ts';
-import { HarnessError } from '../../core/errors.ts';
+import { formatRunSize } from '../../../reports/index.ts';
+import { HarnessError, Interruption, messageOf } from '../../core/errors.ts';
 import type { Catalogue } from '../../harness/plan/catalogue.ts';
 import { describeUnrepeatable } from '../../harness/plan/command.ts';
 import { resolve } from '../../harness/plan/expand.ts';
 import type { RunPlan } from '../../harness/plan/plan.ts';
-import { removeRun } from '../../harness/results/old-runs.ts';
-import { type FinishedRun, run } from '../../harness/run.ts';
+import { discardRun } from '../../harness/results/old-runs.ts';
+import type { RunFolder } from '../../harness/results/run-folders.ts';
+import { type FinishedRun, run, savePlan } from '../../harness/run.ts';
 import type { System } from '../../protocol/system.ts';
 import type { RunSize } from '../../report/shrinkage.ts';
 import { type Failure, requireShrinkable, showsFailure } from '../../shrink/failure.ts';
 import { shrinkSimulation } from '../../shrink/shrink-simulation.ts';
 import { programName } from '../program.ts';
+import { GracePeriod } from './grace-period.ts';
 import { shrinkProgressView } from './progress.ts';
-import { type RunCommand, savingSettings } from './run-test.ts';
+import { type RunCommand, formatRunCommand, savingSettings } from './run-test.ts';
 import type { SeedPool } from './seed-pool.ts';
 
 export interface ShrinkSettings extends Pick<RunCommand, 'keepData'> {
@@ -33,6 +35,8 @@ export interface ShrinkSettings extends Pick<RunCommand, 'keepData'> {
 export type ShrinkResult =
   /** The run's reports have not been written yet. */
   | { readonly kind: 'shrunk'; readonly run: FinishedRun }
+  /** An interruption left no time to repeat the shrunk run. Its folder has its script, but no report. */
+  | { readonly kind: 'script'; readonly folder: RunFolder; readonly size: RunSize | undefined }
   /** The original run does not have the failure when it is repeated. */
   | { readonly kind: 'gone' }
   /** The simulation did not repeat the shrunk run of a node program or a store. `reason` is in full sentences. */
@@ -44,22 +48,71 @@ export type ShrinkResult =
 export async function shrinkRun(settings: ShrinkSettings, signal: AbortSignal): Promise<ShrinkResult> {
   const { catalogue, store, failure } = settings;
   requireShrinkable(failure, settings.plan);
-  const { plan, hasAbandonedTrials } = await search(settings, signal);
+  using grace = new GracePeriod(signal, resolve(settings.plan, catalogue).system);
+  const checkpoint = new Checkpoint(settings);
+  const { plan, hasAbandonedTrials, warnings = [] } = await search(settings, checkpoint, signal);
   if (plan === null) return { kind: hasAbandonedTrials ? 'unfinished' : 'gone' };
   const test = resolve(plan, catalogue);
+  const folder = checkpoint.save(plan);
   const finished = await run({
     ...savingSettings(settings),
+    ...(folder === null ? { resultsFolder: null } : { folder }),
     test,
-    environment: simulation(),
+    environment: grace.environment,
     signal: new AbortController().signal,
+  }).catch((error: unknown) => {
+    if (error instanceof Interruption && folder !== null) return folder;
+    throw error;
   });
-  if (showsFailure(finished.report, failure)) return { kind: 'shrunk', run: finished };
-  if (finished.folder !== null) removeRun(store, finished.folder);
+  if (!('report' in finished)) return { kind: 'script', folder: finished, size: plan.shrunk?.after };
+  if (showsFailure(finished.report, failure))
+    return {
+      kind: 'shrunk',
+      run: {
+        ...finished,
+        warnings: [...warnings, ...finished.warnings],
+        saveError: finished.saveError ?? checkpoint.error,
+      },
+    };
+  if (folder !== null) discardRun(store, folder);
   const problem = 'The shrunk run did not fail when it was repeated.';
   const limit = describeUnrepeatable(test, programName());
   if (limit !== null) return { kind: 'unrepeatable', reason: `${problem} ${limit}` };
   throw new HarnessError(`${problem} Check that the system is deterministic, with explore --check-determinism.`);
 }
+
+/** Keeps the script of the smallest failing run in the results folder, in case the process is killed. */
+class Checkpoint {
+  readonly #settings: ShrinkSettings;
+  #folder: RunFolder | null = null;
+  /** Why the last plan could not be saved, or null. */
+  error: string | null = null;
+
+  constructor(settings: ShrinkSettings) {
+    this.#settings = settings;
+  }
+
+  /** Saves a plan in a new folder, and removes the previous one. Returns null, and keeps that one, if it cannot. */
+  save(plan: RunPlan): RunFolder | null {
+    const { store, catalogue } = this.#settings;
+    const previous = this.#folder;
+    try {
+      this.#folder = savePlan(store, { ...savingSettings(this.#settings), test: resolve(plan, catalogue) });
+    } catch (error) {
+      this.error = messageOf(error);
+      return null;
+    }
+    this.error = null;
+    if (previous !== null) discardRun(store, previous);
+    return this.#folder;
+  }
+}
+
+/** Describes a result of the kind `script`. */
+export const describeScript = ({ folder, size }: ShrinkResult & { kind: 'script' }, store: string): string =>
+  `The smallest failing run so far${size === undefined ? '' : ` (${formatRunSize(size)})`} was saved without a report.
+  To write one: ${formatRunCommand('replay', folder.path, { store })}
+  To continue:  ${formatRunCommand('shrink', folder.path, { store })}`;
 
 /** The times that shrinking may take, in seconds. */
 export interface ShrinkBudget {
@@ -67,7 +120,7 @@ export interface ShrinkBudget {
   readonly shrink: number;
   readonly explore: number;
   readonly matrix: number;
-  /** Trials may go on for this long after the time limit or an abort. They are then abandoned. */
+  /** Trials may go on for this long after the time limit. They are then abandoned. */
   readonly grace: number;
 }
 
@@ -81,11 +134,19 @@ const budgets: { readonly [Kind in System['kind']]: ShrinkBudget } = {
 export const shrinkBudget = ({ kind }: Pick<System, 'kind'>): ShrinkBudget => budgets[kind];
 
 const tickMs = 100;
+const checkpointMs = 2_000;
+/** Trials may go on for this long after an abort. */
+const abortGraceMs = 500;
 
 async function search(
   { plan, failure, from, catalogue, pool, timeLimit, progressEvery }: ShrinkSettings,
+  checkpoint: Checkpoint,
   signal: AbortSignal,
-): Promise<{ readonly plan: RunPlan | null; readonly hasAbandonedTrials: boolean }> {
+): Promise<{
+  readonly plan: RunPlan | null;
+  readonly hasAbandonedTrials: boolean;
+  readonly warnings?: readonly string[];
+}> {
   const view = await shrinkProgressView(process.stderr, () => performance.now(), progressEvery);
   const test = resolve(plan, catalogue);
   const graceMs = 1000 * shrinkBudget(test.system).grace;
@@ -94,12 +155,18 @@ async function search(
   const abandon = new AbortController();
   let size: RunSize | null = null;
   let endedAt: number | null = null;
+  const smallest: { getPlan?: () => RunPlan; isSaved?: boolean } = {};
+  let savedAt = start;
   const timer = setInterval(() => {
+    if (smallest.getPlan !== undefined && smallest.isSaved !== true && performance.now() - savedAt >= checkpointMs) {
+      checkpoint.save(smallest.getPlan());
+      [smallest.isSaved, savedAt] = [true, performance.now()];
+    }
     if (timeUsed() < 1) return view.show({ size, left: timeLimit * (1 - timeUsed()) });
     if (endedAt === null) view.end();
     endedAt ??= performance.now();
     // The search learns nothing from an abandoned trial, because it sees that its time is up.
-    if (performance.now() - endedAt >= graceMs) abandon.abort();
+    if (performance.now() - endedAt >= (signal.aborted ? abortGraceMs : graceMs)) abandon.abort();
   }, tickMs);
   try {
     const shrunk = await shrinkSimulation({
@@ -108,9 +175,13 @@ async function search(
       from,
       runners: pool.trialRunners(abandon.signal),
       timeUsed,
-      onProgress: (smallest) => (size = smallest),
+      onProgress: (found, getPlan) => void ([size, smallest.getPlan, smallest.isSaved] = [found, getPlan, false]),
     });
     return { plan: shrunk, hasAbandonedTrials: abandon.signal.aborted };
+  } catch (error) {
+    if (smallest.getPlan === undefined) throw error;
+    const warnings = [`Shrinking stopped early. ${messageOf(error)}`];
+    return { plan: smallest.getPlan(), hasAbandonedTrials: true, warnings };
   } finally {
     clearInterval(timer);
     view.end();

@@ -65,6 +65,7 @@ interface VirtualLoop {
   readonly stormLimit: number;
   readonly isHashed: boolean;
   readonly observe?: StepObserver | undefined;
+  readonly abandon?: AbortSignal | undefined;
 }
 
 /** A cluster on the simulated network. Its event loop runs on virtual time or, for node programs, also on real time. */
@@ -256,6 +257,7 @@ export class SimulatedCluster implements Cluster {
         return;
       }
       if (events % yieldEvery === 0) await new Promise((resume) => setImmediate(resume));
+      if (loop.abandon?.aborted === true) throw new Interruption('The run was interrupted.');
     }
   }
 

@@ -24,6 +24,8 @@ export interface SimulationOptions {
    * the same, and faster. Default: true.
    */
   readonly isHashed?: boolean;
+  /** Aborting it makes a run reject with an Interruption, without healing its faults or checking its history. */
+  readonly abandon?: AbortSignal;
 }
 
 export const simulation = ({
@@ -31,6 +33,7 @@ export const simulation = ({
   stormLimit = defaultStormLimit,
   observe,
   isHashed = true,
+  abandon,
 }: SimulationOptions = {}): Environment => ({
   name: 'sim',
   faults: simulatedFaultKinds,
@@ -40,7 +43,7 @@ export const simulation = ({
     const launcher = { start: startSupervised };
     return await SimulatedCluster.deploy(
       deployment,
-      { kind: 'virtual', launcher, yieldEvery, stormLimit, observe, isHashed },
+      { kind: 'virtual', launcher, yieldEvery, stormLimit, observe, isHashed, abandon },
       signal,
     );
   },

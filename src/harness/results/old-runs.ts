@@ -72,6 +72,15 @@ function folderSize(folder: string): number {
 /** False for a symlink to a folder. */
 const isFolder = (entry: Dirent): boolean => entry.isDirectory();
 
+/** Deletes a run that has been superseded. Ignores errors, because a leftover folder must not cost the verdict. */
+export function discardRun(resultsFolder: string, run: Pick<StoredRun, 'name'>): void {
+  try {
+    removeRun(resultsFolder, run);
+  } catch {
+    // `harness clean --runs` removes it later.
+  }
+}
+
 /** Deletes a run and repairs the `latest` links. Symlinks inside the run are removed, not followed. */
 export function removeRun(resultsFolder: string, run: Pick<StoredRun, 'name'>): void {
   const folder = join(resultsFolder, run.name);

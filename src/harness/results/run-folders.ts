@@ -44,7 +44,13 @@ export const formatFolderTime = (at: Date): string => at.toISOString().replaceAl
  * Creates a run folder with its test.json and points the `latest` links at it. Runs that start in the same millisecond
  * get different folders. If the results folder is not writable, throws a UsageError and leaves nothing behind.
  */
-export function createRunFolder(resultsFolder: string, name: string, at: Date, plan: string): RunFolder {
+export function createRunFolder(
+  resultsFolder: string,
+  name: string,
+  at: Date,
+  plan: string,
+  otherFiles: { readonly [name: string]: string } = {},
+): RunFolder {
   makeResultsFolder(join(resultsFolder, name), resultsFolder);
   for (let attempt = 0; attempt < 1000; attempt++) {
     const time = formatFolderTime(new Date(at.getTime() + attempt));
@@ -52,6 +58,8 @@ export function createRunFolder(resultsFolder: string, name: string, at: Date, p
     try {
       if (!tryMakeFolder(path)) continue;
       const folder = openRunFolder(path, `${name}/${time}`, inResultsFolder(resultsFolder));
+      // The plan may refer to the other files, so it is written last.
+      for (const [file, content] of Object.entries(otherFiles)) folder.write(file, content);
       folder.write('test.json', plan);
       link(join(resultsFolder, name, 'latest'), time);
       link(join(resultsFolder, 'latest'), join(name, time));

@@ -1,0 +1,78 @@
+/**
+ * Prints and saves the failing seeds of a simulated campaign before anything slow is done with them. Confirming a seed,
+ * waiting for lower seeds and building a report can take minutes, and the process may be killed in that time.
+ */
+import { repeatCommand } from '../../harness/plan/command.ts';
+import type { Test } from '../../harness/plan/plan.ts';
+import { discardRun } from '../../harness/results/old-runs.ts';
+import type { RunFolder } from '../../harness/results/run-folders.ts';
+import { savePlan } from '../../harness/run.ts';
+import { isOnlyExit } from '../../harness/run-seeds.ts';
+import type { SeedResult } from '../../harness/seed-result.ts';
+import { programName } from '../program.ts';
+import { type RunCommand, customResultsFolder, savingSettings } from './run-test.ts';
+
+const maxPrinted = 20;
+const maxSaved = 3;
+
+/** The campaign of a protocol usually ends within milliseconds of a failure, and then prints it as its verdict. */
+const protocolDelayMs = 2_000;
+
+export class FoundFailures {
+  readonly #command: RunCommand;
+  readonly #testFor: (seed: number) => Test;
+  readonly #repeat: (seed: number) => string;
+  readonly #found = new Map<number, SeedResult>();
+  readonly #printed = new Set<number>();
+  readonly #folders = new Map<number, RunFolder>();
+  #timer: NodeJS.Timeout | undefined;
+
+  /** `repeat` returns the command that repeats a seed. Default: the `test` command of its plan. */
+  constructor(command: RunCommand, testFor: (seed: number) => Test, repeat?: (seed: number) => string) {
+    this.#command = command;
+    this.#testFor = testFor;
+    this.#repeat = repeat ?? ((seed) => repeatCommand(testFor(seed), programName(), customResultsFolder(command)));
+  }
+
+  add(result: SeedResult): void {
+    // Exits may be many, and must leave room for the violation that the search looks for after them.
+    if (isOnlyExit(result) ? [...this.#found.values()].some(isOnlyExit) : this.#found.size >= maxPrinted) return;
+    this.#found.set(result.seed, result);
+    if (this.#testFor(result.seed).system.kind === 'protocol')
+      this.#timer ??= setTimeout(() => this.#flush(), protocolDelayMs);
+    else this.#flush();
+  }
+
+  /** Prints a failure, unless it has been printed. */
+  print({ seed, headline }: SeedResult): void {
+    if (this.#printed.has(seed)) return;
+    this.#printed.add(seed);
+    this.#command.terminal.note(`Seed ${seed} failed: ${headline}\n  To repeat it: ${this.#repeat(seed)}`);
+  }
+
+  /** Ends the campaign. Returns a folder with the plan of each of these seeds, if possible, and removes the others. */
+  keep(seeds: readonly number[]): ReadonlyMap<number, RunFolder> {
+    clearTimeout(this.#timer);
+    for (const seed of seeds) this.#save(seed);
+    for (const [seed, folder] of this.#folders) if (!seeds.includes(seed)) discardRun(this.#command.store, folder);
+    return this.#folders;
+  }
+
+  #flush(): void {
+    this.#timer = undefined;
+    for (const result of this.#found.values()) {
+      this.print(result);
+      if (this.#folders.size < maxSaved) this.#save(result.seed);
+    }
+  }
+
+  #save(seed: number): void {
+    if (this.#folders.has(seed)) return;
+    const { store } = this.#command;
+    try {
+      this.#folders.set(seed, savePlan(store, { ...savingSettings(this.#command), test: this.#testFor(seed) }));
+    } catch {
+      // Saving the whole run fails in the same way later, and reports the error.
+    }
+  }
+}

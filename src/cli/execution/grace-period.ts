@@ -1,0 +1,37 @@
+/** Limits the time that a command spends on saving simulated runs after an interruption. */
+import type { Environment } from '../../environments/environment.ts';
+import { simulation } from '../../environments/simulation/simulation.ts';
+import type { System } from '../../protocol/system.ts';
+
+const graceMs = 2_000;
+const pollMs = 50;
+
+function cpuMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+}
+
+export class GracePeriod implements Disposable {
+  readonly #over = new AbortController();
+  readonly #timer: NodeJS.Timeout;
+  /** A simulation whose runs reject with an Interruption once the period is over. */
+  readonly environment: Environment = simulation({ abandon: this.#over.signal });
+
+  /** The period starts when `signal` is aborted. */
+  constructor(signal: AbortSignal, { kind }: Pick<System, 'kind'>) {
+    // The CPU time of supervised processes is not counted as ours. They run one at a time, so real time bounds it.
+    const now = kind === 'protocol' ? cpuMs : () => performance.now();
+    let start = signal.aborted ? now() : null;
+    this.#timer = setInterval(() => {
+      if (signal.aborted && now() - (start ??= now()) >= graceMs) this.#over.abort();
+    }, pollMs);
+  }
+
+  get isOver(): boolean {
+    return this.#over.signal.aborted;
+  }
+
+  [Symbol.dispose](): void {
+    clearInterval(this.#timer);
+  }
+}
