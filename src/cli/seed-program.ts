@@ -75,9 +75,16 @@ async function runSeed({ request, record, needsHash = true }: SeedJob): Promise<
   return { result: seedResult(finished, faultNemesisNames(test)), steps };
 }
 
+/** Shrinking an endless loop runs into it many times. The final run confirms it with the full limit. */
+const trialStepLimitMs = 100;
+
 async function runTrialJob({ trial }: TrialJob): Promise<TrialResult> {
-  const { plan, stormLimit } = trial;
-  const environment = simulation(stormLimit === undefined ? {} : { stormLimit });
+  const { plan, failure, stormLimit } = trial;
+  const loops = failure.kind === 'crash' && failure.finding === 'runaway' && plan.script !== undefined;
+  const environment = simulation({
+    ...(stormLimit === undefined ? {} : { stormLimit }),
+    ...(loops ? { stepLimitMs: trialStepLimitMs } : {}),
+  });
   return await runTrial(trial, environment, await loadCatalogue(plan.source ?? undefined));
 }
 

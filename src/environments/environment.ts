@@ -205,7 +205,7 @@ export interface StoreVersion {
 }
 
 export interface Finding {
-  readonly kind: 'crash' | 'exit' | 'storm' | 'protocol';
+  readonly kind: 'crash' | 'exit' | 'storm' | 'runaway' | 'protocol';
   /** Empty if no single node is responsible. */
   readonly node: NodeId | '';
   readonly at: Instant;

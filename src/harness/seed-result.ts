@@ -32,14 +32,19 @@ export interface SeedResult {
 
 export const isFailing = ({ kind }: Pick<SeedResult, 'kind'>): boolean => kind === 'violated' || kind === 'finding';
 
+/** Whether a limit on CPU time or memory ended the run. Its last step then varies, so traces cannot be compared. */
+export const isRunaway = ({ findings }: Pick<SeedResult, 'findings'>): boolean => findings.includes('runaway');
+
 /** Whether a rerun repeated the seed. A seed without a trace hash is compared by its step count and outcome. */
 export const isRepeatedBy = (
-  { trace, kind }: SeedResult,
+  { trace, kind, findings }: SeedResult,
   rerun: Pick<RunReport, 'trace'> & { readonly outcome: Pick<RunOutcome, 'kind'> },
 ): boolean =>
-  trace?.hash === ''
-    ? trace.events === rerun.trace?.events && kind === rerun.outcome.kind
-    : trace?.hash === rerun.trace?.hash;
+  isRunaway({ findings })
+    ? isFailing(rerun.outcome)
+    : trace?.hash === ''
+      ? trace.events === rerun.trace?.events && kind === rerun.outcome.kind
+      : trace?.hash === rerun.trace?.hash;
 
 /** Whether the seed produced a verdict on everything that a checker can decide. */
 export const isConclusive = ({ kind, undecidable, coverage }: SeedResult): boolean =>

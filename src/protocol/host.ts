@@ -18,6 +18,7 @@ import type { Json } from '../core/json.ts';
 import { formatEvent, formatRole, formatSuspicion } from '../core/log-lines.ts';
 import { type Cancel, type Duration, seconds } from '../core/time.ts';
 import { Controls } from './controls.ts';
+import { setStepOwner } from './current-step.ts';
 import { type Encoded, type Encoder, encodeAsText } from './encoding.ts';
 import type { NodeRuntime, DiskWrite, NodeDisk, NodeNetwork } from './node-runtime.ts';
 import type { ProtocolTypes, Effects, Input, Machine, NodeContext, Protocol, RequestId } from './protocol.ts';
@@ -144,7 +145,12 @@ export class Host<D extends ProtocolTypes> {
    * Returns undefined if the machine abstains.
    */
   peek(key: string): Json | undefined {
-    return this.#machine === null ? null : this.#machine.peek(key);
+    const previous = setStepOwner(this.#self);
+    try {
+      return this.#machine === null ? null : this.#machine.peek(key);
+    } finally {
+      setStepOwner(previous);
+    }
   }
 
   /** Whether a probe with this nonce has arrived from a peer. */
@@ -210,6 +216,7 @@ export class Host<D extends ProtocolTypes> {
   #run(body: () => void): void {
     invariant(!this.#stepping, () => 'step called from within another step');
     this.#stepping = true;
+    const previous = setStepOwner(this.#self);
     try {
       body();
       if (this.#machine !== null) this.#events?.role(this.#machine.inspect());
@@ -217,6 +224,7 @@ export class Host<D extends ProtocolTypes> {
       return this.#crash({ finding: true, error });
     } finally {
       this.#stepping = false;
+      setStepOwner(previous);
     }
     if (this.#timerChanges.size > 0) {
       this.#timerChanges.forEach((after, name) => this.#applyTimer(name, after));

@@ -59,6 +59,7 @@ const findingNouns: ReadonlyMap<string, string> = new Map([
   ['exit', 'an unexpected exit'],
   ['protocol', 'a protocol violation'],
   ['storm', 'a message storm'],
+  ['runaway', 'an endless loop or allocation'],
   ['client', 'a client failure'],
 ]);
 
@@ -81,5 +82,6 @@ function isSameFailure(one: Failure, other: Failure): boolean {
   if (one.kind === 'violation' && other.kind === 'violation')
     return one.model === other.model && one.hasFalseSuspicion === other.hasFalseSuspicion;
   if (one.kind !== 'crash' || other.kind !== 'crash') return one.kind === other.kind;
-  return isSameCrash(one, other);
+  // The place at which a loop is stopped, and the limit that stops it, vary between runs.
+  return (one.finding === 'runaway' && other.finding === 'runaway') || isSameCrash(one, other);
 }

@@ -153,7 +153,7 @@ export class Search {
 
   *#requests(candidates: Iterable<Candidate | null>): Iterable<TrialRequest & { candidate: Candidate; index: number }> {
     const { failure, allows } = this.problem;
-    const isStorm = failure.kind === 'crash' && failure.finding === 'storm';
+    const isStorm = failure.kind === 'crash' && ['storm', 'runaway'].includes(failure.finding);
     const stormLimit = isStorm ? undefined : Math.max(minStormLimit, stormFactor * this.#steps);
     let index = 0;
     for (const candidate of candidates) {

@@ -12,7 +12,7 @@ import { discardRun } from '../../harness/results/old-runs.ts';
 import type { RunFolder } from '../../harness/results/run-folders.ts';
 import { writeReports, type FinishedRun } from '../../harness/run.ts';
 import { type Seeds, runSeeds } from '../../harness/run-seeds.ts';
-import { type SeedResult, isFailing, seedResult } from '../../harness/seed-result.ts';
+import { type SeedResult, isFailing, isRunaway, seedResult } from '../../harness/seed-result.ts';
 import type { SeedTotals } from '../../harness/seed-totals.ts';
 import { reporters, reportersOfBatches } from '../reporters.ts';
 import { formatSeedRate } from './campaign-text.ts';
@@ -135,8 +135,13 @@ async function runSimulated(
   };
 }
 
-/** Throws if a seed failed only with the shortcuts of explore-seed.ts, because they may have caused the failure. */
+/** Throws if a seed failed only with the shortcuts of explore-seed.ts, because they may have caused the failure, or if it
+ * exceeded a limit only once. */
 export function requireSameFailure(result: SeedResult, rerunExitCode: number | undefined): void {
+  if (isRunaway(result) && (rerunExitCode ?? 1) !== 1)
+    throw new HarnessError(
+      `Seed ${result.seed} exceeded a limit on CPU time or memory, but not when it was rerun, so the failure is not confirmed. ${result.reasons[0]}`,
+    );
   if (result.trace?.hash !== '' || !isFailing(result) || rerunExitCode !== 0) return;
   throw new HarnessError(
     `Seed ${result.seed} failed, but passed when it was rerun with serialized messages, so the failure is not confirmed. Run it with --check-determinism 1. If that passes, this is a bug in harness.`,

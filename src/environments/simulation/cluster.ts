@@ -53,6 +53,7 @@ import { MessageLog } from './message-log.ts';
 import { NodeLogs } from './node-logs.ts';
 import { type StepWatcher, withWatchers } from './node-step.ts';
 import { type ProgramLauncher, Programs } from './programs.ts';
+import { RunawayDetector } from './runaway.ts';
 import { Servers, type ServersOptions } from './servers.ts';
 import { StormDetector } from './storm.ts';
 
@@ -63,6 +64,7 @@ interface VirtualLoop {
   readonly kind: 'virtual';
   readonly yieldEvery: number;
   readonly stormLimit: number;
+  readonly stepLimitMs: number;
   readonly isHashed: boolean;
   readonly observe?: StepObserver | undefined;
   readonly abandon?: AbortSignal | undefined;
@@ -75,6 +77,10 @@ export class SimulatedCluster implements Cluster {
   readonly faults: SimulatedFaults;
   readonly sequencer: Sequencer | undefined;
   readonly #loop: RealTime | (VirtualLoop & { readonly storm: StormDetector });
+  /** Undefined unless the system is a protocol. The supervisor limits programs and servers. */
+  readonly #runaways: RunawayDetector | undefined;
+  /** Whether a finding has ended the run. */
+  #isAborted = false;
   readonly #timeline: Timeline;
   readonly #encode: Encoder;
   readonly #network: SimulatedNetwork;
@@ -120,6 +126,7 @@ export class SimulatedCluster implements Cluster {
         ? new RealTime(timeline)
         : merge(options, { storm: new StormDetector(options.stormLimit) });
     this.sequencer = options.kind === 'virtual' ? timeline : undefined;
+    this.#runaways = createRunawayDetector(deployment, options, timeline);
     const random = seeded(deployment.seed);
     const { system, nodes, directory, choices, homeOf, onMessage, onProgramLine } = deployment;
     choices?.useClock(() => timeline.now());
@@ -170,7 +177,7 @@ export class SimulatedCluster implements Cluster {
       },
       (faults) => new Membership({ system, nodes, world: operators, faults }),
     );
-    if (servers === undefined) for (const node of this.#nodes.values()) node.start();
+    if (servers === undefined) this.#watch(() => this.#nodes.forEach((node) => node.start()));
   }
 
   async run(start: (finish: () => void) => void): Promise<void> {
@@ -248,17 +255,30 @@ export class SimulatedCluster implements Cluster {
     // A step of a program that spins can take seconds, and signals are handled only between steps. The control
     // requests of a store are promises, which must settle before the next event.
     const yieldEvery = (this.#programs ?? this.#servers) === undefined ? loop.yieldEvery : 1;
-    for (let events = 1; !isDone(); events++) {
-      if (!this.#timeline.advance())
-        throw new HarnessError('The simulation ran out of events before the run was finished.');
-      const storm = loop.storm.check(this.#timeline.now(), this.#timeline.events);
-      if (storm !== null) {
-        this.#findings.push(storm);
-        return;
+    const runEvents = (): void => {
+      for (let events = 0; events < yieldEvery && !isDone(); events++) {
+        if (!this.#timeline.advance())
+          throw new HarnessError('The simulation ran out of events before the run was finished.');
+        this.#abort(loop.storm.check(this.#timeline.now(), this.#timeline.events));
+        if (this.#isAborted || this.#runaways?.shouldReturn === true) return;
       }
-      if (events % yieldEvery === 0) await new Promise((resume) => setImmediate(resume));
+    };
+    while (!this.#isAborted && !isDone()) {
+      this.#watch(runEvents);
+      await new Promise((resume) => setImmediate(resume));
       if (loop.abandon?.aborted === true) throw new Interruption('The run was interrupted.');
     }
+  }
+
+  #watch(task: () => void): void {
+    if (this.#runaways === undefined) task();
+    else this.#abort(this.#runaways.run(task));
+  }
+
+  #abort(finding: Finding | null): void {
+    if (finding === null || this.#isAborted) return;
+    this.#findings.push(finding);
+    this.#isAborted = true;
   }
 
   async #awaitSetup(programs: Programs, signal: AbortSignal): Promise<void> {
@@ -380,6 +400,16 @@ function explainRefusedStart(error: unknown, refusals: readonly Refusal[]): unkn
     { cause: error },
   );
 }
+
+/** A loop that yields after every event serves an async test, in which watching each event would take too long. */
+const createRunawayDetector = (
+  { system, nodes }: Deployment,
+  loop: LoopOptions,
+  timeline: Timeline,
+): RunawayDetector | undefined =>
+  system.kind === 'protocol' && loop.kind === 'virtual' && loop.yieldEvery > 1
+    ? new RunawayDetector(timeline, nodes, loop.stepLimitMs)
+    : undefined;
 
 const createWorld = (timeline: Timeline, clients: SimulatedClients): World => ({
   now: () => timeline.now(),

@@ -7,6 +7,7 @@ import { type Capabilities, supported } from '../capabilities.ts';
 import type { Environment } from '../environment.ts';
 import { SimulatedCluster } from './cluster.ts';
 import { simulatedFaultKinds } from './faults.ts';
+import { defaultStepLimitMs } from './runaway.ts';
 import { defaultStormLimit } from './storm.ts';
 
 /** Number of events after which the loop lets the process handle signals and files. */
@@ -17,6 +18,8 @@ export interface SimulationOptions {
   readonly yieldEvery?: number;
   /** The run is aborted as a message storm after this many steps within one second of virtual time. */
   readonly stormLimit?: number;
+  /** The CPU time after which a step of a protocol counts as endless, in addition to that of the run before it. */
+  readonly stepLimitMs?: number;
   /** Called before every step of every node, with the data that goes into the trace hash. */
   readonly observe?: StepObserver;
   /**
@@ -31,6 +34,7 @@ export interface SimulationOptions {
 export const simulation = ({
   yieldEvery = defaultYieldEvery,
   stormLimit = defaultStormLimit,
+  stepLimitMs = defaultStepLimitMs,
   observe,
   isHashed = true,
   abandon,
@@ -43,7 +47,7 @@ export const simulation = ({
     const launcher = { start: startSupervised };
     return await SimulatedCluster.deploy(
       deployment,
-      { kind: 'virtual', launcher, yieldEvery, stormLimit, observe, isHashed, abandon },
+      { kind: 'virtual', launcher, yieldEvery, stormLimit, stepLimitMs, observe, isHashed, abandon },
       signal,
     );
   },

@@ -14,6 +14,7 @@ import { rate } from '../../generators/combinators.ts';
 import type { Generator } from '../../generators/generator.ts';
 import { Interpreter, type InterpreterEffects, homeOf } from '../../generators/interpreter.ts';
 import type { Call, ClientContext, ClientMachine, ClientEffects, ClientInput } from '../../protocol/client.ts';
+import { setStepOwner } from '../../protocol/current-step.ts';
 import { isReadOnly } from '../../protocol/key-value.ts';
 import type { Outcome } from '../../protocol/outcomes.ts';
 import { clientId } from '../../protocol/wire.ts';
@@ -303,6 +304,7 @@ export class ClientProcess {
   #handle(at: Instant, input: ClientInput, effects: ClientEffects): void {
     if (this.#closed) return;
     const now: Now = { wall: at, monotonic: at };
+    const previous = setStepOwner('a client');
     try {
       this.#machine.step(now, input, effects);
     } catch (error) {
@@ -310,6 +312,8 @@ export class ClientProcess {
         `The client threw an exception while handling the ${input.kind} event: ${messageOf(error)}`,
       );
       this.#complete({ type: 'info', error: { code: null, text: 'The client threw an exception.' } }, undefined);
+    } finally {
+      setStepOwner(previous);
     }
   }
 
@@ -317,6 +321,8 @@ export class ClientProcess {
     if (this.#closed) return;
     if (!this.#busy) return this.#listener.misbehaved('The client completed an operation that was not in progress.');
     this.#busy = false;
+    const previous = setStepOwner(null);
     this.#listener.completed(outcome, node);
+    setStepOwner(previous);
   }
 }

@@ -137,6 +137,7 @@ const findingVerbs: ReadonlyMap<string, string> = new Map([
   ['exit', 'exited unexpectedly'],
   ['protocol', 'violated the protocol'],
   ['storm', 'caused a message storm'],
+  ['runaway', 'looped or allocated without end'],
   ['client', 'had a client failure'],
   ['liveness', 'stalled'],
   ['unsettled', 'did not stabilize'],

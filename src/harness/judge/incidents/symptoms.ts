@@ -233,6 +233,7 @@ const findingNames: ReadonlyMap<string, string> = new Map([
   ['exit', 'unexpected exit'],
   ['protocol', 'protocol violation'],
   ['storm', 'message storm'],
+  ['runaway', 'endless loop or allocation'],
   ['client', 'client failure'],
   ['divergence', divergedReplicas],
   ['unsettled', 'no stabilization'],

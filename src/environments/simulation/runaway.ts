@@ -1,0 +1,172 @@
+/**
+ * Detects a protocol that loops or allocates without end, before it hangs or kills the process. The limits use the
+ * thread's CPU time and the memory that survives a garbage collection, never real time. They grow with the run, because
+ * a step of a large run may rightly take long, for example to recover from a long log.
+ */
+import { readFileSync } from 'node:fs';
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { formatCount } from '../../core/format.ts';
+import type { NodeId } from '../../core/ids.ts';
+import { milliseconds } from '../../core/time.ts';
+import { currentStep, setStepOwner } from '../../protocol/current-step.ts';
+import type { Timeline } from '../../runtimes/simulated/timeline.ts';
+import { findSystemPosition, mapStackToSources } from '../../runtimes/source-positions.ts';
+import type { Finding } from '../environment.ts';
+import { ownWatchdog, tickMs } from './watchdog.ts';
+
+/** The CPU time that one step may take in addition to that of the run before it. A typical step takes microseconds. */
+export const defaultStepLimitMs = 3_000;
+
+/** A window of virtual time may take this multiple of the step limit. This catches storms of ever slower steps. */
+const window = { length: milliseconds(100), factor: 5, minTicks: 20 };
+
+/** The state of a run may grow by this much per step. The built-in systems and the history keep far less. */
+const maxBytesPerStep = 4096;
+
+/** V8 aborts the process, whatever its heap limit, when an array outgrows 900 MB. */
+const maxStepBytes = 384 * 2 ** 20;
+
+/** A step that has lasted for more than one tick. */
+interface LongStep {
+  readonly count: number;
+  readonly startMs: number;
+  ticks: number;
+}
+
+export class RunawayDetector {
+  readonly #watchdog = ownWatchdog();
+  readonly #timeline: Pick<Timeline, 'now' | 'events'>;
+  readonly #nodes: readonly NodeId[];
+  readonly #stepLimitMs: number;
+  readonly #startMs = threadCpuMs();
+  /** Growth below this size endangers nothing. */
+  readonly #minBytes = getHeapStatistics().heap_size_limit / 8;
+  /** The memory in use after the first task, which starts the nodes. */
+  #startBytes: number | null = null;
+  #heapBytes = 0;
+  /** Garbage is not collected again until this much memory is in use. */
+  #collectAt = 0;
+  #step: LongStep | null = null;
+  #window = { at: 0, startMs: this.#startMs, ticks: 0 };
+
+  constructor(timeline: Pick<Timeline, 'now' | 'events'>, nodes: readonly NodeId[], stepLimitMs: number) {
+    this.#timeline = timeline;
+    this.#nodes = nodes;
+    this.#stepLimitMs = stepLimitMs;
+  }
+
+  /** Whether the task should return after its current event. */
+  get shouldReturn(): boolean {
+    return this.#watchdog.hasTicked;
+  }
+
+  /** Runs some events. After a finding, the state of the nodes is undefined, so no more events may run. */
+  run(task: () => void): Finding | null {
+    this.#heapBytes = getHeapStatistics().used_heap_size;
+    const finding = this.#watchdog.run(task, () => this.#checkStep());
+    setStepOwner(null);
+    this.#startBytes ??= usedBytes();
+    return finding ?? (this.shouldReturn ? (this.#checkGrowth(this.#startBytes) ?? this.#checkWindow()) : null);
+  }
+
+  #checkStep(): Finding | null {
+    const { owner, count } = currentStep;
+    if (owner === null) return null;
+    const now = threadCpuMs();
+    if (this.#step?.count !== count) this.#step = { count, startMs: now, ticks: 0 };
+    const { startMs } = this.#step;
+    const limitMs = this.#stepLimitMs + (startMs - this.#startMs);
+    if (++this.#step.ticks * tickMs >= limitMs / 4 && now - startMs >= limitMs)
+      return this.#stepFinding(owner, `It was stopped after ${((now - startMs) / 1000).toPrecision(2)} s of CPU time.`);
+    const maxBytes = this.#heapBytes + Math.max(this.#heapBytes, Math.min(this.#minBytes, maxStepBytes));
+    const bytes = this.#liveBytesAbove(maxBytes, () => getHeapStatistics().used_heap_size);
+    return bytes === null ? null : this.#stepFinding(owner, `It was stopped when ${formatBytes(bytes)} were in use.`);
+  }
+
+  /** Must be called on top of the step's stack. */
+  #stepFinding(owner: string, evidence: string): Finding {
+    const { stackTraceLimit } = Error;
+    Error.stackTraceLimit = 30;
+    const error = new Error();
+    Error.stackTraceLimit = stackTraceLimit;
+    const lines = (error.stack ?? '').split('\n');
+    const frames = lines.slice(lines.findIndex((line) => /at <anonymous>:1:\d+$/.test(line)) + 1).slice(0, 10);
+    const position = findSystemPosition(error);
+    const node = this.#nodes.find((name) => name === owner) ?? '';
+    const summary = `a step${node === '' ? ` of ${owner}` : ''} did not end, probably because of an endless loop`;
+    const text = [`${summary}${position === null ? '' : ` (${position})`}`, evidence, ...frames].join('\n');
+    return { kind: 'runaway', node, at: this.#timeline.now(), text: mapStackToSources(text) };
+  }
+
+  #checkGrowth(startBytes: number): Finding | null {
+    const { events } = this.#timeline;
+    const bytes = this.#liveBytesAbove(startBytes + Math.max(this.#minBytes, maxBytesPerStep * events), usedBytes);
+    if (bytes === null) return null;
+    return this.#runFinding(
+      `the memory of the nodes grew by ${formatBytes(bytes - startBytes)} in ${formatCount(events)} steps, so the run was aborted; their state or their messages probably grow without bound`,
+    );
+  }
+
+  #checkWindow(): Finding | null {
+    const [at, now] = [this.#timeline.now(), threadCpuMs()];
+    if (at - this.#window.at >= window.length) this.#window = { at, startMs: now, ticks: 0 };
+    const { startMs } = this.#window;
+    const limitMs = window.factor * this.#stepLimitMs + (startMs - this.#startMs);
+    // The ticks tell many slow steps from one long check by the harness.
+    if (++this.#window.ticks < window.minTicks || now - startMs < limitMs) return null;
+    return this.#runFinding(
+      `the nodes used ${Math.round((now - startMs) / 1000)} s of CPU time within ${window.length / 1e6} ms of virtual time, so the run was aborted; they are probably stuck in an endless loop of messages or timers`,
+    );
+  }
+
+  #runFinding(text: string): Finding {
+    return { kind: 'runaway', node: '', at: this.#timeline.now(), text };
+  }
+
+  /** Returns the memory in use if it exceeds `maxBytes` even after a garbage collection, and otherwise null. */
+  #liveBytesAbove(maxBytes: number, measure: () => number): number | null {
+    if (measure() <= Math.max(maxBytes, this.#collectAt)) return null;
+    collectGarbage();
+    const bytes = measure();
+    this.#collectAt = 1.25 * bytes;
+    return bytes > maxBytes ? bytes : null;
+  }
+}
+
+const formatBytes = (bytes: number): string => `${formatCount(Math.round(bytes / 2 ** 20))} MB`;
+
+function usedBytes(): number {
+  const { used_heap_size: heap, external_memory: buffers } = getHeapStatistics();
+  return heap + buffers;
+}
+
+let gc: (() => void) | undefined;
+
+function collectGarbage(): void {
+  if (gc === undefined) setFlagsFromString('--expose-gc');
+  (gc ??= runInNewContext('gc') as () => void)();
+}
+
+/** Falls back to the time of the whole process. A step must also last for many ticks, which bounds that error. */
+function threadCpuMs(): number {
+  const { threadCpuUsage } = process as { readonly threadCpuUsage?: () => NodeJS.CpuUsage };
+  const linux = threadCpuUsage === undefined ? readLinuxCpuMs() : null;
+  if (linux !== null) return linux;
+  const { user, system } = threadCpuUsage?.() ?? process.cpuUsage();
+  return (user + system) / 1000;
+}
+
+function readLinuxCpuMs(): number | null {
+  try {
+    const stat = readFileSync('/proc/thread-self/stat', 'utf8');
+    // The user and the system time, in hundredths of a second, are fields 14 and 15. Field 2 may contain spaces.
+    const [user, system] = stat
+      .slice(stat.lastIndexOf(')') + 2)
+      .split(' ')
+      .slice(11);
+    return 10 * (Number(user) + Number(system));
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,54 @@
+/**
+ * The thread of a watchdog (see `watchdog.ts`). It sets the tick flag, which the watched thread clears between events.
+ * While the flag stays set, it calls the check of that thread through the inspector, and ends the task if told to.
+ */
+import { Session } from 'node:inspector';
+import { workerData } from 'node:worker_threads';
+import type { WatchdogSettings } from './watchdog.ts';
+
+const { flags, tickMs, threadId, check } = workerData as WatchdogSettings;
+
+type Send = (method: string, params?: object) => Promise<unknown>;
+
+/** The inspector connects only to the main thread, which relays messages to other threads. */
+async function attach(session: Session): Promise<Send> {
+  session.connectToMainThread();
+  if (threadId === 0)
+    return (method, params) => new Promise((resolve) => session.post(method, params, (_, result) => resolve(result)));
+  const sessionId = await new Promise<string>((resolve) => {
+    session.on('NodeWorker.attachedToWorker', ({ params }) => {
+      if (params.workerInfo.title.startsWith(`[worker ${threadId}]`)) resolve(params.sessionId);
+    });
+    session.post('NodeWorker.enable', { waitForDebuggerOnStart: false });
+  });
+  return (method, params) =>
+    new Promise((resolve) => {
+      session.once('NodeWorker.receivedMessageFromWorker', ({ params: { message } }) =>
+        resolve((JSON.parse(message) as { readonly result?: unknown }).result),
+      );
+      session.post('NodeWorker.sendMessageToWorker', { sessionId, message: JSON.stringify({ id: 1, method, params }) });
+    });
+}
+
+/** Waits for the next tick. Returns whether a task is running and has not seen the previous one. */
+async function isStuckAfterTick(): Promise<boolean> {
+  await new Promise((resume) => setTimeout(resume, tickMs));
+  return Atomics.exchange(flags.tick, 0, 1) === 1 && Atomics.load(flags.busy, 0) === 1;
+}
+
+async function examine(): Promise<void> {
+  const session = new Session();
+  // A pending reply of the inspector does not keep this thread alive.
+  const keepAlive = setInterval(() => {}, 60_000);
+  const send = await attach(session);
+  do {
+    const reply = (await send('Runtime.evaluate', { expression: check })) as
+      | { result?: { value?: unknown } }
+      | undefined;
+    if (reply?.result?.value === true) await send('Runtime.terminateExecution');
+  } while (await isStuckAfterTick());
+  session.disconnect();
+  clearInterval(keepAlive);
+}
+
+for (;;) if (await isStuckAfterTick()) await examine();
