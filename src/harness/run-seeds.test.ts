@@ -93,3 +93,20 @@ describe('runSeeds', () => {
     expect(totals).toMatchObject({ count: 5000, first: 1, last: 5000 });
   });
 });
+
+it('keeps a failure if another seed cannot be run, and counts no pass after that seed', async () => {
+  const run = async (seed: number) => {
+    if (seed === 1) throw new Error('The disk is full.');
+    return fakeSeedResult(seed, { kind: seed === 3 ? 'violated' : 'valid' });
+  };
+  const errors: unknown[] = [];
+  const { signal } = new AbortController();
+  const totals = await runSeeds(
+    { first: 1, count: 9 },
+    [run, run, run],
+    () => {},
+    signal,
+    (error) => errors.push(error),
+  );
+  expect([totals.count, totals.failures[0]?.seed, errors]).toEqual([1, 3, [new Error('The disk is full.')]]);
+});

@@ -43,7 +43,7 @@ it("the Raft's bug passes a partition test, is found and shrunk, and is gone aft
   expect(await follow(project, afterFix)).toEqual([
     expect.stringMatching(/^exit 0\n.*✓ raft passed/s),
     // The number of inconclusive seeds depends on the Go version.
-    expect.stringMatching(/Ran 50 seeds in [^:]*: \d+ valid(?:, \d+ inconclusive)?\./),
+    expect.stringMatching(/Ran 50 seeds in [^:]*: \d+ valid(?:, \d+ inconclusive)?;/),
   ]);
 });
 

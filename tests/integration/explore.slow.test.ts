@@ -8,6 +8,7 @@ const mask = (output: string): string =>
     .replaceAll(/\d{8}T\d{6}\.\d{3}Z/g, 'TIME')
     .replace(/\S*harness replay/, 'harness replay')
     .replace(/Seed \d+/, 'Seed N')
+    .replace(/[\d.]+% of [\d,]+ operations/, 'N% of N operations')
     .replace(/(?<=incident +)\S.*/, 'SENTENCE')
     .replace(/Ran \d+ of 60 seeds in .*1 violated/, 'Ran N of 60 seeds in DURATION: 1 violated');
 
@@ -24,7 +25,7 @@ it('prints the verdict once, then the incident and a replay command that reprodu
       replay      harness replay store/raft-register-partition/TIME
       report      store/raft-register-partition/TIME/index.html
 
-    Ran N of 60 seeds in DURATION: 1 violated. Add --verbose for statistics."
+    Ran N of 60 seeds in DURATION: 1 violated; N% of N operations succeeded. Add --verbose for statistics."
   `);
   expect(code).toBe(1);
   const replayed = await project.harness('replay', /harness replay (\S+)/.exec(out)?.[1] ?? '');

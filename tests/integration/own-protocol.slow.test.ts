@@ -30,15 +30,18 @@ it('--no-assertions disables the assertions of a protocol', async () => {
   expect([await explore(), await explore('--no-assertions')]).toEqual([['oops'], ['violated linearizability']]);
 });
 
-it('explore names the seed in which a protocol runs out of memory', async () => {
-  using project = new TempProject({ NODE_OPTIONS: '--max-old-space-size=128' });
-  const leak = 'for (let index = 0; index < 1e5; index++) values.set(index, Array(1000).fill(index));';
-  writeFileSync(
-    project.path('harness.config.mjs'),
-    readFileSync(fixture, 'utf8').replace("if (type === 'write')", `${leak} $&`),
+it('workers, printed commands and replays keep --config beside --system FILE', async () => {
+  using project = new TempProject();
+  const source = readFileSync(fixture, 'utf8');
+  writeFileSync(project.path('system.mjs'), source.replace(/export default[^]*/, 'export default lonely;'));
+  writeFileSync(project.path('harness.config.parts.mjs'), source.replace(/ {2}(?:systems|defaults): .*/g, ''));
+  const files = '--config harness.config.parts.mjs --system ./system.mjs';
+  const { code, out } = await project.inProcess(
+    ...`test ${files} --workload one-key --env sim --seeds 2 ${small}`.split(' '),
   );
-  const { code, err } = await project.harness('explore', '--seeds', '1', ...small.split(' '));
-  expect([code, err]).toEqual([255, expect.stringContaining('Seed 1 ran out of memory.')]);
+  expect([code, out]).toEqual([1, expect.stringContaining(` test ${files} `)]);
+  expect((await project.inProcess('shrink', '--store', 'runs')).code).toBe(1);
+  expect((await project.inProcess('replay', '--store', 'runs', '--config', 'harness.config.parts.mjs')).code).toBe(1);
 });
 
 it('matrix shrinks the failure of a cell', async () => {

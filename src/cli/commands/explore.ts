@@ -30,6 +30,7 @@ import { type Configured, configure } from '../configuration.ts';
 import { simulated } from '../execution/environments.ts';
 import { readKeepData } from '../execution/keep-data.ts';
 import { type FlagValues, readCount, defaultResultsFolder, readString } from '../flag-values.ts';
+import { describeOmittedFaults } from '../execution/omitted-faults.ts';
 import { requireSimulation } from '../execution/simulation-only.ts';
 import { programName } from '../program.ts';
 import { readRequest } from '../execution/request.ts';
@@ -84,6 +85,8 @@ export async function exploreCommand(given: FlagValues, terminal: Terminal): Pro
   announce(
     `Exploring ${request.system} in simulation: ${pluralize(count, 'seed')}, starting at ${first}${shard === null ? '' : ` (shard ${formatShard(shard)})`}.`,
   );
+  const omitted = describeOmittedFaults(command);
+  if (omitted !== null) announce(omitted);
   if (system?.leadership === 'leaderless')
     for (const remark of randomPrimaryRemarks(request.system, request.nemesis.match(/[\w-]+:primary/g) ?? []))
       announce(remark);

@@ -49,7 +49,7 @@ describe('the output of explore', () => {
       "
       ✓ All 2 seeds passed.
 
-      Ran 2 seeds in 2.50 s: 2 valid. Add --verbose for statistics."
+      Ran 2 seeds in 2.50 s: 2 valid; 100.0% of 20 operations succeeded. Add --verbose for statistics."
     `);
   });
 
@@ -61,7 +61,7 @@ describe('the output of explore', () => {
         replay      harness replay store/raft/run
         report      store/raft/run/index.html
 
-      Ran 2 of 1,000 seeds in 2.50 s: 1 valid, 1 violated. Add --verbose for statistics."
+      Ran 2 of 1,000 seeds in 2.50 s: 1 valid, 1 violated; 100.0% of 20 operations succeeded. Add --verbose for statistics."
     `);
   });
 
@@ -79,7 +79,7 @@ describe('the output of explore', () => {
         report      store/raft/small/index.html
         original    store/raft/run/index.html
 
-      Ran 2 seeds in 2.50 s: 1 valid, 1 violated. Add --verbose for statistics."
+      Ran 2 seeds in 2.50 s: 1 valid, 1 violated; 100.0% of 20 operations succeeded. Add --verbose for statistics."
     `);
   });
 
@@ -96,7 +96,7 @@ describe('the output of explore', () => {
                       log gap
         repeat      harness explore --system raft --seed 3 --seeds 1
 
-      Ran 3 seeds in 2.50 s: 1 valid, 1 violated, 1 finding. Add --verbose for statistics."
+      Ran 3 seeds in 2.50 s: 1 valid, 1 violated, 1 finding; 100.0% of 30 operations succeeded. Add --verbose for statistics."
     `);
   });
 
@@ -106,7 +106,7 @@ describe('the output of explore', () => {
       ? The batch was inconclusive.
         Only 1 of 5 seeds were run.
 
-      Ran 1 of 5 seeds in 2.50 s: 1 valid. Add --verbose for statistics."
+      Ran 1 of 5 seeds in 2.50 s: 1 valid; 100.0% of 10 operations succeeded. Add --verbose for statistics."
     `);
   });
 
@@ -118,29 +118,30 @@ describe('the output of explore', () => {
     });
     expect(output([passed, violated, crashed, inconclusive], { verbose: true, checksDeterminism: true }))
       .toMatchInlineSnapshot(`
-      "
-      ✗ Seed 2: Raft violated linearizability.
-        incident    Process 0 read a stale value from n1.
-        replay      harness replay store/raft/run
-        report      store/raft/run/index.html
-        repeat      harness test --system raft --rate 180 --env sim --seed 2
+        "
+        ✗ Seed 2: Raft violated linearizability.
+          incident    Process 0 read a stale value from n1.
+          replay      harness replay store/raft/run
+          report      store/raft/run/index.html
+          repeat      harness test --system raft --rate 180 --env sim --seed 2
 
-      ✗ Seed 3: Raft crashed.
-        incident    n2 crashed:
-                      log gap
-        repeat      harness test --system raft --rate 180 --env sim --seed 3
+        ✗ Seed 3: Raft crashed.
+          incident    n2 crashed:
+                        log gap
+          repeat      harness test --system raft --rate 180 --env sim --seed 3
 
-        seeds       4 (1 to 4): 1 valid, 1 violated, 1 inconclusive, 1 finding
-        conclusive  75.0% of the seeds
-                    1 inconclusive, such as seed 4: No cas succeeded.
-        run twice   0 seeds, to check determinism
-        operations  40 ok, 0 fail, 0 info
-        faults      confirmed: kill:one 8
-        inputs      2 (input > role) pairs seen; rarest: vote > leader 1, append > follower 15
-        not seen    2 pairs: append > leader, vote > follower
-        leaders     4 changes
-        speed       1.6 seeds/s, 160 events/s, 2.50 s in total"
-    `);
+          seeds       4 (1 to 4): 1 valid, 1 violated, 1 inconclusive, 1 finding
+          conclusive  75.0% of the seeds
+                      1 inconclusive, such as seed 4: No cas succeeded.
+          run twice   0 seeds, to check determinism
+          operations  40 ok, 0 fail, 0 info
+                      100.0% of 40 operations succeeded
+          faults      confirmed: kill:one 8
+          inputs      2 (input > role) pairs seen; rarest: vote > leader 1, append > follower 15
+          not seen    2 pairs: append > leader, vote > follower
+          leaders     4 changes
+          speed       1.6 seeds/s, 160 events/s, 2.50 s in total"
+      `);
   });
 });
 

@@ -89,7 +89,7 @@ export function formatDetails(details: ExplorationDetails): string {
   const hidden = failures.length - maxFailures;
   const ran = countSeeds(exploration);
   const seeds = `${ran === requested ? '' : `${formatCount(ran)} of `}${pluralize(requested, 'seed')}`;
-  const outcomes = ran === 0 ? '' : `: ${formatOutcomes(exploration)}`;
+  const outcomes = ran === 0 ? '' : `: ${formatOutcomes(exploration)}; ${formatSuccessRate(exploration)}`;
   return [
     ...failures.slice(0, maxFailures).flatMap((failure, index) => [
       // The headline of the first failure was already printed as the verdict.
@@ -163,6 +163,7 @@ function formatExplorationStatistics({
       ...(checksDeterminism ? [field('run twice', `${pluralize(compared, 'seed')}, to check determinism`)] : []),
     ],
     faults: [
+      field('', formatSuccessRate(exploration)),
       field('faults', faults.length === 0 ? 'none confirmed' : `confirmed: ${wrapList(faults)}`),
       field('inputs', `${pluralize(pairs.length, '(input > role) pair')} seen; rarest: ${wrapList(rarest)}`),
       ...(unseen.length === 0 ? [] : [field('not seen', `${pluralize(neverMet.length, 'pair')}: ${wrapList(unseen)}`)]),
@@ -229,6 +230,14 @@ export function formatSaveWarnings({
 export const formatSeedRate = (perSecond: number): string => `${perSecond.toFixed(perSecond < 1 ? 2 : 1)} seeds/s`;
 
 const countSeeds = ({ kinds }: BatchReport): number => Object.values(kinds).reduce((sum, seeds) => sum + seeds, 0);
+
+/** For example `97.1% of 5,852 operations succeeded`. */
+function formatSuccessRate({ counts: { ok, fail, info } }: BatchReport): string {
+  const total = ok + fail + info;
+  return total === 0
+    ? 'no operations'
+    : `${formatPercentFloor(ok / total)} of ${pluralize(total, 'operation')} succeeded`;
+}
 
 /** For example `11 valid, 1 violated`. */
 const formatOutcomes = ({ kinds }: BatchReport): string =>

@@ -1,0 +1,34 @@
+/** Names the nemeses that a search with `--nemesis all` leaves out, so that its pass is not taken to cover them. */
+import { UnsupportedError } from '../../core/errors.ts';
+import { expandWidest } from '../../explore/swarm.ts';
+import type { PlanRequest } from '../../harness/plan/expand.ts';
+import type { Test } from '../../harness/plan/plan.ts';
+import { type RunCommand, planTest } from './run-test.ts';
+
+/** Returns null if the user named the nemeses, or if none is left out. */
+export function describeOmittedFaults(command: Pick<RunCommand, 'request' | 'chosen' | 'catalogue'>): string | null {
+  const { request, catalogue } = command;
+  if (request.nemesis?.trim() !== 'all') return null;
+  const expand = (one: PlanRequest): Test => planTest({ ...command, request: one }, one.seed);
+  const { plan, system } = expandWidest(request, expand);
+  const isSupported = (nemesis: string): boolean => {
+    try {
+      expand({ ...request, nemesis, nodeCount: plan.nodes.length });
+      return true;
+    } catch (error) {
+      return !(error instanceof UnsupportedError);
+    }
+  };
+  const omitted = Object.values(catalogue.nemeses).flatMap(({ name, variants }) =>
+    variants.length === 0 || plan.nemeses.includes(name) ? [] : [name],
+  );
+  const unsupported = omitted.filter((name) => !isSupported(name));
+  const optional = omitted.filter((name) => !unsupported.includes(name));
+  const groups = [
+    system.kind === 'program'
+      ? { names: [...optional, 'packets:duplicate'], why: 'a node program need not tolerate them; add them by name' }
+      : { names: optional, why: "beyond the claims' assumptions" },
+    { names: unsupported, why: 'not supported for this cluster in simulation' },
+  ].flatMap(({ names, why }) => (names.length === 0 ? [] : [`${names.join(', ')} (${why})`]));
+  return groups.length === 0 ? null : `--nemesis all leaves out ${groups.join(' and ')}.`;
+}

@@ -1,0 +1,103 @@
+/** A failure must be kept however a search ends. The system is a protocol with stale reads, so most seeds fail. */
+import { existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { execa } from 'execa';
+import { expect, it, onTestFinished } from 'vitest';
+import { TempProject, program } from './temp-project.ts';
+
+const source = readFileSync(new URL('../fixtures/own-protocol.mjs.txt', import.meta.url), 'utf8');
+const small = '--nemesis first --node-count 2 --time-limit 3 --nemesis-interval 1 --seed 1 --reporter console';
+
+/** Makes the nodes run `code` before each request. */
+function configure(project: TempProject, code: string): void {
+  const edited = source.replace("if (type === 'write')", (found) => `${code}\n${found}`);
+  writeFileSync(
+    project.path('harness.config.mjs'),
+    `import fs from 'node:fs';\nimport threads from 'node:worker_threads';\n${edited}`,
+  );
+}
+
+function start(project: TempProject, words: string) {
+  const running = execa(process.execPath, [program, ...words.split(' ')], {
+    cwd: project.folder,
+    reject: false,
+    forceKillAfterDelay: false,
+  });
+  onTestFinished(() => void running.kill('SIGKILL'));
+  return { running };
+}
+
+const waitFor = (isDone: () => boolean): Promise<void> => expect.poll(isDone, { timeout: 200_000 }).toBe(true);
+
+it('a failing seed is printed and saved while the search goes on, and survives SIGKILL', async () => {
+  using project = new TempProject();
+  configure(project, '');
+  const { running } = start(project, `explore --keep-going --seeds 1000000000 ${small}`);
+  await waitFor(() => existsSync(project.path('store/latest/test.json')));
+  running.kill('SIGKILL');
+
+  expect((await running).stderr).toMatch(
+    /^Seed \d+ failed: Lonely violated linearizability.*\n {2}To repeat it: .* explore /m,
+  );
+  expect((await project.inProcess('replay')).code).toBe(1);
+});
+
+it.each(['explore', 'test --env sim'])('SIGTERM during the rerun of %s keeps the failure', async (command) => {
+  using project = new TempProject();
+  // Only the rerun is in the main thread. Its timers keep it busy for hours.
+  configure(
+    project,
+    "if (threads.isMainThread && !fs.existsSync('rerun')) { fs.writeFileSync('rerun', ''); effects.setTimer('busy', 0); }",
+  );
+  const path = project.path('harness.config.mjs');
+  const busy = "if (input.kind === 'timer') { Array(20000).fill(0).join(); effects.setTimer('busy', 1e4); }\n$&";
+  writeFileSync(path, readFileSync(path, 'utf8').replace("if (input.kind !== 'request') return;", busy));
+  const { running } = start(project, `${command} --seeds 5 ${small}`);
+  await waitFor(() => existsSync(project.path('rerun')));
+  running.kill('SIGTERM');
+
+  const { exitCode, stdout } = await running;
+  expect([exitCode, stdout]).toEqual([1, expect.stringMatching(/Seed \d: Lonely violated linearizability/)]);
+  expect(readdirSync(project.path('store/latest'))).not.toContain('results.json');
+  expect((await project.inProcess('replay')).code).toBe(1);
+});
+
+it('SIGINT ends seeds that would run for hours', async () => {
+  using project = new TempProject();
+  configure(project, "if (!fs.existsSync('started')) fs.writeFileSync('started', '');");
+  const { running } = start(project, 'test --env sim --seeds 2 --node-count 1 --time-limit 86400 --rate 5000');
+  await waitFor(() => existsSync(project.path('started')));
+  running.kill('SIGINT');
+
+  expect(await running).toMatchObject({ exitCode: 2, stdout: expect.stringContaining('Only 0 of 2 seeds were run.') });
+});
+
+it('shrink keeps its smallest run so far after SIGKILL', async () => {
+  using project = new TempProject();
+  configure(project, '');
+  await project.inProcess('test', '--env', 'sim', ...small.split(' '));
+  // The trials stall once they are small.
+  const stall = 'if (++count > 300) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1000);';
+  configure(project, `var count = globalThis.count ?? 0; ${stall} globalThis.count = count;`);
+  const { running } = start(project, 'shrink --time-limit 1h');
+  await waitFor(() => existsSync(project.path('store/latest/script.json')));
+  running.kill('SIGKILL');
+  await running;
+
+  configure(project, '');
+  expect(await project.inProcess('replay')).toMatchObject({
+    code: 1,
+    out: expect.stringMatching(/the same \d+ events/),
+  });
+});
+
+it.each([
+  ['within a step', 'for (const list = []; ; ) list.push(list);', 'explore', /a step did not end.*harness.config.mjs/],
+  ['from step to step', 'values.set({}, Array(5e5).fill(0));', 'test --env sim --rate 100', /grow without bound/],
+])('a protocol that allocates without end %s gives a finding', async (_, code, command, text) => {
+  using project = new TempProject({ NODE_OPTIONS: '--max-old-space-size=512' });
+  configure(project, `${code} return;`);
+  const flags = command === 'explore' ? '--no-shrink --seeds 1' : '--concurrency 100';
+  const { code: exitCode, out } = await project.harness(...`${command} ${flags} ${small}`.split(' '));
+  expect([exitCode, out]).toEqual([1, expect.stringContaining('Lonely looped or allocated without end.')]);
+  expect(out).toMatch(text);
+});
