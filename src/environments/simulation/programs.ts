@@ -7,6 +7,7 @@ import { Services } from '../../protocol/maelstrom/services.ts';
 import type { Protocol, ProtocolTypes } from '../../protocol/protocol.ts';
 import type { ProgramSystem } from '../../protocol/system.ts';
 import { type MessageCounters, type RequestBody, decodeFrame, encodeFrame, withField } from '../../protocol/wire.ts';
+import { ProgramLog } from '../../runtimes/program/program-log.ts';
 import { ProgramNode } from '../../runtimes/program/program-node.ts';
 import type { ProgramLaunch, ProgramProcess } from '../../runtimes/program/program-process.ts';
 import type { NodeState } from '../../runtimes/simulated/node.ts';
@@ -50,6 +51,7 @@ export class Programs {
   /** The latest incarnation of each node. */
   readonly #machines = new Map<NodeId, ProgramNode>();
   readonly #processes = new Map<NodeId, ProgramProcess>();
+  readonly #logs = new Map<NodeId, ProgramLog>();
   readonly #ready = new Set<NodeId>();
 
   constructor(options: ProgramsOptions) {
@@ -66,8 +68,11 @@ export class Programs {
         const onRefusal = (call: string): void => options.onRefusal(self, call);
         const process = launcher.start({ ...system.command, directory, onRefusal }, seeds, () => wake(self));
         this.#processes.set(self, process);
+        const stderr = new ProgramLog(this.#logs.get(self));
+        this.#logs.set(self, stderr);
         const machine = new ProgramNode(now, context, effects, {
           process,
+          stderr,
           requests: this.#requests,
           counters: this.counters,
           onLine: onLine && ((stream, text) => onLine({ node: self, stream, text })),

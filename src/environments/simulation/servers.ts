@@ -11,6 +11,7 @@ import { inSeconds, milliseconds } from '../../core/time.ts';
 import type { NodeContext, Protocol, ProtocolTypes } from '../../protocol/protocol.ts';
 import { type ServiceSystem, portsOf } from '../../protocol/system.ts';
 import { ProgramError, explainEnd } from '../../runtimes/program/program-error.ts';
+import { ProgramLog } from '../../runtimes/program/program-log.ts';
 import { wakeTimer } from '../../runtimes/program/program-node.ts';
 import { type ProgramEnd, maxOutputBytes } from '../../runtimes/program/program-process.ts';
 import { supervise } from '../../runtimes/program/supervised-process.ts';
@@ -55,6 +56,8 @@ interface Server {
   readonly host: StreamHost;
   readonly folder: string;
   readonly disk: ServerDisk;
+  /** The output of the latest incarnation. */
+  log: ProgramLog;
   /** Null while the node is down. */
   machine: ServerNode | null;
   /** The role that the current incarnation has last reported. */
@@ -203,7 +206,16 @@ export class Servers {
       onActivity: (kind) => this.#announce(node, kind),
     });
     const host = { name: node, address: `10.0.0.${index + 1}`, isNode: true };
-    return { host, folder, disk, machine: null, role: unknownRole, exit: null, hasExitedCleanly: false };
+    return {
+      host,
+      folder,
+      disk,
+      log: new ProgramLog(),
+      machine: null,
+      role: unknownRole,
+      exit: null,
+      hasExitedCleanly: false,
+    };
   }
 
   async #startNode(node: NodeId): Promise<void> {
@@ -226,7 +238,7 @@ export class Servers {
     const listening = listeners === '' ? 'It listens on no port.' : `It listens on ${listeners}.`;
     const error = new HarnessError(
       server.exit === null
-        ? `${withOutput(silence, server.machine?.output ?? '')}\n${listening}`
+        ? `${withOutput(silence, server.log.tail)}\n${listening}`
         : `${server.exit}${server.hasExitedCleanly ? '\nA server must stay in the foreground.' : ''}`,
     );
     throw explainStartFailure(
@@ -251,10 +263,12 @@ export class Servers {
     const preemption = preemptionPeriods[seeds.random % preemptionPeriods.length] ?? 0;
     const network = { kind: eventKinds.network, number: preemption, data: `${host.address} ${self}` };
     const onRefusal = (call: string): void => this.#options.onRefusal(self, call);
+    server.log = new ProgramLog(server.log);
     server.machine = new ServerNode(context, {
       supervisor: supervise({ ...toProgramLaunch(launch, folder), onRefusal }, seeds, [network, ...disk.attach()]),
       host,
       disk,
+      log: server.log,
       streams: this.#streams,
       timeline: this.#options.timeline,
       wake: () => this.#options.node(self).fire(wakeTimer),

@@ -1,12 +1,23 @@
 /** Splits the diagnostic output of a program into log lines, up to a limit, and keeps its end for error messages. */
 
-const maxLogLength = 16 * 2 ** 20;
+export const maxLogLength: number = 16 * 2 ** 20;
+/** An incarnation may log this much even if the earlier ones have used up the node's limit. */
+const minLogLength = 2 ** 16;
+/** Longer lines are split. */
+const maxLineLength = 2 ** 16;
+/** The time and the node's name make each line about this much longer. */
+const prefixLength = 20;
 const tailLength = 16_384;
 
 export class ProgramLog {
   #tail = '';
   #partial = '';
-  #logged = 0;
+  #remaining: number;
+
+  /** `previous` is the log of the node's previous incarnation, with which this one shares the limit. */
+  constructor(previous?: ProgramLog) {
+    this.#remaining = previous === undefined ? maxLogLength : Math.max(minLogLength, previous.#remaining);
+  }
 
   /** The end of the output. */
   get tail(): string {
@@ -15,21 +26,26 @@ export class ProgramLog {
 
   /** Whether the output has exceeded the limit. */
   get isFull(): boolean {
-    return this.#logged > maxLogLength;
+    return this.#remaining < 0;
   }
 
   /** Passes the lines that `text` completes to `log`, except empty ones, and all of them to `onLine`. */
   add(text: string, log: ((line: string) => void) | undefined, onLine?: (line: string) => void): void {
-    this.#tail = (this.#tail + text).slice(-tailLength);
+    this.#tail = (this.#tail + text.slice(-tailLength)).slice(-tailLength);
     if (log === undefined || this.isFull) return;
-    const lines = (this.#partial + text.slice(0, maxLogLength)).split('\n');
-    this.#partial = lines.pop() ?? '';
-    for (const line of lines) {
+    const all = this.#partial + text;
+    let start = 0;
+    while (!this.isFull) {
+      const piece = all.slice(start, start + maxLineLength);
+      const end = piece.indexOf('\n');
+      if (end < 0 && piece.length < maxLineLength) break;
+      const line = end < 0 ? piece : piece.slice(0, end);
       if (line !== '') log(line);
       onLine?.(line);
+      start += end < 0 ? maxLineLength : end + 1;
+      this.#remaining -= line.length + prefixLength;
     }
-    // The time and the node's name make each line about 20 characters longer.
-    this.#logged += text.length + 20 * lines.length;
-    if (this.#logged > maxLogLength) log(`further output is omitted after ${maxLogLength / 2 ** 20} MiB`);
+    this.#partial = this.isFull ? '' : all.slice(start);
+    if (this.isFull) log(`further output is omitted after ${maxLogLength / 2 ** 20} MiB`);
   }
 }

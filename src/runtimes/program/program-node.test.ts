@@ -5,6 +5,7 @@ import { seeded } from '../../core/random.ts';
 import { instant } from '../../core/time.ts';
 import { OpenRequests } from '../../protocol/maelstrom/open-requests.ts';
 import { clientId } from '../../protocol/wire.ts';
+import { ProgramLog } from './program-log.ts';
 import { ProgramNode } from './program-node.ts';
 import type { ProgramOutput } from './program-process.ts';
 
@@ -37,6 +38,7 @@ function start(hasTopology = false) {
   const requests = new OpenRequests({ checkReply } as never);
   const node = new ProgramNode(now, context, effects, {
     process: { step, stop() {} },
+    stderr: new ProgramLog(),
     requests,
     counters: { serverMessages: 0, clientMessages: 0 },
     hasTopology,

@@ -23,11 +23,12 @@ import type { Effects, Input, Machine, NodeContext, ProtocolTypes } from '../../
 import type { MessageCounters, RequestBody } from '../../protocol/wire.ts';
 import { maxFrameBytes } from '../real/lines.ts';
 import { ProgramError, explainEnd, quoteErrors, quoteLine } from './program-error.ts';
-import { ProgramLog } from './program-log.ts';
+import type { ProgramLog } from './program-log.ts';
 import type { ProgramProcess } from './program-process.ts';
 
 export interface ProgramNodeOptions {
   readonly process: ProgramProcess;
+  readonly stderr: ProgramLog;
   readonly requests: OpenRequests;
   /** Shared by all nodes and incarnations. */
   readonly counters: MessageCounters;
@@ -67,7 +68,6 @@ export class ProgramNode implements Machine<ProtocolTypes> {
   #lines = 0;
   /** The incomplete last line of standard output. */
   #partial = '';
-  readonly #stderr = new ProgramLog();
   #wakeAt: Instant | null = null;
   /** Whether the program has written a line since the first request of a client. Null before that request. */
   #hasReacted: boolean | null = null;
@@ -127,7 +127,7 @@ export class ProgramNode implements Machine<ProtocolTypes> {
     const silence = `${this.#context.self} sent no message after its first request`;
     if (this.#partial !== '')
       return `${silence}; end each message with a newline. The line was: ${quoteLine(this.#partial)}`;
-    if (this.#stderr.isFull) return `${silence}, and flooded standard error; look for an endless loop.`;
+    if (this.#options.stderr.isFull) return `${silence}, and flooded standard error; look for an endless loop.`;
     return `${silence}; check that it handles this workload's requests, and flushes standard output after each message.`;
   }
 
@@ -146,7 +146,7 @@ export class ProgramNode implements Machine<ProtocolTypes> {
       const { stdout, stderr, next, end } = this.#options.process.step(clocks, input);
       if (stderr !== '') this.#readErrors(stderr, effects);
       if (stdout !== '') this.#readOutput(stdout, now.monotonic, effects);
-      if (end !== null) throw explainEnd(this.#context.self, end, this.#stderr.tail);
+      if (end !== null) throw explainEnd(this.#context.self, end, this.#options.stderr.tail);
       if (next === this.#wakeAt) continue;
       this.#wakeAt = next;
       if (next === null) effects.clearTimer(wakeTimer);
@@ -163,11 +163,12 @@ export class ProgramNode implements Machine<ProtocolTypes> {
 
   #readErrors(text: string, effects: Effects<ProtocolTypes>): void {
     const log = effects.log && ((line: string) => effects.log?.(line));
-    this.#stderr.add(text, log, (line) => this.#options.onLine?.('stderr', line));
+    this.#options.stderr.add(text, log, (line) => this.#options.onLine?.('stderr', line));
   }
 
   #readOutput(text: string, now: Instant, effects: Effects<ProtocolTypes>): void {
-    const lines = text.split('\n');
+    // A flood may have millions of lines, of which only the first are read before the program is stopped.
+    const lines = text.split('\n', maxMessagesPerSecond + 2);
     lines[0] = this.#partial + lines[0];
     this.#partial = lines.pop() ?? '';
     if (now - this.#rate.since >= seconds(1)) this.#rate = { since: now, messages: 0 };
@@ -249,6 +250,6 @@ export class ProgramNode implements Machine<ProtocolTypes> {
     const silence = `did not answer ${type} within ${inSeconds(setupTimeout(nodes.length))} s`;
     if (this.#partial !== '') return this.#mistake(`${silence}; end each message with a newline`, this.#partial);
     const advice = `reply to its "src" with ${type}_ok, and flush standard output after each message (in Python, print with flush=True)`;
-    return new ProgramError('protocol', `${self} ${silence}; ${advice}.${quoteErrors(this.#stderr.tail)}`);
+    return new ProgramError('protocol', `${self} ${silence}; ${advice}.${quoteErrors(this.#options.stderr.tail)}`);
   }
 }

@@ -33,6 +33,14 @@ describe.runIf(isSupported)('the supervisor with sanitizers', () => {
     expect(run(['/usr/bin/yes']).end).toEqual({ kind: 'flood' });
   });
 
+  it('stops a program that leaves too much input unread', () => {
+    const program = start(['/bin/sleep', '100']);
+    const steps = [65 * 2 ** 20, 1].map((length) =>
+      program.step({ monotonic: instant(0), wall: instant(0) }, 'a'.repeat(length)),
+    );
+    expect(steps.map(({ end }) => end)).toEqual([null, { kind: 'unread' }]);
+  });
+
   it('names a call that blocks in the kernel', () => {
     expect(run([probe(), 'deadlock']).end).toEqual({
       kind: 'unsupported',

@@ -179,7 +179,7 @@ function decodeEnd({ kind, number, bytes }: ResponseEvent): ProgramEnd {
     case eventKinds.execError:
       return { kind: 'exec', code: getSystemErrorName(-number) };
     case eventKinds.flood:
-      return { kind: 'flood' };
+      return { kind: number === standardStreams.stdin ? 'unread' : 'flood' };
     default:
       return { kind: 'unsupported', reason: bytes.toString() };
   }

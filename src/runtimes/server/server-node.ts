@@ -7,7 +7,7 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import { type Instant, type Now, instant, nanoseconds } from '../../core/time.ts';
 import type { Effects, Input, Machine, NodeContext, ProtocolTypes } from '../../protocol/protocol.ts';
-import { ProgramLog } from '../program/program-log.ts';
+import { type ProgramLog, maxLogLength } from '../program/program-log.ts';
 import { maxClockOffset, wakeTimer } from '../program/program-node.ts';
 import type { ProgramEnd } from '../program/program-process.ts';
 import type { Supervisor } from '../program/supervised-process.ts';
@@ -21,6 +21,7 @@ export interface ServerNodeOptions {
   readonly host: StreamHost;
   readonly streams: Streams;
   readonly disk: ServerDisk;
+  readonly log: ProgramLog;
   readonly timeline: Timeline;
   /** Fires the machine's `wakeTimer` now, or when the node resumes. */
   readonly wake: () => void;
@@ -37,7 +38,7 @@ export class ServerNode implements Machine<ProtocolTypes> {
   readonly #sockets: Sockets;
   readonly #clockOffset: number;
   readonly #decoder = new StringDecoder();
-  readonly #log = new ProgramLog();
+  #outputLength = 0;
   #inbox: RequestEvent[] = [];
   #isWaking = false;
   #isStopped = false;
@@ -50,11 +51,6 @@ export class ServerNode implements Machine<ProtocolTypes> {
     this.#clockOffset = random.below(maxClockOffset);
     this.#sockets = options.streams.attach(options.host, (event) => this.send(event));
     this.wake();
-  }
-
-  /** The end of the server's output. */
-  get output(): string {
-    return this.#log.tail;
   }
 
   /** Queues an event for the supervisor. All events of one instant share a step. */
@@ -71,7 +67,7 @@ export class ServerNode implements Machine<ProtocolTypes> {
   }
 
   step(now: Now, _input: Input<ProtocolTypes>, effects: Effects<ProtocolTypes>): void {
-    const { supervisor, disk, onExecuted, explainEnd } = this.#options;
+    const { supervisor, disk, log, onExecuted, explainEnd } = this.#options;
     const inbox = this.#inbox;
     this.#inbox = [];
     this.#isWaking = false;
@@ -83,7 +79,7 @@ export class ServerNode implements Machine<ProtocolTypes> {
       else if (event.number > standardStreams.stderr) this.#sockets.handle(event);
       else this.#readOutput(this.#decoder.write(event.bytes), effects);
     }
-    if (end !== null) throw explainEnd(end, this.output);
+    if (end !== null) throw explainEnd(end, log.tail);
     if (next === this.#wakeAt && next !== null && next > now.monotonic) return;
     this.#wakeAt = next;
     if (next === null) effects.clearTimer(wakeTimer);
@@ -108,7 +104,9 @@ export class ServerNode implements Machine<ProtocolTypes> {
   }
 
   #readOutput(text: string, effects: Effects<ProtocolTypes>): void {
-    this.#options.timeline.trace(this.#self, 'output', text);
-    this.#log.add(text, effects.log && ((line) => effects.log?.(line)));
+    this.#outputLength += text.length;
+    // The comparison of two runs keeps all their steps in memory.
+    this.#options.timeline.trace(this.#self, 'output', this.#outputLength > maxLogLength ? `${text.length}` : text);
+    this.#options.log.add(text, effects.log && ((line) => effects.log?.(line)));
   }
 }

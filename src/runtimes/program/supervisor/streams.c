@@ -34,7 +34,16 @@ void streams_open(int ends[STREAM_COUNT]) {
 
 void streams_limit_output(size_t max_bytes) { max_output_bytes = max_bytes; }
 
-void streams_add_input(const char *bytes, size_t length) { buffer_append(&input, bytes, length); }
+void streams_add_input(const char *bytes, size_t length) {
+  if (input.length - input_offset > max_output_bytes) session_end(EVENT_FLOOD, STDIN_FILENO, "");
+  // A program that never catches up must not make the buffer grow.
+  if (input_offset > input.length / 2) {
+    input.length -= input_offset;
+    memmove(input.bytes, input.bytes + input_offset, input.length);
+    input_offset = 0;
+  }
+  buffer_append(&input, bytes, length);
+}
 
 void streams_feed(void) {
   if (input.length == 0) return;
@@ -60,7 +69,7 @@ bool streams_drain(int stream) {
   }
   size_t count = forward(stream);
   output_bytes += count;
-  if (output_bytes > max_output_bytes) session_end(EVENT_FLOOD, 0, "");
+  if (output_bytes > max_output_bytes) session_end(EVENT_FLOOD, stream, "");
   return count > 0;
 }
 

@@ -154,7 +154,7 @@ typedef enum {
   EVENT_EXIT,        // The number is the exit code. This kind and the next four end the program.
   EVENT_SIGNAL,      // The number is the fatal signal.
   EVENT_EXEC_ERROR,  // The number is an errno.
-  EVENT_FLOOD,       // The program exceeded the output limit.
+  EVENT_FLOOD,       // The number is the stream to which the program wrote too much, or of which it read too little.
   EVENT_UNSUPPORTED, // The bytes are the reason.
 
   // The remaining kinds are for servers and their clients. A socket is a stream whose number is odd and at least 3 if

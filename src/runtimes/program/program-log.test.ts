@@ -1,0 +1,25 @@
+import { describe, expect, it } from 'vitest';
+import { ProgramLog } from './program-log.ts';
+
+function linesOf(log: ProgramLog, ...texts: readonly string[]): readonly string[] {
+  const lines: string[] = [];
+  for (const text of texts) log.add(text, (line) => void lines.push(line));
+  return lines;
+}
+
+describe('ProgramLog', () => {
+  it('joins the parts of a line, and splits a line that does not end', () => {
+    const lines = linesOf(new ProgramLog(), 'a', 'b\n\nc\n', 'd'.repeat(150_000));
+    expect(lines.map(({ length }) => length)).toEqual([2, 1, 65_536, 65_536]);
+  });
+
+  it('shares its limit with the earlier incarnations, but keeps the start of each', () => {
+    const flood = `${'a'.repeat(1004)}\n`.repeat(20_000);
+    const first = new ProgramLog();
+    const logs = [linesOf(first, flood, flood), linesOf(new ProgramLog(first), flood)];
+    expect(logs.map((lines) => [lines.length, lines.at(-1)])).toEqual([
+      [16_386, 'further output is omitted after 16 MiB'],
+      [66, 'further output is omitted after 16 MiB'],
+    ]);
+  });
+});
