@@ -3,9 +3,11 @@ import { spawnSync } from 'node:child_process';
 import { createHash, randomUUID } from 'node:crypto';
 import {
   accessSync,
+  closeSync,
   constants,
-  existsSync,
+  fsyncSync,
   mkdirSync,
+  openSync,
   readFileSync,
   readdirSync,
   renameSync,
@@ -46,12 +48,15 @@ export function buildSupervisor(extraFlags: readonly string[] = []): string {
   for (const folder of folders) {
     if (!isOwnFolder(folder)) continue;
     const path = join(folder, name);
-    if (existsSync(path)) return path;
-    if (!isWritable(folder)) continue;
-    compile([...flags, ...names.filter((source) => source.endsWith('.c'))], path);
-    return path;
+    const isCached = (statSync(path, { throwIfNoEntry: false })?.size ?? 0) > 0;
+    if (!isCached && isAllowed(folder, constants.W_OK))
+      compile([...flags, ...names.filter((source) => source.endsWith('.c'))], path);
+    if (isAllowed(path, constants.X_OK)) return path;
   }
-  throw unavailable(`harness cannot write to ${folders.join(' or ')}`, 'Set XDG_CACHE_HOME to a writable folder');
+  throw unavailable(
+    `harness cannot keep an executable in ${folders.join(' or ')}`,
+    'Set XDG_CACHE_HOME to a folder of your own that has free space and allows executables',
+  );
 }
 
 function cacheFolders(): readonly string[] {
@@ -72,26 +77,31 @@ function isOwnFolder(folder: string): boolean {
   }
 }
 
-function isWritable(folder: string): boolean {
+function isAllowed(path: string, mode: number): boolean {
   try {
-    accessSync(folder, constants.W_OK);
+    accessSync(path, mode);
     return true;
   } catch {
     return false;
   }
 }
 
-/** Compiles to a unique name and then renames the file, so that a partly written executable is never visible. */
+/**
+ * Compiles to a unique name, and then syncs and renames the file, so that a partly written executable is never visible.
+ * Creates nothing if the disk is full.
+ */
 function compile(args: readonly string[], path: string): void {
   const partial = `${path}.${randomUUID()}`;
   try {
     const { error, status, stderr } = spawnSync('cc', [...args, '-o', partial], {
       cwd: sourceFolder,
       encoding: 'utf8',
+      env: { ...process.env, LC_ALL: 'C' },
     });
     if (error !== undefined)
       throw unavailable('that needs a C compiler, and `cc` could not be started', 'Install gcc or clang');
     if (status !== 0) {
+      if (/No space left on device|Disk quota exceeded/.test(stderr)) return;
       const lines = stderr.trim().split('\n');
       const problem = lines.find((line) => line.includes('error')) ?? lines[0];
       throw unavailable(
@@ -99,6 +109,9 @@ function compile(args: readonly string[], path: string): void {
         'Install gcc and the C library headers',
       );
     }
+    const file = openSync(partial, 'r');
+    fsyncSync(file);
+    closeSync(file);
     renameSync(partial, path);
   } finally {
     rmSync(partial, { force: true });
