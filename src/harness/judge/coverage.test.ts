@@ -60,6 +60,38 @@ const work = [...op(1, 'write', 1), ...op(2, 'read', null, 1), ...op(1, 'cas', [
 const unmet = (input: CoverageInput): readonly string[] =>
   checkCoverage(input).flatMap(({ met, text }) => (met ? [] : [text]));
 
+describe('final reads, if followers may refuse', () => {
+  /** Process 0 belongs to n1, and process 1 to n2. Times are in seconds. */
+  const problemsOf = (
+    ...reads: readonly (readonly [at: number, process: number, key: string, type: 'ok' | 'fail'])[]
+  ) => {
+    const events = reads
+      .flatMap(([at, process, key, type]) => [
+        { time: at * 1e9, process, type: 'invoke' as const, f: 'read', key, value: null },
+        { time: at * 1e9, process, type, f: 'read', key, value: null },
+      ])
+      .map((event, index) => ({ index, ...event }));
+    const input = { ...given([]), events, operations: pairOperations(events), mayFailOften: true };
+    return checkCoverage(input).flatMap(({ name, met, text }) =>
+      name === 'served after healing' && !met ? [text] : [],
+    );
+  };
+
+  it('may keep failing at a node that serves none', () => {
+    expect(problemsOf([0, 0, 'a', 'ok'], [0, 1, 'b', 'fail'], [20, 1, 'b', 'fail'])).toEqual([]);
+  });
+
+  it('may not keep failing at a node that serves other keys', () => {
+    expect(problemsOf([0, 0, 'a', 'ok'], [0, 0, 'b', 'fail'], [11, 0, 'b', 'fail'], [12, 0, 'b', 'ok'])).toEqual([
+      'After all faults had healed, n1 served some final reads but kept failing others for 10 s. Check the node logs.',
+    ]);
+  });
+
+  it('may fail at a former leader, if another node serves the key', () => {
+    expect(problemsOf([0, 0, 'a', 'ok'], [0, 0, 'b', 'fail'], [3, 1, 'b', 'ok'], [11, 0, 'b', 'fail'])).toEqual([]);
+  });
+});
+
 describe('coverage', () => {
   it('is met by a run that exercises everything', () => {
     expect(checkCoverage(given([...fault, ...work])).map(({ name, met }) => `${name}: ${met}`)).toEqual([

@@ -5,6 +5,7 @@
 import { type HistoryEvent, type Operation, type Value, operationsByKey } from 'knossos-ts';
 import { formatCount } from '../../core/format.ts';
 import { noKey, processId } from '../../core/ids.ts';
+import { inSeconds } from '../../core/time.ts';
 import { homeOf } from '../../generators/interpreter.ts';
 import { codes } from '../../protocol/outcomes.ts';
 import type { CoverageItem } from '../../report/run-report.ts';
@@ -14,6 +15,7 @@ import { overlapsAnyFault } from './fault-log.ts';
 import { GroupHistory } from './group-history.ts';
 import { joinNames } from './incidents/circumstances.ts';
 import { isRefused, seenBy, writtenBy } from './observed.ts';
+import { recoveryTime } from './outage-coverage.ts';
 
 export interface CoverageInput extends FaultCoverageInput {
   /** The history, which has the errors of `operations`. */
@@ -49,15 +51,34 @@ const minOkFraction = 0.5;
 /** If calls may fail often, this many successes of all functions together replace `minOkFraction`. */
 const minOkCount = 20;
 
-export function checkCoverage(input: CoverageInput): readonly CoverageItem[] {
-  const { functions, operations, finalFrom } = input;
+type OperationsInput = Pick<
+  CoverageInput,
+  | 'events'
+  | 'operations'
+  | 'faults'
+  | 'functions'
+  | 'hasProperty'
+  | 'mayFailOften'
+  | 'finalFrom'
+  | 'schedule'
+  | 'isStore'
+>;
+
+/** Checks that each function succeeded often enough, and with results that test something. */
+export function checkOperationCoverage(input: OperationsInput): readonly CoverageItem[] {
+  const { functions } = input;
   const tallyFor = tallyOperations(input);
   const hasEnough =
     input.mayFailOften === true && functions.reduce((sum, f) => sum + tallyFor(f).okInMainPhase, 0) >= minOkCount;
-  const results = [
+  return [
     ...functions.map((f) => succeededOutsideFaults(f, tallyFor(f), hasEnough, input)),
     ...(input.hasProperty === true ? [] : checkResults(input, tallyFor)),
   ];
+}
+
+export function checkCoverage(input: CoverageInput): readonly CoverageItem[] {
+  const { operations, finalFrom } = input;
+  const results = checkOperationCoverage(input);
   if (input.imported !== undefined)
     return input.imported.hasFinalPhase ? [...results, importedFinalReadsServed(operations, finalFrom)] : results;
   return [
@@ -85,7 +106,7 @@ export function checkByzantineCoverage(
 }
 
 /** Requires the results without which a consistency model would hold trivially. */
-function checkResults(input: CoverageInput, tallyFor: (f: string) => FunctionTally): readonly CoverageItem[] {
+function checkResults(input: OperationsInput, tallyFor: (f: string) => FunctionTally): readonly CoverageItem[] {
   const { functions, operations } = input;
   return [
     ...(functions.includes('cas') ? [casSwapped(tallyFor('cas'))] : []),
@@ -117,7 +138,7 @@ function succeededOutsideFaults(
   f: string,
   tally: FunctionTally,
   hasEnough: boolean,
-  { schedule, faults, mayFailOften, isStore }: CoverageInput,
+  { schedule, faults, mayFailOften, isStore }: OperationsInput,
 ): CoverageItem {
   const { outside, okOutside: ok, ok: total } = tally;
   const name = `${f} ok`;
@@ -151,7 +172,10 @@ function succeededOutsideFaults(
  * Requires a successful write during quorum churn. Otherwise, the operations before the first quorum change and after
  * the last one could satisfy all other coverage items.
  */
-function wroteDuringChurn({ operations, faults: [first] }: CoverageInput, until: number): CoverageItem {
+export function wroteDuringChurn(
+  { operations, faults: [first] }: Pick<CoverageInput, 'operations' | 'faults'>,
+  until: number,
+): CoverageItem {
   const name = 'writes during shifts';
   const from = first?.active.from ?? until;
   let ok = 0;
@@ -232,7 +256,7 @@ function readsFoundValues(operations: readonly Operation[]): CoverageItem {
   return { name, met: false, text };
 }
 
-function readsObservedWrites({ functions, operations }: CoverageInput): CoverageItem {
+function readsObservedWrites({ functions, operations }: OperationsInput): CoverageItem {
   const name = 'reads observed writes';
   let observed = 0;
   // A transaction spans several keys. Other workloads can be scanned one key at a time.
@@ -328,7 +352,7 @@ const emptyTally = (): { -readonly [name in keyof FunctionTally]: number } => ({
  * Counts the operations of each function in a single pass. `finalFrom` is the history index at which the final reads
  * started.
  */
-function tallyOperations({ operations, events, faults, finalFrom }: CoverageInput): (f: string) => FunctionTally {
+function tallyOperations({ operations, events, faults, finalFrom }: OperationsInput): (f: string) => FunctionTally {
   const overlapsFault = overlapsAnyFault(faults);
   const functions = new Map<string, ReturnType<typeof emptyTally>>();
   for (const operation of operations) {
@@ -398,12 +422,38 @@ function tallyFinalReads({ operations, finalFrom, clients, servers = clients.nod
   return { planned: reads.size, ok: reads.size - failed.length, nodes };
 }
 
-/** Requires every planned final read to succeed, or at least one if calls may fail often. */
+/**
+ * Returns a final read that failed although its node had been serving others for `recoveryTime`, and no node had served
+ * its key in that time. A follower refuses all reads, so that does not explain it.
+ */
+function findStarvedRead({ operations, finalFrom, clients }: FinalReadsInput): Operation | undefined {
+  const servingSince = new Map<string, number>();
+  /** When each key was first tried. Infinity once it has been served. */
+  const waitingSince = new Map<string, number>();
+  return operations.find((operation) => {
+    const { called, type, process, invokedAt } = operation;
+    if (called <= finalFrom) return false;
+    const home = homeOf(processId(process), clients.nodes);
+    const key = finalReadId(clients, { ...operation, home: '' });
+    if (type === 'ok' && !servingSince.has(home)) servingSince.set(home, invokedAt);
+    const since = type === 'ok' ? Infinity : (waitingSince.get(key) ?? invokedAt);
+    waitingSince.set(key, since);
+    return invokedAt - Math.max(since, servingSince.get(home) ?? Infinity) >= recoveryTime;
+  });
+}
+
+/** Requires every planned final read to succeed. If calls may fail often, one node that serves its reads is enough. */
 function finalReadsServed(input: FinalReadsInput): CoverageItem {
   const name = 'served after healing';
   const { planned, ok, nodes } = tallyFinalReads(input);
   if (planned === 0) return { name, met: false, text: 'The run ended before the final reads. Run it again.' };
   const count = `${formatCount(ok)} of ${formatCount(planned)} final reads succeeded after all faults had healed.`;
+  const starved = input.mayFailOften === true ? findStarvedRead(input) : undefined;
+  if (starved !== undefined) {
+    const node = homeOf(processId(starved.process), input.clients.nodes);
+    const text = `After all faults had healed, ${node} served some final reads but kept failing others for ${inSeconds(recoveryTime)} s. Check the node logs.`;
+    return { name, met: false, text };
+  }
   if (ok === planned || (ok > 0 && input.mayFailOften === true)) return { name, met: true, text: count };
   return { name, met: false, text: `Only ${count} The others kept failing on ${nodes}. Check the node logs.` };
 }

@@ -37,6 +37,7 @@ import { findIncidents } from './incidents/incidents.ts';
 import { countMessages } from './message-counts.ts';
 import { type CheckLimits, modelReports, unclaimedFunctions } from './model-reports.ts';
 import { operationErrors } from './operation-errors.ts';
+import { checkOutages } from './outage-coverage.ts';
 import { type OutcomeInput, judge } from './outcome.ts';
 import { checkProperty, checkSettlement } from './property.ts';
 import { excuseAfterRefusals } from './refusals.ts';
@@ -206,7 +207,12 @@ function findCoverage(
     finalFrom,
     churnEnd: plan.shifts === undefined ? undefined : (mainPhase(marks)?.to ?? Infinity),
   });
-  return [...common, ...checkByzantineCoverage(byzantineNodes(test), findCounters(marks)?.counters)];
+  const main = imported === undefined ? mainPhase(marks) : null;
+  // A protocol may need all its nodes, and the liveness phase checks its claimed availability.
+  const keepsMajority = plan.shifts !== undefined && system.kind !== 'protocol';
+  const failover = system.failoverWithin ?? 0;
+  const outages = main === null ? [] : [checkOutages({ operations, faults, main, keepsMajority, failover })];
+  return [...common, ...outages, ...checkByzantineCoverage(byzantineNodes(test), findCounters(marks)?.counters)];
 }
 
 /** Returns the requested variants that name a fixed role, a node or a group. A schedule or script has its own targets. */

@@ -1,0 +1,94 @@
+/**
+ * Requires that the cluster kept serving throughout the main phase. The other requirements count successes, so a system
+ * that stops after a few seconds could meet them all. Any node may serve a call, because followers may refuse.
+ */
+import type { Operation } from 'knossos-ts';
+import { formatCount } from '../../core/format.ts';
+import type { Json } from '../../core/json.ts';
+import { type Duration, seconds } from '../../core/time.ts';
+import { formatElapsed } from '../../environments/faults.ts';
+import { isReadOnly } from '../../protocol/key-value.ts';
+import type { CoverageItem } from '../../report/run-report.ts';
+import type { LoggedFault } from './fault-log.ts';
+import type { Span } from './spans.ts';
+
+export interface OutageInput {
+  readonly operations: readonly Operation[];
+  readonly faults: readonly LoggedFault[];
+  /** The main phase, in nanoseconds. */
+  readonly main: Span;
+  /** Set if the faults left a majority working, so that they excuse no outage. */
+  readonly keepsMajority: boolean;
+  /** The time that the system may take to fail over, in nanoseconds. 0 if it is unknown. */
+  readonly failover: number;
+}
+
+/** A period in which all reads failed, or all other calls. */
+interface Outage extends Span {
+  readonly failed: readonly Operation[];
+}
+
+/** Fewer calls in a row can fail by chance, for example because they all reach followers. */
+const minFailures = 20;
+
+/** Allows for a few elections with Maelstrom's timeouts of 2 to 4 s. */
+export const recoveryTime: Duration = seconds(10);
+
+export function checkOutages(input: OutageInput): CoverageItem {
+  const name = 'kept serving';
+  const { main, keepsMajority, faults } = input;
+  const lengthOf = (outage: Outage): number => (keepsMajority ? outage.to - outage.from : timeWithout(faults, outage));
+  const outage = findOutages(input).find((one) => lengthOf(one) >= maxLength(one, input));
+  if (outage === undefined) return { name, met: true, text: 'The cluster had no long outage that no fault explains.' };
+  const functions = [...new Set(outage.failed.map(({ f }) => f))].toSorted().join(' or ');
+  const until = outage.to === main.to ? `the end at ${formatElapsed(main.to)}` : formatElapsed(outage.to);
+  const although = keepsMajority
+    ? 'the faults left a majority working'
+    : `no fault was active for ${formatElapsed(lengthOf(outage))} of that time`;
+  const text =
+    `No ${functions} succeeded from ${formatElapsed(outage.from)} until ${until}, although ${although}; ` +
+    `${formatCount(outage.failed.length)} calls failed. Check the node logs.`;
+  return { name, met: false, text };
+}
+
+/** An outage that never ended gets less time in a short run, because nothing shows that the cluster could recover. */
+function maxLength(outage: Outage, { main, keepsMajority, failover }: OutageInput): number {
+  const total = main.to - main.from;
+  const recovery = Math.max(recoveryTime, 3 * failover);
+  const hasEnded = outage.to < main.to;
+  if (keepsMajority) return hasEnded ? Infinity : total / 2;
+  return hasEnded ? Math.max(recovery, total / 10) : Math.min(recovery, total / 4);
+}
+
+function findOutages({ operations, main }: OutageInput): readonly Outage[] {
+  const outages: Outage[] = [];
+  const reads = { from: main.from, failed: [] as Operation[] };
+  const writes = { from: main.from, failed: [] as Operation[] };
+  const close = (open: typeof reads, to: number): void => {
+    if (open.failed.length >= minFailures) outages.push({ ...open, to });
+    open.from = Math.max(open.from, to);
+    if (open.failed.length > 0) open.failed = [];
+  };
+  for (const operation of operations) {
+    const { f, key, input, type, invokedAt, completedAt } = operation;
+    if (invokedAt >= main.to) break;
+    const open = isReadOnly({ f, key: key as string, value: input as Json }) ? reads : writes;
+    // A call that succeeds after the final healing also shows a recovery.
+    if (type === 'ok') close(open, Math.min(completedAt, main.to - 1));
+    else if (invokedAt >= open.from) open.failed.push(operation);
+  }
+  close(writes, main.to);
+  close(reads, main.to);
+  return outages;
+}
+
+/** Returns the time within `span` in which none of the faults, which are sorted by their start, was active. */
+function timeWithout(faults: readonly LoggedFault[], span: Span): number {
+  let [free, since] = [0, span.from];
+  for (const { begunAt, endedAt } of faults) {
+    if (begunAt >= span.to) break;
+    free += Math.max(0, begunAt - since);
+    since = Math.max(since, endedAt ?? Infinity);
+  }
+  return free + Math.max(0, span.to - since);
+}
