@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { nodeNames, type NodeId } from '../src/core/ids.ts';
+import type { Inspection } from '../src/core/inspection.ts';
 import type { Fault, Link } from '../src/environments/faults.ts';
 import { makeView } from '../src/nemesis/testing/view.ts';
-import type { PlannedFault } from '../src/nemesis/nemesis.ts';
+import type { NemesisView, PlannedFault } from '../src/nemesis/nemesis.ts';
 import { disk } from './disk.ts';
 
 const [n1, n2, n3] = nodeNames(3) as [NodeId, NodeId, NodeId];
@@ -46,4 +47,30 @@ test.for(disk.variants)('$name skips diskless nodes', (variant) => {
   const inspections = new Map([n1, n3].map((node) => [node, { role: 'cache', diskless: true }]));
   const targets = Array.from({ length: 30 }, (_, seed) => variant.plan({ ...makeView(3, { seed }), inspections }));
   expect(new Set(targets.map((planned) => planned?.nodes.join()))).toEqual(new Set(['n2']));
+});
+
+const targetsIn = (name: string, view: (seed: number) => NemesisView): Set<string | undefined> =>
+  new Set(
+    Array.from({ length: 100 }, (_, seed) =>
+      disk.variants
+        .find((it) => it.name === name)
+        ?.plan(view(seed))
+        ?.nodes.join(),
+    ),
+  );
+
+test.for(['torn', 'sync-error', 'full'])('%s skips nodes that have not been writing or did not respond', (name) => {
+  const inspections = { n1: { role: 'replica', idleDisk: true }, n2: { role: 'replica' } };
+  expect(targetsIn(name, (seed) => ({ ...makeView(3, { seed, inspections }), unresponsive: [n3] }))).toEqual(
+    new Set(['n2']),
+  );
+});
+
+test('a leader that cannot be replaced is the only target of its fault', () => {
+  const withLeader = (leader: Inspection) =>
+    [...targetsIn('torn', (seed) => makeView(5, { seed, inspections: { n1: leader } }))].filter((nodes) =>
+      nodes?.includes('n1'),
+    );
+  expect(withLeader({ role: 'directory', leads: true })).toEqual(['n1']);
+  expect(withLeader({ role: 'leader', term: 1 })).toContain('n1,n3');
 });

@@ -4,14 +4,14 @@
  */
 import { milliseconds } from '../src/core/time.ts';
 import { largestConnectedGroup } from '../src/nemesis/bounds.ts';
-import { choose, describeNodes, untouchedBy, type TargetName } from '../src/nemesis/targets.ts';
+import { choose, describeNodes, primary, untouchedBy, type TargetName } from '../src/nemesis/targets.ts';
 import type { Nemesis, NemesisVariant, NemesisView, PlannedFault } from '../src/nemesis/nemesis.ts';
 
 type DiskFault = Extract<PlannedFault['fault'], { kind: 'disk' }>['trouble'];
 
 /**
- * Returns the nodes that are likely to write soon. A node that is cut off, down or paused may not write for a long
- * time, and the fault would have no effect on it.
+ * Returns the nodes that are likely to write soon. A node that is cut off, down or paused, or that stores none of the
+ * keys in use, may not write for a long time, and the fault would have no effect on it.
  */
 function likelyWriters(view: NemesisView): NemesisView['nodes'] {
   const group = largestConnectedGroup(
@@ -19,14 +19,26 @@ function likelyWriters(view: NemesisView): NemesisView['nodes'] {
     view.nodes,
   );
   if (2 * group.length <= view.nodes.length) return [];
-  return untouchedBy(['kill', 'pause', 'disk'], view).filter((node) => group.includes(node));
+  const { inspections, unresponsive = [] } = view;
+  return untouchedBy(['kill', 'pause', 'disk'], view).filter(
+    (node) => group.includes(node) && !unresponsive.includes(node) && inspections.get(node)?.idleDisk !== true,
+  );
+}
+
+/** A leader without a term is not elected. Once it has crashed, the other targets would get no writes. */
+function soleIfFixedLeader(nodes: NemesisView['nodes'], view: NemesisView): NemesisView['nodes'] {
+  const leader = primary(view);
+  return leader !== null && nodes.includes(leader) && view.inspections.get(leader)?.term === undefined
+    ? [leader]
+    : nodes;
 }
 
 const sizes: readonly TargetName[] = ['one', 'one', 'minority', 'primary'];
 
 function plan(view: NemesisView, trouble: DiskFault, candidates: NemesisView['nodes']): PlannedFault | null {
   const available = candidates.filter((node) => view.inspections.get(node)?.diskless !== true);
-  const nodes = choose(view.random.pick(sizes), view, available) ?? choose('one', view, available);
+  const chosen = choose(view.random.pick(sizes), view, available) ?? choose('one', view, available);
+  const nodes = chosen && trouble.type !== 'slow' ? soleIfFixedLeader(chosen, view) : chosen;
   return nodes && { fault: { kind: 'disk', nodes, trouble }, targets: describeNodes(nodes, view), nodes };
 }
 

@@ -17,6 +17,8 @@ export interface Inspection {
   readonly groups?: readonly GroupStatus[];
   /** Whether the node never writes to its disk. Disk faults skip it, because they could not take effect. */
   readonly diskless?: boolean;
+  /** Set by the simulation if other nodes have been writing to their disks while this one has not. */
+  readonly idleDisk?: boolean;
   /** Counters since the node last started. They never decrease within an incarnation. */
   readonly counters?: { readonly [name: string]: number };
   readonly [more: string]: Json | undefined;

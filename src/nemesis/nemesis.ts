@@ -104,6 +104,8 @@ export interface NemesisView {
   readonly nodes: readonly NodeId[];
   /** The inspections of the nodes that responded. */
   readonly inspections: ReadonlyMap<NodeId, Inspection>;
+  /** The nodes that did not respond, if the system supports inspections. Set only for periodic faults. */
+  readonly unresponsive?: readonly NodeId[];
   /** The replication group whose turn it is. `primary` returns the leader of this group. Default: any group. */
   readonly group?: string | undefined;
   /** The active faults of all nemeses. */

@@ -53,6 +53,8 @@ export class PeriodicScheduler implements FaultScheduler {
   #missing = 0;
   /** Whether any inspection so far has shown that the system has leaders. */
   #hasLeaders = false;
+  /** Whether any inspection so far has succeeded. */
+  #isInspectable = false;
 
   constructor(selection: NemesisSelection, context: SchedulerContext, random: Random, first: Instant) {
     this.#context = context;
@@ -78,13 +80,15 @@ export class PeriodicScheduler implements FaultScheduler {
     this.tracker.expire(now, effects);
     const stage = this.#stage;
     if (stage === null || stage.until > now) return;
-    if (stage.kind === 'pausing') this.#inspect(now, effects);
-    else this.#plan(now, effects);
+    if (stage.kind === 'inspecting') this.#plan(now, effects);
+    else if (this.#context.isQuiet?.(now) === true) this.#pause(now, this.#jittered(this.#retryPause));
+    else this.#inspect(now, effects);
   }
 
   onInspection(now: Instant, round: number, node: NodeId, result: Result<Inspection>, effects: ScheduleEffects): void {
     if (this.#stage?.kind !== 'inspecting' || this.#stage.round !== round) return;
     if (result.ok) this.#inspections.set(node, result.value);
+    this.#isInspectable ||= result.ok;
     this.#hasLeaders ||= result.ok && hasLeadership(result.value);
     this.#missing -= 1;
     if (this.#missing === 0) this.#plan(now, effects);
@@ -102,11 +106,20 @@ export class PeriodicScheduler implements FaultScheduler {
   #plan(now: Instant, effects: ScheduleEffects): void {
     const { nodes, active, assumes, clocks, interval } = this.#context;
     const inspections = this.#inspections;
-    const view = { nodes, inspections, active: [...active.values()], random: this.#random, assumes, clocks };
+    const unresponsive = this.#isInspectable ? nodes.filter((node) => !inspections.has(node)) : [];
+    const view = {
+      nodes,
+      inspections,
+      unresponsive,
+      active: [...active.values()],
+      random: this.#random,
+      assumes,
+      clocks,
+    };
     const dealt = this.#bag.deal((variant) =>
       this.#groups.next(variant, view, (turn) => this.#planWithin(variant, turn)),
     );
-    if (dealt === null) return this.#pause(now, nanoseconds(Math.ceil(interval / 5)));
+    if (dealt === null) return this.#pause(now, this.#retryPause);
     const { variant, planned } = dealt;
     const endTime = (startedAt: Instant): Instant => plus(startedAt, this.#jittered(interval));
     this.#stage = null;
@@ -130,6 +143,11 @@ export class PeriodicScheduler implements FaultScheduler {
   #lacksLeader({ name }: NemesisVariant, view: NemesisView): boolean {
     if (this.#context.awaitsLeader?.includes(`${this.#name}:${name}`) !== true) return false;
     return primary(view) === null && (this.#hasLeaders || view.inspections.size === 0);
+  }
+
+  /** The pause before the next try, if no fault can be injected now. */
+  get #retryPause(): Duration {
+    return nanoseconds(Math.ceil(this.#context.interval / 5));
   }
 
   #pause(now: Instant, duration: Duration): void {

@@ -21,6 +21,7 @@ import { ChurnScheduler, type ChurnOptions } from './churn/scheduler.ts';
 import type { ScheduleEffects } from './fault-record.ts';
 import type { Assumptions, BoundedClocks } from './nemesis.ts';
 import { PeriodicScheduler } from './periodic-scheduler.ts';
+import { QuietPeriods } from './quiet-periods.ts';
 import { type FaultOrder, type FaultScheduler, type CompletedOperation, earlier } from './scheduler.ts';
 import type { SchedulerContext } from './scheduler-context.ts';
 import { type ScriptedFault, ScriptedScheduler } from './scripted-scheduler.ts';
@@ -45,6 +46,8 @@ export interface SchedulePlan {
   readonly stopsRemoved?: boolean;
   /** The variants that wait until there is a leader, such as `kill:primary` (default: none). */
   readonly awaitsLeader?: readonly string[];
+  /** Whether periodic faults wait while writes keep failing (default: false). */
+  readonly hasQuietPeriods?: boolean;
   /** If set, the nemeses that support short faults inject those instead of their periodic faults. */
   readonly shortFaults?: ShortFaultOptions | undefined;
   /**
@@ -99,6 +102,7 @@ export class Schedule {
   readonly #serial: Serial<ScheduleInput, ScheduleEffects>;
   /** Null before the first step. */
   #schedulers: readonly FaultScheduler[] | null = null;
+  readonly #quiet: QuietPeriods | undefined;
   #stage: 'running' | 'stopping' | 'done' = 'running';
   #armed: Instant | null = null;
 
@@ -109,6 +113,7 @@ export class Schedule {
     let rounds = 0;
     let faults = plan.lastFaultId ?? 0;
     this.#plan = plan;
+    this.#quiet = plan.hasQuietPeriods === true ? new QuietPeriods(interval) : undefined;
     this.#context = {
       nodes,
       interval,
@@ -119,6 +124,7 @@ export class Schedule {
       stopsRemoved,
       awaitsLeader,
       active: new Map(),
+      isQuiet: (now) => this.#quiet?.isQuiet(now) === true,
       nextRound: () => ++rounds,
       nextFault: () => ++faults,
     };
@@ -132,7 +138,8 @@ export class Schedule {
 
   /** Whether the schedule needs a `completed` input for every client operation. */
   get observesOperations(): boolean {
-    return this.#plan.shortFaults?.churn !== undefined || this.#plan.shortFaults?.isStore === true;
+    const { shortFaults } = this.#plan;
+    return this.#quiet !== undefined || shortFaults?.churn !== undefined || shortFaults?.isStore === true;
   }
 
   step(now: Instant, input: ScheduleInput, effects: ScheduleEffects): void {
@@ -141,6 +148,7 @@ export class Schedule {
 
   #handle(now: Instant, input: ScheduleInput, effects: ScheduleEffects): void {
     this.#schedulers ??= this.#createSchedulers(now);
+    if (input.kind === 'completed') this.#quiet?.onOperation(now, input);
     if (input.kind === 'ended' && now >= (this.#plan.lastFaultsFrom ?? Infinity)) {
       this.#schedulers.find(({ tracker }) => tracker.stageOf(input.id) !== null)?.stop(now, effects);
       if (this.#stage === 'running') this.#stage = 'stopping';
@@ -154,6 +162,7 @@ export class Schedule {
     if (input.kind === 'tick') this.#armed = null;
     for (const scheduler of this.#schedulers)
       if (scheduler.until !== null && scheduler.until <= now) scheduler.expire(now, effects);
+    this.#quiet?.onFaults(now, this.active);
     this.#arm(effects);
   }
 

@@ -1,5 +1,5 @@
 import type { NodeId } from '../core/ids.ts';
-import type { Duration } from '../core/time.ts';
+import type { Duration, Instant } from '../core/time.ts';
 import type { FaultId } from '../environments/faults.ts';
 import type { ActiveFault, Assumptions, BoundedClocks } from './nemesis.ts';
 
@@ -16,6 +16,8 @@ export interface SchedulerContext {
   readonly awaitsLeader?: readonly string[];
   /** The faults of all schedulers that have been requested and not yet confirmed as healed. */
   readonly active: Map<FaultId, ActiveFault>;
+  /** Whether new periodic faults must wait. Default: never. */
+  isQuiet?(now: Instant): boolean;
   nextRound(): number;
   nextFault(): FaultId;
 }

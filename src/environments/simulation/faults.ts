@@ -5,7 +5,7 @@
 import type { Inspection } from '../../core/inspection.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
-import { nanoseconds } from '../../core/time.ts';
+import { milliseconds, nanoseconds } from '../../core/time.ts';
 import type { Json } from '../../core/json.ts';
 import type { SimulatedNode } from '../../runtimes/simulated/node.ts';
 import type { Countdown, Trigger, Done, Fault, FaultId, FaultKind, Faults } from '../faults.ts';
@@ -30,6 +30,9 @@ export const simulatedFaultKinds: ReadonlySet<FaultKind> = new Set([
   'disk',
   'membership',
 ]);
+
+/** A node's disk is idle if another node wrote this much later. */
+const maxWriteLag = milliseconds(500);
 
 export class SimulatedFaults implements Faults {
   readonly kinds: ReadonlySet<FaultKind> = simulatedFaultKinds;
@@ -83,7 +86,7 @@ export class SimulatedFaults implements Faults {
     const { servers } = this.#parts;
     const report: Done<Inspection> = (result) =>
       done(result.ok && servers !== undefined ? servers.status(node) : result);
-    this.#nodes.query(node, (it) => it.inspect(), report, true);
+    this.#nodes.query(node, (it) => this.#inspectWithDisk(it), report, true);
   }
 
   awaitInput(random: Random, done: (nodes: readonly NodeId[]) => void): void {
@@ -104,6 +107,13 @@ export class SimulatedFaults implements Faults {
     const held = (it: SimulatedNode): { readonly value: Json | undefined } | null =>
       it.inspect() === null ? null : { value: it.peek(key) };
     this.#nodes.query(node, held, (result) => done(result.ok ? { ok: true, value: result.value.value } : result), true);
+  }
+
+  #inspectWithDisk(node: SimulatedNode): Inspection | null {
+    const inspection = node.inspect();
+    for (const { lastWriteAt } of this.#parts.nodes.values())
+      if (lastWriteAt - node.lastWriteAt > maxWriteLag) return inspection && { ...inspection, idleDisk: true };
+    return inspection;
   }
 
   /** Defers the callback until the current step has finished, so that no fault hits a node in the middle of a step. */

@@ -27,6 +27,7 @@ import { FinalPhase } from './final-phase.ts';
 import { GroupWatch } from './group-watch.ts';
 import { LeaderWatch, MajorityWatch } from './leader-watch.ts';
 import { Liveness } from './liveness.ts';
+import { MainExtension } from './main-extension.ts';
 import { type Operations, createOperations } from './operations.ts';
 import {
   shouldInspect,
@@ -94,6 +95,7 @@ class Driver {
   readonly #watch: LeaderWatch;
   readonly #operations: Operations;
   readonly #injector: FaultInjector;
+  readonly #extension: MainExtension;
   readonly #faults: Faults;
   readonly #recorder: ScriptRecorder | undefined;
   /** Null unless the run follows a script. */
@@ -151,6 +153,7 @@ class Driver {
       finished,
       mark: (mark) => this.#mark(mark),
     });
+    this.#extension = new MainExtension(test, this.#injector);
   }
 
   start(): void {
@@ -290,7 +293,8 @@ class Driver {
       case 'main':
         if (this.#interrupted) return this.#heal();
         if (this.#violations.isViolated(this.#world.now())) return this.#heal(true);
-        if (late && this.#player === null) this.#startLiveness();
+        if (!late || this.#player !== null) return;
+        if (!this.#extension.continues(this.#world.now(), this.#journal.events)) this.#startLiveness();
         return;
       case 'liveness':
         return this.#checkLiveness();

@@ -23,7 +23,7 @@ import { strictestAssumptions } from '../judge/assumptions.ts';
 import { boundedClocks } from '../plan/clocks.ts';
 import { activePattern, realPace } from '../plan/fault-pattern.ts';
 import { isRefused } from '../judge/observed.ts';
-import { type Test, canFollowBroadcasts, claimsOf, primaryTargets } from '../plan/plan.ts';
+import { type Test, canFollowBroadcasts, claimsOf, faultNemesisNames, primaryTargets } from '../plan/plan.ts';
 import { injectedFaults } from '../plan/scheduled-faults.ts';
 import type { Mark } from '../results/marks.ts';
 import type { EndedOperation } from './operations.ts';
@@ -43,6 +43,7 @@ export class FaultInjector {
   readonly #unhealed: FaultKind[] = [];
   #cancelWake: Cancel = () => {};
   #closed = false;
+  #isDone = false;
   #done: () => void = () => {};
 
   constructor(options: FaultInjectorOptions) {
@@ -65,6 +66,7 @@ export class FaultInjector {
       record: (change, record) => this.#record(change, record),
       done: () => {
         this.#cancelWake();
+        this.#isDone = true;
         this.#done();
       },
     };
@@ -90,6 +92,11 @@ export class FaultInjector {
     return this.#active.size === 0 && this.#unhealed.every((kind) => kind === 'membership');
   }
 
+  /** Whether a disk fault is still waiting for a node to write. */
+  get awaitsWrite(): boolean {
+    return this.active.some(({ fault, startedAt }) => fault.kind === 'disk' && startedAt === null);
+  }
+
   start(): void {
     this.#step({ kind: 'tick' });
   }
@@ -105,8 +112,9 @@ export class FaultInjector {
     this.#step({ kind: 'order', ...order });
   }
 
-  /** Heals all faults. Calls `done` once every heal has been confirmed or has timed out. */
+  /** Heals all faults. Calls `done` once every heal has been confirmed or has timed out. A later call replaces `done`. */
   stop(done: () => void): void {
+    if (this.#isDone) return done();
     this.#done = done;
     this.#step({ kind: 'stop' });
   }
@@ -159,7 +167,12 @@ const toMarkFields = (answer: Result<string> | null): { readonly held: boolean; 
 /** Creates the fault schedule of a test. */
 export function createSchedule(test: Test, nodes: readonly NodeId[]): FaultSchedule {
   const pattern = activePattern(test.plan);
-  if (pattern === 'long') return new Schedule({ ...schedulePlan(test, nodes), shortFaults: shortFaultOptions(test) });
+  if (pattern === 'long')
+    return new Schedule({
+      ...schedulePlan(test, nodes),
+      shortFaults: shortFaultOptions(test),
+      hasQuietPeriods: needsQuietPeriods(test),
+    });
   return new RoundSchedule(schedulePlan(test, nodes), {
     pattern,
     pace: realPace(test),
@@ -181,6 +194,10 @@ const schedulePlan = (test: Test, nodes: readonly NodeId[]): SchedulePlan => ({
   script: (test.plan.schedule ?? test.plan.script) && ((start) => injectedFaults(test.plan, start)),
   matchesRoles: test.plan.schedule?.matchesRoles,
 });
+
+/** Only several periodic nemeses need quiet periods. Short faults leave their own, and given faults have fixed times. */
+const needsQuietPeriods = (test: Test): boolean =>
+  faultNemesisNames(test).length > 1 && (test.plan.strikes ?? test.plan.schedule ?? test.plan.script) === undefined;
 
 /**
  * The length of the fault-free period at the end of the main phase, as a multiple of `pace`. It gives operations a

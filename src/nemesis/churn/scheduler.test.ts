@@ -90,3 +90,15 @@ test('no more nodes are down than the claims assume', () => {
 test('stopping in the middle of churn resumes the clients', () => {
   for (const seed of seeds) expect(runChurn(seed, { stopAt: seconds(2) }).pausedUntil).toBe(seconds(2));
 });
+
+test('the churn of a simulated store goes on until a write has succeeded', () => {
+  const shortFaults = {
+    pace: seconds(1),
+    within: seconds(200),
+    isStore: true,
+    churn: { transitions: 2, functions: [] },
+  };
+  const late = writes.filter(({ at }) => at < seconds(0.11) || at > seconds(60));
+  expect(runChurn(1, { shortFaults }).finishedAt).toBeLessThan(seconds(20));
+  expect(runChurn(1, { shortFaults, completed: late }).finishedAt).toBeGreaterThan(seconds(60));
+});

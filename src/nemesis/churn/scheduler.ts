@@ -59,6 +59,8 @@ export class ChurnScheduler implements FaultScheduler {
   readonly #pendingFunctions: Set<string>;
   #inspections = new Map<NodeId, Inspection>();
   #writes = 0;
+  /** Whether a write has succeeded since the warmup. */
+  #hasWritten = false;
   #stage: Stage;
 
   constructor(plan: ChurnFaultsPlan & ChurnOptions, context: SchedulerContext, random: Random) {
@@ -94,7 +96,10 @@ export class ChurnScheduler implements FaultScheduler {
     if (stage.kind !== 'running') return;
     stage.controller.expire(now, effects);
     if (stage.controller.due > now) return;
-    if (stage.controller.transitionCount < this.#plan.transitions) return this.#inspect(now, stage.controller, effects);
+    // The few transitions of a simulated store may all pass before it recovers. Without a write, they tested nothing.
+    const needsWrite = this.#plan.isStore === true && this.#plan.isReal !== true && !this.#hasWritten;
+    if (needsWrite || stage.controller.transitionCount < this.#plan.transitions)
+      return this.#inspect(now, stage.controller, effects);
     this.#end(now, effects);
     effects.finished();
   }
@@ -113,6 +118,7 @@ export class ChurnScheduler implements FaultScheduler {
   onOperation(now: Instant, operation: CompletedOperation, effects: ScheduleEffects): void {
     const { f, node, result } = operation;
     if (result === 'read-ok' && node !== undefined) this.#cluster.recordRead(node);
+    this.#hasWritten ||= result === 'write-ok' && this.#stage.kind === 'running';
     if (this.#stage.kind === 'running') return this.#stage.controller.onOperation(now, operation, effects);
     if (this.#stage.kind !== 'warmup') return;
     if (result === 'write-ok') this.#writes++;

@@ -29,7 +29,9 @@ export interface Environment {
 }
 
 interface Run
-  extends Environment, Pick<SchedulePlan, 'shortFaults' | 'script' | 'matchesRoles' | 'assumes' | 'stopsRemoved'> {
+  extends
+    Environment,
+    Pick<SchedulePlan, 'shortFaults' | 'script' | 'matchesRoles' | 'assumes' | 'stopsRemoved' | 'hasQuietPeriods'> {
   readonly nemeses: readonly Nemesis[];
   readonly seed?: number;
   readonly stopAt: Duration;

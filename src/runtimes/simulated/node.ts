@@ -64,6 +64,8 @@ interface Delivery {
 export class SimulatedNode {
   readonly disk: SimulatedDisk;
   readonly clocks: SimulatedClocks;
+  /** When the node last started a write to its disk, in nanoseconds. 0 if it never did. */
+  lastWriteAt = 0;
   readonly #options: SimulatedNodeOptions;
   #host: Host<ProtocolTypes> | null = null;
   readonly #order: Random;
@@ -229,7 +231,12 @@ export class SimulatedNode {
       after: (delay, fire) =>
         this.clocks.after(delay, () => this.#deliver(incarnation, { fire: () => this.#handleTimer(fire) })),
       network: this.#options.network,
-      disk: this.disk,
+      disk: {
+        flush: (write, done) => {
+          this.lastWriteAt = this.#options.timeline.now();
+          this.disk.flush(write, done);
+        },
+      },
     };
   }
 

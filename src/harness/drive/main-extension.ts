@@ -1,0 +1,65 @@
+/**
+ * Decides whether the main phase of a simulation goes on without faults after its time limit. The faults may have left
+ * too little time for an operation type to succeed, or a disk fault may still need a write. The run would then be
+ * inconclusive, and virtual time is cheap.
+ */
+import { type HistoryEvent, operationsIn } from 'knossos-ts';
+import { checkOperationCoverage, wroteDuringChurn } from '../judge/coverage.ts';
+import { faultLog } from '../judge/fault-log.ts';
+import { type Test, isFaulty } from '../plan/plan.ts';
+import { marksOf } from '../results/marks.ts';
+import type { FaultInjector } from './fault-injector.ts';
+
+/** Each check reads the whole history, so an extension has only this many. */
+const maxChecks = 10;
+
+export class MainExtension {
+  readonly #test: Test;
+  readonly #injector: Pick<FaultInjector, 'awaitsWrite' | 'stop'>;
+  #checks = 0;
+  #nextCheckAt = 0;
+
+  constructor(test: Test, injector: Pick<FaultInjector, 'awaitsWrite' | 'stop'>) {
+    this.#test = test;
+    this.#injector = injector;
+  }
+
+  /**
+   * Must be called on every tick after the time limit, until it returns false. Stops the faults if the phase goes on.
+   * The operations get the time limit once more, and a disk fault has a timeout of its own.
+   */
+  continues(now: number, events: readonly HistoryEvent[]): boolean {
+    if (!mayExtend(this.#test)) return false;
+    if (now < this.#nextCheckAt) return true;
+    if (!this.#injector.awaitsWrite && (this.#checks >= maxChecks || !needsOperations(this.#test, events)))
+      return false;
+    if (this.#checks++ === 0) this.#injector.stop(() => {});
+    this.#nextCheckAt = now + this.#test.plan.timeLimit / maxChecks;
+    return true;
+  }
+}
+
+/** A schedule has fixed times. The short faults of a protocol leave enough time, and their runs must be fast. */
+const mayExtend = (test: Test): boolean =>
+  test.plan.environment === 'sim' &&
+  isFaulty(test) &&
+  test.plan.schedule === undefined &&
+  (test.plan.strikes === undefined || test.system.kind !== 'protocol');
+
+/** Ignores the functions that have not been called, because they may belong to the final phase. */
+function needsOperations({ workload, plan }: Test, events: readonly HistoryEvent[]): boolean {
+  const operations = operationsIn(events);
+  const faults = faultLog(marksOf(events));
+  // A write in the extension must not pass for one during quorum churn.
+  if (plan.shifts !== undefined && !wroteDuringChurn({ operations, faults }, Infinity).met) return false;
+  const called = new Set(operations.map(({ f }) => f));
+  return checkOperationCoverage({
+    events,
+    operations,
+    faults,
+    functions: workload.functions(plan.workloadOptions).filter((f) => called.has(f)),
+    hasProperty: workload.property !== undefined,
+    mayFailOften: workload.mayFailOften === true,
+    finalFrom: Infinity,
+  }).some(({ met }) => !met);
+}
