@@ -32,9 +32,9 @@ describe('a measurement', () => {
   });
 
   it('uses the fewest supported workloads that cover all models', () => {
-    for (const name of Object.keys(catalogue.systems)) {
+    for (const [name, { operations }] of Object.entries(catalogue.systems)) {
       const [first, ...others] = workloadsFor(catalogue, name);
-      expect([name, first]).toEqual([name, 'converge']);
+      expect([name, first]).toEqual([name, operations.includes('write') ? 'converge' : 'counter']);
       expect(others).not.toContain('register');
     }
   });
