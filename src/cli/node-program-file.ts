@@ -1,7 +1,8 @@
 /** Finds the executable that `--bin` names, and explains why it cannot be run. */
 import { accessSync, closeSync, constants, existsSync, openSync, readSync, statSync } from 'node:fs';
-import { delimiter, join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { UsageError } from '../core/errors.ts';
+import { findOnPath } from '../harness/find-on-path.ts';
 import { quote } from '../harness/plan/command.ts';
 import type { ProgramSystem } from '../protocol/system.ts';
 
@@ -18,14 +19,6 @@ export function locateProgram(bin: string, args: readonly string[]): ProgramSyst
   if (problem !== null) throw new UsageError(problem);
   return { path, args: args.map((arg) => (/[./]/.test(arg) && existsSync(arg) ? resolve(arg) : arg)) };
 }
-
-const findOnPath = (name: string): string | undefined =>
-  name.includes('/') || name === ''
-    ? undefined
-    : (process.env['PATH'] ?? '')
-        .split(delimiter)
-        .map((folder) => resolve(join(folder, name)))
-        .find((path) => existsSync(path));
 
 function explainMissing(bin: string): string {
   const [program = '', ...args] = bin.trim().split(/\s+/);

@@ -175,6 +175,8 @@ export interface Cluster extends AsyncDisposable {
    * that can count cheaply implement it.
    */
   inputs?(): { readonly [pair: string]: number };
+  /** Simulation only: the nodes that have led, in order. Empty unless the run records or follows a script. */
+  leaders?(): readonly NodeId[];
   /** Returns the counters that the environment keeps for the nodes. If there are none, the nodes report their own. */
   counters?(): { readonly [name: string]: number } | undefined;
   /**

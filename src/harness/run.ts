@@ -115,7 +115,7 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
   try {
     const { plan } = settings.test;
     const saveScript = (): void => {
-      const stored = { schema: 1, startedAt, versions, command, plan } as const;
+      const stored = { schema: 1, startedAt, versions, plan } as const;
       if (plan.script !== undefined) folder?.write(scriptFile, formatScriptFile(stored, plan.script, folder.path));
     };
     log.write(`harness ${version}, node ${process.version}: ${command}`);

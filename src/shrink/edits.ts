@@ -79,7 +79,7 @@ export function cutEnd(candidate: Candidate, at: number): Candidate | null {
  * so are its calls.
  */
 export function cutTime(candidate: Candidate, from: number, to: number): Candidate {
-  const { actions, end, disturbances, draws } = candidate.script;
+  const { actions, end, disturbances } = candidate.script;
   const isCut = (at: number): boolean => at > from && at < to;
   const move = (at: number): Instant => instant(at <= from ? at : Math.max(from, at - (to - from)));
   const healedAt = healingTimes(candidate.script);
@@ -88,22 +88,34 @@ export function cutTime(candidate: Candidate, from: number, to: number): Candida
   );
   const calls = actions.filter((one): one is CallAction => one.type === 'call' && isCut(one.at));
   const rest = removeCalls(removeFaults(candidate, faults), calls).script.actions;
-  return withScript(candidate, {
-    actions: rest.map((action) => ({ ...action, at: move(action.at) })),
-    end: { ...end, at: move(end.at) },
-    disturbances: disturbances.flatMap((one): readonly ScriptedDisturbance[] => {
-      if (one.kind === 'clock-offset') return [one];
-      if (isCut(one.at)) return [];
-      if (one.kind === 'lost') return [{ ...one, at: move(one.at) }];
-      return [{ ...one, at: move(one.at), delay: move(one.at + one.delay) - move(one.at) }];
-    }),
-    draws: mapDraws(draws, (name, at) => (isCut(at) ? null : [name, move(at)])),
+  const kept = withScript(candidate, {
+    actions: rest,
+    disturbances: disturbances.filter((one) => one.kind === 'clock-offset' || !isCut(one.at)),
   });
+  return moveTimes(
+    filterDraws(kept, (_, at) => !isCut(at)),
+    move,
+  );
 }
 
 /** Makes everything after `from` happen `length` later, by cutting a period of negative length. */
 export const insertTime = (candidate: Candidate, from: number, length: number): Candidate =>
   cutTime(candidate, from, from - length);
+
+/** Moves every event to the time that `move` returns. The order in time must not change. */
+export function moveTimes(candidate: Candidate, move: (at: number) => Instant): Candidate {
+  const { actions, end, disturbances, draws } = candidate.script;
+  return withScript(candidate, {
+    actions: actions.map((action) => ({ ...action, at: move(action.at) })),
+    end: { ...end, at: move(end.at) },
+    disturbances: disturbances.map((one) => {
+      if (one.kind === 'clock-offset') return one;
+      if (one.kind === 'lost') return { ...one, at: move(one.at) };
+      return { ...one, at: move(one.at), delay: move(one.at + one.delay) - move(one.at) };
+    }),
+    draws: mapDraws(draws, (name, at) => [name, move(at)]),
+  });
+}
 
 /** Returns when each fault is healed, by id. Faults that last until the end of the main phase are missing. */
 export const healingTimes = ({ actions }: Script): ReadonlyMap<number, Instant> =>

@@ -36,6 +36,8 @@ it('starts at the counterexample, and gives the part of its leader to the first 
     visibleAt: 12_050 * ms,
     calls: ['effect', 'evidence', 'evidence'],
     unconfirmed: [],
+    leaders: [],
+    anomaly: undefined,
     elections: [
       { node: 'n1', at: 900 * ms },
       { node: 'n2', at: 9000 * ms },

@@ -18,6 +18,8 @@ const failedWith = (fields: Partial<FailedTrial> = {}): FailedTrial => ({
   calls: [],
   unconfirmed: [],
   elections: [],
+  leaders: [],
+  anomaly: undefined,
   ...fields,
 });
 

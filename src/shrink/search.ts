@@ -125,10 +125,13 @@ export class Search {
    * Accepts the first candidate that still fails, and returns its index. Returns -1 if there is none. A candidate may
    * not have more faults without effect than the best one, because the correct system could not pass its script.
    */
-  async tryInOrder(candidates: Iterable<Candidate | null>): Promise<number> {
+  async tryInOrder(
+    candidates: Iterable<Candidate | null>,
+    accepts: (failed: FailedTrial) => boolean = () => true,
+  ): Promise<number> {
     const found = await this.problem.trials.findFirst(
       this.#requests(candidates),
-      ({ unconfirmed }) => unconfirmed.length <= this.result.unconfirmed.length,
+      (failed) => failed.unconfirmed.length <= this.result.unconfirmed.length && accepts(failed),
     );
     if (found === null) return -1;
     this.verified = found.request.candidate;

@@ -21,7 +21,17 @@ async function shrink(kind: 'protocol' | 'service'): Promise<readonly RunPlan[]>
     plans.push(plan);
     const script = plan.script ?? recorded;
     const calls = script.actions.flatMap(({ type }) => (type === 'call' ? ['effect' as const] : []));
-    const failed = { script, flatScript: null, trace: '', visibleAt: null, calls, unconfirmed: [], elections: [] };
+    const failed = {
+      script,
+      flatScript: null,
+      trace: '',
+      visibleAt: null,
+      calls,
+      unconfirmed: [],
+      elections: [],
+      leaders: [],
+      anomaly: undefined,
+    };
     return { steps: 1, failed: calls.length === 0 ? null : failed };
   };
   await shrinkSimulation({

@@ -7,9 +7,9 @@ import { UsageError } from '../core/errors.ts';
 import { inSeconds, milliseconds, nanoseconds } from '../core/time.ts';
 import { longestTimeout } from '../harness/plan/options.ts';
 import { type RunPlan, type Test, claimsOf, ownClaims } from '../harness/plan/plan.ts';
-import { callsIn, faultsIn } from '../harness/script/script.ts';
+import { callsIn, faultsIn, markFailed } from '../harness/script/script.ts';
 import type { RunSize, Shrinkage } from '../report/shrinkage.ts';
-import { type Candidate, filterDraws } from './edits.ts';
+import { type Candidate, filterDraws, withScript } from './edits.ts';
 import type { Failure } from './failure.ts';
 import {
   coarsePasses,
@@ -65,8 +65,8 @@ export async function shrinkSimulation(options: ShrinkOptions): Promise<RunPlan 
   const onChange = ({ problem, best, verified, result }: Search): void => {
     if (cost(best) > smallest) return;
     smallest = cost(best);
-    const known = { from: options.from, before, isComplete: false, trace: result.trace };
-    onProgress?.(measure(best), () => describePlan(problem, verified, known, false));
+    const known = { from: options.from, before, isComplete: false };
+    onProgress?.(measure(best), () => describePlan(problem, verified, result, known, false));
   };
   const { kind } = test.system;
   const trials = new Trials(kind === 'service' ? withoutRepeats(runners) : runners, timeUsed);
@@ -93,7 +93,18 @@ export async function shrinkSimulation(options: ShrinkOptions): Promise<RunPlan 
   trials.timeLimit = 1;
   const areNeeded = await removeSingleCauses(best);
   trials.timeLimit = Infinity;
+  await restoreAnomaly(best, original.failed.anomaly);
   return await toPlan(best, { from: options.from, before, isComplete: isComplete && areNeeded }, areNeeded);
+}
+
+/**
+ * Brings back the final reads if the run needs them to show its original anomaly. Without them, a lost write looks like
+ * a stale read.
+ */
+async function restoreAnomaly(search: Search, anomaly: string | undefined): Promise<void> {
+  if (search.result.anomaly === anomaly || search.best.script.ending.kind !== 'stop') return;
+  const candidate = withScript(search.best, { ending: { kind: 'recover' } });
+  await search.tryInOrder([candidate], (failed) => failed.anomaly === anomaly);
 }
 
 /** Replays a recording. Prefers the flat script, because all its calls and faults can be removed. */
@@ -240,23 +251,25 @@ async function toPlan(
   ];
   const found = await trials.findFirst(
     lean.map((candidate) => ({ plan: candidatePlan({ plan, failure }, candidate), failure, candidate })),
-    ({ unconfirmed }) => unconfirmed.length <= result.unconfirmed.length,
+    ({ unconfirmed, anomaly }) => unconfirmed.length <= result.unconfirmed.length && anomaly === result.anomaly,
   );
-  const { trace } = found?.failed ?? result;
-  return describePlan(problem, found?.request.candidate ?? verified, { ...known, trace }, areNeeded);
+  return describePlan(problem, found?.request.candidate ?? verified, found?.failed ?? result, known, areNeeded);
 }
 
 /** Returns the plan of a candidate as a shrunk run. */
 function describePlan(
   { plan, failure }: Problem,
   candidate: Candidate,
-  known: Pick<Shrinkage, 'from' | 'before' | 'isComplete' | 'trace'>,
+  { trace, leaders }: FailedTrial,
+  known: Pick<Shrinkage, 'from' | 'before' | 'isComplete'>,
   areNeeded: boolean,
 ): RunPlan {
-  const script = failure.kind === 'violation' ? { ...candidate.script, needsSuccess: true as const } : candidate.script;
+  const failed = markFailed(candidate.script, leaders);
+  const script = failure.kind === 'violation' ? { ...failed, needsSuccess: true as const } : failed;
   const nemeses = [...new Set(faultsIn(script).map(({ nemesis }) => nemesis))];
   const shrunk: Shrinkage = {
     ...known,
+    trace,
     ...(script.seed === plan.seed ? {} : { seed: script.seed }),
     after: measure(candidate),
     neededFaults: areNeeded ? faultsIn(script).map((_, index) => index + 1) : [],

@@ -1,9 +1,11 @@
 /** A trial runs one candidate in simulation, and reports whether it still has the failure. */
 import { type Operation, operationsIn } from 'knossos-ts';
+import type { NodeId } from '../core/ids.ts';
 import type { Environment } from '../environments/environment.ts';
 import type { Workload } from '../generators/workload.ts';
-import { defaultCheckLimits } from '../harness/judge/model-reports.ts';
+import { type CheckLimits, defaultCheckLimits } from '../harness/judge/model-reports.ts';
 import { isRefused, isWrite } from '../harness/judge/observed.ts';
+import { findAnomaly } from '../harness/judge/run-analysis.ts';
 import type { Catalogue } from '../harness/plan/catalogue.ts';
 import { resolve, resolveToRun } from '../harness/plan/expand.ts';
 import type { RunPlan } from '../harness/plan/plan.ts';
@@ -52,6 +54,10 @@ export interface FailedTrial {
   /** The indexes of the faults that did not take effect, in the order of injection. */
   readonly unconfirmed: readonly number[];
   readonly elections: readonly Election[];
+  /** The nodes that led, in order. Unlike `elections`, it includes leaders that were too brief for polling. */
+  readonly leaders: readonly NodeId[];
+  /** The name of the violation, such as `lost write`. */
+  readonly anomaly: string | undefined;
 }
 
 /** `evidence`: part of the counterexample. `effect`: may have changed the state. `inert`: a read, or a refused write. */
@@ -60,7 +66,7 @@ export type CallRole = 'evidence' | 'effect' | 'inert';
 export type RunTrial = (request: TrialRequest) => Promise<TrialResult>;
 
 /** A candidate that takes long to check is no improvement. */
-const limits = { ...defaultCheckLimits, milliseconds: 10_000, workers: 0, onlyClaims: true } as const;
+export const trialLimits: CheckLimits = { ...defaultCheckLimits, milliseconds: 10_000, workers: 0, onlyClaims: true };
 
 export async function runTrial(
   { plan, failure }: TrialRequest,
@@ -73,8 +79,8 @@ export async function runTrial(
       : resolve({ ...plan, nemeses: ['none'] }, catalogue);
   const recorder = new ScriptRecorder(test.plan);
   const { signal } = new AbortController();
-  const settings = { test, environment, resultsFolder: null, version: '', program: '', limits, recorder, signal };
-  const { report, history } = await run(settings);
+  const unsaved = { resultsFolder: null, version: '', program: '', limits: trialLimits };
+  const { report, history } = await run({ ...unsaved, test, environment, recorder, signal });
   const steps = report.trace?.events ?? 0;
   const elections = marksOf(history).flatMap(({ at, mark }) =>
     mark.mark === 'leader' ? [{ node: mark.node, at }] : [],
@@ -92,6 +98,8 @@ export async function runTrial(
     ),
     unconfirmed: report.faults.flatMap(({ proof }, index) => (proof.held ? [] : [index])),
     elections,
+    leaders: recorder.leaders,
+    anomaly: findAnomaly(report.incidents ?? []),
   };
   return { steps, failed };
 }

@@ -59,6 +59,29 @@ describe('a shrunk run', () => {
     expect([again.code, again.out]).toEqual([2, expect.stringContaining('does not fail')]);
   });
 
+  const withElectionTimeouts = (factor: number): string => {
+    const script = JSON.parse(read('bug.json'));
+    for (const name of ['heartbeat', 'electionMin', 'electionMax']) script.plan.systemOptions[name] *= factor;
+    writeFileSync(project.path('slower.json'), JSON.stringify(script));
+    return 'slower.json --store slower';
+  };
+
+  it('still fails, with a nearby schedule, after the election timeouts have changed', async () => {
+    const { code, out } = await harness(`replay ${withElectionTimeouts(3)}`);
+    expect([code, out]).toEqual([1, expect.stringMatching(/nearby +The script itself did not fail/)]);
+    const updated = await harness('replay slower/latest/script.json --store slower');
+    expect([updated.code, updated.out]).toEqual([1, expect.not.stringContaining('nearby')]);
+  });
+
+  it('is inconclusive if no schedule has the failover that it relied on', async () => {
+    const script = JSON.parse(read('bug.json'));
+    script.script.actions = script.script.actions.filter(({ type }: { type: string }) => type === 'call');
+    writeFileSync(project.path('no-failover.json'), JSON.stringify(script));
+    const { code, out } = await harness('replay no-failover.json --store slower');
+    expect([code, out]).toEqual([2, expect.stringContaining('the leader did not change')]);
+    expect((await harness('analyze --store slower')).code).toBe(2);
+  });
+
   it('states no cause once its steps have changed', async () => {
     writeFileSync(project.path('edited.json'), read('bug.json').replace(/"trace": "\w+"/, '"trace": "other"'));
     const { code, out } = await harness('replay edited.json --store edited');
@@ -96,6 +119,16 @@ describe('a shrunk run', () => {
     const { code, out } = await harness(`shrink store/${original.name} --time-limit 1h`);
     expect([code, out]).toEqual([2, expect.stringContaining('no longer shows a violation of linearizability')]);
   });
+});
+
+it('a lost write is still a lost write in the shrunk run, and in its replay', async () => {
+  const lost =
+    '--system raft --bug no-fsync --node-count 1 --nemesis kill --rate 10 --time-limit 3 --nemesis-interval 1';
+  const runs = [`test --env sim ${lost} --set keys=20 --seed 1`, 'shrink --time-limit 1h', 'replay'];
+  for (const line of runs) {
+    await harness(`${line} --store lost`);
+    expect([line, results('lost/latest').outcome.headline]).toEqual([line, expect.stringMatching(/: lost write\.$/)]);
+  }
 });
 
 /** The time limits of `explore` and `matrix` are fixed, so an overloaded machine may have no shrunk run. */

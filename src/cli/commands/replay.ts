@@ -6,20 +6,22 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '../../core/errors.ts';
-import { formatCount } from '../../core/format.ts';
+import { formatCount, pluralize } from '../../core/format.ts';
 import { machineError } from '../../core/machine-error.ts';
 import { simulation } from '../../environments/simulation/simulation.ts';
-import { quote } from '../../harness/plan/command.ts';
+import { failoverItem } from '../../harness/judge/script-coverage.ts';
 import type { RunPlan } from '../../harness/plan/plan.ts';
 import { writeAtomically } from '../../harness/results/atomic-write.ts';
-import { formatScriptFile } from '../../harness/results/stored-plan.ts';
-import { run } from '../../harness/run.ts';
+import { formatScriptFile, scriptFile } from '../../harness/results/stored-plan.ts';
+import { type FinishedRun, run } from '../../harness/run.ts';
 import { ScriptRecorder } from '../../harness/script/recorder.ts';
+import { markFailed } from '../../harness/script/script.ts';
 import type { System } from '../../protocol/system.ts';
 import type { RunReport } from '../../report/run-report.ts';
+import { type NearbyResult, type NearbySchedule, searchNearby } from '../../shrink/nearby-schedules.ts';
 import { scriptedPlan } from '../../shrink/search.ts';
 import { type FlagValues, readCount, readString } from '../flag-values.ts';
-import { programName, harnessVersion } from '../program.ts';
+import { harnessVersion } from '../program.ts';
 import { requireFile } from '../results/writable.ts';
 import { type Terminal, interruptible } from '../terminal.ts';
 import { savingSettings, showRun } from '../execution/run-test.ts';
@@ -60,31 +62,65 @@ async function replaySimulation(
   const file = readString(flags, 'record');
   if (file !== undefined) requireFile(file, '--record');
   const test = resolveSimulated(saved);
-  const recorder = file === undefined ? undefined : new ScriptRecorder(test.plan);
   return interruptible(terminal.note, async (signal) => {
-    const finished = await run({ ...savingSettings(saved), test, environment: simulation(), recorder, signal });
+    const runPlan = async (plan: RunPlan): Promise<Replayed> => {
+      const recorder = file === undefined ? undefined : new ScriptRecorder(plan);
+      const settings = { ...savingSettings(saved), environment: simulation(), recorder, signal };
+      return { plan, recorder, finished: await run({ ...settings, test: { ...test, plan } }) };
+    };
+    const exact = await runPlan(test.plan);
+    const { script } = test.plan;
+    const hadFailed = script?.failed === true || before.shrunk !== undefined;
+    const { exitCode } = exact.finished.report.outcome;
+    const mustSearch = script !== undefined && hadFailed && exitCode !== 1 && !signal.aborted;
+    if (mustSearch)
+      terminal.note('The script no longer fails. Trying nearby schedules, in case only the timing has changed.');
+    const nearby = mustSearch ? await searchNearby(test, script, simulation(), signal) : null;
+    const missedFailover = exact.finished.report.coverage.some(({ name, met }) => name === failoverItem && !met);
+    const substitute = nearby?.failing ?? (missedFailover ? nearby?.passing : null) ?? null;
+    const { plan, recorder, finished } = substitute === null || signal.aborted ? exact : await runPlan(substitute.plan);
     const { report } = finished;
     await showRun({ terminal, reports: saved.reports, json }, finished);
+    if (signal.aborted && mustSearch && report.outcome.exitCode === 0) {
+      print('? Inconclusive: the search of nearby schedules was interrupted, so the bug may remain.');
+      return 2;
+    }
     if (signal.aborted) return report.outcome.exitCode;
     const changed = findChangedBinaries(saved.versions, report.versions);
     for (const line of formatBinariesRow(changed?.length === 0 ? ['the same as before'] : (changed ?? []))) print(line);
     print(`  steps       ${compareSteps({ ...saved, plan: before }, report, test.system.kind, changed)}`);
+    if (nearby !== null) print(`  nearby      ${describeSearch(nearby, substitute)}`);
     if (file !== undefined && recorder !== undefined) {
-      writeScript(file, test.plan, recorder, report);
+      writeScript(file, plan, recorder, report);
       print(`  script      ${file}`);
     }
     return report.outcome.exitCode;
   });
 }
 
+interface Replayed {
+  readonly plan: RunPlan;
+  readonly recorder: ScriptRecorder | undefined;
+  readonly finished: FinishedRun;
+}
+
+/** `shown` is the schedule that was reported instead of the script's own. */
+function describeSearch({ tried, failing, passing }: NearbyResult, shown: NearbySchedule | null): string {
+  const none = `None of ${pluralize(tried, 'nearby schedule')} failed`;
+  if (shown === null) return passing === null ? `${none}, but none was conclusive.` : `${none} either.`;
+  const changes = `about ${Number(shown.scale.toPrecision(2))} times the length${shown.swapsNodes ? ', on other nodes' : ''}`;
+  return failing === null
+    ? `${none}. The script itself had no failover, so this run follows one that has (${changes}).`
+    : `The script itself did not fail, but this nearby schedule did (${changes}). To update the script, copy this run's ${scriptFile}.`;
+}
+
 /** Throws a UsageError instead of replacing a file. A file with the same script is left unchanged. */
 function writeScript(file: string, recorded: RunPlan, recorder: ScriptRecorder, report: RunReport): void {
   const { nodes, concurrency } = recorded;
   const { startedAt, versions } = report;
-  const script = recorder.script();
+  const script = report.outcome.exitCode === 1 ? markFailed(recorder.script(), recorder.leaders) : recorder.script();
   const plan = scriptedPlan(recorded, { nodes, concurrency, script });
-  const command = `${programName()} replay ${quote(file)}`;
-  const text = formatScriptFile({ schema: 1, startedAt, versions, command, plan }, script, dirname(file));
+  const text = formatScriptFile({ schema: 1, startedAt, versions, plan }, script, dirname(file));
   if (existsSync(file)) {
     if (hasSameScript(file, text)) return;
     throw new UsageError(

@@ -49,6 +49,7 @@ import { Echoes, ScriptedEchoes } from './echoes.ts';
 import { SimulatedFaults } from './faults.ts';
 import { InputCount } from './input-count.ts';
 import { InputWaiter } from './input-waiter.ts';
+import { Leaders } from './leaders.ts';
 import { MessageLog } from './message-log.ts';
 import { NodeLogs } from './node-logs.ts';
 import { type StepWatcher, withWatchers } from './node-step.ts';
@@ -86,6 +87,7 @@ export class SimulatedCluster implements Cluster {
   readonly #network: SimulatedNetwork;
   readonly #clients: SimulatedClients;
   readonly #inputs = new InputCount();
+  readonly #leaders = new Leaders();
   readonly #sent: MessageCounters = { serverMessages: 0, clientMessages: 0 };
   readonly #findings: Finding[] = [];
   readonly #failures: string[] = [];
@@ -156,7 +158,7 @@ export class SimulatedCluster implements Cluster {
       });
     const [inputWaiter, triggers] = [new InputWaiter(), new TriggerDetector(random.fork('cues'))];
     this.#triggers = triggers;
-    const watchers = [this.#inputs, inputWaiter, triggers, ...echoWatchers];
+    const watchers = [this.#inputs, inputWaiter, triggers, ...echoWatchers, ...(choices ? [this.#leaders] : [])];
     const world = createWorld(timeline, clients);
     const servers = this.#createServers(deployment, { random, watchers, clock: world });
     this.#servers = servers;
@@ -231,6 +233,10 @@ export class SimulatedCluster implements Cluster {
 
   inputs(): { readonly [pair: string]: number } {
     return this.#inputs.counts();
+  }
+
+  leaders(): readonly NodeId[] {
+    return [...this.#leaders.nodes];
   }
 
   counters(): { readonly [name: string]: number } | undefined {

@@ -170,7 +170,11 @@ class Driver {
     const counters = this.#cluster.counters?.() ?? this.#watch.counters;
     if (counters !== null) this.#mark({ mark: 'counters', counters });
     const lag = this.#cluster.fellBehind?.() === true ? { fellBehind: true } : {};
-    this.#mark({ mark: 'phase', phase: 'end', interrupted: this.#interrupted, trace: this.#cluster.trace(), ...lag });
+    const leaders = this.#cluster.leaders?.() ?? [];
+    if (this.#recorder !== undefined) this.#recorder.leaders = leaders;
+    const failover = this.#test.plan.script?.needsFailover === true ? { hadFailover: leaders.length > 1 } : {};
+    const ending = { interrupted: this.#interrupted, trace: this.#cluster.trace(), ...lag, ...failover };
+    this.#mark({ mark: 'phase', phase: 'end', ...ending });
     this.#journal.flush();
     if (this.#journal.failure !== null)
       this.#mark({ mark: 'note', text: `The saved history is incomplete. ${this.#journal.failure}` });

@@ -151,7 +151,7 @@ export async function analyze(
 }
 
 /** Returns the name of the first anomaly that violates a claim. */
-const findAnomaly = (incidents: readonly Incident[]): string | undefined =>
+export const findAnomaly = (incidents: readonly Incident[]): string | undefined =>
   incidents.find((one) => one.promised && one.models.length > 0)?.anomaly;
 
 /** Checks convergence from the nodes' final values if they were read, and otherwise from the final reads. */
@@ -188,7 +188,7 @@ function findCoverage(
   const [ended, interrupted] = [end !== undefined, end?.interrupted === true];
   // The run of a program ends at its first finding, which explains everything that was not tested.
   if (system.kind === 'program' && marks.some(({ mark }) => mark.mark === 'finding' && mark.node !== '')) return [];
-  if (plan.script !== undefined) return checkScriptCoverage(plan.script, operations, faults, ended && !interrupted);
+  if (plan.script !== undefined) return checkScriptCoverage(plan.script, operations, faults, end);
   const common = checkCoverage({
     ...injected,
     primaryTargets: system.kind === 'service' && system.leadership === undefined ? primaryTargets(test) : [],

@@ -56,6 +56,8 @@ export type Mark =
       readonly interrupted?: boolean | undefined;
       /** For `end`: whether the run fell far behind the real clock. */
       readonly fellBehind?: boolean | undefined;
+      /** For `end`, if the run's script needs a failover: whether more than one node led. */
+      readonly hadFailover?: boolean | undefined;
       /** For `end`, in simulation: the number of simulated events and their hash. */
       readonly trace?: { readonly events: number; readonly hash: string } | null | undefined;
     }
@@ -143,6 +145,7 @@ const markSchema: v.GenericSchema<unknown, Mark> = v.variant('mark', [
     violated: v.optional(v.boolean()),
     interrupted: v.optional(v.boolean()),
     fellBehind: v.optional(v.boolean()),
+    hadFailover: v.optional(v.boolean()),
     trace: v.nullish(v.object({ events: number, hash: text })),
   }),
   v.object({ mark: v.literal('leader'), node: text, term: v.nullable(number), group: v.exactOptional(text) }),

@@ -3,7 +3,7 @@
  * script file has the same fields and also the script, so that it can be replayed on its own.
  */
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import * as v from 'valibot';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -14,6 +14,7 @@ import { anyConsistencyModels } from '../../protocol/system.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
 import { storedOptions } from '../../core/aliases.ts';
+import { findOnPath } from '../find-on-path.ts';
 import type { PlannedNetwork } from '../plan/network.ts';
 import type { RunPlan, Source } from '../plan/plan.ts';
 import type { Script } from '../script/script.ts';
@@ -159,9 +160,21 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
 export const formatStoredPlan = (stored: StoredPlan, folder: string): string =>
   `${JSON.stringify(toPlanFile(stored, folder, stored.plan.script && scriptFile), null, 2)}\n`;
 
-/** Formats a script file that will be saved in `folder`. */
-export function formatScriptFile(stored: StoredPlan, script: Script, folder: string): string {
-  const fields = JSON.stringify(toPlanFile(stored, folder, undefined), null, 2);
+/** Formats a script file that will be saved in `folder`. Users commit such files, so it has no absolute paths. */
+export function formatScriptFile(stored: Omit<StoredPlan, 'command'>, script: Script, folder: string): string {
+  const { schema: format, startedAt, versions, plan } = stored;
+  const binaries = versions.binaries?.map(({ path, sha256 }) => ({
+    path: isAbsolute(path) ? basename(path) : path,
+    sha256,
+  }));
+  const portable = {
+    schema: format,
+    startedAt,
+    versions: binaries === undefined ? versions : { ...versions, binaries },
+    command: `harness replay ${scriptFile}`,
+    plan: { ...plan, source: plan.source && toPortableProgram(plan.source) },
+  };
+  const fields = JSON.stringify(toPlanFile(portable, folder, undefined), null, 2);
   return `${fields.slice(0, fields.lastIndexOf('\n'))},\n  "script": ${formatScript(script)}\n}\n`;
 }
 
@@ -261,6 +274,16 @@ const toStoredSource = ({ args, ...source }: Source, runFolder: string): StoredS
   startedIn: relative(realPath(resolve(runFolder)), '.'),
 });
 
+/** Refers to the files of a node program by relative paths, and to an interpreter on the PATH by its name. */
+function toPortableProgram(source: Source): Source {
+  if (source.flag !== 'bin') return source;
+  const toRelative = (text: string): string =>
+    isAbsolute(text) && existsSync(text) ? `./${relative('.', text)}` : text;
+  const name = basename(source.path);
+  const isInstalled = findOnPath(name) === source.path && toLocalPath(source.path) === source.path;
+  return { ...source, path: isInstalled ? name : toRelative(source.path), args: source.args?.map(toRelative) };
+}
+
 /** Turns an absolute path within the working directory into one that starts with `./`. Leaves other text unchanged. */
 export const toLocalPath = (text: string): string =>
   text.startsWith(`${resolve('.')}${sep}`) && existsSync(text) ? `./${relative('.', text)}` : text;
@@ -271,7 +294,7 @@ function locateSource({ startedIn = '', args, ...source }: StoredSource, runFold
     [resolve(realPath(resolve(runFolder)), startedIn, path), resolve(path)].find((found) => existsSync(found));
   return {
     ...source,
-    path: locate(source.path) ?? resolve(source.path),
+    path: (source.flag === 'bin' ? findOnPath(source.path) : undefined) ?? locate(source.path) ?? resolve(source.path),
     ...(source.config === undefined ? {} : { config: locate(source.config) ?? resolve(source.config) }),
     ...(args === undefined ? {} : { args: args.map((arg) => (arg.startsWith('./') ? (locate(arg) ?? arg) : arg)) }),
   };

@@ -29,6 +29,8 @@ interface RecordedStream {
 }
 
 export class ScriptRecorder implements Choices {
+  /** The nodes that led, in order. The driver sets it when the run ends. */
+  leaders: readonly NodeId[] = [];
   readonly #plan: RunPlan;
   /** Null unless the run itself follows a script. */
   readonly #scripted: ScriptedChoices | null;

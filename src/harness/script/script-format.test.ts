@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { afterAll, expect, it, vi } from 'vitest';
 import { UsageError } from '../../core/errors.ts';
 import { nodeId } from '../../core/ids.ts';
 import { instant } from '../../core/time.ts';
@@ -188,4 +188,16 @@ it('a membership fault that the system does not support is named', () => {
   expect(() => resolveScript(test.plan, script, fakeCatalogue, 'script.json')).toThrow(
     'script.json is not a valid script. script.actions.0 is a membership fault that ledger does not support.',
   );
+});
+
+it('a script has no absolute paths, and still finds its program', () => {
+  const [interpreter, program] = [join(folder, 'interpreter'), join(folder, 'node.py')];
+  for (const file of [interpreter, program]) writeFileSync(file, '');
+  vi.stubEnv('PATH', folder);
+  const source = { flag: 'bin', path: interpreter, args: ['-u', program], defaults: [] } as const;
+  const versions = { ...stored.versions, binaries: [{ path: '/usr/bin/etcd', sha256: '00' }] };
+  const written = formatScriptFile({ ...stored, versions, plan: { ...stored.plan, source } }, scriptOf(), folder);
+  expect(written).not.toContain('"/');
+  writeFileSync(path, written);
+  expect(readScriptFile(path).plan.source).toEqual(source);
 });

@@ -53,6 +53,8 @@ export const scriptSchema: v.GenericSchema<unknown, Script> = v.strictObject({
   seed: count,
   quickChecks: v.boolean(),
   needsSuccess: v.optional(v.literal(true)),
+  failed: v.optional(v.literal(true)),
+  needsFailover: v.optional(v.literal(true)),
   actions: v.array(
     v.variant('type', [
       v.strictObject({
@@ -98,7 +100,9 @@ export function formatScript(script: Script): string {
   const fields = [
     `"seed": ${seed}`,
     `"quickChecks": ${quickChecks}`,
-    ...(script.needsSuccess === true ? ['"needsSuccess": true'] : []),
+    ...(['needsSuccess', 'failed', 'needsFailover'] as const).flatMap((flag) =>
+      script[flag] === true ? [`"${flag}": true`] : [],
+    ),
     `"actions": ${list(actions)}`,
     `"end": ${JSON.stringify(end)}`,
     `"ending": ${JSON.stringify(ending)}`,

@@ -18,6 +18,10 @@ export interface Script {
   readonly quickChecks: boolean;
   /** Set if the script tests consistency. It is then inconclusive unless some operation succeeds. */
   readonly needsSuccess?: true | undefined;
+  /** Set if the recorded run failed. A replay that passes then also tries nearby schedules. */
+  readonly failed?: true | undefined;
+  /** Set if that run had a failover. A replay is then inconclusive unless its leader changes too. */
+  readonly needsFailover?: true | undefined;
   /** Sorted by time. Only calls may come after `end`, and only in a liveness phase. */
   readonly actions: readonly Action[];
   /** The end of the main phase. Faults that are still active are then healed. */
@@ -100,3 +104,16 @@ export const byThread = (name: string, concurrency: number): string =>
 
 /** The name of the stream that holds the normal latencies of a route. */
 export const routeName = ({ from, to, type }: Route): string => `${from}>${to} ${type}`;
+
+/**
+ * Marks the script of a failed run. `leaders` are the nodes that led in that run, in order. A change of leader counts as
+ * a failover only if a fault disabled an earlier leader. Otherwise the bug may have caused it, and a fix would remove it.
+ */
+export function markFailed(script: Script, leaders: readonly NodeId[]): Script {
+  const replaced = leaders.slice(0, -1);
+  const hadFailover = faultsIn(script).some(
+    ({ fault, nodes }) =>
+      ['partition', 'kill', 'pause'].includes(fault.kind) && nodes.some((node) => replaced.includes(node)),
+  );
+  return { ...script, failed: true, needsFailover: hadFailover || undefined };
+}
