@@ -84,6 +84,7 @@ static void check_outside(Thread *thread, int index, bool is_sync) {
   if (readlink(link, path, sizeof path - 1) < 0 || starts_with(path, "/proc/")) return;
   bool is_shared = !starts_with(path, "/tmp/") && !starts_with(path, PRIVATE_FOLDER);
   if (is_shared) unsupported("it writes to %.300s, which is outside me.folder and would be shared by all runs", path);
+  if (starts_with(path, "/tmp/") && !temporary_is_private()) report_refusal("a private /tmp");
   if (is_sync) disk_report(REPORT_OUTSIDE, (Report){0}, path);
 }
 

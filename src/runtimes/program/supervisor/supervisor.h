@@ -246,6 +246,7 @@ void directory_enter(const char *directory, const char *program);
 // Called in the working directory, before and after the mount namespace has been set up.
 void temporary_prepare(const char *directory);
 void temporary_mount(void);
+bool temporary_is_private(void);
 // Keeps the server's files in /tmp for its next incarnation. Its processes must have ended.
 void temporary_save(void);
 

@@ -2,7 +2,7 @@
 //
 // An overlay keeps the machine's files visible, because programs may be installed there. The server's changes are in
 // memory. Between its incarnations they are in a folder next to its working directory. Where the kernel refuses the
-// overlay, the server uses the machine's /tmp.
+// overlay, as it does if something is mounted below /tmp, the server uses the machine's /tmp.
 #include "supervisor.h"
 
 #include <errno.h>
@@ -42,6 +42,8 @@ void temporary_mount(void) {
       chmod(CHANGES, S_ISVTX | ACCESSPERMS) == 0 &&
       mount("overlay", "/tmp", "overlay", 0, "userxattr,lowerdir=/tmp,upperdir=" CHANGES ",workdir=" WORK) == 0;
 }
+
+bool temporary_is_private(void) { return is_mounted; }
 
 void temporary_save(void) {
   if (is_mounted && rmdir(CHANGES) != 0) move(CHANGES, saved_name);

@@ -1,6 +1,6 @@
 /** The tests of what the supervisor provides to servers apart from sockets and the disk. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -30,7 +30,8 @@ export function describeServers(runner: Runner): void {
       expect(outputs).toEqual([lines, lines]);
     });
 
-    it("reads the machine's /tmp, and keeps its own files there only for its next incarnation", () => {
+    it("reads the machine's /tmp, and keeps its own files there only for its next incarnation", ({ skip }) => {
+      skip(readFileSync('/proc/mounts', 'utf8').includes(' /tmp/'), 'a mount below /tmp prevents the overlay');
       const shared = mkdtempSync('/tmp/supervisor-test-');
       onTestFinished(() => rmSync(shared, { recursive: true }));
       writeFileSync(join(shared, 'installed'), 'a\n');
