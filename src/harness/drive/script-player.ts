@@ -23,8 +23,8 @@ export class ScriptPlayer implements Generator {
   readonly #entries: readonly Entry[];
   readonly #sequencer: Sequencer;
   readonly #targets: PlayerTargets;
-  /** The calls that are due and have not been invoked. */
-  #due: CallAction[] = [];
+  /** The calls that are due, by client, with their positions in the script. `next` is the first that is not invoked. */
+  readonly #due = new Map<number, { calls: { readonly index: number; readonly call: CallAction }[]; next: number }>();
   readonly #end: Position;
   #stopped = false;
   #cancel: Cancel = () => {};
@@ -48,38 +48,56 @@ export class ScriptPlayer implements Generator {
    * clients have been invoked.
    */
   stop(): void {
-    this.#due = this.#due.filter(({ at }) => at <= this.#end.at);
+    for (const [client, { calls, next }] of this.#due) {
+      const left = calls.slice(next).filter(({ call }) => call.at <= this.#end.at);
+      if (left.length === 0) this.#due.delete(client);
+      else this.#due.set(client, { calls: left, next: 0 });
+    }
     this.#stopped = true;
     this.#cancel();
     this.#targets.poll();
   }
 
   next({ free }: GeneratorContext): GeneratorStep {
-    for (const [index, { client, f, key, value }] of this.#due.entries()) {
-      const thread = free.find((one) => one.index === client);
-      if (thread === undefined) continue;
-      this.#due.splice(index, 1);
-      return { kind: 'call', process: thread.process, call: { f, key, value }, rest: this };
+    const [first] = free
+      .flatMap((thread) => {
+        const queue = this.#due.get(thread.index);
+        const head = queue?.calls[queue.next];
+        return queue === undefined || head === undefined ? [] : [{ thread, queue, ...head }];
+      })
+      .toSorted((one, other) => one.index - other.index);
+    if (first !== undefined) {
+      const { thread, queue, call } = first;
+      if (++queue.next === queue.calls.length) this.#due.delete(thread.index);
+      return {
+        kind: 'call',
+        process: thread.process,
+        call: { f: call.f, key: call.key, value: call.value },
+        rest: this,
+      };
     }
-    return this.#stopped && this.#due.length === 0 ? { kind: 'done' } : { kind: 'wait', until: openEnd, rest: this };
+    return this.#stopped && this.#due.size === 0 ? { kind: 'done' } : { kind: 'wait', until: openEnd, rest: this };
   }
 
   #schedule(index: number): void {
     const entry = this.#entries[index];
     if (entry === undefined || this.#stopped) return;
     this.#cancel = this.#sequencer.place(entry.at, entry.order ?? 0, () => {
-      this.#perform(entry);
+      this.#perform(entry, index);
       this.#schedule(index + 1);
     });
   }
 
-  #perform(entry: Entry): void {
+  #perform(entry: Entry, index: number): void {
     const { poll, order, startMain, endMain } = this.#targets;
     startMain();
     switch (entry.type) {
-      case 'call':
-        this.#due.push(entry);
+      case 'call': {
+        const queue = this.#due.get(entry.client) ?? { calls: [], next: 0 };
+        this.#due.set(entry.client, queue);
+        queue.calls.push({ index, call: entry });
         return poll();
+      }
       case 'inject': {
         const { id, nemesis, variant, targets, nodes, fault } = entry;
         return order({ id, inject: { nemesis, variant, targets, nodes, fault } });

@@ -45,6 +45,7 @@ type PlanFile = Omit<StoredPlan, 'plan'> & {
 };
 
 const number = v.pipe(v.number(), v.finite());
+const fraction = v.pipe(number, v.minValue(0), v.maxValue(1));
 const count = (min: number) => v.pipe(v.number(), v.safeInteger(), v.minValue(min));
 /** Rejects arrays, which valibot accepts as records and as objects with only optional fields. */
 const notArray = v.pipe(
@@ -60,20 +61,23 @@ const network = v.pipe(
   notArray,
   v.partial(
     v.object({
-      delay: v.strictTuple([duration, duration]),
+      delay: v.pipe(
+        v.strictTuple([duration, duration]),
+        v.check(([min, max]) => min <= max, 'expected the shorter delay first'),
+      ),
       clientDelay: duration,
-      slowShare: number,
+      slowShare: fraction,
       slowest: duration,
-      loss: number,
-      duplication: number,
-      oldShare: number,
+      loss: fraction,
+      duplication: fraction,
+      oldShare: fraction,
       oldest: duration,
-      heldShare: number,
+      heldShare: fraction,
       longestHold: duration,
       exponential: duration,
-      lateShare: number,
+      lateShare: fraction,
       latest: duration,
-      echoShare: number,
+      echoShare: fraction,
       echoWithin: duration,
     }),
   ),
@@ -149,7 +153,7 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
     liveness: v.optional(v.boolean(), false),
     stopsEarly: v.optional(v.boolean()),
     promise: v.optional(v.picklist(anyConsistencyModels)),
-    availability: v.optional(v.pipe(number, v.minValue(0), v.maxValue(1))),
+    availability: v.optional(fraction),
     shrunk: v.optional(shrinkage),
     script: v.optional(v.literal(scriptFile)),
   }),

@@ -201,3 +201,15 @@ it('a script has no absolute paths, and still finds its program', () => {
   writeFileSync(path, written);
   expect(readScriptFile(path).plan.source).toEqual(source);
 });
+
+it('a script is rejected if its network is impossible, or if too many faults are active', () => {
+  expect([
+    problemOf(edited({}, { weather: { loss: 7 } })),
+    problemOf(edited({}, { weather: { delay: [5, 1] } })),
+    problemOfActions(...Array.from({ length: 1_001 }, (_, id) => inject(1, id, kill('n1')))),
+  ]).toEqual([
+    'plan.weather.loss: Invalid value: Expected <=1 but received 7',
+    'plan.weather.delay: expected the shorter delay first',
+    'script.actions.1000 makes more than 1000 faults active at once',
+  ]);
+});

@@ -20,6 +20,8 @@ const maxSync = seconds(1);
 /** The final phase reads every key up to the highest one. */
 const maxKeyNumber = 100_000;
 const maxIncrement = 1_000_000;
+/** Each step of the schedule visits every active fault. */
+const maxActiveFaults = 1_000;
 
 /** Returns the first reason why the script cannot be performed with this plan, or null. */
 export function findScriptProblem(script: Script, plan: Plan): string | null {
@@ -74,7 +76,7 @@ function findActionProblem({ actions, end, ending }: Script, { nodes, concurrenc
       return active.delete(action.id) ? null : `heals fault ${action.id}, which is not active`;
     if (injected.has(action.id)) return `reuses the fault id ${action.id}`;
     injected.add(action.id);
-    active.add(action.id);
+    if (active.add(action.id).size > maxActiveFaults) return `makes more than ${maxActiveFaults} faults active at once`;
     return findFaultProblem(action, nodes);
   });
 }
