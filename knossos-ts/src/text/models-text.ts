@@ -25,12 +25,25 @@ export function modelsText(analysis: ModelsFileAnalysis): string {
   const ofLevels = levels === undefined ? isolation && isolationText(isolation, whyUndecided) : levelsText(levels);
   const shown = levels === undefined && isolation !== undefined ? weakestAnomalies(isolation) : [];
   return [
-    ...(ofLevels === undefined ? [] : [...ofLevels, '']),
+    ...(ofLevels === undefined ? [] : [...ofLevels, ...writeCycleNote(analysis), '']),
     ...(verdicts.size === 0 ? [] : [...verdictsText(analysis, new Set(shown.map(({ sentence }) => sentence))), '']),
     `${pluralize(operations, 'operation')} (${format}) read in ${formatElapsed(readMilliseconds)} and checked in ${formatElapsed(milliseconds - readMilliseconds)}.`,
   ]
     .map(printable)
     .join('\n');
+}
+
+/** Says what was not checked if the output reports that a form of read uncommitted holds for registers. */
+function writeCycleNote({ levels, transactions }: ModelsFileAnalysis): string[] {
+  const held =
+    levels === undefined
+      ? (transactions?.isolation?.holds ?? [])
+      : [...levels.keys()].filter((level) => levels.get(level)?.valid === true);
+  if (transactions?.hasHiddenWriteOrder !== true || !held.some((level) => level.endsWith('read-uncommitted')))
+    return [];
+  return [
+    '- Write cycles (G0) were checked only where a transaction read a value and then overwrote it, because registers do not show the order of other writes. Append to lists to check all writes.',
+  ];
 }
 
 /** Formats the table of models and their violations, except those whose sentences are already in `shown`. */

@@ -35,6 +35,8 @@ export interface TransactionAnalysis {
   readonly realTime?: false;
   /** The verdicts of all isolation levels. Absent for transactions over versioned registers. */
   readonly isolation?: IsolationAnalysis;
+  /** Set for registers, whose reads show the order of few writes. Read uncommitted then misses most write cycles. */
+  readonly hasHiddenWriteOrder?: boolean;
 }
 
 export const timeLimitReached = 'the time limit was reached';

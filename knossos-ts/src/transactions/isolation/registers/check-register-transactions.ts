@@ -63,6 +63,7 @@ export function checkRegisterColumns(
     transactions: sources.happened.reduce((sum, one) => sum + one, 0),
     milliseconds: performance.now() - started,
     isolation,
+    hasHiddenWriteOrder: true,
   };
   return columns.hasRealTime ? analysis : withoutRealTime(analysis);
 }

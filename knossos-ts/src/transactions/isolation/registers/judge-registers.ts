@@ -12,6 +12,7 @@ import {
   type Rank,
 } from '../levels.ts';
 import { type RegisterOrders, smallestContradiction } from './register-orders.ts';
+import { findWriteCycle } from './write-cycles.ts';
 
 export interface RegisterProof {
   /** The weakest level that the proof rules out. */
@@ -57,10 +58,10 @@ class LevelJudge {
   run(wanted: readonly IsolationLevel[]): JudgedRegisters {
     const { findings, isAmbiguous } = this.#orders.sources;
     for (const [level, names] of ruledOutBy) if (names.some((name) => findings.has(name))) this.#set(level, false);
-    if (!findings.has('garbage')) this.#set('strong-read-uncommitted', true);
     const offenders = this.#search({ form: 2, base: 3 });
     if (offenders !== undefined) guessWithoutOffenders(this.#orders, offenders);
     for (const form of this.#forms.keys()) this.#judgeCommitted(form);
+    for (const form of this.#forms.keys()) this.#judgeUncommitted(form);
     for (const form of this.#forms.keys())
       for (const base of form === 2 ? [2] : [3, 2])
         if (wanted.includes(levelAt({ form, base }))) this.#search({ form, base });
@@ -77,6 +78,15 @@ class LevelJudge {
   #set(level: IsolationLevel, holds: boolean): void {
     for (const other of isolationLevels)
       if (holds ? impliesLevel(level, other) : impliesLevel(other, level)) this.#verdicts.set(other, holds);
+  }
+
+  /** Decides a form of read uncommitted. It is already known to hold if the same form of read committed does. */
+  #judgeUncommitted(form: number): void {
+    const level = levelAt({ form, base: 0 });
+    if (this.#verdicts.has(level)) return;
+    const steps = findWriteCycle(this.#orders.graph, this.#orders.sources, this.#forms[form]!);
+    this.#set(level, steps === undefined);
+    if (steps !== undefined) this.#proofs.push({ level, transactions: steps.map(({ from }) => from), steps });
   }
 
   /** Decides a form of read committed, which does not depend on the version order. */

@@ -19,6 +19,7 @@ import {
 import type { RegisterProof } from './judge-registers.ts';
 import { hasNoOrder, isDependency, isShown, parseParts, type Precedes } from './verify-registers.ts';
 import { type RegisterSources, initialValue } from './register-sources.ts';
+import { findOverwrittenRead } from './write-cycles.ts';
 
 const processOrder: Precedence = {
   kind: Dependency.process,
@@ -88,7 +89,7 @@ export class RegisterAnomalies {
   #explain({ level, transactions, steps }: RegisterProof): IsolationAnomaly {
     const sorted = transactions.toSorted((one, other) => one - other);
     const operations = sorted.map((one) => this.#operation(one));
-    const { form } = rankOf.get(level)!;
+    const { form, base } = rankOf.get(level)!;
     const { premises, why } = forms[form]!;
     const orders = [realTimeOrder, processOrder].filter(
       ({ kind }) => (formDependencies(this.#known)[form]! & kind) !== 0,
@@ -101,7 +102,11 @@ export class RegisterAnomalies {
     const cycles = new RegisterCycles(this.#sources, orders, this.#operation);
     const candidates = sorted.length > maxCycleCandidates ? [] : sorted;
     const certain =
-      steps === undefined ? cycles.shortest(candidates, level) : cycles.through(steps.map(({ from }) => from));
+      steps === undefined
+        ? cycles.shortest(candidates, level)
+        : base === 0
+          ? cycles.ofWrites(transactions)
+          : cycles.through(transactions);
     const cases = certain === undefined ? cycles.byFirstWriter(candidates, level) : [certain];
     const [first, second] = cases;
     if (first === undefined) {
@@ -231,6 +236,23 @@ class RegisterCycles {
   through(members: readonly number[], assumed?: Assumption): RegisterCycle {
     const steps = members.map((from, index) => ({ from, to: members[(index + 1) % members.length]! }));
     return { steps, edges: steps.flatMap(({ from, to }) => this.#edge(from, to, assumed) ?? []), assumed };
+  }
+
+  /** Like `through`, for a cycle without read dependencies. */
+  ofWrites(members: readonly number[]): RegisterCycle {
+    const { steps } = this.through(members);
+    const edges = steps.flatMap(({ from, to }): readonly TransactionEdge[] => {
+      const [first, second] = [this.#operation(from), this.#operation(to)];
+      const read = findOverwrittenRead(this.#sources, from, to);
+      if (read !== undefined) {
+        const why = `the second read ${this.#seen(read)}, which the first wrote, and then overwrote it`;
+        return [{ from: first.id, to: second.id, rule: 'ww', why }];
+      }
+      const order = this.#orders.find(({ precedes }) => precedes(first, second));
+      const edge = order && describeOrderEdge(order.kind, first, second);
+      return edge === undefined ? [] : [edge];
+    });
+    return { steps, edges, assumed: undefined };
   }
 
   /** Returns an edge between two transactions, or undefined if their order is not certain. */

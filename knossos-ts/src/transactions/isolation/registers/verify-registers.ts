@@ -58,6 +58,7 @@ export function isDependency(
 ): boolean {
   const [first, second] = [from, to].map((end) => operations.find(({ id }) => id === end));
   if (first === undefined || second === undefined) return false;
+  if (rule === 'ww' && hasOverwritten(second, first)) return true;
   if (rule !== 'rw') return rule === 'wr' ? hasSeen(second, first) : precedes(first, second);
   return readsOf(first).some((read) => {
     const writer = operations.find((one) => hasWritten(one, read));
@@ -77,6 +78,18 @@ const hasWritten = (writer: Operation, { key, value = null }: Micro): boolean =>
 
 const hasSeen = (reader: Operation, writer: Operation): boolean =>
   readsOf(reader).some((read) => hasWritten(writer, read));
+
+/** Whether `second` read the last value that `first` wrote to a key, and wrote that key afterward. */
+const hasOverwritten = (second: Operation, first: Operation): boolean =>
+  parseParts(second).some(
+    ({ f, key, value }, index, parts) =>
+      f === 'r' &&
+      value !== undefined &&
+      writesTo(first, key)
+        .slice(-1)
+        .some((last) => sameValue(last, value)) &&
+      parts.slice(index).some((later) => later.f !== 'r' && sameValue(later.key, key)),
+  );
 
 const identifyWrite = ({ f, key, value = null }: Micro): readonly ValueKey[] =>
   f === 'r' ? [] : [valueKey([key, value])];

@@ -126,13 +126,24 @@ export function isCommitted(
 function agrees(transactions: readonly TinyTransaction[], key: number, order: readonly Write[], shape: Shape): boolean {
   const elements = order.map(({ element }) => element);
   return transactions.every(
-    ({ type, parts, seen }) =>
+    ({ type, parts, seen }, reader) =>
       type !== 'ok' ||
       parts.every((part, position) => {
         if (part.isWrite || part.key !== key) return true;
         const list = seen[position]!;
-        if (shape === 'register') return list.length === 0 || elements.includes(list.at(-1)!);
-        return isSeen(elements.slice(0, list.length), list, 'list');
+        if (shape === 'list') return isSeen(elements.slice(0, list.length), list, 'list');
+        if (list.length === 0) return true;
+        const source = elements.indexOf(list.at(-1)!);
+        if (source < 0) return false;
+        // A write follows another transaction's final write that its own transaction has read.
+        const { by } = order[source]!;
+        const overwrites = parts.slice(position).some((later) => later.isWrite && later.key === key);
+        return (
+          !overwrites ||
+          by === reader ||
+          order[source + 1]?.by === by ||
+          order.findIndex((one) => one.by === reader) > source
+        );
       }),
   );
 }

@@ -1,0 +1,51 @@
+/**
+ * Finds write cycles (G0) among register transactions. A register does not show the order of its writes, with one
+ * exception: a transaction that reads a value and then writes the same key overwrites that value.
+ */
+import { findShortestCycle, findSuspects, type Step } from '../../graph/cycles.ts';
+import { Dependency, type DependencyGraph } from '../../graph/dependency-graph.ts';
+import type { RegisterSources } from './register-sources.ts';
+
+/** Returns the read in which `second` saw a write of `first` that it then overwrote, if there is one. */
+export function findOverwrittenRead(sources: RegisterSources, first: number, second: number): number | undefined {
+  const { owner, key } = sources.registers.columns;
+  let found: number | undefined;
+  sources.eachRead(second, (read, source, part) => {
+    if (source < 0 || owner.cells[source] !== first) return;
+    if (sources.writesOf(second).some((write) => write > part && key.cells[write] === read)) found ??= part;
+  });
+  return found;
+}
+
+/** Returns a shortest cycle of certain write dependencies and of the `Dependency` kinds in `orders`. */
+export function findWriteCycle(
+  graph: DependencyGraph,
+  sources: RegisterSources,
+  orders: number,
+): readonly Step[] | undefined {
+  const [to, kind, over]: [number[], number[], number[]] = [[], [], []];
+  const { size, vertices, until, next } = graph;
+  const overwrites: DependencyGraph = {
+    size,
+    vertices,
+    until,
+    next,
+    to,
+    kind,
+    over,
+    isVertex: (vertex) => graph.isVertex(vertex),
+    // Every certain write dependency is also a read dependency, so this graph is a subgraph.
+    edgesFrom(vertex, kinds) {
+      let kept = 0;
+      for (let edge = 0, edges = graph.edgesFrom(vertex, kinds); edge < edges; edge++) {
+        const target = graph.to[edge]!;
+        if (graph.kind[edge] === Dependency.wr && findOverwrittenRead(sources, vertex, target) === undefined) continue;
+        [to[kept], kind[kept], over[kept]] = [target, graph.kind[edge]!, graph.over[edge]!];
+        kept++;
+      }
+      return kept;
+    },
+  };
+  const rules = { kinds: Dependency.wr | orders, isSnapshot: false };
+  return findShortestCycle(overwrites, rules, findSuspects(overwrites, rules.kinds));
+}
