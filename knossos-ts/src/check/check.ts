@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { DataType } from '../data-types/data-type.ts';
-import { withRecordingHint } from '../explain/recording-mistakes.ts';
+import { findOtherInitial, withRecordingHint } from '../explain/recording-mistakes.ts';
 import { needsRealTime } from '../history/markers.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList } from '../history/value.ts';
@@ -29,7 +29,7 @@ const clock = (): number => performance.now();
 
 /**
  * Checks a history without blocking the event loop for long. Work is done in short slices, and long searches run in
- * worker threads. An error that occurs after the history has been read makes the verdict `unknown`.
+ * worker threads. An operation that the data type cannot interpret makes the verdict `unknown`.
  * @throws HistoryError if a malformed event is read before the time runs out.
  */
 export async function check(history: Iterable<HistoryEvent>, options: CheckOptions): Promise<Analysis> {
@@ -68,14 +68,18 @@ export class StreamCheck {
     return runEngines(this.#router, options, toLimits(options, started), started);
   }
 
-  /** Like `judge`, but returns undefined if the check would have to create more than `maxObjects` operation objects. */
+  /** Like `judge`, but returns undefined if the verdict needs more than `maxObjects` operation objects. */
   async judgeWithin(options: CheckOptions, maxObjects: number): Promise<Analysis | undefined> {
     const started = this.#finish();
     const router = this.#router;
     if (router.reading.columns.size > maxObjects && router.needsOperations) return undefined;
     const limits = toLimits(options, started);
     const remaining = await runStructuralEngines(router, options, limits, maxObjects);
-    return remaining.operations > maxObjects ? undefined : runSearch(router, remaining, options, limits, started);
+    if (remaining.operations <= maxObjects) return runSearch(router, remaining, options, limits, started);
+    // Keep a violation that is already known, because another check of the history might run out of time.
+    findRemaining(router, 'memory');
+    const analysis = analyze(router, started);
+    return analysis.verdict.valid === false ? analysis : undefined;
   }
 
   #finish(): number {
@@ -266,11 +270,17 @@ function annotate(verdict: Verdict, dataType: DataType<unknown>, given: Value, h
     history.on === undefined ? reading() : interpretOperations(dataType, history.on(keys));
   const named = dataType.name === 'key-value' ? withAnomaly(verdict.counterexample, given, on) : verdict.counterexample;
   const counterexample = withRecordingHint(named, given, (key) => on([key]).operations);
-  const { initial } = counterexample;
+  // The counterexample of an interrupted explanation may show a later operation, which must not change the verdict.
+  const isRegister = dataType.isRegister === true || dataType.name === 'key-value';
+  const initial =
+    counterexample.initial ??
+    (isRegister
+      ? findOtherInitial(interpretOperations(dataType, history.slice(0, Math.min(history.size, 100))).operations, given)
+      : undefined);
   // The counterexample may suggest a different initial value, such as a map of accounts. If the data type also fails to
   // interpret some operations, the wrong data type was probably chosen, so the verdict is `unknown`. This rule does not
   // apply to sets, queues and lists, since they start empty.
-  const isCollection = dataType.isRegister !== true && dataType.name !== 'key-value' && isList(initial ?? null);
+  const isCollection = !isRegister && isList(initial ?? null);
   const doubt = initial === undefined || isCollection ? undefined : reading().doubt;
   return doubt === undefined ? { valid: false, counterexample } : unknown('error', doubt.why);
 }

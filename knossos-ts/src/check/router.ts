@@ -41,6 +41,7 @@ import {
   type KeyHistory,
   HistoryLoader,
 } from './key-history.ts';
+import { MalformedOperation } from '../data-types/malformed.ts';
 
 export interface Decision {
   readonly verdict: Verdict;
@@ -246,7 +247,8 @@ export class Router {
   *#refute(part: Part): Generator<void, Refutation | undefined> {
     try {
       return yield* refuteByKey(this.dataType, this.#options.initial, part);
-    } catch {
+    } catch (error) {
+      if (!(error instanceof MalformedOperation)) throw error;
       // Leave the key to the search, which reports the malformed operation.
       return undefined;
     }
@@ -295,7 +297,8 @@ export class Router {
         'kind' in judgement ? judgement : size <= maxSmallKey ? runToCompletion(judgement) : yield* judgement;
       if (found.kind === 'violated') yield* this.#explain(number, engine, found);
       else if (found.kind === 'legal') this.decisions[number] = { verdict: this.#legal(found), engine };
-    } catch {
+    } catch (error) {
+      if (!(error instanceof MalformedOperation)) throw error;
       // Leave the key to the search, which reports the malformed operation.
     }
     this.#workSinceYield += size + workPerKey;
@@ -311,7 +314,8 @@ export class Router {
   *#explain(number: number, engine: EngineName, violation: Violation): Generator<void> {
     try {
       yield* violation.search();
-    } catch {
+    } catch (error) {
+      if (!(error instanceof MalformedOperation)) throw error;
       // An uninterpretable operation can end the search early. Keep the result so far.
     } finally {
       this.decisions[number] = { verdict: { valid: false, counterexample: violation.explain() }, engine };

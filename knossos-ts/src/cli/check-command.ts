@@ -1,11 +1,11 @@
 /** Implements `knossos-ts check`. `harness analyze` calls the same code for a history file. */
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { modelsAndLevels } from '../consistency/options.ts';
 import { overallVerdict } from '../consistency/verdict.ts';
 import { checkFile } from '../file/check-file.ts';
 import { checkModelsFile, type ModelsFileOptions } from '../file/check-models-file.ts';
 import { loadCheckedHistory, type CheckedHistory } from '../file/checked-history.ts';
-import type { CheckFileOptions, FileOptions } from '../file/file-options.ts';
+import type { CheckFileOptions, Detection, FileOptions } from '../file/file-options.ts';
 import { withPlainFile } from '../file/plain-file.ts';
 import { withCopy } from '../file/temporary-file.ts';
 import { formatNames } from '../formats/catalogue.ts';
@@ -18,6 +18,7 @@ import { analysisJson, analysisText } from '../text/analysis-text.ts';
 import { modelsText } from '../text/models-text.ts';
 import { readingNotes } from '../text/reading-notes.ts';
 import type { Verdict } from '../verdict.ts';
+import { adviseOnNilReads } from './nil-reads.ts';
 import { parseChoice, UsageError } from './usage-error.ts';
 
 /** The flags of `knossos-ts check`, as the user typed them. `knossos-ts --help` describes each. */
@@ -57,6 +58,8 @@ export interface CheckResult {
   readonly notes: readonly string[];
   /** The merged verdict of all keys. Absent with `--models`. */
   readonly verdict?: Verdict;
+  /** Present if the model was detected. */
+  readonly detected?: Detection;
   /** Present if the context has `maxEvents`. */
   readonly history?: CheckedHistory;
 }
@@ -72,40 +75,54 @@ export async function checkCommand(path: string, flags: CheckFlags, context: Che
   const isJson = parseChoice('output', flags.output, ['text', 'json']) === 'json';
   if (flags.models !== undefined) {
     const options = { ...common, ...parseModelsFlags(flags.models, flags) };
-    const { analysis, ...loaded } = await checkAndLoad(path, context, options, checkModelsFile);
+    const { analysis, advice, ...loaded } = await checkAndLoad(path, context, options, checkModelsFile);
     const valid = overallVerdict(analysis);
     return {
       exitCode: toExitCode(valid),
       output: isJson ? analysisJson(analysis) : modelsText(analysis),
-      notes: readingNotes(analysis, valid === true || analysis.holds.length > 0, options.ties),
+      notes: [...readingNotes(analysis, valid === true || analysis.holds.length > 0, options.ties), ...advice],
       ...loaded,
     };
   }
   const options = { ...common, ...parseModelFlags(flags) };
-  const { analysis, ...loaded } = await checkAndLoad(path, context, options, checkFile);
+  const { analysis, advice, ...loaded } = await checkAndLoad(path, context, options, checkFile);
   const { verdict, model } = analysis;
   return {
     exitCode: toExitCode(verdict.valid),
     output: isJson ? analysisJson(analysis) : analysisText(analysis, { model, ...optional('width', width) }),
-    notes: readingNotes(analysis, verdict.valid === true, options.ties),
+    notes: [...readingNotes(analysis, verdict.valid === true, options.ties), ...advice],
     verdict,
+    ...optional('detected', analysis.detected),
     ...loaded,
   };
 }
 
-/** Runs `check`, and loads the history if the context asks for it. A pipe is copied once for both. */
+/** The time in milliseconds that the check behind a suggestion gets, in addition to twice that of the first check. */
+const minSuggestionTime = 10_000;
+
+/** Runs `check`, and loads the history if the context asks for it. A pipe is copied once for all passes. */
 function checkAndLoad<Options extends Omit<CheckFileOptions, 'model'>, Result extends CheckedHistory['analysis']>(
   path: string,
   { input, maxEvents }: CheckContext,
   options: Options,
   check: (file: string, options: Options) => Promise<Result>,
-): Promise<{ readonly analysis: Result; readonly history?: CheckedHistory }> {
-  return withHistoryFile(path, input, async (file) => {
-    if (maxEvents === undefined) return { analysis: await check(file, options) };
-    return withPlainFile(file, async (plain) => {
-      const analysis = await check(plain, options);
-      return { analysis, history: await loadCheckedHistory(plain, options, analysis, maxEvents) };
-    });
+): Promise<{ readonly analysis: Result; readonly advice: readonly string[]; readonly history?: CheckedHistory }> {
+  const checkReadable = async (file: string) => {
+    const analysis = await check(file, options);
+    const left = (options.budget?.milliseconds ?? Infinity) - analysis.milliseconds;
+    const budget = {
+      ...options.budget,
+      milliseconds: Math.max(0, Math.min(left, 2 * analysis.milliseconds + minSuggestionTime)),
+    };
+    const recheck = () => check(file, { ...options, budget, nilReadsMatchAnything: true });
+    const advice = options.nilReadsMatchAnything === undefined ? await adviseOnNilReads(analysis, recheck) : [];
+    if (maxEvents === undefined) return { analysis, advice };
+    return { analysis, advice, history: await loadCheckedHistory(file, options, analysis, maxEvents) };
+  };
+  return withHistoryFile(path, input, (file) => {
+    const found = statSync(file);
+    const isRereadable = maxEvents === undefined && (found.isFile() || found.isDirectory());
+    return isRereadable ? checkReadable(file) : withPlainFile(file, checkReadable);
   });
 }
 

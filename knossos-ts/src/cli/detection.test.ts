@@ -60,7 +60,7 @@ test.each<[string, string, number]>([
 
 test('the output names the detected model and a stricter alternative', async () => {
   expect((await check('offer 1; poll -> 1')).err).toMatchInlineSnapshot(
-    `"Detected --model unordered-queue from the operations (offer and poll). To check the order as well, use --model fifo-queue."`,
+    `"Detected --model unordered-queue from the operations (offer and poll). To check the order as well, use --model fifo-queue; to allow redelivery, --model total-queue."`,
   );
 });
 

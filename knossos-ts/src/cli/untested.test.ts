@@ -85,3 +85,38 @@ test.each([
   );
   expect((await check(line, `--models ${models} --init 0`)).code).toBe(0);
 });
+
+test.each([
+  ['write 1; read; read -> 1', '--model register', true],
+  ['write 1; read; read -> 1', '--models linearizable', true],
+  ['write 1; read; read -> 7', '--model register', false],
+  ['write 1; write 2; read -> 1', '--model register', false],
+])('%s is violated with %s, and the flag for reads of nil is suggested: %s', async (line, flags, isSuggested) => {
+  const { code, err } = await check(line, flags);
+
+  expect([code, err.includes('use --nil-reads-match-anything')]).toEqual([1, isSuggested]);
+});
+
+test.each([
+  ['txn [[:w 1 1]]; txn [[:r 1 nil]] -> [[:r 1 1]]', true],
+  ['txn [[:append 1 1]]; txn [[:r 1 nil]] -> [[:r 1 [1]]]', false],
+])('%s satisfies read-uncommitted, with a note about unchecked write cycles: %s', async (line, hasNote) => {
+  const { code, out } = await check(line, '--models read-uncommitted');
+
+  expect([code, out.includes('Write cycles (G0) were checked only')]).toEqual([0, hasNote]);
+});
+
+test("register transactions that read and overwrite each other's writes form a write cycle", async () => {
+  const history = `{:process 0, :type :invoke, :f :txn, :value [[:w 1 10] [:r 2 nil] [:w 2 11]]}
+{:process 1, :type :invoke, :f :txn, :value [[:w 2 20] [:r 1 nil] [:w 1 21]]}
+{:process 1, :type :ok, :f :txn, :value [[:w 2 20] [:r 1 10] [:w 1 21]]}
+{:process 0, :type :ok, :f :txn, :value [[:w 1 10] [:r 2 20] [:w 2 11]]}
+`;
+
+  const { code, out } = await run(['check', '-', '--models', 'read-uncommitted', '--output', 'json'], history);
+
+  expect([code, JSON.parse(out)]).toMatchObject([
+    1,
+    { levels: { 'read-uncommitted': { counterexample: { anomaly: 'G0', verified: true } } } },
+  ]);
+});

@@ -1,7 +1,7 @@
 /** Finds the first operation that violates a consistency model. */
 import { firstRefuted, type Refuted } from '../explain/first-violated.ts';
 import type { Operation, Value } from '../history/operation.ts';
-import { createWatch } from '../check/watch.ts';
+import { TimeUp, createWatch } from '../check/watch.ts';
 import { Deciders } from './deciders.ts';
 import { buildCounterexample, impossibleCounterexample } from './evidence/counterexample.ts';
 import type { ModelCounterexample } from './evidence/edges.ts';
@@ -12,6 +12,7 @@ import type { ConsistencyModel } from './models.ts';
 import { findDoubleSwap } from './sequential/double-swap.ts';
 import { shrinkToCounterexample } from './sequential/shrink.ts';
 import type { Verdicts } from './verdict.ts';
+import { MalformedOperation } from '../data-types/malformed.ts';
 
 type DecidedModel = Exclude<ConsistencyModel, 'linearizable'>;
 
@@ -82,7 +83,8 @@ function refute(
       return { involved: undefined, explain: () => shrinkToCounterexample(index, history, isLate) };
     const involved = flattenEdges(cycle).flatMap(({ from, to, read = from }) => [from, to, read]);
     return { involved, explain: () => buildCounterexample(model, cycle, index, history) };
-  } catch {
+  } catch (error) {
+    if (!(error instanceof TimeUp || error instanceof MalformedOperation)) throw error;
     // The check timed out, or the prefix contains an unsupported operation that did not matter for the whole history.
     return undefined;
   }

@@ -48,6 +48,15 @@ export function withRecordingHint(
   return { ...found, initial: offending?.f === 'dequeue' ? [suspect.value] : suspect.value };
 }
 
+/** Returns a value other than `initial` that a register seems to start with, judging by its first operations. */
+export function findOtherInitial(operations: readonly Operation[], initial: Value): Value | undefined {
+  const writes = new FirstWrites();
+  for (const operation of operations) for (const written of writtenBy(operation)) writes.add(operation, written);
+  const reads = operations.flatMap((one) => seenBy(one).filter((seen) => writes.isInitialRead(one, seen)));
+  const [first] = reads;
+  return first === undefined || first.value === null || isInitial(first, initial) ? undefined : first.value;
+}
+
 /** Whether the assumed initial value equals the observed value, or is a list that contains all of its elements. */
 const isInitial = ({ key, value }: Touch, initial: Value): boolean =>
   sameValue(value, initial) ||

@@ -19,7 +19,13 @@ import {
   type InvariantName,
 } from '../invariants/catalogue.ts';
 import { InvariantCheck } from '../invariants/invariant-check.ts';
+import { undecided } from '../invariants/invariant.ts';
+import type { Value } from '../history/operation.ts';
 import type { Analysis, UnknownReason } from '../verdict.ts';
+import { keepCertainViolations, type Rechecks } from './certain-violations.ts';
+import { checkModelsFile } from './check-models-file.ts';
+import { UnwrittenReadFinder } from './unwritten-read.ts';
+import { ChangeFinder, isOfClient, rewriteReading, type ClientEvent } from './variants.ts';
 import { confirmAnalysis, unlessUntested } from './downgrade.ts';
 import { ObservationTracker } from './observations.ts';
 import { withTime, type CheckFileOptions, type FileAnalysis, type FileOptions } from './file-options.ts';
@@ -46,26 +52,80 @@ const [maxSmallFileBytes, minHeapBytes] = [2 ** 16, 2 ** 26];
 
 async function checkPlain(path: string, options: CheckFileOptions, startedAt: number): Promise<FileAnalysis> {
   const choice = new ModelChoice(options.model);
+  const first = choice.conclude(await checkModel(path, options, choice, startedAt));
+  const analysis = await keepCertainViolations(first, choice.usages, createRechecks(path, options, first));
+  return unlessUntested({ ...analysis, milliseconds: performance.now() - startedAt });
+}
+
+/** Each check gets the whole time limit, because the first check may have used it up after finding its violation. */
+function createRechecks(path: string, options: CheckFileOptions, { model }: FileAnalysis): Rechecks {
+  const recheck = async (more: InternalOptions & { readonly model: FileModel }) =>
+    (await checkModel(path, { ...options, witness: false, ...more }, new ModelChoice(more.model), performance.now()))
+      .keys;
+  const rename = renamer(vocabularyOf(model));
+  /** Passes the client events to a new consumer, and returns that consumer unless reading stops early. */
+  const scan = <Consumer extends { add: (event: ClientEvent) => void }>(create: (initial: Value) => Consumer) => {
+    const pace = { deadline: performance.now() + (options.budget?.milliseconds ?? Infinity), signal: options.signal };
+    const limits = { pace, limit: heapLimit() / 32, temporaryFolder: options.temporaryFolder };
+    return judgeInOrder<{ readonly consumer?: Consumer }>(path, options, limits, {
+      judge: async (open, _, ofFormat = null) => {
+        const consumer = create(options.initial === undefined ? ofFormat : options.initial);
+        const { stopped } = await readEvents(open(), { ...pace, maxHeap: heapLimit() * 0.7 }, (event) => {
+          if (isOfClient(event)) consumer.add(rename(event));
+        });
+        return stopped === undefined ? { consumer } : {};
+      },
+      unread: () => ({}),
+      isViolated: () => false,
+      confirmed: (result) => result,
+    });
+  };
+  return {
+    async rewritten(createRewrite) {
+      const { consumer } = await scan(() => new ChangeFinder(createRewrite()));
+      if (consumer?.hasChanged === false) return undefined;
+      return recheck({ model, rewrite: (reading) => rewriteReading(reading, rename, createRewrite()) });
+    },
+    totalQueue: () => recheck({ model: 'total-queue', needsPriorEnqueue: true }),
+    async readUncommitted() {
+      const { levels } = await checkModelsFile(path, { ...options, models: ['read-uncommitted'] });
+      return levels?.get('read-uncommitted');
+    },
+    async unwrittenRead() {
+      const { consumer } = await scan((initial) => new UnwrittenReadFinder(initial, model !== 'key-value'));
+      return consumer?.verdict() ?? undecided('stopped while reading the file');
+    },
+  };
+}
+
+interface InternalOptions extends CheckFileOptions {
+  readonly rewrite?: (reading: Reading) => Reading;
+  readonly needsPriorEnqueue?: boolean;
+}
+
+function checkModel(path: string, options: InternalOptions, choice: ModelChoice, startedAt: number): Promise<Judged> {
+  const { rewrite = (reading: Reading) => reading, ...plain } = options;
   const { size } = statSync(path);
   const limit = options.bytesAtOnce ?? (size <= maxSmallFileBytes ? minHeapBytes : heapLimit()) / 8;
   const deadline = startedAt + (options.budget?.milliseconds ?? Infinity);
   const pace: ReadLimits = { deadline, signal: options.signal };
   const limits = { pace, limit: limit / 4, temporaryFolder: options.temporaryFolder };
-  const analysis = await judgeInOrder<Judged>(path, options, limits, {
-    judge: (open, timeLimit = Infinity, initial = null) => {
+  return judgeInOrder<Judged>(path, options, limits, {
+    judge: (openRecorded, timeLimit = Infinity, initial = null) => {
+      const open = (): Reading => rewrite(openRecorded());
       const task = {
         choice,
         pace: { ...pace, deadline: Math.min(deadline, performance.now() + timeLimit) },
         startedAt,
       };
       return choice.settle(async (model) => {
-        if (isInvariant(model)) return checkInvariant(open(), options, task);
+        if (isInvariant(model)) return checkInvariant(open(), plain, task);
         // Read the whole file before rejecting the initial value, because a later operation may change the detected
         // model.
         if (options.model === undefined && initialProblem(model, options.initial ?? null) !== undefined)
           await readEvents(open(), task.pace, choice.watcher());
         validateInitial(model, options);
-        return checkLinearizable(open, { ...task, options: { initial, ...options, model }, limit, size });
+        return checkLinearizable(open, { ...task, options: { initial, ...plain, model }, limit, size });
       });
     },
     unread: (reading, counts, reason) =>
@@ -73,7 +133,6 @@ async function checkPlain(path: string, options: CheckFileOptions, startedAt: nu
     isViolated: ({ verdict }) => verdict.valid === false,
     confirmed: (one, other, doubt) => ({ ...one, ...confirmAnalysis(one, other, doubt) }),
   });
-  return unlessUntested(choice.conclude({ ...analysis, milliseconds: performance.now() - startedAt }));
 }
 
 function validateInitial(model: FileModel, { initial = null }: CheckFileOptions): void {
@@ -82,7 +141,7 @@ function validateInitial(model: FileModel, { initial = null }: CheckFileOptions)
 }
 
 /**
- * Checks an invariant while reading the file. If no model was specified, all invariants are checked at once, because
+ * Checks an invariant while reading the file. If no model was specified, all that detection can choose are checked at once, because
  * the right choice may not be known until the last read.
  */
 async function checkInvariant(
@@ -93,7 +152,7 @@ async function checkInvariant(
   const guess = choice.model as InvariantName;
   const isDetected = options.model === undefined;
   const lenient = { allowNegativeBalances: isDetected, ...options };
-  const checks = (isDetected ? invariantNames : [guess]).map((name) => ({
+  const checks = (isDetected ? invariantNames.filter((name) => name !== 'total-queue') : [guess]).map((name) => ({
     name,
     check: new InvariantCheck(name, lenient),
   }));

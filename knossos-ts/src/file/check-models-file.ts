@@ -5,7 +5,7 @@
 import { checkModels } from '../consistency/check-models.ts';
 import { requestedLevels, requestedModels, type ModelsOptions } from '../consistency/options.ts';
 import { TransactionStream } from '../consistency/transaction-stream.ts';
-import type { ModelsAnalysis } from '../consistency/verdict.ts';
+import { overallVerdict, type ModelsAnalysis } from '../consistency/verdict.ts';
 import { renamer, vocabularies } from '../data-types/function-names.ts';
 import { count } from '../text/format.ts';
 import type { ReadOptions } from '../formats/read-history.ts';
@@ -130,7 +130,9 @@ async function readAndCheck(
   if (streamed === undefined) return readAndCheck(open, options, pace, startedAt, false);
   if (streamed.isFinal) return whole(streamed.analysis);
   const again = await readAndCheck(open, options, { ...pace, maxHeap: heapLimit() / 3 }, startedAt, false);
-  const isBetter = again.transactions !== undefined && countDecided(again) >= countDecided(streamed.analysis);
+  const losesViolation = overallVerdict(streamed.analysis) === false && overallVerdict(again) !== false;
+  const isBetter =
+    again.transactions !== undefined && !losesViolation && countDecided(again) >= countDecided(streamed.analysis);
   return isBetter ? again : whole(streamed.analysis);
 }
 

@@ -1,6 +1,7 @@
-/** Reads a history in EDN without interpreting its operations, for programs that know the workload that wrote it. */
-import { edn } from '../formats/edn.ts';
+/** Reads Jepsen's history.edn or history.txt without interpreting its operations, for programs that know the workload that wrote it. */
+import { createEventReader } from '../formats/detect.ts';
 import { filePieces } from '../formats/history-file.ts';
+import { decodePiece } from '../formats/piece.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { withPlainFile } from './plain-file.ts';
 import { withCopy } from './temporary-file.ts';
@@ -27,7 +28,8 @@ export const readEdnFile = (source: string | AsyncIterable<string | Uint8Array>)
   typeof source === 'string' ? withPlainFile(source, readPlainFile) : withCopy(source, readEdnFile);
 
 function readPlainFile(path: string): EdnFile {
-  const reader = edn.read({ asWritten: true, allFields: true });
+  const [head = ''] = filePieces(path);
+  const reader = createEventReader('edn', decodePiece(head), { asWritten: true, allFields: true });
   const events: EdnEvent[] = [];
   const add = ({ time, process, type, value }: HistoryEvent): void => {
     const { line, ...fields } = value as EdnEvent['fields'] & { readonly line: number };

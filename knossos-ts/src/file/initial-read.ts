@@ -10,6 +10,7 @@ import { reportsNotFound } from '../history/results.ts';
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
 import { sameValue } from '../history/value.ts';
 import { createOperation } from '../intake/packed-operations.ts';
+import { MalformedOperation } from '../data-types/malformed.ts';
 
 /** Number of events to examine. A different initial value shows up early. */
 const maxEvents = 10_000;
@@ -41,7 +42,8 @@ export class InitialReadFinder {
         if (this.#found !== undefined && type === 'invoke' && event.f === 'txn') this.#addLate(event, this.#found.seen);
       } else if (type === 'invoke') this.#invoke(process, event);
       else if (type === 'ok') this.#complete(this.#invocations.get(process) as HistoryEvent, event);
-    } catch {
+    } catch (error) {
+      if (!(error instanceof MalformedOperation)) throw error;
       // Ignore the malformed event here; the check reports it.
     }
   }

@@ -7,14 +7,21 @@ import { buildAnalysis } from '../check/summary.ts';
 import { partFunction } from '../data-types/cells.ts';
 import { renamer, canonicalName } from '../data-types/function-names.ts';
 import { partsIn } from '../history/results.ts';
-import type { HistoryEvent, Value, Operation } from '../history/operation.ts';
-import { isList, sameValue } from '../history/value.ts';
+import type { HistoryEvent, Value } from '../history/operation.ts';
+import { isList } from '../history/value.ts';
 import { isInvariant, vocabularyOf, type FileModel } from '../invariants/catalogue.ts';
-import type { Counterexample, KeyVerdict } from '../verdict.ts';
+import type { KeyVerdict } from '../verdict.ts';
 import type { FileAnalysis, Detection } from './file-options.ts';
+import type { RegisterVariant } from './variants.ts';
 
 /** An analysis without its model. */
 export type Judged = Omit<FileAnalysis, 'model'>;
+
+/** How a history uses its functions, as far as that decides which variants of the detected model it may belong to. */
+export interface Usages extends RegisterVariant {
+  readonly hasReadArguments: boolean;
+  readonly hasLockArguments: boolean;
+}
 
 class GuessRuledOut extends Error {}
 
@@ -28,6 +35,10 @@ export class ModelChoice {
 
   get model(): FileModel {
     return this.#named ?? this.#detector.detection.model;
+  }
+
+  get usages(): Usages {
+    return this.#detector.usages;
   }
 
   /**
@@ -65,7 +76,7 @@ export class ModelChoice {
     };
   }
 
-  /** Adds the model to the analysis. A violation becomes `unknown` if a wrong choice of model may have caused it. */
+  /** Adds the model to the analysis. A violation becomes `unknown` if the model does not fit the operations. */
   conclude(analysis: Judged): FileAnalysis {
     const { model } = this;
     const detected = this.#detector.detection;
@@ -75,11 +86,9 @@ export class ModelChoice {
       // unknown functions cannot cause a false positive, because the check ignores everything after an unknown
       // operation.
       const isRegister = model === 'cas-register' && isRelated && this.#detector.unknownTo(model).length > 0;
-      const isCertain = detected.fit === 'exact' || isRegister;
       const why = `The model was detected automatically; if the store should satisfy it, use --model ${model}`;
-      const facts = { model, hasInsertResults: this.#detector.hasInsertResults };
       return {
-        ...downgradeViolations(analysis, (found) => (isCertain ? detectionDoubt(found, facts) : why)),
+        ...(detected.fit !== 'partial' || isRegister ? analysis : downgradeViolations(analysis, why)),
         model,
         detected,
       };
@@ -87,19 +96,17 @@ export class ModelChoice {
     if (this.#detector.unknownTo(model).length === 0) return { ...analysis, model };
     const judged = isRelated
       ? analysis
-      : downgradeViolations(analysis, () => `The operations do not match the model ${model}`);
+      : downgradeViolations(analysis, `The operations do not match the model ${model}`);
     const hasAdvice = judged.verdict.valid === 'unknown' && detected.fit !== 'partial';
     return { ...judged, model, ...(hasAdvice ? { suggested: detected.model } : {}) };
   }
 }
 
-/** Downgrades a violation to `unknown` if `doubt` returns a reason for it. */
-function downgradeViolations(analysis: Judged, doubt: (found: Counterexample) => string | undefined): Judged {
+/** Downgrades every violation to `unknown`, and appends the sentence `why` to its explanation. */
+function downgradeViolations(analysis: Judged, why: string): Judged {
   if (analysis.verdict.valid !== false) return analysis;
   const keys = analysis.keys.map((one): KeyVerdict => {
     if (one.verdict.valid !== false) return one;
-    const why = doubt(one.verdict.counterexample);
-    if (why === undefined) return one;
     const detail = `${one.verdict.counterexample.sentence} ${why}`;
     return { ...one, verdict: { valid: 'unknown', reason: 'error', detail } };
   });
@@ -174,7 +181,7 @@ const maxFunctions = 100;
  * Records the `Usage` of each function name. There are so few names that a linear search is faster than a map, which
  * matters because every event needs a lookup.
  */
-class Usages<Name> {
+class UsageTable<Name> {
   readonly all: (Usage & { readonly name: Name })[] = [];
 
   /**
@@ -213,8 +220,8 @@ class Usages<Name> {
  * they are checked for linearizability, as in Knossos.
  */
 export class ModelDetector {
-  readonly #functions = new Usages<string>();
-  readonly #parts = new Usages<Value>();
+  readonly #functions = new UsageTable<string>();
+  readonly #parts = new UsageTable<Value>();
   #detection: Detection | undefined;
 
   /** The detection for the events added so far. Adding an event twice has no effect. */
@@ -222,9 +229,18 @@ export class ModelDetector {
     return (this.#detection ??= this.#detect());
   }
 
-  /** Whether some insert reported in its result if the key was new. */
-  get hasInsertResults(): boolean {
-    return (this.#view('key-value').of('insert').results & (kind.boolean | kind.map)) !== 0;
+  get usages(): Usages {
+    const { model } = this.detection;
+    const { of } = this.#view(model);
+    const mayWriteEmpty = (of('write').inputs & kind.emptyText) !== 0 || of('cas').inputs !== 0;
+    const readsEmpty = model === 'cas-register' && (of('read').results & kind.emptyText) !== 0;
+    return {
+      upserts:
+        model === 'key-value' && of('insert').inputs !== 0 && (of('insert').results & (kind.boolean | kind.map)) === 0,
+      emptyString: !readsEmpty ? 'value' : mayWriteEmpty ? 'either' : 'missing',
+      hasReadArguments: !isInvariant(model) && !only(of('read').inputs | of('get').inputs, kind.emptyText),
+      hasLockArguments: !only(of('acquire').inputs | of('release').inputs, 0),
+    };
   }
 
   /** Adds a client event. Returns whether the detection may have changed. */
@@ -278,86 +294,4 @@ export class ModelDetector {
       part: (f) => this.#parts.merged((name) => partFunction(name) === f),
     };
   }
-}
-
-export interface Detected {
-  readonly model: FileModel;
-  /** Whether some insert reported in its result if the key was new. */
-  readonly hasInsertResults: boolean;
-}
-
-/**
- * Returns why a violation of a detected model may be a false positive, or undefined if the violation is certain. The
- * message also explains how to enforce the model. Detection can be wrong, because a history does not record what the
- * store guarantees, and different data types use the same function names.
- */
-function detectionDoubt(found: Counterexample, detected: Detected): string | undefined {
-  const { model } = detected;
-  const { operations, impossible } = found;
-  if (operations.some(({ f }) => f === 'txn')) return levelDoubt(found, model);
-  const offending = operations.find(({ id }) => id === impossible);
-  const others = operations.filter((one) => one !== offending && one.type !== 'fail');
-  const why = offending && otherSemantics(offending, others, detected);
-  return why && `${why}. The model was detected automatically; to enforce it, use --model ${model}`;
-}
-
-/**
- * Returns why a violation in a transactional history may be a false positive. The store may guarantee only a weak
- * isolation level, so the violation is certain only if it rules out even the weakest level.
- */
-function levelDoubt({ anomaly, initial }: Counterexample, model: FileModel): string | undefined {
-  // A read of a value that was never written is also a certain violation. If values repeat, that read has no anomaly
-  // name, but its counterexample has `initial` set.
-  if (anomaly?.level === 'read-uncommitted' || initial !== undefined) return undefined;
-  const what =
-    anomaly === undefined
-      ? 'That rules out strict-serializable'
-      : `That is ${anomaly.name}, which rules out ${anomaly.level}`;
-  return `${what}, but the store may guarantee only a weaker level. Use --model ${model} to require strict serializability, --models LEVEL for another isolation level, or --models all to see which ones hold`;
-}
-
-function otherSemantics(offending: Operation, others: readonly Operation[], detected: Detected): string | undefined {
-  switch (offending.f) {
-    case 'read':
-    case 'get':
-      if (detected.model === 'cas-register' && offending.output === '' && others.every(({ input }) => input !== ''))
-        return 'If an empty string means that the key is missing, record it as null';
-      return hasArgument(offending)
-        ? 'The read has an argument; if that is a key, record it in the field "key"'
-        : undefined;
-    case 'insert':
-      return detected.hasInsertResults ? undefined : 'If an insert may overwrite a value, record it as a write';
-    case 'acquire':
-    case 'release':
-      return detected.model === 'mutex' ? lockDoubt(offending, others) : undefined;
-    case 'dequeue':
-      return queueDoubt(offending, others);
-    default:
-      return undefined;
-  }
-}
-
-/**
- * Whether a read has a real argument. Null, 0, the empty string and a copy of the result do not count, because some
- * clients use them as placeholders.
- */
-const hasArgument = ({ input, output }: Operation): boolean =>
-  input !== null && input !== '' && input !== 0 && !sameValue(input, output);
-
-function lockDoubt(offending: Operation, others: readonly Operation[]): string | undefined {
-  const { f, process, input, called } = offending;
-  if (input !== null && others.some((one) => one.input !== null && !sameValue(one.input, input)))
-    return 'If the arguments name different locks, record them in the field "key"';
-  const holder = others.findLast((one) => one.f === 'acquire' && one.output !== false && one.called < called);
-  return f === 'acquire' && holder?.process === process ? 'A reentrant lock allows that' : undefined;
-}
-
-function queueDoubt({ output, returned }: Operation, others: readonly Operation[]): string | undefined {
-  if (isList(output)) return 'If a dequeue returns a batch, record one dequeue for each value';
-  const deliveries = others.filter((one) => one.f === 'dequeue' && one.type === 'ok' && one.output !== null);
-  if (output === null)
-    return deliveries.some((one) => one.called > returned) ? 'A queue that may deliver late allows that' : undefined;
-  return deliveries.some((one) => sameValue(one.output, output))
-    ? 'A queue with at-least-once delivery allows that'
-    : undefined;
 }

@@ -12,6 +12,7 @@ import { valueKey, type ValueKey, isList, sameValue } from '../history/value.ts'
 import { createOperation } from '../intake/packed-operations.ts';
 import { isInvariant, type FileModel } from '../invariants/catalogue.ts';
 import type { FileAnalysis } from './file-options.ts';
+import { MalformedOperation } from '../data-types/malformed.ts';
 
 /** Maximum number of written values to track. Beyond it, `observed` is undefined. */
 const maxWritten = 100_000;
@@ -48,7 +49,8 @@ export class ObservationTracker {
     try {
       if (type === 'invoke') this.#invoke(process, event);
       else this.#complete(process, event);
-    } catch {
+    } catch (error) {
+      if (!(error instanceof MalformedOperation)) throw error;
       // Ignore the malformed event here; the check reports it.
       this.#settle(undefined);
     }

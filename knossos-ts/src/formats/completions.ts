@@ -21,7 +21,8 @@ export function areCompletions(head: string, open: () => EventReader): boolean {
   try {
     const reader = open();
     for (const event of reader.push(`${head}\n`)) if (isDecisive(event)) return hasParts(valueIn(event));
-  } catch {
+  } catch (error) {
+    if (!(error instanceof HistoryError)) throw error;
     // The error is reported when the whole text is read.
   }
   return false;

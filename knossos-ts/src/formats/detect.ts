@@ -106,7 +106,8 @@ function readEvents(reader: EventReader, piece: Piece): HistoryEvent[] {
   try {
     for (const event of reader.push(piece)) events.push(event);
     for (const event of reader.end()) events.push(event);
-  } catch {
+  } catch (error) {
+    if (!(error instanceof HistoryError)) throw error;
     // The error is reported when the whole text is read.
   }
   return events;
@@ -189,7 +190,8 @@ function readLeadingMaps(head: string): JsonRecord[] {
   try {
     for (const _ of reader.push(head));
     for (const _ of reader.end());
-  } catch {
+  } catch (error) {
+    if (!(error instanceof HistoryError)) throw error;
     // The error is reported when the whole text is read.
   }
   return maps;
@@ -213,7 +215,7 @@ export function createReader(format: FormatName, head: string, options: ReaderOp
   return new CompletionsReader(asWritten(), formats[format === 'edn' ? 'edn' : 'json'].interpret(options));
 }
 
-function createEventReader(format: FormatName, head: string, options: ReaderOptions): EventReader {
+export function createEventReader(format: FormatName, head: string, options: ReaderOptions): EventReader {
   const kind = format === 'edn' ? historyTextKind(stripBom(head).trimStart()) : undefined;
   if (kind !== undefined) return new HistoryText(kind, options);
   if (format === 'jsonl' && !isOneEventPerLine(head)) return createMultilineReader(options);

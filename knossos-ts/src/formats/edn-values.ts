@@ -16,6 +16,7 @@ import type { Value } from '../history/operation.ts';
 import { isList, valueKey } from '../history/value.ts';
 import { escapes, namedCharacters, EdnMap, EdnSet, Keyword, Literal, Tagged, type Edn, readEdn } from './edn-text.ts';
 import { readJson, writeJson } from './json-text.ts';
+import { HistoryError } from '../history/history-error.ts';
 
 export type Fields = { readonly [name: string]: Value };
 
@@ -69,7 +70,8 @@ function parseSingleForm(text: string): Edn | undefined {
   try {
     const forms = readEdn(text);
     return forms.length === 1 && !(forms[0] instanceof Literal && forms[0].kind === 'symbol') ? forms[0] : undefined;
-  } catch {
+  } catch (error) {
+    if (!(error instanceof HistoryError)) throw error;
     return undefined;
   }
 }
@@ -94,7 +96,8 @@ function isSame(written: string, record: Fields): boolean {
   try {
     const forms = readEdn(written);
     return forms.length === 1 && valueKey(ednToValue(forms[0] ?? null)) === valueKey(record);
-  } catch {
+  } catch (error) {
+    if (!(error instanceof HistoryError)) throw error;
     return false;
   }
 }

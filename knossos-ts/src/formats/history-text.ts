@@ -98,7 +98,7 @@ export class HistoryText implements EventReader {
       value: ednToValue(form),
       ...(this.#isAfterError ? { error: parseError(rest.trim(), data) } : {}),
     });
-    if (mayBeIncomplete(data)) rejectUnprinted(event, line);
+    if (!this.#events.isAsWritten && mayBeIncomplete(data)) rejectUnprinted(event, line);
     yield event;
   }
 

@@ -254,7 +254,7 @@ const isType = (name: string | undefined): name is EventType =>
 const isPair = (value: Value): value is readonly [Value, Value] => isList(value) && value.length === 2;
 
 function withRest(plain: HistoryEvent, { error: rawError = null, node, 'final?': final }: JepsenMap): HistoryEvent {
-  const event = final === true ? { ...plain, final } : plain;
+  const event = final === true && plain.type === 'invoke' ? { ...plain, final } : plain;
   const error = normalizeError(rawError);
   if (error === undefined) return typeof node === 'string' ? { ...event, node } : event;
   return typeof node === 'string' ? { ...event, error, node } : { ...event, error };

@@ -12,7 +12,8 @@ export function readJson(text: string): { readonly value: unknown } | undefined 
   try {
     const value = JSON.parse(text) as unknown;
     return { value: hasRounded(value) ? new ExactParser(text).value() : value };
-  } catch {
+  } catch (error) {
+    if (!(error instanceof SyntaxError || error instanceof RangeError)) throw error;
     return undefined;
   }
 }

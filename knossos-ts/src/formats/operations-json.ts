@@ -8,6 +8,7 @@ import { roleOf } from './operation-fields.ts';
 import { toRows } from './operation-output.ts';
 import type { Piece } from './piece.ts';
 import { cutOff } from './whole-file.ts';
+import { HistoryError } from '../history/history-error.ts';
 
 export const operationsJson: Format = {
   title: 'one JSON object per operation, with its call and return times',
@@ -25,7 +26,8 @@ export function areOperations(head: string): boolean {
   try {
     for (const names of new JsonObjects((record) => Object.keys(record)).push(head))
       return names.map(roleOf).some((role) => role === 'call' || role === 'return');
-  } catch {
+  } catch (error) {
+    if (!(error instanceof HistoryError)) throw error;
     // The error is reported when the whole text is read.
   }
   return false;

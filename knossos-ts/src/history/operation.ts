@@ -23,7 +23,7 @@ export interface HistoryEvent {
   readonly error?: { readonly code: number | null; readonly text: string };
   /** The node that replied, if known. */
   readonly node?: string;
-  /** Jepsen's `:final? true`: the operation ran after the faults had ended and the nodes had time to converge. */
+  /** Jepsen's `:final? true` on an invocation: it follows the end of all faults and a wait for convergence. */
   readonly final?: true;
 }
 

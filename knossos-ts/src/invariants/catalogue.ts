@@ -7,13 +7,15 @@ import { bank } from './bank.ts';
 import { eventualCounter } from './eventual-counter.ts';
 import { eventualSet } from './eventual-set.ts';
 import type { Invariant } from './invariant.ts';
+import { totalQueue } from './total-queue.ts';
 
-export type InvariantName = 'bank' | 'eventual-set' | 'eventual-counter';
+export type InvariantName = 'bank' | 'eventual-set' | 'eventual-counter' | 'total-queue';
 
 export const invariants: { readonly [name in InvariantName]: Invariant } = {
   bank,
   'eventual-set': eventualSet,
   'eventual-counter': eventualCounter,
+  'total-queue': totalQueue,
 };
 
 export const invariantNames: readonly InvariantName[] = Object.keys(invariants) as InvariantName[];

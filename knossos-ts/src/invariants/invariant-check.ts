@@ -16,6 +16,7 @@ interface Options {
   readonly initial?: Value;
   readonly ties?: TieRule;
   readonly allowNegativeBalances?: boolean;
+  readonly needsPriorEnqueue?: boolean;
 }
 
 const maxWarnings = 3;
@@ -34,12 +35,15 @@ export class InvariantCheck {
   readonly #finalPhase = new FinalPhaseFinder();
   #position = 0;
 
-  constructor(name: InvariantName, { initial = null, ties, allowNegativeBalances = false }: Options) {
+  constructor(
+    name: InvariantName,
+    { initial = null, ties, allowNegativeBalances = false, needsPriorEnqueue = false }: Options,
+  ) {
     this.#name = name;
     this.#rename = renamer(invariants[name].vocabulary);
     const precedes = (one: Operation, other: Operation): boolean =>
       one.returned < other.called && (ties === 'ordered' || one.completedAt !== other.invokedAt);
-    this.#options = { initial, allowNegativeBalances, precedes };
+    this.#options = { initial, allowNegativeBalances, needsPriorEnqueue, precedes };
   }
 
   /** Adds an event. Events must be well formed, as `readHistory` guarantees. */

@@ -20,6 +20,8 @@ export interface Invariant {
 export interface InvariantOptions {
   readonly initial: Value;
   readonly allowNegativeBalances: boolean;
+  /** Whether a queue may deliver only values whose enqueue had been invoked and did not fail. Default false. */
+  readonly needsPriorEnqueue?: boolean;
   /** Whether `one` certainly completed before `other` was invoked. */
   readonly precedes: (one: Operation, other: Operation) => boolean;
 }

@@ -165,5 +165,26 @@ test.each(['edn', 'json', 'jsonl'] as const)('the flag of a final read survives 
 
   const copy = [...readHistory(`${[...formatHistory(events, format)].join('\n')}\n`)];
 
-  expect(copy.map(({ final }) => final)).toEqual([undefined, undefined, true, true]);
+  expect(copy.map(({ final }) => final)).toEqual([undefined, undefined, true, undefined]);
+});
+
+test.each<[string, true | string]>([
+  ['enqueue 1; enqueue 2; info enqueue 3; dequeue -> 2; dequeue -> 2; dequeue -> :empty; drain -> [1]', true],
+  ['enqueue 1; enqueue 2; dequeue -> [2 1]', true],
+  [
+    'enqueue 1; enqueue 2; dequeue -> 2; dequeue',
+    "Value 1 was lost: process 0's enqueue of it was acknowledged, but it had not been delivered when process 3 found the queue empty, nor later.",
+  ],
+  ['enqueue 1; dequeue -> 5', 'Process 1 dequeued 5, but no enqueue of it was ever invoked.'],
+  [
+    'enqueue 1; dequeue; enqueue 2; dequeue -> 2',
+    'unknown: 1 value never came out, but the queue was not drained afterward; end the test with a drain',
+  ],
+  [
+    'enqueue 1; info drain; drain -> []',
+    'unknown: 1 value never came out, but an indeterminate dequeue or drain may be the reason',
+  ],
+  ['info enqueue 1; drain -> []', 'unknown: no enqueue was acknowledged, so no value could be lost'],
+])('total-queue: %s', (line, expected) => {
+  expect(outcome('total-queue', line)).toBe(expected);
 });

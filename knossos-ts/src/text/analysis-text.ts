@@ -24,9 +24,7 @@ export function analysisText(analysis: Analysis | FileAnalysis, { model, width =
   const { verdict, summary, keys } = analysis;
   return [
     `${isInvariant(model) ? 'valid' : 'linearizable'} as ${model}: ${verdict.valid} (${summary})`,
-    ...(verdict.valid === false
-      ? (isInvariant(model) ? timelineText : counterexampleText)(verdict.counterexample, width)
-      : []),
+    ...(verdict.valid === false ? counterexampleText(verdict.counterexample, width) : []),
     ...(verdict.valid === 'unknown' && verdict.detail !== summary ? [withoutSummary(verdict.detail, summary)] : []),
     ...keyLines(keys),
     ...witnessLines(keys),
@@ -42,6 +40,8 @@ const withoutSummary = (detail: string, summary: string): string =>
 
 function counterexampleText(counterexample: Counterexample, width: number): string[] {
   const { sentence, operations, order, rejected, forced, alternatives, verified, shortage } = counterexample;
+  // A violated invariant has no reason beyond its sentence.
+  if (rejected.why === sentence) return timelineText(counterexample, width);
   if (shortage !== undefined) return shortageText(counterexample, shortage);
   if (operations.length > maxDrawn) {
     return [
@@ -99,7 +99,7 @@ function shortageText(
   ];
 }
 
-/** Formats the sentence, the hints and the timeline. A violated invariant has no further details. */
+/** Formats the sentence, the hints and the timeline. */
 const timelineText = (counterexample: Counterexample, width: number): string[] => [
   counterexample.sentence,
   ...anomalyText(counterexample),

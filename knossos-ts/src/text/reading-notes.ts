@@ -53,7 +53,7 @@ function detectionNote({ model, functions, fit }: Detection): string {
 
 /** Advice on checking a stricter model than the detected one. */
 const stricterModels: { readonly [model in FileModel]?: string } = {
-  'unordered-queue': 'To check the order as well, use --model fifo-queue.',
+  'unordered-queue': 'To check the order as well, use --model fifo-queue; to allow redelivery, --model total-queue.',
   'eventual-set': 'To check linearizability, use --model set.',
   'eventual-counter': 'To check linearizability, use --model counter.',
   bank: 'To rule out negative balances as well, use --model bank.',

@@ -22,8 +22,13 @@ export async function analyzeHistory(path: string, flags: FlagValues, terminal: 
     input: { [Symbol.asyncIterator]: () => process.stdin[Symbol.asyncIterator]() },
   };
   try {
-    const { exitCode, output, notes, verdict, history } = await checkCommand(path, toCheckFlags(flags), context);
+    const { exitCode, output, notes, verdict, detected, history } = await checkCommand(
+      path,
+      toCheckFlags(flags),
+      context,
+    );
     for (const note of notes) terminal.note(note);
+    if (detected?.fit === 'partial') await suggestWorkload(detected.functions, terminal);
     terminal.print(output);
     if (flags['json'] === true && verdict !== undefined && verdict.valid !== true)
       terminal.note(verdict.valid === false ? verdict.counterexample.sentence : verdict.detail);
@@ -36,6 +41,16 @@ export async function analyzeHistory(path: string, flags: FlagValues, terminal: 
     const isUsage = error instanceof CheckUsageError || error instanceof TemporaryFileError;
     throw isUsage ? new UsageError(error.message, { cause: error }) : error;
   }
+}
+
+/** Names the workload of Maelstrom whose functions occur in a history that fits no model. Reads and transactions fit too many. */
+async function suggestWorkload(functions: readonly string[], terminal: Terminal): Promise<void> {
+  const { maelstromWorkloads } = await import('../catalogue.ts');
+  const fitting = Object.values(maelstromWorkloads).find((workload) => {
+    const own = workload.recorded.functions ?? workload.functions({});
+    return own.length > 0 && own.every((f) => functions.includes(f)) && !own.includes('read') && !own.includes('txn');
+  });
+  if (fitting !== undefined) terminal.note(`If Maelstrom recorded this history, use --workload ${fitting.name}.`);
 }
 
 function toCheckFlags(flags: FlagValues): CheckFlags {

@@ -139,3 +139,17 @@ test('a read of 0 from a missing register gets a hint, and another unwritten val
 
   expect([await hint(0), await hint(7)]).toEqual([expect.stringContaining('must return null, not 0'), undefined]);
 });
+
+test('history.txt is read with --workload, and that flag is suggested if no model fits', async () => {
+  const path = join(root, 'history.txt');
+  writeFileSync(
+    path,
+    [0, 1].map((process) => `${process}\t:invoke\t:generate\tnil\n${process}\t:ok\t:generate\t7\n`).join(''),
+  );
+  const notes: string[] = [];
+  const terminal = { print: () => {}, note: (text: string) => void notes.push(text), colour: false };
+
+  expect(await analyzeCommand({ path }, terminal)).toBe(2);
+  expect(notes.at(-1)).toBe('If Maelstrom recorded this history, use --workload unique-ids.');
+  expect(await analyzeCommand({ path, workload: 'unique-ids' }, terminal)).toBe(1);
+});

@@ -13,6 +13,7 @@ import {
   type Impossible,
   initially,
 } from './history-index.ts';
+import { MalformedOperation } from '../../data-types/malformed.ts';
 
 /** `operations` must be sorted by invocation, as `pairOperations` returns them. @throws TimeUp */
 export function buildIndex(operations: readonly Operation[], initial: Value = null, watch: Watch = unwatched): Indexed {
@@ -260,7 +261,9 @@ function toDraft(operation: Operation, keys: KeyNumbers, isOfLists: boolean): Dr
   if (type === 'fail' || (f === 'read' && type !== 'ok')) return undefined;
   // A write or cas has no defined meaning in a history of append-only lists.
   if (isOfLists && f !== 'read' && f !== 'append') {
-    throw new Error(`Expected read or append in a history of lists, found ${f} in operation ${operation.id}`);
+    throw new MalformedOperation(
+      `Expected read or append in a history of lists, found ${f} in operation ${operation.id}`,
+    );
   }
   const key = keys.of(operation.key);
   if (f === 'read') return { operation, key, observed: operation.output, produced: undefined, absent: undefined };
@@ -269,7 +272,7 @@ function toDraft(operation: Operation, keys: KeyNumbers, isOfLists: boolean): Dr
   }
   if (f === 'cas') return casToDraft(operation, key);
   const known = 'read, write, cas or append';
-  throw new Error(`Expected ${known}, found ${f} in operation ${operation.id}${renameHint(f, known)}`);
+  throw new MalformedOperation(`Expected ${known}, found ${f} in operation ${operation.id}${renameHint(f, known)}`);
 }
 
 function casToDraft(operation: Operation, key: number): Draft {
@@ -294,7 +297,7 @@ function elementsOf(operation: Operation): readonly Value[] {
   const { output } = operation;
   if (output === null) return [];
   if (isList(output)) return output;
-  throw new Error(`Operation ${operation.id}: expected a list, found ${showValue(output)}`);
+  throw new MalformedOperation(`Operation ${operation.id}: expected a list, found ${showValue(output)}`);
 }
 
 // Finds the writer of each value. This defines the reads-from relation, provided that each observed value has only one

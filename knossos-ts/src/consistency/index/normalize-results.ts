@@ -4,6 +4,7 @@ import { keyValue } from '../../data-types/key-value.ts';
 import { listAppend } from '../../data-types/list-append.ts';
 import { refusal } from '../../data-types/register-values.ts';
 import { isListHistory } from './build-index.ts';
+import { MalformedOperation } from '../../data-types/malformed.ts';
 
 /** @throws Error for the first unsupported operation. */
 export function normalizeResults(operations: readonly Operation[]): readonly Operation[] {
@@ -13,7 +14,9 @@ export function normalizeResults(operations: readonly Operation[]): readonly Ope
     unsupported !== undefined &&
     operations.every(({ type, f }) => f === 'read' || (type === 'fail' && !functions.has(f)))
   )
-    throw new Error(`Expected read, write, cas or append, found ${unsupported.f} in operation ${unsupported.id}`);
+    throw new MalformedOperation(
+      `Expected read, write, cas or append, found ${unsupported.f} in operation ${unsupported.id}`,
+    );
   const isList = isListHistory(operations);
   if (isList && operations.some(({ f }) => f !== 'append' && f !== 'read')) return operations;
   const dataType = isList ? listAppend(null) : keyValue(null);

@@ -7,8 +7,12 @@ import type { HistoryEvent, Value } from '../../history/operation.ts';
 import { ModelDetector } from '../../file/model-choice.ts';
 import { must } from '../../testing/legal-order.ts';
 import { below, pick, type Random } from '../../testing/seeded.ts';
-import { invariantNames, type InvariantName } from '../catalogue.ts';
+import type { InvariantName } from '../catalogue.ts';
 import { InvariantCheck } from '../invariant-check.ts';
+import { tryTotalQueue } from './queue-trial.ts';
+
+/** The invariants of objects that are updated and read as a whole. */
+type ReadInvariant = Exclude<InvariantName, 'total-queue'>;
 
 /** A simulated operation. States and results are lists of numbers: account balances, set members, or a single count. */
 interface Call {
@@ -49,7 +53,7 @@ const sums = (certain: readonly Call[], optional: readonly Call[]): readonly num
 const isOutside = ({ result }: Call, possible: readonly number[]): boolean =>
   possible.every((sum) => sum < total(result)) || possible.every((sum) => sum > total(result));
 
-const workloads: { readonly [name in InvariantName]: Workload } = {
+const workloads: { readonly [name in ReadInvariant]: Workload } = {
   bank: {
     update: 'transfer',
     initial: [2, 2, 0],
@@ -165,7 +169,7 @@ function eventsOf(workload: Workload, calls: readonly Call[], random: Random): H
 }
 
 /** Returns the verdict as a label. @throws Error when the check and the oracle disagree. */
-export function tryInvariant(name: InvariantName, random: Random): string {
+function tryInvariant(name: ReadInvariant, random: Random): string {
   const workload = workloads[name];
   const calls = simulate(workload, random);
   const isCorrect = random() < 0.3;
@@ -189,6 +193,9 @@ export function tryInvariant(name: InvariantName, random: Random): string {
   return valid === 'unknown' ? valid : valid ? 'valid' : 'violated';
 }
 
-export const invariantContests: { readonly [name: string]: (random: Random) => string } = Object.fromEntries(
-  invariantNames.map((name) => [name, (random: Random) => tryInvariant(name, random)]),
-);
+export const invariantContests: { readonly [name in InvariantName]: (random: Random) => string } = {
+  bank: (random) => tryInvariant('bank', random),
+  'eventual-set': (random) => tryInvariant('eventual-set', random),
+  'eventual-counter': (random) => tryInvariant('eventual-counter', random),
+  'total-queue': tryTotalQueue,
+};

@@ -1,0 +1,125 @@
+/**
+ * Decides whether a violation of a detected model is certain. A history does not record what the store guarantees, so a
+ * violation counts only if the history also violates every common variant of the model.
+ *
+ * That takes a second check. The counterexample of the first check cannot decide it: an anomaly that a variant allows
+ * may precede one that none allows, and the time limit determines which of them the counterexample shows.
+ */
+import { toCounterexample } from '../check/anomaly-counterexample.ts';
+import { buildAnalysis } from '../check/summary.ts';
+import type { IsolationVerdict } from '../consistency/verdict.ts';
+import { keysOf } from '../data-types/cells.ts';
+import type { Value } from '../history/operation.ts';
+import { isList, sameValue, valueKey } from '../history/value.ts';
+import type { FileModel } from '../invariants/catalogue.ts';
+import type { Counterexample, KeyVerdict, Verdict } from '../verdict.ts';
+import { detectionDoubt } from './detection-doubts.ts';
+import type { FileAnalysis } from './file-options.ts';
+import type { Usages } from './model-choice.ts';
+import { indeterminateTransactions, lenientRegister, reentrantLock, type Rewrite } from './variants.ts';
+
+/** Further checks of the same file. */
+export interface Rechecks {
+  /** Checks the rewritten history against the detected model. Returns undefined if the rewrite changes nothing. */
+  readonly rewritten: (createRewrite: () => Rewrite) => Promise<readonly KeyVerdict[] | undefined>;
+  readonly totalQueue: () => Promise<readonly KeyVerdict[]>;
+  readonly readUncommitted: () => Promise<IsolationVerdict | undefined>;
+  readonly unwrittenRead: () => Promise<Verdict>;
+}
+
+/** Downgrades the violations of `analysis` to `unknown` unless they are certain. */
+export async function keepCertainViolations(
+  analysis: FileAnalysis,
+  usages: Usages,
+  rechecks: Rechecks,
+): Promise<FileAnalysis> {
+  const { model, detected, verdict } = analysis;
+  if (detected === undefined || verdict.valid !== false) return analysis;
+  const certain = await findCertain(analysis, usages, rechecks);
+  if (certain === undefined) return analysis;
+  const doubt = (found: Counterexample): string | undefined =>
+    detected.fit === 'strict' ? enforceAdvice(model) : detectionDoubt(found, { model, ...usages });
+  const violated = analysis.keys.filter((one) => one.verdict.valid === false);
+  const byKey = new Map(certain.map((found) => [valueKey(found.key), found]));
+  // A variant may group the keys differently.
+  const regrouped = violated.some(({ key }) => byKey.has(valueKey(key))) ? undefined : certain[0];
+  const owner = regrouped && (violated.find(({ key }) => isRelated(key, regrouped)) ?? violated[0]);
+  const keys = analysis.keys.map((one): KeyVerdict => {
+    if (one.verdict.valid !== false) return one;
+    const found = one.verdict.counterexample;
+    const why = doubt(found);
+    if (why === undefined && certain.length > 0) return one;
+    const counterexample = one === owner ? regrouped : byKey.get(valueKey(one.key));
+    if (counterexample !== undefined) return { ...one, verdict: { valid: false, counterexample } };
+    const detail = `${found.sentence} ${why ?? `A common variant of ${model} may allow that. ${enforceAdvice(model)}`}`;
+    return { ...one, verdict: { valid: 'unknown', reason: 'error', detail } };
+  });
+  return { ...analysis, ...buildAnalysis(keys, analysis.tied, analysis.milliseconds) };
+}
+
+const enforceAdvice = (model: FileModel): string =>
+  `The model was detected automatically; if the store should satisfy it, use --model ${model}`;
+
+/** Whether the counterexample may belong to this key or group of keys. */
+function isRelated(group: Value, { key, operations }: Counterexample): boolean {
+  const used = [key, ...(isList(key) ? key : []), ...operations.flatMap((one) => (one.f === 'txn' ? keysOf(one) : []))];
+  return [group, ...(isList(group) ? group : [])].some((one) => used.some((other) => sameValue(one, other)));
+}
+
+const counterexamplesOf = (verdicts: readonly Verdict[]): readonly Counterexample[] =>
+  verdicts.flatMap((verdict) => (verdict.valid === false ? [verdict.counterexample] : []));
+
+const violationsOn = (keys: readonly KeyVerdict[]): readonly Counterexample[] =>
+  counterexamplesOf(keys.map(({ verdict }) => verdict));
+
+/** Returns the violations that no variant allows, or undefined if no variant differs from the model on this history. */
+async function findCertain(
+  analysis: FileAnalysis,
+  usages: Usages,
+  rechecks: Rechecks,
+): Promise<readonly Counterexample[] | undefined> {
+  const { model, detected } = analysis;
+  if (detected?.fit === 'strict') return counterexamplesOf([await rechecks.unwrittenRead()]);
+  if (detected?.functions.includes('txn') === true) return findInTransactions(analysis, usages, rechecks);
+  if (model === 'unordered-queue') return violationsOn(await rechecks.totalQueue());
+  if (model === 'mutex') {
+    const reentrant = await rechecks.rewritten(() => reentrantLock(false));
+    const found = reentrant && violationsOn(reentrant);
+    if (found?.length === 0 || !usages.hasLockArguments) return found;
+    const named = violationsOn((await rechecks.rewritten(() => reentrantLock(true))) ?? []);
+    // If a release has an argument that no acquire had, the arguments do not name locks.
+    const areNames = named.every(({ operations }) => operations.some(({ f }) => f === 'acquire'));
+    return areNames ? named : (found ?? violationsOn(analysis.keys));
+  }
+  const { upserts, emptyString, hasReadArguments } = usages;
+  if (!upserts && emptyString === 'value' && !hasReadArguments) return undefined;
+  const lenient = await rechecks.rewritten(() => lenientRegister(usages));
+  return lenient && violationsOn(lenient);
+}
+
+/** The store may guarantee only a weak isolation level, so a violation must rule out even the weakest level. */
+async function findInTransactions(
+  analysis: FileAnalysis,
+  usages: Usages,
+  rechecks: Rechecks,
+): Promise<readonly Counterexample[]> {
+  const weakest = await rechecks.readUncommitted();
+  if (weakest?.valid === false) {
+    const { anomaly = 'no-order', operations, ...rest } = weakest.counterexample;
+    const last = operations.findLast(({ type }) => type === 'ok') ?? operations.at(-1);
+    if (last === undefined) return violationsOn(analysis.keys);
+    return [toCounterexample(keysOf(last)[0] ?? null, { ...rest, anomaly, operations }, last.id)];
+  }
+  if (weakest?.valid !== true) {
+    // The isolation checkers skip keys with repeated values, and some kinds of operation.
+    const unwritten = counterexamplesOf([await rechecks.unwrittenRead()]);
+    const weakestOnly = violationsOn(analysis.keys).filter(({ anomaly }) => anomaly?.level === 'read-uncommitted');
+    if (unwritten.length + weakestOnly.length > 0) return [...unwritten, ...weakestOnly];
+  }
+  if (analysis.detected?.functions.length === 1) return [];
+  const outside = await rechecks.rewritten(() => {
+    const [first, second] = [lenientRegister(usages), indeterminateTransactions()];
+    return (event) => (event.f === 'txn' ? second(event) : first(event));
+  });
+  return violationsOn(outside ?? []);
+}

@@ -1,0 +1,79 @@
+/** Explains why a counterexample for a detected model may be a false positive, and how to enforce the model. */
+import type { Operation } from '../history/operation.ts';
+import { isList, sameValue } from '../history/value.ts';
+import type { FileModel } from '../invariants/catalogue.ts';
+import type { Counterexample } from '../verdict.ts';
+import { isArgument } from './variants.ts';
+
+interface Detected {
+  readonly model: FileModel;
+  /** Whether an insert may overwrite a value. */
+  readonly upserts: boolean;
+}
+
+/** Returns the variant of the model that allows the counterexample, or undefined if there is none. */
+export function detectionDoubt(found: Counterexample, detected: Detected): string | undefined {
+  const { model } = detected;
+  const { operations, impossible } = found;
+  if (operations.some(({ f }) => f === 'txn')) return levelDoubt(found, model);
+  const offending = operations.find(({ id }) => id === impossible);
+  const others = operations.filter((one) => one !== offending && one.type !== 'fail');
+  const why = offending && otherSemantics(offending, others, detected);
+  return why && `${why}. The model was detected automatically; to enforce it, use --model ${model}`;
+}
+
+/**
+ * Returns why a violation in a transactional history may be a false positive. The store may guarantee only a weak
+ * isolation level, so the violation is certain only if it rules out even the weakest level.
+ */
+function levelDoubt({ anomaly, initial }: Counterexample, model: FileModel): string | undefined {
+  // A read of a value that was never written is also a certain violation. If values repeat, that read has no anomaly
+  // name, but its counterexample has `initial` set.
+  if (anomaly?.level === 'read-uncommitted' || initial !== undefined) return undefined;
+  const what =
+    anomaly === undefined
+      ? 'That rules out strict-serializable'
+      : `That is ${anomaly.name}, which rules out ${anomaly.level}`;
+  return `${what}, but the store may guarantee only a weaker level. Use --model ${model} to require strict serializability, --models LEVEL for another isolation level, or --models all to see which ones hold`;
+}
+
+function otherSemantics(offending: Operation, others: readonly Operation[], detected: Detected): string | undefined {
+  switch (offending.f) {
+    case 'read':
+    case 'get':
+      if (detected.model === 'cas-register' && offending.output === '' && others.every(({ input }) => input !== ''))
+        return 'If an empty string means that the key is missing, record it as null';
+      return isArgument(offending.input, offending.output)
+        ? 'The read has an argument; if that is a key, record it in the field "key"'
+        : undefined;
+    case 'insert':
+      return detected.upserts ? 'If an insert may overwrite a value, record it as a write' : undefined;
+    case 'acquire':
+    case 'release':
+      return detected.model === 'mutex' ? lockDoubt(offending, others) : undefined;
+    case 'dequeue':
+      return queueDoubt(offending, others);
+    default:
+      return undefined;
+  }
+}
+
+function lockDoubt(offending: Operation, others: readonly Operation[]): string | undefined {
+  const { f, process, input, called } = offending;
+  if (input !== null && others.some((one) => one.input !== null && !sameValue(one.input, input)))
+    return 'If the arguments name different locks, record them in the field "key"';
+  const holder = others.findLast((one) => one.f === 'acquire' && one.output !== false && one.called < called);
+  return f === 'acquire' && holder?.process === process ? 'A reentrant lock allows that' : undefined;
+}
+
+function queueDoubt({ output, returned }: Operation, others: readonly Operation[]): string | undefined {
+  if (isList(output)) return 'If a dequeue returns a batch, record one dequeue for each value';
+  const deliveries = others.filter((one) => one.f === 'dequeue' && one.type === 'ok' && one.output !== null);
+  if (output === null)
+    return deliveries.some((one) => one.called > returned)
+      ? 'A queue that may deliver late (--model total-queue) allows that'
+      : undefined;
+  return deliveries.some((one) => sameValue(one.output, output))
+    ? 'A queue with at-least-once delivery (--model total-queue) allows that'
+    : undefined;
+}

@@ -1,0 +1,125 @@
+/**
+ * Common variants of the detected data types. Each variant rewrites a history so that the strict data type accepts
+ * whatever the variant allows. A violation in the rewritten history is therefore certain.
+ */
+import { tookEffect } from '../history/results.ts';
+import type { HistoryEvent, Value } from '../history/operation.ts';
+import { sameValue, valueKey, type ValueKey } from '../history/value.ts';
+import type { Reading } from './ordered-file.ts';
+
+export type ClientEvent = HistoryEvent & { readonly process: number };
+
+export const isOfClient = (event: HistoryEvent): event is ClientEvent => event.process !== 'nemesis';
+
+/** Receives every client event in order, with canonical function names. Returns the same object if nothing changes. */
+export type Rewrite = (event: ClientEvent) => HistoryEvent;
+
+export const rewriteReading = (
+  reading: Reading,
+  rename: (event: ClientEvent) => ClientEvent,
+  rewrite: Rewrite,
+): Reading => ({
+  format: reading.format,
+  independent: reading.independent,
+  get torn() {
+    return reading.torn;
+  },
+  *[Symbol.iterator]() {
+    for (const event of reading) yield isOfClient(event) ? rewrite(rename(event)) : event;
+  },
+});
+
+/** Determines whether a rewrite changes any event. */
+export class ChangeFinder {
+  readonly #rewrite: Rewrite;
+  hasChanged = false;
+
+  constructor(rewrite: Rewrite) {
+    this.#rewrite = rewrite;
+  }
+
+  add(event: ClientEvent): void {
+    this.hasChanged ||= this.#rewrite(event) !== event;
+  }
+}
+
+const ignored = (completion: HistoryEvent): HistoryEvent => ({ ...completion, type: 'fail', value: null });
+
+/**
+ * Whether a read has a real argument. Null, 0, the empty string and a copy of the result do not count, because some
+ * clients use them as placeholders.
+ */
+export const isArgument = (input: Value, output: Value): boolean =>
+  input !== null && input !== '' && input !== 0 && !sameValue(input, output);
+
+export interface RegisterVariant {
+  /** Whether an insert may overwrite a value. */
+  readonly upserts: boolean;
+  /** What a read of the empty string means: that value, a missing key, or either. */
+  readonly emptyString: 'value' | 'missing' | 'either';
+}
+
+/** Allows upserts and empty strings for missing keys, and ignores reads whose argument may be a key. */
+export function lenientRegister({ upserts, emptyString }: RegisterVariant): Rewrite {
+  const inputs = new Map<number, Value>();
+  return (event) => {
+    const { process, type, f, value } = event;
+    if (f === 'insert' && upserts) return { ...event, f: 'write' };
+    if (f !== 'read' && f !== 'get') return event;
+    if (type === 'invoke') inputs.set(process, value);
+    if (type !== 'ok') return event;
+    if (isArgument(inputs.get(process) ?? null, value)) return ignored(event);
+    if (value !== '' || emptyString === 'value') return event;
+    return emptyString === 'missing' ? { ...event, value: null } : ignored(event);
+  };
+}
+
+/**
+ * Allows the holder of a lock to acquire it again. The lock counts as held only from the outermost acquire to the next
+ * release, which is right whether or not the store counts the acquires. With `isNamed`, arguments name different locks.
+ */
+export function reentrantLock(isNamed: boolean): Rewrite {
+  const holds = new Map<ValueKey, { isHeld: boolean; surplus: number }>();
+  const calls = new Map<number, { readonly key: Value; readonly input: Value }>();
+  const lastNames = new Map<number, Value>();
+  let hasReentered = false;
+  return (recorded) => {
+    const { process, type, f, value } = recorded;
+    if (type === 'invoke') {
+      // A release without an argument refers to the lock that its process named last.
+      if (value !== null) lastNames.set(process, value);
+      const name = lastNames.get(process) ?? null;
+      calls.set(process, { key: isNamed ? lockKey(recorded.key, name) : recorded.key, input: value });
+    }
+    const { key = null, input = null } = calls.get(process) ?? {};
+    const event = isNamed ? { ...recorded, key } : recorded;
+    if (type !== 'ok') return event;
+    const isRefused =
+      !sameValue(value, input) && tookEffect(value, f === 'acquire' ? 'acquired' : 'released') === false;
+    // After an inner release, the lock may still be held although it counts as free.
+    if (isRefused) return hasReentered ? ignored(event) : event;
+    const hold = holds.get(valueKey([process, key])) ?? { isHeld: false, surplus: 0 };
+    holds.set(valueKey([process, key]), hold);
+    const isNested = f === 'acquire' ? hold.isHeld : !hold.isHeld && hold.surplus > 0;
+    if (isNested) hold.surplus += f === 'acquire' ? 1 : -1;
+    else hold.isHeld = f === 'acquire';
+    hasReentered ||= isNested;
+    return isNested ? ignored(event) : event;
+  };
+}
+
+const lockKey = (key: Value, name: Value): Value => (key === null ? name : [key, name]);
+
+/** Makes every transaction indeterminate, so that only the operations outside transactions can cause a violation. */
+export function indeterminateTransactions(): Rewrite {
+  const renumbered = new Map<number, number>();
+  let next = Number.MAX_SAFE_INTEGER;
+  return (event) => {
+    const { process, type, f } = event;
+    if (f !== 'txn') return event;
+    // A process ends with its indeterminate operation, so each transaction needs a process of its own.
+    if (type === 'invoke') renumbered.set(process, next--);
+    const moved = { ...event, process: renumbered.get(process) ?? process };
+    return type === 'ok' ? { ...moved, type: 'info', value: null } : moved;
+  };
+}
