@@ -8,11 +8,11 @@ import { checkSync, StreamCheck } from './check.ts';
 afterEach(() => void vi.restoreAllMocks());
 
 function checkWithFailingEngine(error: Error) {
-  const fail = (): never => {
+  vi.spyOn(RegisterJudge.prototype, 'judge').mockImplementation(function* () {
+    yield;
     throw error;
-  };
-  vi.spyOn(RegisterJudge.prototype, 'judge').mockReturnValue({ kind: 'legal', witness: fail });
-  return checkSync(readHistory(sequentialEdn('write 1; read -> 1')), { model: 'register', witness: true });
+  });
+  return checkSync(readHistory(sequentialEdn('write 1; read -> 1')), { model: 'register' });
 }
 
 test('a key on which an engine meets a malformed operation goes to the search', () => {

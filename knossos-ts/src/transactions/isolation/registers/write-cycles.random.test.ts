@@ -4,7 +4,7 @@ import { sampleSize } from '../../../testing/sample-size.ts';
 import { below, pick, seeded, type Random } from '../../../testing/seeded.ts';
 import { checkRegisterTransactions } from './check-register-transactions.ts';
 
-const runs = sampleSize(400, 1_500, 100_000);
+const runs = sampleSize(1_500, 3_000, 100_000);
 const seed = Number(process.env['KNOSSOS_SEED'] ?? Date.now() % 2 ** 31);
 
 type Part = readonly [f: 'r' | 'w', key: number, value: number | null];
