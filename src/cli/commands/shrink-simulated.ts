@@ -2,9 +2,9 @@
 import { availableParallelism } from 'node:os';
 import { formatDuration } from '../../../reports/index.ts';
 import { seconds } from '../../core/time.ts';
-import { simulation } from '../../environments/simulation/simulation.ts';
 import { run } from '../../harness/run.ts';
 import { type Failure, describeFailure, findFailure } from '../../shrink/failure.ts';
+import { GracePeriod } from '../execution/grace-period.ts';
 import { formatRunCommand, savingSettings, showRun } from '../execution/run-test.ts';
 import { SeedPool } from '../execution/seed-pool.ts';
 import { describeScript, shrinkBudget, shrinkRun } from '../execution/shrink-run.ts';
@@ -44,7 +44,8 @@ export async function shrinkSimulatedRun(
   const replay = `To see its current result: ${formatRunCommand('replay', path, saved)}`;
   const interrupted = 'Interrupted before the run had been repeated, so nothing was saved.';
   const work = async (signal: AbortSignal): Promise<number> => {
-    const unsaved = { ...savingSettings(saved), resultsFolder: null, test, environment: simulation(), signal };
+    using grace = new GracePeriod(signal, test.system);
+    const unsaved = { ...savingSettings(saved), resultsFolder: null, test, environment: grace.cuttingOff, signal };
     const failure = known ?? findFailure((await run(unsaved)).report);
     if (signal.aborted) return giveUp(interrupted);
     if (failure === null) return giveUp(`${path} does not fail, so there is nothing to shrink. ${replay}`);

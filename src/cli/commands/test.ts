@@ -15,6 +15,7 @@ import { batchCommand } from './batch.ts';
 import { catalogue as own } from '../catalogue.ts';
 import { configure } from '../configuration.ts';
 import { chooseEnvironment, environmentNames } from '../execution/environments.ts';
+import { GracePeriod } from '../execution/grace-period.ts';
 import { readKeepData } from '../execution/keep-data.ts';
 import { type FlagValues, readCount, defaultResultsFolder, readString } from '../flag-values.ts';
 import { noChoices, testFlags } from '../flag-definitions.ts';
@@ -150,8 +151,10 @@ export async function unlessAborted<T>(open: () => Promise<T>, signal: AbortSign
 async function runSingle(command: TestCommand, test: Test, signal: AbortSignal): Promise<number> {
   const view = await progressView(process.stderr, () => performance.now(), command.rows.progressEvery);
   const start = performance.now();
+  using grace = test.plan.environment === 'sim' ? new GracePeriod(signal, test.system) : null;
+  const chosen = { ...command.chosen, environment: grace?.cuttingOff ?? command.chosen.environment };
   try {
-    const finished = await runTest(command, test, signal, (progress) => {
+    const finished = await runTest({ ...command, chosen }, test, signal, (progress) => {
       // Redrawing the progress would erase the lines of a live log.
       if (command.onProgramLine === undefined) view.show(progress);
     });

@@ -6,6 +6,7 @@ import { realTimeCommand } from '../../harness/plan/command.ts';
 import { programName } from '../program.ts';
 import type { PlanRequest } from '../../harness/plan/expand.ts';
 import type { Test } from '../../harness/plan/plan.ts';
+import { GracePeriod } from './grace-period.ts';
 import { type RunCommand, planTest } from './run-test.ts';
 
 const evidenceTexts: { readonly [Kind in Calibration['evidence']]: string } = {
@@ -32,7 +33,7 @@ export async function calibrateTimeout(
   announce: (text: string) => void,
   signal: AbortSignal,
 ): Promise<Calibrated> {
-  const { chosen, catalogue } = command;
+  const { catalogue } = command;
   const system = catalogue.systems[command.request.system];
   const isStore = system?.kind === 'service';
   // A store that sets its size, for example through its roles, may not work with any other.
@@ -43,7 +44,8 @@ export async function calibrateTimeout(
   const test = planTest({ ...command, request: probe }, probe.seed);
   if (!isStore && Object.hasOwn(userSettings(request, test).system, 'timeout')) return { request, hasFailed: false };
   const completed = (): Test => (isStore ? planTest({ ...command, request: probe }, probe.seed) : test);
-  const calibration = await calibrate({ test, completed }, chosen.environment, signal).catch((error: unknown) => {
+  using grace = new GracePeriod(signal, test.system);
+  const calibration = await calibrate({ test, completed }, grace.cuttingOff, signal).catch((error: unknown) => {
     if (isStore || !(error instanceof UnsupportedError)) throw error;
     const realTime = realTimeCommand(planTest(command, request.seed), programName());
     throw new UnsupportedError(`${error.message}\n  ${realTime}`, { cause: error });

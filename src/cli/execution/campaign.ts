@@ -118,7 +118,7 @@ async function runSimulated(
     async save() {
       if (selected[0] === undefined) return { saved: [], folders: [] };
       using grace = new GracePeriod(signal, testFor(selected[0].seed).system);
-      const chosen = { ...command.chosen, environment: grace.environment };
+      const chosen = { ...command.chosen, environment: grace.abandoning };
       const reruns = await saveRuns(selected, (seed) => {
         if (grace.isOver) throw new Interruption('The run was interrupted.');
         return rerun({ ...command, chosen, folder: folders.get(seed) }, campaign, seed, seed === failing?.seed);

@@ -1,4 +1,4 @@
-/** Limits the time that a command spends on saving simulated runs after an interruption. */
+/** Limits the time that a command spends on simulated runs after an interruption. */
 import type { Environment } from '../../environments/environment.ts';
 import { simulation } from '../../environments/simulation/simulation.ts';
 import type { System } from '../../protocol/system.ts';
@@ -15,7 +15,9 @@ export class GracePeriod implements Disposable {
   readonly #over = new AbortController();
   readonly #timer: NodeJS.Timeout;
   /** A simulation whose runs reject with an Interruption once the period is over. */
-  readonly environment: Environment = simulation({ abandon: this.#over.signal });
+  readonly abandoning: Environment = simulation({ abandon: this.#over.signal });
+  /** A simulation whose runs end once the period is over. They must also be given the signal. */
+  readonly cuttingOff: Environment = simulation({ cutOff: this.#over.signal });
 
   /** The period starts when `signal` is aborted. */
   constructor(signal: AbortSignal, { kind }: Pick<System, 'kind'>) {

@@ -58,7 +58,7 @@ export async function shrinkRun(settings: ShrinkSettings, signal: AbortSignal): 
     ...savingSettings(settings),
     ...(folder === null ? { resultsFolder: null } : { folder }),
     test,
-    environment: grace.environment,
+    environment: grace.abandoning,
     signal: new AbortController().signal,
   }).catch((error: unknown) => {
     if (error instanceof Interruption && folder !== null) return folder;

@@ -69,6 +69,7 @@ interface VirtualLoop {
   readonly isHashed: boolean;
   readonly observe?: StepObserver | undefined;
   readonly abandon?: AbortSignal | undefined;
+  readonly cutOff?: AbortSignal | undefined;
 }
 
 /** A cluster on the simulated network. Its event loop runs on virtual time or, for node programs, also on real time. */
@@ -269,7 +270,7 @@ export class SimulatedCluster implements Cluster {
         if (this.#isAborted || this.#runaways?.shouldReturn === true) return;
       }
     };
-    while (!this.#isAborted && !isDone()) {
+    while (!this.#isAborted && !isDone() && loop.cutOff?.aborted !== true) {
       this.#watch(runEvents);
       await new Promise((resume) => setImmediate(resume));
       if (loop.abandon?.aborted === true) throw new Interruption('The run was interrupted.');

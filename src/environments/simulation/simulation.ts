@@ -29,6 +29,8 @@ export interface SimulationOptions {
   readonly isHashed?: boolean;
   /** Aborting it makes a run reject with an Interruption, without healing its faults or checking its history. */
   readonly abandon?: AbortSignal;
+  /** Aborting it ends a run without healing its faults. Its history is still checked. */
+  readonly cutOff?: AbortSignal;
 }
 
 export const simulation = ({
@@ -38,6 +40,7 @@ export const simulation = ({
   observe,
   isHashed = true,
   abandon,
+  cutOff,
 }: SimulationOptions = {}): Environment => ({
   name: 'sim',
   faults: simulatedFaultKinds,
@@ -47,7 +50,7 @@ export const simulation = ({
     const launcher = { start: startSupervised };
     return await SimulatedCluster.deploy(
       deployment,
-      { kind: 'virtual', launcher, yieldEvery, stormLimit, stepLimitMs, observe, isHashed, abandon },
+      { kind: 'virtual', launcher, yieldEvery, stormLimit, stepLimitMs, observe, isHashed, abandon, cutOff },
       signal,
     );
   },

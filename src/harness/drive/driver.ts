@@ -165,6 +165,8 @@ class Driver {
    * Writes the last findings and the end mark. Call it after the cluster has stopped, when all node exits are known.
    */
   close(): void {
+    // A simulation may have been cut off before its next tick.
+    if (this.#phase !== 'end') this.#interrupted ||= this.#events.reportInterruption(this.#signal);
     this.#events.report();
     for (const warning of this.#terms.warnings) this.#mark({ mark: 'warning', warning });
     const counters = this.#cluster.counters?.() ?? this.#watch.counters;
