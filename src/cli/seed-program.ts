@@ -2,9 +2,11 @@
  * The entry point of a worker thread. It runs the simulated seeds and shrinking trials that it receives, one at a time,
  * and writes nothing to disk.
  */
+import { tmpdir } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
 import { stores } from '../../stores/index.ts';
 import { UsageError, messageOf } from '../core/errors.ts';
+import { MachineError, inTemporary, isExhausted, machineError } from '../core/machine-error.ts';
 import { simulation } from '../environments/simulation/simulation.ts';
 import type { Step } from '../explore/determinism.ts';
 import { type SeedResult, seedResult } from '../harness/seed-result.ts';
@@ -42,7 +44,7 @@ export interface TrialJob {
 
 export type WorkerReply<Value> =
   | { readonly ok: true; readonly value: Value }
-  | { readonly ok: false; readonly error: string; readonly isUsageError: boolean };
+  | { readonly ok: false; readonly error: string; readonly kind: 'usage' | 'machine' | 'internal' };
 
 tuneCompiler();
 const { reason } = workerData as WorkerTask;
@@ -91,8 +93,11 @@ async function runTrialJob({ trial }: TrialJob): Promise<TrialResult> {
 async function runJob(job: SeedJob | TrialJob): Promise<WorkerReply<SeedRun | TrialResult>> {
   try {
     return { ok: true, value: await ('trial' in job ? runTrialJob(job) : runSeed(job)) };
-  } catch (error) {
-    return { ok: false, error: messageOf(error), isUsageError: error instanceof UsageError };
+  } catch (thrown) {
+    // This thread writes only the temporary files of programs and servers.
+    const error = isExhausted(thrown) ? machineError(thrown, inTemporary(tmpdir())) : thrown;
+    const kind = error instanceof UsageError ? 'usage' : error instanceof MachineError ? 'machine' : 'internal';
+    return { ok: false, error: messageOf(error), kind };
   }
 }
 

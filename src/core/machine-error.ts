@@ -26,8 +26,13 @@ export const inTemporary = (path: string): ErrorLocation => ({ path, alternative
 const raiseLimit =
   'Raise the hard limit ("ulimit -Hn" shows it; LimitNOFILE in a service, --ulimit nofile=4096 in a container).';
 
+const describeNoSpace = ({ path, alternative }: ErrorLocation): string =>
+  `No space left on ${path}. Free some space, or ${alternative}.`;
+
+export const noSpace = (location: ErrorLocation): MachineError => new MachineError(describeNoSpace(location));
+
 const messages: { readonly [code: string]: (location: ErrorLocation) => string } = {
-  ENOSPC: ({ path, alternative }) => `No space left on ${path}. Free some space, or ${alternative}.`,
+  ENOSPC: describeNoSpace,
   EDQUOT: ({ path, alternative }) => `The disk quota for ${path} is exceeded. Free some space, or ${alternative}.`,
   EROFS: ({ path, alternative }) => `${path} is on a read-only file system. Make it writable, or ${alternative}.`,
   EACCES: ({ path, alternative }) => `No permission to write to ${path}. Change its permissions, or ${alternative}.`,

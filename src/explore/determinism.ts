@@ -4,7 +4,7 @@
  * step. The first differing step is at, or shortly after, the point where real time or real randomness leaked in.
  */
 import { HarnessError } from '../core/errors.ts';
-import { isFailing, isRunaway, type SeedResult } from '../harness/seed-result.ts';
+import { areRunaways, isFailing, type SeedResult } from '../harness/seed-result.ts';
 import type { RunSeed } from '../harness/run-seeds.ts';
 
 /** One step of a simulation: machine `who` handled `input` at virtual time `at`, in nanoseconds. */
@@ -47,7 +47,7 @@ export const runTwice =
       if (one.trace === null || other.trace === null)
         throw new HarnessError(`Seed ${seed} produced no trace to compare.`);
       const compared = { ...one, compared: true };
-      if (one.trace.hash === other.trace.hash || (isRunaway(one) && isFailing(other))) return compared;
+      if (one.trace.hash === other.trace.hash || areRunaways(one, other)) return compared;
       const difference = await describeDivergence(seed, first, second);
       const limit = check.describeLimit?.(seed) ?? null;
       return limit === null

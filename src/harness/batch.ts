@@ -8,7 +8,7 @@ import { coverageLabel } from '../report/labels.ts';
 import type { RunOutcome } from '../report/run-report.ts';
 import { noClaimReason } from './judge/outcome.ts';
 import { isRefusalReason } from './judge/refusals.ts';
-import { type SeedResult, isFailing, isRunaway } from './seed-result.ts';
+import { type SeedResult, areRunaways, isFailing } from './seed-result.ts';
 import type { SeedTotals } from './seed-totals.ts';
 
 export interface BatchReport {
@@ -138,7 +138,7 @@ export function checkRerun(
   limit: string | null = null,
 ): BatchReport {
   const { outcome } = report;
-  if (one.trace?.hash === again.trace?.hash || (isRunaway(one) && isFailing(again))) return report;
+  if (one.trace?.hash === again.trace?.hash || areRunaways(one, again)) return report;
   const headline = `Seed ${one.seed} is not deterministic: two runs produced the traces ${one.trace?.hash} and ${again.trace?.hash}.`;
   if (limit !== null && outcome.exitCode === 1)
     return { ...report, outcome: { ...outcome, reasons: [`${headline} ${limit}`, ...outcome.reasons] } };

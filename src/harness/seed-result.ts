@@ -35,6 +35,10 @@ export const isFailing = ({ kind }: Pick<SeedResult, 'kind'>): boolean => kind =
 /** Whether a limit on CPU time or memory ended the run. Its last step then varies, so traces cannot be compared. */
 export const isRunaway = ({ findings }: Pick<SeedResult, 'findings'>): boolean => findings.includes('runaway');
 
+/** Whether two runs of a seed both failed, and may differ only because of such a limit. */
+export const areRunaways = (one: SeedResult, other: SeedResult): boolean =>
+  [one, other].every(isFailing) && [one, other].some(isRunaway);
+
 /** Whether a rerun repeated the seed. A seed without a trace hash is compared by its step count and outcome. */
 export const isRepeatedBy = (
   { trace, kind, findings }: SeedResult,

@@ -3,6 +3,8 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, test } from 'vitest';
+import { findServerLimitation } from '../../src/runtimes/server/server-support.ts';
+import { projectWith, replaceText } from './simulated-stores.ts';
 import { TempProject, program } from './temp-project.ts';
 import { SmallDisk, whyNoSmallDisk } from './small-disk.ts';
 
@@ -123,4 +125,18 @@ test('no space for the temporary copy of a history is a machine error, not a vio
     `No space left for temporary files in ${disk.path}. Free some space, or set TMPDIR to another folder.`,
   );
   expect(exitCode).toBe(254);
+});
+
+test.runIf(findServerLimitation() === null)('a full temporary folder is not blamed on a simulated server', async () => {
+  using disk = new SmallDisk(1024);
+  using own = await projectWith('Python', new TempProject({ TMPDIR: disk.path }));
+  // The server's stores to mapped memory fail with SIGBUS, which looks like a crash.
+  const fill =
+    'import mmap\nfile = open("big", "w+b")\nfile.truncate(2**21)\nmmap.mmap(file.fileno(), 0).write(bytes(2**21))';
+  replaceText(own, 'store.py', '\nrecover()', `\n${fill}\nrecover()`);
+  const { code, err } = await own.harness('explore', '--node-count', '1', '--seeds', '1');
+  expect([code, err]).toEqual([
+    254,
+    `No space left on ${disk.path}. Free some space, or set TMPDIR to another folder.`,
+  ]);
 });

@@ -1,11 +1,12 @@
 /** Runs the trials of `harness shrink` on real nodes within a time limit, in a temporary folder. */
-import { rmSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { formatDuration } from '../../../reports/index.ts';
 import { messageOf } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import { MachineError } from '../../core/machine-error.ts';
 import { inSeconds } from '../../core/time.ts';
+import { identify } from '../../environments/real/process-table.ts';
 import type { FinishedRun } from '../../harness/run.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { type FaultSchedule, withSchedule } from '../../shrink/fault-schedule.ts';
@@ -42,6 +43,7 @@ export class Trials implements Disposable {
     const { original, timeLimit, signal } = settings;
     this.#settings = settings;
     this.#folder = join(original.store, `.shrink-${process.pid}`);
+    removeStaleTrials(original.store);
     this.#deadline = performance.now() + timeLimit * 1000;
     this.#signal = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(timeLimit * 1000))]);
     this.#overhead = estimateOverhead(original.report);
@@ -103,6 +105,14 @@ export class Trials implements Disposable {
 /** Returns the seconds that a run took in addition to its time limit: setup, recovery, final reads and checking. */
 export const estimateOverhead = ({ durations, plan }: RunReport): number =>
   durations.setup + Math.max(0, durations.run - plan.timeLimit) + durations.check;
+
+/** Removes the folders of searches that were killed. */
+function removeStaleTrials(store: string): void {
+  for (const name of existsSync(store) ? readdirSync(store) : []) {
+    const pid = /^\.shrink-(\d+)$/.exec(name)?.[1];
+    if (pid !== undefined && identify(Number(pid)) === null) remove(join(store, name));
+  }
+}
 
 function remove(path: string | null): void {
   try {

@@ -3,6 +3,7 @@ import { setMaxListeners } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import { HarnessError, Interruption, UsageError } from '../../core/errors.ts';
+import { MachineError } from '../../core/machine-error.ts';
 import { type DeterminismCheck, type SeedThread, runTwice, type Step } from '../../explore/determinism.ts';
 import type { PlanRequest } from '../../harness/plan/expand.ts';
 import type { RunSeed } from '../../harness/run-seeds.ts';
@@ -146,7 +147,8 @@ export class SeedWorker {
       this.#worker.once('message', (reply: WorkerReply<Value>) => {
         this.#worker.off('error', fail).off('exit', exited);
         if (reply.ok) resolve(reply.value);
-        else if (reply.isUsageError) reject(new UsageError(reply.error));
+        else if (reply.kind === 'usage') reject(new UsageError(reply.error));
+        else if (reply.kind === 'machine') reject(new MachineError(reply.error));
         else reject(new HarnessError(`${name}: ${reply.error}`));
       });
       // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a worker thread has no origin

@@ -1,6 +1,7 @@
 /** Shrinks a simulated failure on a pool of threads, within a time limit, and saves the result as a run of its own. */
 import { formatRunSize } from '../../../reports/index.ts';
 import { HarnessError, Interruption, messageOf } from '../../core/errors.ts';
+import { MachineError } from '../../core/machine-error.ts';
 import type { Catalogue } from '../../harness/plan/catalogue.ts';
 import { describeUnrepeatable } from '../../harness/plan/command.ts';
 import { resolve } from '../../harness/plan/expand.ts';
@@ -35,8 +36,13 @@ export interface ShrinkSettings extends Pick<RunCommand, 'keepData'> {
 export type ShrinkResult =
   /** The run's reports have not been written yet. */
   | { readonly kind: 'shrunk'; readonly run: FinishedRun }
-  /** An interruption left no time to repeat the shrunk run. Its folder has its script, but no report. */
-  | { readonly kind: 'script'; readonly folder: RunFolder; readonly size: RunSize | undefined }
+  /** The shrunk run could not be repeated, because of an interruption or `error`. Its folder has only its script. */
+  | {
+      readonly kind: 'script';
+      readonly folder: RunFolder;
+      readonly size: RunSize | undefined;
+      readonly error: string | null;
+    }
   /** The original run does not have the failure when it is repeated. */
   | { readonly kind: 'gone' }
   /** The simulation did not repeat the shrunk run of a node program or a store. `reason` is in full sentences. */
@@ -61,10 +67,11 @@ export async function shrinkRun(settings: ShrinkSettings, signal: AbortSignal): 
     environment: grace.abandoning,
     signal: new AbortController().signal,
   }).catch((error: unknown) => {
-    if (error instanceof Interruption && folder !== null) return folder;
-    throw error;
+    if (folder === null || !(error instanceof Interruption || error instanceof MachineError)) throw error;
+    const reason = error instanceof Interruption ? null : error.message;
+    return { kind: 'script', folder, size: plan.shrunk?.after, error: reason } as const;
   });
-  if (!('report' in finished)) return { kind: 'script', folder: finished, size: plan.shrunk?.after };
+  if ('kind' in finished) return finished;
   if (showsFailure(finished.report, failure))
     return {
       kind: 'shrunk',
@@ -109,8 +116,8 @@ class Checkpoint {
 }
 
 /** Describes a result of the kind `script`. */
-export const describeScript = ({ folder, size }: ShrinkResult & { kind: 'script' }, store: string): string =>
-  `The smallest failing run so far${size === undefined ? '' : ` (${formatRunSize(size)})`} was saved without a report.
+export const describeScript = ({ folder, size, error }: ShrinkResult & { kind: 'script' }, store: string): string =>
+  `The smallest failing run so far${size === undefined ? '' : ` (${formatRunSize(size)})`} was saved without a report.${error === null ? '' : ` ${error}`}
   To write one: ${formatRunCommand('replay', folder.path, { store })}
   To continue:  ${formatRunCommand('shrink', folder.path, { store })}`;
 

@@ -272,6 +272,7 @@ export class SimulatedCluster implements Cluster {
     };
     while (!this.#isAborted && !isDone() && loop.cutOff?.aborted !== true) {
       this.#watch(runEvents);
+      (this.#programs ?? this.#servers)?.scratch.requireSpace();
       await new Promise((resume) => setImmediate(resume));
       if (loop.abandon?.aborted === true) throw new Interruption('The run was interrupted.');
     }

@@ -8,6 +8,9 @@ type Envelope = Pick<ObservedMessage, 'from' | 'to' | 'frame' | 'sentAt'>;
 /** The send times of at least this many frames are remembered, so that a replayed frame can be traced back. */
 const minRemembered = 100_000;
 
+/** A storm leaves millions of messages in flight, and reporting them all would take a minute. */
+const maxPendingReports = 100_000;
+
 export class MessageLog implements MessageObserver {
   readonly #now: () => number;
   readonly #report: (message: ObservedMessage) => void;
@@ -36,7 +39,7 @@ export class MessageLog implements MessageObserver {
 
   /** Reports the messages that are still in flight. */
   close(): void {
-    for (const envelope of this.#pending)
+    for (const envelope of [...this.#pending].slice(0, maxPendingReports))
       this.#report({ ...envelope, receivedAt: null, fate: this.#stalled.has(envelope) ? 'stalled' : 'pending' });
     this.#pending.clear();
   }

@@ -47,7 +47,7 @@ export class Programs {
   readonly #services: Services;
   readonly #requests: OpenRequests;
   /** The parent of the nodes' working directories. */
-  readonly #folder = new ScratchFolder();
+  readonly scratch: ScratchFolder = new ScratchFolder();
   /** The latest incarnation of each node. */
   readonly #machines = new Map<NodeId, ProgramNode>();
   readonly #processes = new Map<NodeId, ProgramProcess>();
@@ -63,7 +63,7 @@ export class Programs {
       name: system.name,
       start: (now, context, _records, effects) => {
         const { self, nodes, life } = context;
-        const directory = this.#folder.subfolder(self);
+        const directory = this.scratch.subfolder(self);
         const seeds = { random: context.random.below(2 ** 32), pid: 100 * (life % 100) + nodes.indexOf(self) };
         const onRefusal = (call: string): void => options.onRefusal(self, call);
         const process = launcher.start({ ...system.command, directory, onRefusal }, seeds, () => wake(self));
@@ -120,7 +120,7 @@ export class Programs {
   /** Must be called after all nodes are down. */
   async close(): Promise<void> {
     await this.#options.launcher.close?.();
-    const folders = [...this.#processes.keys()].map((node) => [node, this.#folder.subfolder(node)] as const);
-    this.#folder.remove(this.#options.directory, folders);
+    const folders = [...this.#processes.keys()].map((node) => [node, this.scratch.subfolder(node)] as const);
+    this.scratch.remove(this.#options.directory, folders);
   }
 }

@@ -8,7 +8,7 @@ import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { formatCount } from '../../core/format.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { milliseconds } from '../../core/time.ts';
+import { milliseconds, seconds } from '../../core/time.ts';
 import { currentStep, setStepOwner } from '../../protocol/current-step.ts';
 import type { Timeline } from '../../runtimes/simulated/timeline.ts';
 import { findSystemPosition, mapStackToSources } from '../../runtimes/source-positions.ts';
@@ -21,8 +21,11 @@ export const defaultStepLimitMs = 3_000;
 /** A window of virtual time may take this multiple of the step limit. This catches storms of ever slower steps. */
 const window = { length: milliseconds(100), factor: 5, minTicks: 20 };
 
-/** The state of a run may grow by this much per step. The built-in systems and the history keep far less. */
-const maxBytesPerStep = 4096;
+/**
+ * The state of a run may grow by this much per step. The steps of the current virtual second count less, or a storm of
+ * messages could fill the heap before it reaches its limit on steps.
+ */
+const maxBytesPerStep = { earlier: 4096, current: 1024 };
 
 /** V8 aborts the process, whatever its heap limit, when an array outgrows 900 MB. */
 const maxStepBytes = 384 * 2 ** 20;
@@ -48,6 +51,8 @@ export class RunawayDetector {
   /** Garbage is not collected again until this much memory is in use. */
   #collectAt = 0;
   #step: LongStep | null = null;
+  /** The current virtual second, and the number of steps before it was first seen. */
+  #second = { at: 0, events: 0 };
   #window = { at: 0, startMs: this.#startMs, ticks: 0 };
 
   constructor(timeline: Pick<Timeline, 'now' | 'events'>, nodes: readonly NodeId[], stepLimitMs: number) {
@@ -101,7 +106,10 @@ export class RunawayDetector {
 
   #checkGrowth(startBytes: number): Finding | null {
     const { events } = this.#timeline;
-    const bytes = this.#liveBytesAbove(startBytes + Math.max(this.#minBytes, maxBytesPerStep * events), usedBytes);
+    if (this.#timeline.now() - this.#second.at >= seconds(1)) this.#second = { at: this.#timeline.now(), events };
+    const earlier = this.#second.events;
+    const allowed = maxBytesPerStep.earlier * earlier + maxBytesPerStep.current * (events - earlier);
+    const bytes = this.#liveBytesAbove(startBytes + Math.max(this.#minBytes, allowed), usedBytes);
     if (bytes === null) return null;
     return this.#runFinding(
       `the memory of the nodes grew by ${formatBytes(bytes - startBytes)} in ${formatCount(events)} steps, so the run was aborted; their state or their messages probably grow without bound`,

@@ -1,10 +1,14 @@
 /** A temporary folder for the files of supervised programs. It is removed even if harness is killed. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdirSync, rmSync } from 'node:fs';
+import { mkdirSync, rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { inTemporary, noSpace } from '../../core/machine-error.ts';
 import { copyData } from '../real/copy-data.ts';
 import { makeTemporary } from '../real/temporary-folder.ts';
+
+/** With less free space, a write of a program may have failed. */
+const minFreeBytes = 2 ** 16;
 
 export class ScratchFolder {
   readonly #path = makeTemporary(tmpdir(), 'harness-programs-');
@@ -15,6 +19,17 @@ export class ScratchFolder {
     const path = join(this.#path, name);
     mkdirSync(path, { recursive: true });
     return path;
+  }
+
+  /**
+   * Throws a MachineError if the disk is full. Call it after every step, because a program may react to the failed call
+   * in any way, and must not be blamed for that.
+   */
+  requireSpace(): void {
+    const { blocks, bfree, bavail, bsize, files, ffree } = statfsSync(this.#path);
+    const free = (process.getuid?.() === 0 ? bfree : bavail) * bsize;
+    // A file system without a limit reports a total of 0.
+    if ((blocks > 0 && free < minFreeBytes) || (files > 0 && ffree === 0)) throw noSpace(inTemporary(tmpdir()));
   }
 
   /** Removes the folder. If the run has a `directory`, the files of the nodes are copied there first. */

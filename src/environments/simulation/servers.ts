@@ -87,7 +87,7 @@ export class Servers {
   /** The scripts among the files of the nodes, by path. */
   readonly #scripts = new Map<string, Executable>();
   readonly #options: ServersOptions;
-  readonly #scratch = new ScratchFolder();
+  readonly scratch: ScratchFolder = new ScratchFolder();
   readonly #servers: ReadonlyMap<NodeId, Server>;
   readonly #streams: Streams;
   readonly #clients: StoreClients;
@@ -111,7 +111,7 @@ export class Servers {
       timeline,
       messages,
       seed: random.fork('store clients').below(2 ** 32),
-      directory: this.#scratch.subfolder('.clients'),
+      directory: this.scratch.subfolder('.clients'),
       log: options.logClient,
       onOperations: (operations) => system.setOperations?.(operations),
       onRefusal: (call) => options.onRefusal(clientHost.name, call),
@@ -187,7 +187,7 @@ export class Servers {
   close(): void {
     this.#clients.stop();
     const folders = [...this.#servers].map(([node, { folder }]) => [node, folder] as const);
-    this.#scratch.remove(this.#options.deployment.directory, folders);
+    this.scratch.remove(this.#options.deployment.directory, folders);
   }
 
   #server(node: NodeId): Server {
@@ -196,7 +196,7 @@ export class Servers {
 
   #createServer(node: NodeId, index: number): Server {
     const { timeline, random, deployment } = this.#options;
-    const folder = this.#scratch.subfolder(`node-${index}`);
+    const folder = this.scratch.subfolder(`node-${index}`);
     const disk = new ServerDisk({
       node,
       folder,
