@@ -171,3 +171,12 @@ test('a history without transactions is an error', async () => {
   const events = stale.map((event) => ({ ...event, f: 'write' }));
   await expect(checkModels(['strict-serializable'], bank, events, budget)).rejects.toThrow(HistoryError);
 });
+
+test('read uncommitted holds for registers only with a note on unchecked write cycles', async () => {
+  const registers: Workload = { ...scribble, decides: [{ model: 'serializable', dataModel: 'key-value', operations }] };
+  const write: Value = [['w', 'x', 1]];
+  const found = await checkModels(['read-uncommitted'], registers, history([0, write, write]), budget);
+  expect(found.get('read-uncommitted')?.summary).toBe(
+    'no anomalies in 1 transaction; most write cycles were not checked, because registers hide the order of writes',
+  );
+});

@@ -45,7 +45,7 @@ export function checkTransactionModels(
   const reason = checkMemory(events);
   if (reason !== null) return new Map(decidable.map((model) => [model, undecided(reason)]));
   try {
-    const { verdicts, transactions, isolation } = checkTransactions(events.map(withPlainResult), {
+    const { verdicts, transactions, isolation, hasHiddenWriteOrder } = checkTransactions(events.map(withPlainResult), {
       milliseconds,
       ties: 'ordered',
     });
@@ -55,6 +55,8 @@ export function checkTransactionModels(
       decidable.map((model) => {
         if (isTransactionModel(model)) return [model, toTransactionResult(verdicts.get(model), { held, rest })];
         if (isolation === undefined) return [model, noLevels];
+        if (model === 'read-uncommitted' && hasHiddenWriteOrder === true)
+          return [model, withUncheckedCycles(toLevelResult(model, isolation, transactions))];
         if (model !== 'read-atomic') return [model, toLevelResult(levelFor(model), isolation, transactions)];
         const isOfLists = findDecider({ decides }, model)?.dataModel === 'list-append';
         return [model, checkReadAtomic(events, isOfLists, isolation, transactions)];
@@ -65,6 +67,14 @@ export function checkTransactionModels(
     return new Map(decidable.map((model) => [model, undecided(`the checker failed: ${messageOf(error)}`)]));
   }
 }
+
+const withUncheckedCycles = (result: ModelResult): ModelResult =>
+  result.valid === true
+    ? {
+        ...result,
+        summary: `${result.summary}; most write cycles were not checked, because registers hide the order of writes`,
+      }
+    : result;
 
 const noLevels = undecided('isolation levels cannot be checked for these transactions');
 
