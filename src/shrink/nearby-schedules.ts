@@ -91,10 +91,12 @@ const maxLength = seconds(3_600);
 function listScales(max: number): readonly number[] {
   const [from, to] = [8 * Math.log2(minScale), 8 * Math.log2(max)];
   const exponents = Array.from({ length: to - from + 1 }, (_, index) => from + index).filter((one) => one !== 0);
-  const rank = (exponent: number): number =>
-    Math.abs(exponent - 0.5) * (exponent % 4 === 0 ? 1 : exponent % 2 === 0 ? 3 : 9);
   return exponents.toSorted((one, other) => rank(one) - rank(other)).map((exponent) => 2 ** (exponent / 8));
 }
+
+/** A tie goes to the longer schedule, because a shrunk script has little slack. */
+const rank = (exponent: number): number =>
+  Math.abs(exponent - 0.5) * (exponent % 4 === 0 ? 1 : exponent % 2 === 0 ? 3 : 9);
 
 function swapNodes(candidate: Candidate, random: Random): Candidate {
   const order = random.shuffle(candidate.nodes.map((_, index) => index));

@@ -281,12 +281,12 @@ const toStoredSource = ({ args, ...source }: Source, runFolder: string): StoredS
 /** Refers to the files of a node program by relative paths, and to an interpreter on the PATH by its name. */
 function toPortableProgram(source: Source): Source {
   if (source.flag !== 'bin') return source;
-  const toRelative = (text: string): string =>
-    isAbsolute(text) && existsSync(text) ? `./${relative('.', text)}` : text;
   const name = basename(source.path);
   const isInstalled = findOnPath(name) === source.path && toLocalPath(source.path) === source.path;
   return { ...source, path: isInstalled ? name : toRelative(source.path), args: source.args?.map(toRelative) };
 }
+
+const toRelative = (text: string): string => (isAbsolute(text) && existsSync(text) ? `./${relative('.', text)}` : text);
 
 /** Turns an absolute path within the working directory into one that starts with `./`. Leaves other text unchanged. */
 export const toLocalPath = (text: string): string =>
