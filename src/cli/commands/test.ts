@@ -24,7 +24,14 @@ import { readLiveLog } from '../execution/live-log.ts';
 import { progressView } from '../execution/progress.ts';
 import { createCommandRows } from '../results/row-reporters.ts';
 import { type Terminal, interruptible } from '../terminal.ts';
-import { type TestCommand, campaignRemarks, runTest, showRun, planTest } from '../execution/run-test.ts';
+import {
+  type TestCommand,
+  campaignRemarks,
+  formatRunCommand,
+  runTest,
+  showRun,
+  planTest,
+} from '../execution/run-test.ts';
 
 /** `moreReports` receive each saved run, after the reports of the configuration. */
 export async function testCommand(
@@ -148,6 +155,9 @@ export async function unlessAborted<T>(open: () => Promise<T>, signal: AbortSign
   }
 }
 
+/** The page and the plots of a longer simulated run take more than a second, and would delay the exit. */
+const maxEventsAfterSignal = 50_000;
+
 async function runSingle(command: TestCommand, test: Test, signal: AbortSignal): Promise<number> {
   const view = await progressView(process.stderr, () => performance.now(), command.rows.progressEvery);
   const start = performance.now();
@@ -159,8 +169,13 @@ async function runSingle(command: TestCommand, test: Test, signal: AbortSignal):
       if (command.onProgramLine === undefined) view.show(progress);
     });
     view.end();
-    await showRun(command, finished);
-    const { report, folder } = finished;
+    const { report, folder, history } = finished;
+    const skipsPages = grace !== null && signal.aborted && history.length > maxEventsAfterSignal;
+    await showRun({ ...command, skipped: skipsPages ? ['plots', 'html'] : [] }, finished);
+    if (skipsPages && folder !== null)
+      command.terminal.note(
+        `The page and the plots were skipped. To write them: ${formatRunCommand('analyze', folder.path, command)}`,
+      );
     command.rows.add({ ...summarizeRun(report, folder?.name ?? null), seconds: (performance.now() - start) / 1000 });
     if (finished.saveError !== null) command.rows.lose('run', finished.saveError);
     return (await command.rows.end(report.outcome.exitCode)).exitCode;

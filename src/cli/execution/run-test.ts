@@ -104,7 +104,7 @@ export const savingSettings = ({
 
 /**
  * Writes all reports, and prints the summary or, with `--json`, the JSON report. If `rows` is given, the summary is
- * printed through it.
+ * printed through it. `skipped` names the reports to leave out.
  */
 export async function showRun(
   {
@@ -112,12 +112,18 @@ export async function showRun(
     json,
     reports = [],
     rows,
-  }: Pick<RunCommand, 'terminal' | 'json' | 'reports'> & { readonly rows?: Pick<CommandRows, 'print'> },
+    skipped = [],
+  }: Pick<RunCommand, 'terminal' | 'json' | 'reports'> & {
+    readonly rows?: Pick<CommandRows, 'print'>;
+    readonly skipped?: readonly string[];
+  },
   finished: FinishedRun,
 ): Promise<void> {
   for (const warning of finished.warnings) terminal.note(`Warning: ${warning}`);
   const print = json ? terminal.note : (text: string) => (rows ?? terminal).print(text);
-  const chosen = [...Object.values(reporters), ...reports].filter(({ name }) => !json || name !== 'console');
+  const chosen = [...Object.values(reporters), ...reports].filter(
+    ({ name }) => !skipped.includes(name) && (!json || name !== 'console'),
+  );
   const report = await writeReports(finished, chosen, { print, colour: terminal.colour && !json });
   if (json) {
     const write = async (_path: string, content: string | Uint8Array): Promise<void> =>
