@@ -4,7 +4,7 @@
  * but other times, and the nodes may swap their parts.
  */
 import { type Random, seeded } from '../core/random.ts';
-import { type Duration, type Instant, instant, nanoseconds, seconds } from '../core/time.ts';
+import { type Duration, type Instant, instant, milliseconds, nanoseconds, seconds } from '../core/time.ts';
 import type { Environment } from '../environments/environment.ts';
 import { findFirstIndex } from '../harness/judge/spans.ts';
 import { type RunPlan, type Test, durationLimits } from '../harness/plan/plan.ts';
@@ -32,7 +32,7 @@ export interface NearbyResult {
 
 /** The search ends after `runs` runs or `steps` simulated steps, so that its result does not depend on the machine. */
 const budgets: { readonly [Kind in Test['system']['kind']]: { readonly runs: number; readonly steps: number } } = {
-  protocol: { runs: 400, steps: 300_000 },
+  protocol: { runs: 400, steps: 500_000 },
   program: { runs: 40, steps: 100_000 },
   service: { runs: 8, steps: 100_000 },
 };
@@ -40,6 +40,11 @@ const budgets: { readonly [Kind in Test['system']['kind']]: { readonly runs: num
 /** Programs and stores get a fixed time to converge, which the backoff after a much longer fault could use up. */
 const maxScales = { any: 32, beforeFinalReads: 2 };
 const minScale = 1 / 8;
+const maxLength = seconds(3_600);
+
+/** A gap this short between two actions probably aims at messages in flight, so it does not depend on timeouts. */
+const latenciesPerShortGap = 5;
+const defaultLatency = milliseconds(2);
 
 export async function searchNearby(
   test: Test,
@@ -68,24 +73,24 @@ function* nearbySchedules({ plan, system }: Test, script: Script, count: number)
   const scales = listScales(isProtocol || script.ending.kind === 'stop' ? maxScales.any : maxScales.beforeFinalReads);
   const original = { nodes: plan.nodes, concurrency: plan.concurrency, script: { ...script, failed: true as const } };
   const random = seeded(script.seed).fork('nearby');
+  const shortGap = latenciesPerShortGap * (plan.weather.delay?.[1] ?? defaultLatency);
   for (let index = 0; index < count; index++) {
-    const uniform = index % 2 === 0 ? scales[index / 2] : undefined;
+    const uniform = index % 2 === 0 ? scales[Math.floor(index / 4)] : undefined;
     const scale = uniform ?? (random.chance(0.3) ? 1 : (scales[Math.floor(scales.length * random.unit() ** 2)] ?? 1));
-    const swapsNodes = uniform === undefined && system.roleOf === undefined && random.chance(0.7);
-    const candidate = swapsNodes ? swapNodes(original, random) : original;
-    const jitter = (): number => (uniform === undefined && random.chance(0.5) ? 2 ** (2 * random.unit() - 0.75) : 1);
-    // A program or store must not get its first call or fault before it is ready.
-    const moved = moveTimes(
-      candidate,
-      scaleGaps(script, (gap) => Math.max(gap === 0 && !isProtocol ? 1 : 0, scale * jitter())),
-    );
+    const swapsNodes = uniform === undefined && system.roleOf === undefined && random.chance(0.5);
+    const keepsShortGaps = uniform === undefined ? random.chance(0.7) : index % 4 === 0;
+    const jitter = uniform === undefined ? random.pick([0.1, 0.3, 1]) : 0;
+    const factorOf = (length: number, isFirst: boolean): number => {
+      const factor = (keepsShortGaps && length < shortGap ? 1 : scale) * 2 ** (jitter * (2 * random.unit() - 0.75));
+      // A program or store must not get its first call or fault before it is ready.
+      return isFirst && !isProtocol ? Math.max(1, factor) : factor;
+    };
+    const moved = moveTimes(swapsNodes ? swapNodes(original, random) : original, scaleGaps(script, factorOf));
     const nearby = { ...scriptedPlan(plan, moved), ...stretchTimeouts(plan, scale), stopsEarly: plan.stopsEarly };
     if (findScriptProblem(moved.script, nearby) === null && moved.script.end.at <= maxLength)
       yield { plan: nearby, scale, swapsNodes };
   }
 }
-
-const maxLength = seconds(3_600);
 
 /** Returns factors that are 9% apart. Coarse steps come first, and among them those near 1. */
 function listScales(max: number): readonly number[] {
@@ -107,9 +112,12 @@ function swapNodes(candidate: Candidate, random: Random): Candidate {
  * Returns a function that moves a time by multiplying each gap between two actions of the main phase by its own factor.
  * Later times only shift, so the cluster keeps its full time to recover.
  */
-function scaleGaps({ actions, end }: Script, factorOf: (gap: number) => number): (at: number) => Instant {
+function scaleGaps(
+  { actions, end }: Script,
+  factorOf: (length: number, isFirst: boolean) => number,
+): (at: number) => Instant {
   const times = [0, ...actions.filter(({ at }) => at < end.at).map(({ at }) => at), end.at];
-  const factors = times.map((_, gap) => (gap < times.length - 1 ? factorOf(gap) : 1));
+  const factors = times.slice(1).map((to, gap) => factorOf(to - (times[gap] ?? 0), gap === 0));
   const moved = [0];
   const move = (at: number, gap: number): number =>
     (moved[gap] ?? 0) + Math.round((at - (times[gap] ?? 0)) * (factors[gap] ?? 1));
