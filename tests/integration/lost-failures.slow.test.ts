@@ -75,9 +75,14 @@ it('shrink keeps its smallest run so far after SIGKILL', async () => {
   using project = new TempProject();
   configure(project, '');
   await project.inProcess('test', '--env', 'sim', ...small.split(' '));
-  // The trials stall once they are small.
-  const stall = 'if (++count > 300) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1000);';
-  configure(project, `var count = globalThis.count ?? 0; ${stall} globalThis.count = count;`);
+  // Each thread hangs in its fourth trial, so the search never ends.
+  const hang =
+    "if (context.self === 'n1' && ++trials > 3) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);";
+  const hanging = source.replace(
+    'function startNode() {',
+    `let trials = 0;\nfunction startNode(_now, context) {\n${hang}`,
+  );
+  writeFileSync(project.path('harness.config.mjs'), hanging);
   const { running } = start(project, 'shrink --time-limit 1h');
   await waitFor(() => existsSync(project.path('store/latest/script.json')));
   running.kill('SIGKILL');
