@@ -8,7 +8,6 @@ import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '../../core/errors.ts';
 import { formatCount, pluralize } from '../../core/format.ts';
 import { machineError } from '../../core/machine-error.ts';
-import { simulation } from '../../environments/simulation/simulation.ts';
 import { failoverItem } from '../../harness/judge/script-coverage.ts';
 import type { RunPlan } from '../../harness/plan/plan.ts';
 import { writeAtomically } from '../../harness/results/atomic-write.ts';
@@ -24,6 +23,7 @@ import { type FlagValues, readCount, readString } from '../flag-values.ts';
 import { harnessVersion } from '../program.ts';
 import { requireFile } from '../results/writable.ts';
 import { type Terminal, interruptible } from '../terminal.ts';
+import { GracePeriod } from '../execution/grace-period.ts';
 import { savingSettings, showRun } from '../execution/run-test.ts';
 import { findChangedBinaries, formatBinariesRow } from './changed-binaries.ts';
 import { type SavedRun, findOriginal, openSavedRun, resolveSimulated } from './saved-run.ts';
@@ -63,9 +63,10 @@ async function replaySimulation(
   if (file !== undefined) requireFile(file, '--record');
   const test = resolveSimulated(saved);
   return interruptible(terminal.note, async (signal) => {
+    using grace = new GracePeriod(signal, test.system);
     const runPlan = async (plan: RunPlan): Promise<Replayed> => {
       const recorder = file === undefined ? undefined : new ScriptRecorder(plan);
-      const settings = { ...savingSettings(saved), environment: simulation(), recorder, signal };
+      const settings = { ...savingSettings(saved), environment: grace.cuttingOff, recorder, signal };
       return { plan, recorder, finished: await run({ ...settings, test: { ...test, plan } }) };
     };
     const exact = await runPlan(test.plan);
@@ -75,7 +76,7 @@ async function replaySimulation(
     const mustSearch = script !== undefined && hadFailed && exitCode !== 1 && !signal.aborted;
     if (mustSearch)
       terminal.note('The script no longer fails. Trying nearby schedules, in case only the timing has changed.');
-    const nearby = mustSearch ? await searchNearby(test, script, simulation(), signal) : null;
+    const nearby = mustSearch ? await searchNearby(test, script, grace.cuttingOff, signal) : null;
     const missedFailover = exact.finished.report.coverage.some(({ name, met }) => name === failoverItem && !met);
     const substitute = nearby?.failing ?? (missedFailover ? nearby?.passing : null) ?? null;
     const { plan, recorder, finished } = substitute === null || signal.aborted ? exact : await runPlan(substitute.plan);
