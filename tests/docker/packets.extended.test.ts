@@ -118,7 +118,7 @@ describe.skipIf(engine === null)('packets between containers', () => {
     await run(await deploy({ count: 2 }), async (testCluster) => {
       const { result } = await testCluster.inject(packetFault({ type: 'loss', share: 0.5 }));
       expect(result).toEqual(
-        failed(/^containers support only delays and rate limits that apply to all message types$/),
+        failed(/^real nodes support only delays and rate limits that apply to all message types$/),
       );
     });
   });
