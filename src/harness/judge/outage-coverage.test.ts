@@ -55,3 +55,13 @@ test('faults that leave a majority working do not excuse an outage for most of t
   expect(check(20, stops, { faults: [[5, 20]] })).toBeNull();
   expect(check(20, stops, { faults: [[5, 20]], keepsMajority: true })).toMatch(/the faults left a majority working/);
 });
+
+test('a few calls that time out show an outage, unless a fault may have blocked them', () => {
+  const operations = [6, 11, 16].map(
+    (at) =>
+      ({ f: 'add', key: 'k', input: 1, type: 'info', invokedAt: at * 1e9, completedAt: (at + 5) * 1e9 }) as Operation,
+  );
+  const input = { operations, main: { from: 6e9, to: 20e9 }, keepsMajority: false, failover: 0 };
+  const fault = { begunAt: 6e9, endedAt: 15e9 } as LoggedFault;
+  expect([[], [fault]].map((faults) => checkOutages({ ...input, faults }).met)).toEqual([false, true]);
+});

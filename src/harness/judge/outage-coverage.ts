@@ -31,6 +31,9 @@ interface Outage extends Span {
 /** Fewer calls in a row can fail by chance, for example because they all reach followers. */
 const minFailures = 20;
 
+/** Clients that wait for their timeouts make few calls, so this many slow failures are enough. */
+const hanging = { minCalls: 3, minLatency: seconds(1) };
+
 /** Allows for a few elections with Maelstrom's timeouts of 2 to 4 s. */
 export const recoveryTime: Duration = seconds(10);
 
@@ -38,7 +41,10 @@ export function checkOutages(input: OutageInput): CoverageItem {
   const name = 'kept serving';
   const { main, keepsMajority, faults } = input;
   const lengthOf = (outage: Outage): number => (keepsMajority ? outage.to - outage.from : timeWithout(faults, outage));
-  const outage = findOutages(input).find((one) => lengthOf(one) >= maxLength(one, input));
+  const outage = findOutages(input).find((one) => {
+    const isShown = one.failed.length >= minFailures || (!keepsMajority && hasHung(one, lengthOf(one)));
+    return isShown && lengthOf(one) >= maxLength(one, input);
+  });
   if (outage === undefined) return { name, met: true, text: 'The cluster had no long outage that no fault explains.' };
   const functions = [...new Set(outage.failed.map(({ f }) => f))].toSorted().join(' or ');
   const until = outage.to === main.to ? `the end at ${formatElapsed(main.to)}` : formatElapsed(outage.to);
@@ -49,6 +55,13 @@ export function checkOutages(input: OutageInput): CoverageItem {
     `No ${functions} succeeded from ${formatElapsed(outage.from)} until ${until}, although ${although}; ` +
     `${formatCount(outage.failed.length)} calls failed. Check the node logs.`;
   return { name, met: false, text };
+}
+
+/** `length` must exceed every latency, because a call that a fault has blocked keeps its client waiting after healing. */
+function hasHung({ failed }: Outage, length: number): boolean {
+  const latencies = failed.map(({ invokedAt, completedAt }) => completedAt - invokedAt);
+  const slow = latencies.filter((latency) => latency >= hanging.minLatency);
+  return slow.length >= hanging.minCalls && length >= Math.max(...slow) + hanging.minLatency;
 }
 
 /** An outage that never ended gets less time in a short run, because nothing shows that the cluster could recover. */
@@ -65,7 +78,7 @@ function findOutages({ operations, main }: OutageInput): readonly Outage[] {
   const reads = { from: main.from, failed: [] as Operation[] };
   const writes = { from: main.from, failed: [] as Operation[] };
   const close = (open: typeof reads, to: number): void => {
-    if (open.failed.length >= minFailures) outages.push({ ...open, to });
+    if (open.failed.length >= hanging.minCalls) outages.push({ ...open, to });
     open.from = Math.max(open.from, to);
     if (open.failed.length > 0) open.failed = [];
   };

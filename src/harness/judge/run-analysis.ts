@@ -186,8 +186,9 @@ function findCoverage(
   const { plan, system, workload } = test;
   const { operations, faults, marks } = injected;
   const [ended, interrupted] = [end !== undefined, end?.interrupted === true];
-  // The run of a program ends at its first finding, which explains everything that was not tested.
+  // The run of a program ends at its first finding, and any run at an endless loop. That explains what was not tested.
   if (system.kind === 'program' && marks.some(({ mark }) => mark.mark === 'finding' && mark.node !== '')) return [];
+  if (marks.some(({ mark }) => mark.mark === 'finding' && mark.kind === 'runaway')) return [];
   if (plan.script !== undefined) return checkScriptCoverage(plan.script, operations, faults, end);
   const common = checkCoverage({
     ...injected,
