@@ -43,8 +43,8 @@ export class RunawayDetector {
   readonly #nodes: readonly NodeId[];
   readonly #stepLimitMs: number;
   readonly #startMs = threadCpuMs();
-  /** Growth below this size endangers nothing. */
-  readonly #minBytes = getHeapStatistics().heap_size_limit / 8;
+  /** Growth below this size endangers nothing, and a correct protocol may need it. */
+  readonly #minBytes = getHeapStatistics().heap_size_limit / 2;
   /** The memory in use after the first task, which starts the nodes. */
   #startBytes: number | null = null;
   #heapBytes = 0;
@@ -84,7 +84,7 @@ export class RunawayDetector {
     const limitMs = this.#stepLimitMs + (startMs - this.#startMs);
     if (++this.#step.ticks * tickMs >= limitMs / 4 && now - startMs >= limitMs)
       return this.#stepFinding(owner, `It was stopped after ${((now - startMs) / 1000).toPrecision(2)} s of CPU time.`);
-    const maxBytes = this.#heapBytes + Math.max(this.#heapBytes, Math.min(this.#minBytes, maxStepBytes));
+    const maxBytes = this.#heapBytes + Math.max(this.#heapBytes, Math.min(this.#minBytes / 4, maxStepBytes));
     const bytes = this.#liveBytesAbove(maxBytes, () => getHeapStatistics().used_heap_size);
     return bytes === null ? null : this.#stepFinding(owner, `It was stopped when ${formatBytes(bytes)} were in use.`);
   }
