@@ -32,6 +32,7 @@ export class FinalPhaseFinder {
   #lastTime = Infinity;
   #hasTimes = false;
   #updates = 0;
+  #pending = 0;
   readonly #readKeys = new Set<ValueKey>();
   #hasEarlyRead = false;
 
@@ -45,7 +46,9 @@ export class FinalPhaseFinder {
   /** Adds a client's event. `called` is the position of its invocation. */
   add(event: HistoryEvent, called: number, isRead: boolean): void {
     const { type, f, key, time, index } = event;
-    const isAfterPause = time - this.#lastTime >= minQuietPeriod;
+    // While a call hangs, the silence may be a stall of the system rather than a pause of the test.
+    const isAfterPause = this.#pending === 0 && time - this.#lastTime >= minQuietPeriod;
+    this.#pending += type === 'invoke' ? 1 : -1;
     this.#lastTime = time;
     // A history without timestamps uses its indices as times.
     this.#hasTimes ||= Math.abs(time - index) > 1_000;

@@ -107,7 +107,7 @@ export class LastReads {
     if (!this.areFinal) return { verdict: undecided(`${problem}, but it may be stale; ${finalReadAdvice}`) };
     const backlog = this.#findBacklog(progress);
     if (backlog === undefined) return { verdict: lost };
-    const evidence = `process ${backlog.read.process}'s last read ${backlog.reason === 'failed' ? 'failed' : 'showed progress'}`;
+    const evidence = `process ${backlog.read.process}'s last ${backlog.reason === 'failed' ? 'attempt failed' : 'read showed progress'}`;
     return { verdict: undecided(`${problem}, but ${evidence}, so the nodes may only need more time`), backlog };
   }
 
