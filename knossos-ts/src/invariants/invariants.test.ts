@@ -188,3 +188,21 @@ test.each<[string, true | string]>([
 ])('total-queue: %s', (line, expected) => {
   expect(outcome('total-queue', line)).toBe(expected);
 });
+
+test.each([
+  ['is a pause before the final reads', true, false],
+  ['is no such pause while a call hangs', false, 'unknown'],
+])('a long silence %s', (_, isAnswered, valid) => {
+  const read = { f: 'read', key: null, value: [] };
+  const events = [
+    { ...read, at: 0, process: 0, type: 'invoke', f: 'add', value: 1 },
+    { ...read, at: 1, process: 0, type: 'ok', f: 'add', value: 1 },
+    { ...read, at: 2, process: 1, type: 'invoke' },
+    ...(isAnswered ? [{ ...read, at: 3, process: 1, type: 'ok' } as const] : []),
+    { ...read, at: 9_000, process: 2, type: 'invoke' },
+    { ...read, at: 9_001, process: 2, type: 'ok' },
+  ] as const;
+  const check = new InvariantCheck('eventual-set', {});
+  for (const [index, { at, ...event }] of events.entries()) check.add({ ...event, index, time: at * 1e6 });
+  expect(check.judge().keys[0]?.verdict.valid).toBe(valid);
+});
