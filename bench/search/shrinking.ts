@@ -52,7 +52,15 @@ async function measure({ system, name, planted }: Target, programs: Programs): P
   if (shrunk === undefined) return missed;
   const { plan, ...rest } = shrunk;
   const controlExitCode =
-    plan && (await programs.correct.replay({ replay: { ...plan, bug: null, assertions: undefined } }));
+    plan &&
+    (await programs.correct.replay({
+      replay: {
+        ...plan,
+        script: plan.script && { ...plan.script, needsFailover: undefined },
+        bug: null,
+        assertions: undefined,
+      },
+    }));
   return { ...missed, result: { ...rest, shrinkage: plan?.shrunk ?? null, controlExitCode } };
 }
 
