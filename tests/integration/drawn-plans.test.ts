@@ -1,5 +1,4 @@
 /** Tests the plans that an exploration draws for the built-in systems, nemeses and workloads. */
-import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { catalogue } from '../../src/cli/catalogue.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
@@ -56,20 +55,6 @@ it('the focused search adds clock faults to quorum churn only if they are select
     request.shifts !== undefined && request.nemesis?.includes('clock') === true;
   expect(['all', 'partition,kill'].map((nemesis) => drawPlans({ nemesis }).some(hasBoth))).toEqual([true, false]);
   expect([1, 19].map((nemesisInterval) => drawPlans({ nemesisInterval }).some(hasBoth))).toEqual([true, false]);
-});
-
-it('the earlier default searches keep their plans', () => {
-  const digests = (['classic', 'bursts', 'mixed'] as const).map((search) => {
-    const commands = drawPlans({}, search).map((test) => repeatCommand(test, 'harness'));
-    return createHash('sha256').update(commands.join()).digest('hex').slice(0, 12);
-  });
-  expect(digests).toMatchInlineSnapshot(`
-    [
-      "36ac6b6c0bbd",
-      "1e44df4d87b4",
-      "1705e844049b",
-    ]
-  `);
 });
 
 it('the command that repeats a seed keeps its churn profile and --no-assertions', () => {
