@@ -159,11 +159,11 @@ test('formats an operation with its result', () => {
     'write 42',
     'cas 3→4',
     'cas 3→4 found 7',
-    'cas 3→4 not swapped',
+    'cas 3→4 refused',
     'cas 3→4',
     'insert 4',
     'insert 4 found 7',
-    'insert 4 not inserted',
+    'insert 4 refused',
     'insert 4',
   ]);
 });

@@ -1,5 +1,5 @@
 /** Formats times, values and operations for reports. Text from the system under test is made printable. */
-import { type Operation, printable, type Value } from 'knossos-ts';
+import { type Operation, printable, type Value, effectsOf, phrase } from 'knossos-ts';
 import { capitalize, formatCount, formatPercentFloor } from '../src/core/format.ts';
 import { unmarkNumbers } from '../src/core/json.ts';
 import type { DeltaReport, FaultReport, ModelReport, RunPlanSummary, RunReport } from '../src/report/run-report.ts';
@@ -72,60 +72,12 @@ export function formatValue(value: Value, limit = 200): string {
 export const formatKey = (key: Value, limit = 60): string =>
   typeof key === 'string' && /^[\w.:/-]+$/.test(key) ? clip(key, limit) : formatValue(key, limit);
 
-const withInputAndResult: ReadonlySet<string> = new Set(['send', 'poll', 'list_committed_offsets']);
-
 /** Formats an operation with its result: `read 41`, `write 42`, `cas 3→4`, `cas 3→4 found 7`, `insert 4 found 7`. */
-export function formatOperation({ f, input, type, output }: Operation, limit = 40): string {
-  const name = clip(printable(f), limit);
-  if (f === 'cas' && Array.isArray(input) && input.length === 2) {
-    const [from, to] = input as [Value, Value];
-    return `${name} ${formatValue(from, limit)}→${formatValue(to, limit)}${formatRejection(output, limit)}`;
-  }
-  if (f === 'insert') return `${name} ${formatValue(input, limit)}${formatRejection(output, limit)}`;
-  if (f === 'txn' && Array.isArray(input)) return clip(`${name} ${formatTransaction(input, output)}`, limit);
-  if (input === null && type !== 'ok') return name;
-  if (withInputAndResult.has(f) && input !== null && output !== null)
-    return `${name} ${formatValue(input, limit)} → ${formatValue(output, limit)}`;
-  return `${name} ${formatValue(input === null ? output : input, limit)}`;
-}
-
-/**
- * Formats a transaction as `if alice is 3, alice := 70, read bob = 80 (2)` or `append 3 to k1, read k2 = [1,2]`. In the
- * first example, 3 and 2 are versions.
- */
-function formatTransaction(input: readonly Value[], output: Value): string {
-  const { parts, current } = (output ?? {}) as { readonly [name: string]: Value | undefined };
-  const answered = Array.isArray(output) ? output : parts;
-  const done = (
-    Array.isArray(answered)
-      ? (answered as readonly Value[]).map((part) => formatPart(part, true))
-      : input.map((part) => formatPart(part))
-  ).join(', ');
-  if (!Array.isArray(current)) return done;
-  return `${done}: refused, ${(current as readonly Value[]).map((one) => formatPart(one).replace(/^if /, '')).join(', ')}`;
-}
-
-function formatPart(part: Value, isAnswered = false): string {
-  if (!Array.isArray(part)) return formatValue(part);
-  const [f = null, key = null, value = null] = part as readonly Value[];
-  const on = formatKey(key);
-  if (f === 'w' || f === 'write') return `${on} := ${formatValue(value)}`;
-  if (f === 'c') return `if ${on} is ${formatValue(value)}`;
-  if (f === 'append') return `append ${formatValue(value)} to ${on}`;
-  if (f !== 'r' && f !== 'read') return formatValue(part);
-  if (value === null && !isAnswered) return `read ${on}`;
-  const { value: held, version } = (value ?? {}) as { readonly [name: string]: Value | undefined };
-  return held === undefined || version === undefined
-    ? `read ${on} = ${formatValue(value)}`
-    : `read ${on} = ${formatValue(held)} (${formatValue(version)})`;
-}
-
-function formatRejection(output: Value, limit: number): string {
-  if (output === null || typeof output !== 'object' || Array.isArray(output)) return '';
-  const { swapped, inserted, current } = output as { readonly [name: string]: Value | undefined };
-  if (swapped !== false && inserted !== false) return '';
-  if (current !== undefined) return ` found ${formatValue(current, limit)}`;
-  return swapped === false ? ' not swapped' : ' not inserted';
+export function formatOperation(operation: Operation, limit = 40): string {
+  const isTransaction = effectsOf(operation).target === 'transaction';
+  const value = (one: Value): string => formatValue(one, isTransaction ? undefined : limit);
+  const label = phrase({ ...operation, f: clip(operation.f, limit) }, 'label', { value, key: formatKey });
+  return isTransaction ? clip(label, limit) : label;
 }
 
 const acronyms: ReadonlySet<string> = new Set(['pram']);

@@ -64,6 +64,8 @@ export {
   type DataType as Model,
   type Words,
 } from './data-types/data-type.ts';
+export { effectsOf, type Effects, type KeyedValue } from './data-types/effects.ts';
+export { phrase, type PhraseForm, type PhraseStyle } from './data-types/phrase.ts';
 export { analysisJson } from './text/analysis-text.ts';
 export { analysisText, type TextOptions } from './text/analysis-text.ts';
 export { readingNotes } from './text/reading-notes.ts';

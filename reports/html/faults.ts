@@ -1,5 +1,5 @@
 /** The table of injected faults, with the confirmation of each and the availability while it was active. */
-import type { HistoryEvent } from 'knossos-ts';
+import { type HistoryEvent, effectsOf } from 'knossos-ts';
 import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
 import type { FaultReport, RunReport } from '../../src/report/run-report.ts';
 import { formatDuration, tally } from '../wording.ts';
@@ -62,8 +62,6 @@ function summarize(all: readonly FaultReport[]): string {
   ].join('; ');
 }
 
-const readFunctions: ReadonlySet<string> = new Set(['read', 'elements', 'count']);
-
 /**
  * Returns the time at which the last write was invoked, or Infinity if the history has none. The final phase is
  * skipped, because its transactions only read.
@@ -72,7 +70,9 @@ function findLastWriteTime(history: readonly HistoryEvent[]): number {
   let time = Infinity;
   for (const event of history) {
     if (event.f === 'phase' && (event.value as { readonly phase?: string } | null)?.phase === 'final') break;
-    if (event.type === 'invoke' && event.process !== 'nemesis' && !readFunctions.has(event.f)) time = event.time;
+    if (event.type !== 'invoke' || event.process === 'nemesis') continue;
+    const { f, key, value: input } = event;
+    if (!effectsOf({ f, key, input, type: 'info', output: null }).readOnly) time = event.time;
   }
   return time;
 }

@@ -1,10 +1,9 @@
 /** A trial runs one candidate in simulation, and reports whether it still has the failure. */
-import { type Operation, operationsIn } from 'knossos-ts';
+import { type Operation, operationsIn, effectsOf } from 'knossos-ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Environment } from '../environments/environment.ts';
 import type { Workload } from '../generators/workload.ts';
 import { type CheckLimits, defaultCheckLimits } from '../harness/judge/model-reports.ts';
-import { isRefused, isWrite } from '../harness/judge/observed.ts';
 import { findAnomaly } from '../harness/judge/run-analysis.ts';
 import type { Catalogue } from '../harness/plan/catalogue.ts';
 import { resolve, resolveToRun } from '../harness/plan/expand.ts';
@@ -104,10 +103,11 @@ export async function runTrial(
   return { steps, failed };
 }
 
-const roleOf = (operation: Operation, { updates = [] }: Workload): CallRole =>
-  operation.type === 'fail' || isRefused(operation) || (!updates.includes(operation.f) && !isWrite(operation))
-    ? 'inert'
-    : 'effect';
+function roleOf(operation: Operation, { updates = [] }: Workload): CallRole {
+  const { refused, attempts } = effectsOf(operation);
+  const isUpdate = updates.includes(operation.f) || attempts.length > 0;
+  return operation.type === 'fail' || refused || !isUpdate ? 'inert' : 'effect';
+}
 
 /** Returns the earliest counterexample or crash, and the time at which it was complete. */
 function findEvidence(

@@ -40,7 +40,7 @@ test('a violation of a custom data type is explained with its own messages', () 
         "operation": 4,
         "why": "the next ticket is 3, and 2 was drawn",
       },
-      "sentence": "No order of these 3 operations explains their results: after 2 of them the value is ticket 2 drawn last, so process 2 cannot have called draw.",
+      "sentence": "No order of these 3 operations explains their results: after 2 of them the value is ticket 2 drawn last, so process 2 cannot have called draw with the result 2.",
       "verified": true,
     }
   `);

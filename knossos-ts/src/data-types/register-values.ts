@@ -13,7 +13,7 @@ export function producedValue(operation: Operation): Value | undefined {
 }
 
 /** The value that the operation tries to write, whether it takes effect or not; undefined if it writes nothing. */
-export function attemptedValue({ f, input }: Operation): Value | undefined {
+export function attemptedValue({ f, input }: Pick<Operation, 'f' | 'input'>): Value | undefined {
   if (f === 'write' || f === 'insert') return input;
   if (f === 'delete') return null;
   return f === 'cas' && isList(input) ? (input[1] ?? null) : undefined;
@@ -28,7 +28,7 @@ export function leftValue(mutator: Operation): Value {
 }
 
 /** The value that a conditional operation expects to replace; undefined for other operations. */
-export function expectedValue({ f, input }: Operation): Value | undefined {
+export function expectedValue({ f, input }: Pick<Operation, 'f' | 'input'>): Value | undefined {
   if (f === 'insert') return null;
   return f === 'cas' && isList(input) ? (input[0] ?? null) : undefined;
 }

@@ -247,7 +247,7 @@ test.each<[Parameters<typeof checkSync>[1]['model'], Script, string]>([
   [
     'put-if-absent',
     new Script('a').does(0, 'insert', 1, { inserted: false, current: '0' }),
-    'Process 0 had its insert of 1 refused at key a and found the value "0", but nothing ever tried to write "0" there.',
+    'Process 0 had its insert of 1 refused on key a and found the value "0", but nothing ever tried to write "0" there.',
   ],
   [
     'put-if-absent',

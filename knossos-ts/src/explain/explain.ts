@@ -26,7 +26,7 @@ import {
   replayOrder,
   analyzeOrders,
 } from './orders.ts';
-import { describeCall, describeLocation } from './phrases.ts';
+import { describeLocation, phrase } from '../data-types/phrase.ts';
 import { explainRegister, withLater } from './register-sentences.ts';
 import { shrink, type ShrinkBudget } from './shrink.ts';
 import { ValueIndex } from './value-index.ts';
@@ -105,7 +105,7 @@ function findBelatedViolation(
   const found = findDirectViolation(dataType, known);
   const violation = found && findDirectViolation(dataType, whole, found.subject);
   if (violation === undefined) return undefined;
-  const since = `; this became certain when process ${offending.process} ${describeCall(offending, dataType.words)}.`;
+  const since = `; this became certain when process ${offending.process} ${phrase(offending, 'past', { words: dataType.words })}.`;
   const others = violation.operations.filter(({ id }) => id !== offending.id);
   return {
     sentence: violation.sentence.replace(/\.$/, since),
@@ -321,7 +321,7 @@ function genericSentence(
     return `${alone}: initially the ${state} is ${held}, so ${who} cannot have ${perfectTense(impossible, words)}.`;
   }
   const none = `No order of ${these}${pluralize(operations.length, 'operation')}${named} explains their results`;
-  if (order === undefined) return `${none} by the time ${who} ${describeCall(impossible, words)}.`;
+  if (order === undefined) return `${none} by the time ${who} ${phrase(impossible, 'past', { words })}.`;
   const left = replayOrder(dataType, order).at(-1)?.state ?? dataType.describe(dataType.init);
   if (hasParts && left === dataType.describe(dataType.init))
     return `${none}: ${who} cannot have ${perfectTense(impossible, words)}.`;
@@ -332,4 +332,4 @@ function genericSentence(
 /** Returns the phrase of `describeCall` in the form that follows "cannot have". */
 const perfectTense = (operation: Operation, words: Words | undefined): string =>
   words?.perfect?.(operation, describeLocation(operation)) ??
-  describeCall(operation, words).replace(/^wrote /, 'written ');
+  phrase(operation, 'past', { words }).replace(/^wrote /, 'written ');

@@ -5,7 +5,8 @@ import { observedValue } from '../data-types/register-values.ts';
 import type { Words } from '../data-types/data-type.ts';
 import type { ForcedOrder } from '../verdict.ts';
 import type { ValueIndex } from './value-index.ts';
-import { createNamer, noun } from './phrases.ts';
+import { phrase } from '../data-types/phrase.ts';
+import { createNamer } from './phrases.ts';
 import { capitalize, duration, instant } from '../text/format.ts';
 
 /**
@@ -60,7 +61,7 @@ function* readsFrom(valueIndex: ValueIndex, operations: readonly Operation[]): G
     if (writer === undefined || others.length > 0 || writer === after || !operations.includes(writer)) continue;
     const source = observedValue(writer);
     if (source !== undefined && sameValue(source, seen)) continue;
-    const why = `Only the ${noun(writer)}, invoked at ${instant(writer.invokedAt)}, can have produced ${showValue(seen)}; the ${noun(after)} saw it by ${instant(after.completedAt)}.`;
+    const why = `Only the ${phrase(writer, 'noun')}, invoked at ${instant(writer.invokedAt)}, can have produced ${showValue(seen)}; the ${phrase(after, 'noun')} saw it by ${instant(after.completedAt)}.`;
     yield { before: writer.id, after: after.id, rule: 'reads-from', why };
   }
 }

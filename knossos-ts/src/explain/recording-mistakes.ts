@@ -8,7 +8,7 @@
  * Each mistake can be recognized from the unexplained value.
  */
 import { initialOf } from '../data-types/key-value.ts';
-import { elementsOf, seenBy, writtenBy, type Touch } from '../data-types/touches.ts';
+import { elementsOf, strictEffectsOf, type KeyedValue } from '../data-types/effects.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { isList, sameValue, showValue, valueKey, type ValueKey } from '../history/value.ts';
 import type { Counterexample } from '../verdict.ts';
@@ -29,7 +29,8 @@ export function withRecordingHint(
     return { ...found, sentence: found.sentence.replace(/\.$/, hint) };
   }
   const suspect =
-    offending && seenBy(offending).find((seen) => elementsOf(seen.value).length > 0 && !isInitial(seen, initial));
+    offending &&
+    strictEffectsOf(offending).reads.find((seen) => elementsOf(seen.value).length > 0 && !isInitial(seen, initial));
   if (suspect === undefined) return found;
   const before = found.operations.filter(({ called }) => called <= (offending?.returned ?? 0));
   if (isExplained(suspect, before)) return found;
@@ -51,14 +52,17 @@ export function withRecordingHint(
 /** Returns a value other than `initial` that a register seems to start with, judging by its first operations. */
 export function findOtherInitial(operations: readonly Operation[], initial: Value): Value | undefined {
   const writes = new FirstWrites();
-  for (const operation of operations) for (const written of writtenBy(operation)) writes.add(operation, written);
-  const reads = operations.flatMap((one) => seenBy(one).filter((seen) => writes.isInitialRead(one, seen)));
+  for (const operation of operations)
+    for (const written of strictEffectsOf(operation).attempts) writes.add(operation, written);
+  const reads = operations.flatMap((one) =>
+    strictEffectsOf(one).reads.filter((seen) => writes.isInitialRead(one, seen)),
+  );
   const [first] = reads;
   return first === undefined || first.value === null || isInitial(first, initial) ? undefined : first.value;
 }
 
 /** Whether the assumed initial value equals the observed value, or is a list that contains all of its elements. */
-const isInitial = ({ key, value }: Touch, initial: Value): boolean =>
+const isInitial = ({ key, value }: KeyedValue, initial: Value): boolean =>
   sameValue(value, initial) ||
   sameValue(value, initialOf(initial)(key)) ||
   (isList(initial) && elementsOf(value).every((element) => initial.some((one) => sameValue(one, element))));
@@ -74,7 +78,7 @@ const isNumber = (value: Value): value is number | bigint => typeof value === 'n
 
 /** Scans the history of a key for possible sources of an unexplained value. */
 class SourceScan {
-  readonly #suspect: Touch;
+  readonly #suspect: KeyedValue;
   readonly #offending: Operation;
   readonly #writes = new FirstWrites();
   /** Whether an operation that completed before the offending one saw a different value. */
@@ -84,7 +88,7 @@ class SourceScan {
   /** The id of an operation that is recorded as failed, but tried to write the value early enough to be its source. */
   failed: number | undefined;
 
-  constructor(suspect: Touch, offending: Operation) {
+  constructor(suspect: KeyedValue, offending: Operation) {
     this.#suspect = suspect;
     this.#offending = offending;
   }
@@ -93,10 +97,10 @@ class SourceScan {
     const { called, returned, type } = operation;
     const { key, value } = this.#suspect;
     if (returned < this.#offending.called)
-      this.#isContradicted ||= seenBy(operation).some(
+      this.#isContradicted ||= strictEffectsOf(operation).reads.some(
         (seen) => sameValue(seen.key, key) && !sameValue(seen.value, value),
       );
-    for (const written of writtenBy(operation)) {
+    for (const written of strictEffectsOf(operation).attempts) {
       if (!sameValue(written.key, key)) continue;
       this.#writes.add(operation, written);
       for (const element of elementsOf(value)) {
@@ -112,11 +116,13 @@ class SourceScan {
   }
 }
 
-const isExplained = (suspect: Touch, operations: readonly Operation[]): boolean =>
+const isExplained = (suspect: KeyedValue, operations: readonly Operation[]): boolean =>
   operations.some(
     (operation) =>
       operation.type !== 'fail' &&
-      writtenBy(operation).some(({ value }) => elementsOf(suspect.value).some((element) => sameValue(element, value))),
+      strictEffectsOf(operation).attempts.some(({ value }) =>
+        elementsOf(suspect.value).some((element) => sameValue(element, value)),
+      ),
   );
 
 const looksLike = (one: Value, other: Value): boolean =>
@@ -137,7 +143,7 @@ export class FirstWrites {
   readonly #keys = new Map<ValueKey, KeyWrites>();
 
   /** Operations may be added in any order, and both while they are pending and after they have completed. */
-  add({ f, type, called, returned }: Operation, written: Touch): void {
+  add({ f, type, called, returned }: Operation, written: KeyedValue): void {
     const [key, value] = [valueKey(written.key), valueKey(written.value)];
     let writes = this.#keys.get(key);
     if (writes === undefined) this.#keys.set(key, (writes = { changed: Infinity, attempts: new Map() }));
@@ -148,7 +154,7 @@ export class FirstWrites {
   }
 
   /** Whether the operation saw the value before any write could have produced or overwritten it. */
-  isInitialRead({ f, called, returned }: Operation, { key, value }: Touch): boolean {
+  isInitialRead({ f, called, returned }: Operation, { key, value }: KeyedValue): boolean {
     const writes = this.#keys.get(valueKey(key));
     if (writes === undefined) return true;
     // `--init` applies to every key. For a transaction, a value therefore counts as initial only if it is never written

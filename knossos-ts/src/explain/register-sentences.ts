@@ -8,7 +8,8 @@ import { isList, sameValue, showKey, showValue, valueKey } from '../history/valu
 import { attemptedValue, observedValue, producedValue, refusal } from '../data-types/register-values.ts';
 import type { ValueIndex } from './value-index.ts';
 import { capitalize } from '../text/format.ts';
-import { describeCall, describeGap, describeResult, describeNever, nameWithProcess } from './phrases.ts';
+import { phrase } from '../data-types/phrase.ts';
+import { describeGap, describeResult, describeNever, nameWithProcess } from './phrases.ts';
 
 export type ExplanationKind =
   | 'thin-air'
@@ -63,7 +64,7 @@ function unfounded(valueIndex: ValueIndex, _: readonly Operation[], subject: Ope
   // A cas from the value to itself is not a source of the value.
   const isOrigin = (writer: Operation): boolean => !sameValue(observedValue(writer) ?? null, seen);
   const first = writers.find(isOrigin) ?? writers[0];
-  const who = `Process ${subject.process} ${describeCall(subject)}`;
+  const who = `Process ${subject.process} ${phrase(subject, 'past')}`;
   const shown = showValue(seen);
   if (first !== undefined) {
     const early = describeGap(subject.completedAt, first.invokedAt, 'before');
@@ -143,7 +144,7 @@ function stale(valueIndex: ValueIndex, operations: readonly Operation[], subject
     // Prefer the writer of the newer value, then the operation that returned first.
     .toSorted((one, other) => rank(one) - rank(other) || one.returned - other.returned);
   if (witness === undefined) return undefined;
-  const who = `Process ${subject.process} ${describeCall(subject)}`;
+  const who = `Process ${subject.process} ${phrase(subject, 'past')}`;
   if (!valueIndex.isInitial(seen) || valueIndex.writers(seen).length > 0) {
     const later = describeGap(witness.completedAt, subject.invokedAt, 'after');
     const newer = rank(witness) === 1 ? `, which is newer than ${showValue(seen)}` : '';
@@ -193,7 +194,7 @@ function wronglyRefused(
   const refused = refusal(subject);
   const [from] = subject.f === 'cas' && isList(subject.input) ? subject.input : [];
   if (refused === undefined || from === undefined) return undefined;
-  const who = `Process ${subject.process} ${describeCall(subject)}`;
+  const who = `Process ${subject.process} ${phrase(subject, 'past')}`;
   if (refused.current !== undefined && sameValue(refused.current, from)) {
     return { kind: 'wrongly-refused', sentence: `${who}, which is the value that the cas expected.` };
   }
@@ -230,7 +231,7 @@ function seenThoughRefused(
     (other) => other !== subject,
   );
   if (others.some(({ called }) => called <= witness.returned)) return undefined;
-  const sentence = `Process ${subject.process} ${describeCall(subject)}, although ${describeResult(witness)} by then, and no other operation had tried to write ${showValue(value)}.`;
+  const sentence = `Process ${subject.process} ${phrase(subject, 'past')}, although ${describeResult(witness)} by then, and no other operation had tried to write ${showValue(value)}.`;
   return { kind: 'seen-though-refused', sentence };
 }
 

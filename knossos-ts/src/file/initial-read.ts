@@ -4,7 +4,7 @@
  * does not keep transactions.
  */
 import { initialOf } from '../data-types/key-value.ts';
-import { seenBy, writtenBy, type Touch } from '../data-types/touches.ts';
+import { strictEffectsOf, type KeyedValue } from '../data-types/effects.ts';
 import { FirstWrites } from '../explain/recording-mistakes.ts';
 import { reportsNotFound } from '../history/results.ts';
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
@@ -26,7 +26,7 @@ export class InitialReadFinder {
   readonly #invocations = new Map<number, HistoryEvent>();
   readonly #writes = new FirstWrites();
   #events = 0;
-  #found: { readonly operation: Operation; readonly seen: Touch } | undefined;
+  #found: { readonly operation: Operation; readonly seen: KeyedValue } | undefined;
   /** Whether some read has confirmed the assumed initial value, which rules out a different value. */
   #isRefuted = false;
 
@@ -57,26 +57,26 @@ export class InitialReadFinder {
   #invoke(process: number, event: HistoryEvent): void {
     this.#invocations.set(process, event);
     const operation = operationFrom(event);
-    for (const written of writtenBy(operation)) this.#writes.add(operation, written);
+    for (const written of strictEffectsOf(operation).attempts) this.#writes.add(operation, written);
   }
 
   #complete(invocation: HistoryEvent, completion: HistoryEvent): void {
     const operation = operationFrom(invocation, completion);
-    for (const seen of seenBy(operation)) {
+    for (const seen of strictEffectsOf(operation).reads) {
       if (!this.#writes.isInitialRead(operation, seen)) continue;
       if (sameValue(seen.value, initialOf(this.#assumed)(seen.key))) this.#isRefuted = true;
       else if (typeof seen.value !== 'object' && !reportsNotFound(seen.value)) this.#found ??= { operation, seen };
     }
-    for (const written of writtenBy(operation)) this.#writes.add(operation, written);
+    for (const written of strictEffectsOf(operation).attempts) this.#writes.add(operation, written);
   }
 
   /**
    * Records a write that comes after the first `maxEvents` events. Such writes still matter: if a file lists one
    * session after another, a write may appear long after the read that saw it.
    */
-  #addLate(invocation: HistoryEvent, { key, value }: Touch): void {
+  #addLate(invocation: HistoryEvent, { key, value }: KeyedValue): void {
     const operation = operationFrom(invocation);
-    for (const written of writtenBy(operation))
+    for (const written of strictEffectsOf(operation).attempts)
       if (sameValue(written.key, key) && sameValue(written.value, value)) this.#writes.add(operation, written);
   }
 }

@@ -4,7 +4,7 @@
  * observes another's write, which usually happens early.
  */
 import { partFunction } from '../data-types/cells.ts';
-import { elementsOf, seenBy, writtenBy } from '../data-types/touches.ts';
+import { elementsOf, strictEffectsOf } from '../data-types/effects.ts';
 import { ByProcess } from '../formats/by-process.ts';
 import { partsIn, tookEffect } from '../history/results.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
@@ -66,7 +66,7 @@ export class ObservationTracker {
 
   #invoke(process: number, event: HistoryEvent): void {
     this.#open.set(process, event);
-    for (const { key, value } of writtenBy(createOperation(event, undefined, noPositions))) {
+    for (const { key, value } of strictEffectsOf(createOperation(event, undefined, noPositions)).attempts) {
       const name = writeKey(key, value);
       if (!this.#writers.has(name)) this.#writers.set(name, process);
       else if (this.#writers.get(name) !== process) this.#writers.set(name, severalWriters);
@@ -78,7 +78,7 @@ export class ObservationTracker {
     const invocation = this.#open.get(process);
     this.#open.delete(process);
     if (invocation === undefined || event.type !== 'ok') return;
-    for (const { key, value } of seenBy(createOperation(invocation, event, noPositions)))
+    for (const { key, value } of strictEffectsOf(createOperation(invocation, event, noPositions)).reads)
       for (const element of elementsOf(value)) {
         const writer = this.#writers.get(writeKey(key, element));
         if (writer !== undefined && writer !== process) return this.#settle(true);

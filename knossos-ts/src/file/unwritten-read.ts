@@ -1,7 +1,7 @@
 /** Finds a read of a value that no operation tried to write. No isolation level or consistency model allows that. */
 import { initialOf } from '../data-types/key-value.ts';
 import { MalformedOperation } from '../data-types/malformed.ts';
-import { elementsOf, seenBy, writtenBy, type Touch } from '../data-types/touches.ts';
+import { elementsOf, strictEffectsOf, type KeyedValue } from '../data-types/effects.ts';
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
 import { reportsNotFound } from '../history/results.ts';
 import { sameValue, showKey, showValue, valueKey, type ValueKey } from '../history/value.ts';
@@ -16,7 +16,7 @@ export class UnwrittenReadFinder {
   readonly #open = new Map<number, HistoryEvent>();
   readonly #written = new Set<ValueKey>();
   /** The first read of each value that has not been written so far. */
-  readonly #unwritten = new Map<ValueKey, Touch & { readonly read: Operation }>();
+  readonly #unwritten = new Map<ValueKey, KeyedValue & { readonly read: Operation }>();
   #problem: string | undefined;
 
   /** If `isCollection` is set, a read returns a list of the written values. */
@@ -31,20 +31,20 @@ export class UnwrittenReadFinder {
     const invocation = this.#open.get(event.process) ?? event;
     const operation = createOperation(invocation, event, { called: invocation.index, returned: event.index });
     try {
-      if (event.type === 'invoke') for (const written of writtenBy(operation)) this.#addWrite(written);
-      else for (const seen of seenBy(operation)) this.#addRead(operation, seen);
+      if (event.type === 'invoke') for (const written of strictEffectsOf(operation).attempts) this.#addWrite(written);
+      else for (const seen of strictEffectsOf(operation).reads) this.#addRead(operation, seen);
     } catch (error) {
       if (!(error instanceof MalformedOperation)) throw error;
       this.#problem ??= error.message;
     }
   }
 
-  #addWrite({ key, value }: Touch): void {
+  #addWrite({ key, value }: KeyedValue): void {
     this.#written.add(valueKey([key, value]));
     this.#unwritten.delete(valueKey([key, value]));
   }
 
-  #addRead(read: Operation, { key, value: result }: Touch): void {
+  #addRead(read: Operation, { key, value: result }: KeyedValue): void {
     if (result === null || reportsNotFound(result)) return;
     const split = (value: Value): readonly Value[] => (this.#isCollection ? elementsOf(value) : [value]);
     const initial = split(initialOf(this.#initial)(key));

@@ -5,7 +5,7 @@
  */
 import { sum, wholeNumber, type Count } from '../data-types/counter.ts';
 import { InvalidInitialValue, malformed } from '../data-types/malformed.ts';
-import { describeLocation } from '../explain/phrases.ts';
+import { describeLocation } from '../data-types/phrase.ts';
 import { count } from '../text/format.ts';
 import { reportsNoEffect } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';

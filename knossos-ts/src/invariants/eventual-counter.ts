@@ -5,7 +5,7 @@
  */
 import { amountOf, counter, countSeen, sum, type Count } from '../data-types/counter.ts';
 import { vocabularies } from '../data-types/function-names.ts';
-import { describeLocation } from '../explain/phrases.ts';
+import { describeLocation } from '../data-types/phrase.ts';
 import { reportsNoEffect } from '../history/results.ts';
 import type { Operation } from '../history/operation.ts';
 import { count } from '../text/format.ts';

@@ -5,7 +5,7 @@
  */
 import { membersSeen, missingElement, set } from '../data-types/set.ts';
 import { growOnlySet } from '../data-types/function-names.ts';
-import { describeLocation } from '../explain/phrases.ts';
+import { describeLocation } from '../data-types/phrase.ts';
 import { pluralize } from '../text/format.ts';
 import { reportsNoEffect } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';

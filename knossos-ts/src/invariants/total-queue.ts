@@ -7,7 +7,7 @@ import { drained } from '../data-types/drains.ts';
 import { contentsOf, queueReader } from '../data-types/fifo-queue.ts';
 import { vocabularies } from '../data-types/function-names.ts';
 import { MalformedOperation } from '../data-types/malformed.ts';
-import { describeLocation } from '../explain/phrases.ts';
+import { describeLocation } from '../data-types/phrase.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { isList, showValue, valueKey, type ValueKey } from '../history/value.ts';
 import { pluralize } from '../text/format.ts';

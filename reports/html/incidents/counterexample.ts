@@ -2,7 +2,7 @@
  * Renders the counterexample of a key: the checker's explanation with each value linked to its operation, the longest
  * legal order as cards to step through, and the alternatives that were ruled out.
  */
-import { type Counterexample, type Operation, printable, type Value, type WriteShortage } from 'knossos-ts';
+import { type Counterexample, type Operation, printable, type WriteShortage, effectsOf } from 'knossos-ts';
 import { formatCount, pluralize } from '../../../src/core/format.ts';
 import { clip, formatOperation, formatKey, formatValue } from '../../wording.ts';
 import { functionClass, mark } from '../marks.ts';
@@ -154,8 +154,8 @@ function groupSteps({ order }: Counterexample, byId: ReadonlyMap<number, Operati
     const last = steps.at(-1);
     const alike = last?.operations[0];
     const repeats =
-      operation.f === 'read' &&
-      alike?.f === 'read' &&
+      effectsOf(operation).readOnly &&
+      alike !== undefined &&
       last?.state === state &&
       formatOperation(alike) === formatOperation(operation);
     if (last !== undefined && repeats) steps[steps.length - 1] = { state, operations: [...last.operations, operation] };
@@ -202,21 +202,22 @@ export function splitSentence(sentence: string, counterexample: Counterexample):
 const maxValueLength = 80;
 
 /** Returns the values of an operation that a sentence may mention. */
-const mentionableValues = ({ f, input, output }: Operation): readonly string[] =>
-  (f === 'cas' && Array.isArray(input) ? [...(input as readonly Value[]), observedValue(output)] : [input, output])
+function mentionableValues(operation: Operation): readonly string[] {
+  const { input, output } = operation;
+  const { target, reads } = effectsOf(operation);
+  return (target === 'register' ? [input, ...reads.map(({ value }) => value)].flat() : [input, output])
     .filter((value) => value !== null && typeof value !== 'object')
     .map((value) => formatValue(value, maxValueLength));
+}
 
-/** Returns the current value that a failed cas observed. */
-const observedValue = (output: Value): Value =>
-  typeof output === 'object' && output !== null && 'current' in output ? (output.current ?? null) : null;
+const readsNull = (operation: Operation): boolean => effectsOf(operation).reads.some(({ value }) => value === null);
 
 function* occurrences(
   printed: string,
   { operations }: Counterexample,
 ): Generator<{ readonly index: number; readonly text: string }> {
   const texts = [...new Set(operations.flatMap(mentionableValues))].toSorted((one, other) => other.length - one.length);
-  if (operations.some(({ output, f }) => f === 'read' && output === null)) texts.push('null');
+  if (operations.some(readsNull)) texts.push('null');
   if (texts.length === 0) return;
   const words = texts.map((text) => text.replace(/[^\w\s]/g, String.raw`\$&`)).join('|');
   // A number after "process" or "key", or before a unit, is not a value.
@@ -238,12 +239,12 @@ function findOperation(
 ): Operation | undefined {
   const named = [...before.matchAll(/process (\d+)/gi)].at(-1)?.[1];
   const having = operations.filter(
-    (one) => mentionableValues(one).includes(text) || (text === 'null' && one.output === null),
+    (one) => mentionableValues(one).includes(text) || (text === 'null' && readsNull(one)),
   );
   return (
     having.find(({ process, id }) => String(process) === named && id === impossible) ??
     having.find(({ process }) => String(process) === named) ??
-    having.find(({ f }) => f !== 'read') ??
+    having.find((one) => !effectsOf(one).readOnly) ??
     having[0]
   );
 }

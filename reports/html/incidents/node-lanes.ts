@@ -1,7 +1,15 @@
 /**
  * Builds the node lanes of a drawing: the roles, downtime and faults of each node, and the final values of replicas.
  */
-import { printable, type HistoryEvent, type Operation, type Value, keyedOperations, operationsIn } from 'knossos-ts';
+import {
+  printable,
+  type HistoryEvent,
+  type Operation,
+  type Value,
+  keyedOperations,
+  operationsIn,
+  effectsOf,
+} from 'knossos-ts';
 import type { Incident, RoleChange, Interval, Evidence } from '../../../src/report/incident.ts';
 import type { FaultReport, RunReport } from '../../../src/report/run-report.ts';
 import { getIncidentFaults } from '../../incidents.ts';
@@ -127,9 +135,8 @@ export function findWrites({ key, held, lost }: Replicas, history: readonly Hist
   const last = new Map<string, Operation>();
   const values = new Set(held.map(({ value }) => valueId(value)));
   for (const operation of keyedOperations(operationsIn(history))(key)) {
-    const { f, input, type } = operation;
-    const written = valueId(f === 'cas' && Array.isArray(input) ? ((input as readonly Value[])[1] ?? null) : input);
-    if (f !== 'read' && type !== 'fail' && values.has(written)) last.set(written, operation);
+    for (const { value } of effectsOf(operation).writes)
+      if (values.has(valueId(value))) last.set(valueId(value), operation);
   }
   const writes = [...last.values()].filter(({ id }) => id !== lost?.id);
   return [...writes, ...(lost === null ? [] : [lost])].toSorted((one, other) => one.invokedAt - other.invokedAt);

@@ -2,6 +2,7 @@
  * Injects the faults of a run. The schedule decides which faults to inject and when, the environment applies them, and
  * the journal records them.
  */
+import { effectsOf } from 'knossos-ts';
 import type { NodeId } from '../../core/ids.ts';
 import { seeded } from '../../core/random.ts';
 import { since, type Cancel, type Instant, nanoseconds } from '../../core/time.ts';
@@ -22,7 +23,6 @@ import { isReadOnly } from '../../protocol/key-value.ts';
 import { strictestAssumptions } from '../judge/assumptions.ts';
 import { boundedClocks } from '../plan/clocks.ts';
 import { activePattern, realPace } from '../plan/fault-pattern.ts';
-import { isRefused } from '../judge/observed.ts';
 import { type Test, canFollowBroadcasts, claimsOf, faultNemesisNames, primaryTargets } from '../plan/plan.ts';
 import { injectedFaults } from '../plan/scheduled-faults.ts';
 import type { Mark } from '../results/marks.ts';
@@ -154,7 +154,8 @@ export class FaultInjector {
 
 function toCompletedOperation({ call, outcome, node }: EndedOperation): CompletedOperation {
   const { f, key } = call;
-  const isDone = outcome.type === 'ok' && !isRefused({ f, type: 'ok', output: outcome.value });
+  const isDone =
+    outcome.type === 'ok' && !effectsOf({ f, key, input: call.value, type: 'ok', output: outcome.value }).refused;
   if (isReadOnly(call)) return { f, key, node, result: isDone ? 'read-ok' : 'read-not-ok' };
   return { f, key, node, result: isDone ? 'write-ok' : 'write-not-ok' };
 }

@@ -4,6 +4,7 @@
  * finding. The check is per key because, for example, a lock that is never released blocks one key while all others
  * work.
  */
+import { effectsOf } from 'knossos-ts';
 import { pluralize } from '../../core/format.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Cancel, type Duration, inSeconds, milliseconds, seconds } from '../../core/time.ts';
@@ -11,7 +12,6 @@ import type { Cluster, World } from '../../environments/environment.ts';
 import { readAt } from '../../generators/final-reads.ts';
 import type { Call } from '../../protocol/client.ts';
 import { finalReadId } from '../judge/coverage.ts';
-import { writtenBy } from '../judge/observed.ts';
 import type { Test } from '../plan/plan.ts';
 import type { EndedOperation, Operations } from './operations.ts';
 import { finalLimit } from './phases.ts';
@@ -70,7 +70,7 @@ export class FinalPhase {
     const id = finalReadId(this.#options.test.plan, { home, f, key, input });
     // Never retry an indeterminate write: it could take effect twice.
     const mayHaveWritten =
-      outcome.type === 'info' && writtenBy({ f, key, input, type: 'info', output: null }).length > 0;
+      outcome.type === 'info' && effectsOf({ f, key, input, type: 'info', output: null }).writes.length > 0;
     if (outcome.type === 'ok' || mayHaveWritten) {
       this.#finished.add(id);
       this.#toRetry.delete(id);

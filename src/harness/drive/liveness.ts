@@ -12,6 +12,7 @@
  * A rare operation may be tried only once before the deadline, and fail because of a conflict. The deadline is
  * therefore extended while only a few operations have failed.
  */
+import { effectsOf } from 'knossos-ts';
 import type { NodeId } from '../../core/ids.ts';
 import { seeded, type Random } from '../../core/random.ts';
 import { type Duration, type Instant, inSeconds, milliseconds, nanoseconds, plus, seconds } from '../../core/time.ts';
@@ -21,7 +22,6 @@ import { between, others } from '../../nemesis/grudge.ts';
 import type { Call } from '../../protocol/client.ts';
 import type { Outcome } from '../../protocol/outcomes.ts';
 import type { Claim } from '../../protocol/system.ts';
-import { writtenBy } from '../judge/observed.ts';
 import { byzantineNodes } from '../plan/byzantine.ts';
 import { type RunPlan, type Test, claimsOf } from '../plan/plan.ts';
 import type { Mark } from '../results/marks.ts';
@@ -263,8 +263,10 @@ export class Liveness {
  * Whether a transaction committed a write. Read-only and aborted transactions may need fewer nodes, so they do not
  * count.
  */
-const committedWrite = ({ f, key, value }: Call, { type, ...rest }: Outcome): boolean =>
-  writtenBy({ f, key, type, input: value, output: 'value' in rest ? rest.value : null }).length > 0;
+function committedWrite({ f, key, value }: Call, { type, ...rest }: Outcome): boolean {
+  const { attempts, refused } = effectsOf({ f, key, type, input: value, output: 'value' in rest ? rest.value : null });
+  return attempts.length > 0 && !refused;
+}
 
 const findCandidates = ({ test, nodes }: LivenessOptions): Candidates => ({
   claims: claimsOf(test),

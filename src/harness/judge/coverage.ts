@@ -2,7 +2,7 @@
  * Checks that a run actually exercised the system, because a pass that tested nothing is misleading. If any coverage
  * item is not met, the run is inconclusive. Only the functions that the workload generates are required.
  */
-import { type HistoryEvent, type Operation, type Value, operationsByKey } from 'knossos-ts';
+import { type HistoryEvent, type Operation, type Value, operationsByKey, effectsOf } from 'knossos-ts';
 import { formatCount } from '../../core/format.ts';
 import { noKey, processId } from '../../core/ids.ts';
 import { inSeconds } from '../../core/time.ts';
@@ -14,7 +14,6 @@ import { type FaultCoverageInput, checkFaultCoverage } from './fault-coverage.ts
 import { overlapsAnyFault } from './fault-log.ts';
 import { GroupHistory } from './group-history.ts';
 import { joinNames } from './incidents/circumstances.ts';
-import { isRefused, seenBy, writtenBy } from './observed.ts';
 import { recoveryTime } from './outage-coverage.ts';
 
 export interface CoverageInput extends FaultCoverageInput {
@@ -179,8 +178,10 @@ export function wroteDuringChurn(
   const name = 'writes during shifts';
   const from = first?.active.from ?? until;
   let ok = 0;
-  for (const { f, type, completedAt } of operations)
-    if (type === 'ok' && completedAt > from && completedAt < until && !['read', 'elements', 'count'].includes(f)) ok++;
+  for (const operation of operations) {
+    const { type, completedAt } = operation;
+    if (type === 'ok' && completedAt > from && completedAt < until && !effectsOf(operation).readOnly) ok++;
+  }
   if (ok > 0) return { name, met: true, text: `Writes succeeded ${times(ok)} during quorum churn.` };
   return {
     name,
@@ -222,9 +223,9 @@ function transactionsCommitted(operations: readonly Operation[]): CoverageItem {
   let [committed, refused, overwrites] = [0, 0, 0];
   for (const operation of operations) {
     if (operation.f !== 'txn' || operation.type !== 'ok') continue;
-    const keys = writtenBy(operation).map(({ key }) => pairId(key, null));
+    const keys = effectsOf(operation).writes.map(({ key }) => pairId(key, null));
     if (keys.length > 0) committed++;
-    if (isRefused(operation)) refused++;
+    if (effectsOf(operation).refused) refused++;
     if (keys.some((key) => written.has(key))) overwrites++;
     for (const key of keys) written.add(key);
   }
@@ -242,8 +243,8 @@ function transactionsCommitted(operations: readonly Operation[]): CoverageItem {
 }
 
 function readsOtherWrite(operation: Operation): boolean {
-  const own = new Set(writtenBy(operation).map(({ key, value }) => pairId(key, value)));
-  return seenBy(operation).some(({ key, value }) => value !== null && !own.has(pairId(key, value)));
+  const own = new Set(effectsOf(operation).writes.map(({ key, value }) => pairId(key, value)));
+  return effectsOf(operation).elementsRead.some(({ key, value }) => value !== null && !own.has(pairId(key, value)));
 }
 
 /** Requires a transaction that read a write of another one. Otherwise, the weak isolation levels hold trivially. */
@@ -275,8 +276,7 @@ const multipleWriters = -1;
 function countObservedWrites(operations: readonly Operation[]): number {
   const writers = new Map<string, number>();
   for (const operation of operations) {
-    if (operation.type === 'fail') continue;
-    for (const { key, value } of writtenBy(operation)) {
+    for (const { key, value } of effectsOf(operation).writes) {
       const id = pairId(key, value);
       const { process } = operation;
       writers.set(id, (writers.get(id) ?? process) === process ? process : multipleWriters);
@@ -284,8 +284,12 @@ function countObservedWrites(operations: readonly Operation[]): number {
   }
   let observed = 0;
   for (const operation of operations) {
-    const isObserved = seenBy(operation).some(
-      ({ key, value }) => (writers.get(pairId(key, value)) ?? operation.process) !== operation.process,
+    const effects = effectsOf(operation);
+    // The value that a cas found does not show that reads work, and null may be the initial value.
+    if (effects.target === 'register') continue;
+    const isObserved = effects.elementsRead.some(
+      ({ key, value }) =>
+        value !== null && (writers.get(pairId(key, value)) ?? operation.process) !== operation.process,
     );
     if (isObserved) observed++;
   }
@@ -370,7 +374,7 @@ function tallyOperations({ operations, events, faults, finalFrom }: OperationsIn
     tally.ok++;
     if (called < finalFrom) tally.okInMainPhase++;
     if (isOutside) tally.okOutside++;
-    if (!isRefused(operation)) tally.accepted++;
+    if (!effectsOf(operation).refused) tally.accepted++;
     if (output !== 0) tally.aboveZero++;
   }
   return (f) => functions.get(f) ?? emptyTally();

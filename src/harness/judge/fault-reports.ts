@@ -2,12 +2,11 @@
  * Builds the report of each fault: which nodes it hit, whether it was confirmed, and how client operations fared during
  * it.
  */
-import type { Operation } from 'knossos-ts';
+import { type Operation, effectsOf } from 'knossos-ts';
 import type { Link } from '../../environments/faults.ts';
 import type { FaultReport } from '../../report/run-report.ts';
 import { type LoggedFault, isWithin, overlapsAnyFault } from './fault-log.ts';
 import { findFirstIndex } from './spans.ts';
-import { isWrite, writtenBy } from './observed.ts';
 
 export function faultReports(
   faults: readonly LoggedFault[],
@@ -29,7 +28,7 @@ export function faultReports(
     for (const operation of around.calledBetween(logged.confirmed, logged.healRequested)) {
       during[operation.type]++;
       if (isWithin(logged, operation) && hasWritten(operation)) writes.ok++;
-      if (isWrite(operation)) writes.all++;
+      if (effectsOf(operation).attempts.length > 0) writes.all++;
     }
     const active = { from: logged.active.from, to: Math.min(logged.active.to, end) };
     const { id, nemesis, variant, targets, nodes, fault } = logged.begin;
@@ -65,7 +64,8 @@ function timeToNextWrite({ healConfirmed, endedAt }: LoggedFault, around: Operat
 /** A latency in nanoseconds for each kind of operation. */
 type Latencies = Record<'reads' | 'writes', number>;
 
-const kindOf = (operation: Operation): keyof Latencies => (isWrite(operation) ? 'writes' : 'reads');
+const kindOf = (operation: Operation): keyof Latencies =>
+  effectsOf(operation).attempts.length > 0 ? 'writes' : 'reads';
 
 /** Returns the longest latency that counts as normal: three times the median of the successes outside all faults. */
 function normalLatencies(faults: readonly LoggedFault[], operations: readonly Operation[]): Latencies {
@@ -209,4 +209,5 @@ export class OperationIndex {
 }
 
 /** Whether the operation succeeded and wrote a value. A rejected operation writes nothing. */
-export const hasWritten = (operation: Operation): boolean => operation.type === 'ok' && writtenBy(operation).length > 0;
+export const hasWritten = (operation: Operation): boolean =>
+  operation.type === 'ok' && effectsOf(operation).writes.length > 0;

@@ -7,10 +7,10 @@
  * The history must satisfy read committed, its values must be unique per key, and its transactions must be internally
  * consistent. The search takes time linear in the history, and quadratic in the length of a transaction.
  */
-import type { Operation, Value } from 'knossos-ts';
+import { type Operation, type Value, type KeyedValue, effectsOf } from 'knossos-ts';
 import { capitalize } from '../../core/format.ts';
 import type { Refutation } from '../../report/run-report.ts';
-import { type KeyedValue, transactionParts, valueId, writtenBy } from './observed.ts';
+import { valueId } from './value-id.ts';
 
 /** A read of a key that its transaction has not written. `writer` wrote the version, and is null for the initial one. */
 interface Read extends KeyedValue {
@@ -32,8 +32,8 @@ export function findFracturedRead(operations: readonly Operation[], isOfLists: b
   const writers = new Map<string, Operation>();
   const writes = new Map<Operation, readonly KeyedValue[]>();
   for (const operation of operations.filter(({ type }) => type !== 'fail')) {
-    writes.set(operation, writtenBy(operation));
-    for (const { key, value } of writtenBy(operation)) writers.set(valueId([key, value]), operation);
+    writes.set(operation, effectsOf(operation).writes);
+    for (const { key, value } of effectsOf(operation).writes) writers.set(valueId([key, value]), operation);
   }
   const edges = new Map<Operation, Edge[]>(operations.map((operation) => [operation, []]));
   for (const reader of operations.filter(({ type }) => type === 'ok')) {
@@ -76,8 +76,7 @@ function externalReads(
   isOfLists: boolean,
 ): readonly Read[] {
   const writerOf = (key: Value, value: Value): Operation | null => writers.get(valueId([key, value])) ?? null;
-  return transactionParts(reader).flatMap(([f, key = null, value = null]): readonly Read[] => {
-    if (f !== 'read' && f !== 'r') return [];
+  return effectsOf(reader).reads.flatMap(({ key, value }): readonly Read[] => {
     if (!isOfLists) return writerOf(key, value) === reader ? [] : [{ key, value, writer: writerOf(key, value) }];
     const list = ((value ?? []) as readonly Value[]).filter((element) => writerOf(key, element) !== reader);
     return [{ key, value: list, writer: writerOf(key, list.at(-1) ?? null) }];

@@ -2,12 +2,10 @@
  * Requires that the cluster kept serving throughout the main phase. The other requirements count successes, so a system
  * that stops after a few seconds could meet them all. Any node may serve a call, because followers may refuse.
  */
-import type { Operation } from 'knossos-ts';
+import { type Operation, effectsOf } from 'knossos-ts';
 import { formatCount } from '../../core/format.ts';
-import type { Json } from '../../core/json.ts';
 import { type Duration, seconds } from '../../core/time.ts';
 import { formatElapsed } from '../../environments/faults.ts';
-import { isReadOnly } from '../../protocol/key-value.ts';
 import type { CoverageItem } from '../../report/run-report.ts';
 import type { LoggedFault } from './fault-log.ts';
 import type { Span } from './spans.ts';
@@ -83,9 +81,9 @@ function findOutages({ operations, main }: OutageInput): readonly Outage[] {
     if (open.failed.length > 0) open.failed = [];
   };
   for (const operation of operations) {
-    const { f, key, input, type, invokedAt, completedAt } = operation;
+    const { type, invokedAt, completedAt } = operation;
     if (invokedAt >= main.to) break;
-    const open = isReadOnly({ f, key: key as string, value: input as Json }) ? reads : writes;
+    const open = effectsOf(operation).readOnly ? reads : writes;
     // A call that succeeds after the final healing also shows a recovery.
     if (type === 'ok') close(open, Math.min(completedAt, main.to - 1));
     else if (invokedAt >= open.from) open.failed.push(operation);

@@ -11,6 +11,7 @@ import {
   judgeConvergence,
   linearizability,
   stalenessOf,
+  effectsOf,
 } from 'knossos-ts';
 import { formatCount, pluralize } from '../../core/format.ts';
 import { groupBy } from '../../core/group-by.ts';
@@ -23,7 +24,6 @@ import type {
   StalenessReport,
 } from '../../report/run-report.ts';
 import { type ModelResult, undecided } from './model-result.ts';
-import { writtenBy } from './observed.ts';
 import type { MarkEvent, MarkOf } from '../results/marks.ts';
 import { GroupHistory } from './group-history.ts';
 
@@ -132,8 +132,9 @@ export function checkReplicaCoverage(
 export function findKeptKeys(operations: readonly Operation[]): readonly string[] {
   const [written, cleared] = [new Set<Value>(), new Set<Value>()];
   for (const operation of operations) {
-    if (!['write', 'insert', 'cas'].includes(operation.f)) continue;
-    for (const { key, value } of writtenBy(operation))
+    const effects = effectsOf(operation);
+    if (effects.target !== 'register') continue;
+    for (const { key, value } of effects.writes)
       if (value === null) cleared.add(key);
       else if (operation.type === 'ok') written.add(key);
   }

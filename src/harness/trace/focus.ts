@@ -1,11 +1,10 @@
 /** Determines which period, keys, operations and faults of a failed run its message trace is about. */
-import type { Operation, Value } from 'knossos-ts';
+import { type Operation, type Value, effectsOf } from 'knossos-ts';
 import type { Incident, Interval } from '../../report/incident.ts';
 import type { TracedMessage } from '../../report/message-trace.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { Disturbance } from '../../report/shrinkage.ts';
 import type { LoggedFault } from '../judge/fault-log.ts';
-import { seenBy, writtenBy } from '../judge/observed.ts';
 
 export interface Focus {
   readonly incident: Incident;
@@ -100,17 +99,21 @@ const findKeys = ({ evidence, keys }: Incident): readonly Value[] =>
  */
 function findEvidence({ evidence }: Incident, operations: readonly Operation[]): readonly Operation[] {
   if (evidence.kind === 'replicas') {
-    const writes = operations.filter((one) => writtenBy(one).some(({ key }) => key === evidence.key));
+    const writes = operations.filter((one) => effectsOf(one).attempts.some(({ key }) => key === evidence.key));
     const sources = evidence.held.map(({ value }) =>
-      writes.findLast((one) => writtenBy(one).some((written) => written.value === value)),
+      writes.findLast((one) => effectsOf(one).attempts.some((written) => written.value === value)),
     );
-    const chosen = new Set([...sources, writes.findLast(({ type }) => type === 'ok')]);
+    const chosen = new Set([...sources, writes.findLast((one) => one.type === 'ok' && !effectsOf(one).refused)]);
     return writes.filter((one) => chosen.has(one)).slice(-maxDivergedWrites);
   }
   if (!('operations' in evidence)) return [];
-  const seen = evidence.operations.filter(({ id }) => id === evidence.impossible).flatMap(seenBy);
+  const seen = evidence.operations
+    .filter(({ id }) => id === evidence.impossible)
+    .flatMap((one) => effectsOf(one).elementsRead);
   const writesSeenValue = (one: Operation): boolean =>
-    writtenBy(one).some((written) => seen.some(({ key, value }) => key === written.key && value === written.value));
+    effectsOf(one).attempts.some((written) =>
+      seen.some(({ key, value }) => key === written.key && value === written.value),
+    );
   const source = evidence.operations.some(writesSeenValue)
     ? undefined
     : operations.findLast((one) => one.type === 'fail' && writesSeenValue(one));

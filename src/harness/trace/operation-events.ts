@@ -1,10 +1,11 @@
 /** Describes the operations of a failure as story events. */
-import type { Operation, Value } from 'knossos-ts';
+import { type Operation, type PhraseStyle, phrase, effectsOf } from 'knossos-ts';
+import { noKey } from '../../core/ids.ts';
 import { formatElapsed } from '../../environments/faults.ts';
 import { clientId } from '../../protocol/wire.ts';
 import type { TracedMessage } from '../../report/message-trace.ts';
 import { joinNames } from '../judge/incidents/circumstances.ts';
-import { isRefused, operationKeys, transactionParts, writtenBy, valueId } from '../judge/observed.ts';
+import { valueId } from '../judge/value-id.ts';
 import { type Focus, findKeyIn } from './focus.ts';
 import { errorText } from './message-events.ts';
 import { type StoryEvent, scores, shorten } from './story-event.ts';
@@ -65,14 +66,15 @@ function toEvent(
   const { id, process, type, node, invokedAt, completedAt } = operation;
   const messages = messagesOf(operation, all);
   const isKnown = type !== 'info' && completedAt <= until;
-  const where = node === undefined ? '' : ` at ${node}`;
+  const where = node === undefined ? '' : ` at node ${node}`;
   const took = completedAt - invokedAt > slow ? ` after ${formatElapsed(completedAt - invokedAt)}` : '';
   const error = errorText(messages.findLast((one) => one.to === clientId(process)));
   const reason = error === null ? '' : ` with ${error}`;
-  const call = describeCall(operation);
-  let action = `started a ${call}${laterOutcomes[type]}`;
+  const named = operation.key === noKey ? { ...operation, key: null } : operation;
+  const call = phrase({ ...named, type: 'info', output: null }, 'keyed', style);
+  let action = `started its ${call}${laterOutcomes[type]}`;
   if (isKnown && type === 'fail') action = `had its ${call} rejected${where}${took}${reason}`;
-  else if (isKnown) action = `${describeResult(operation)}${where}${took}`;
+  else if (isKnown) action = `${phrase(named, 'past', style)}${took}`;
   return {
     at: isKnown ? completedAt : invokedAt,
     from: invokedAt,
@@ -105,7 +107,7 @@ function describeOverlap({ process, invokedAt, completedAt }: Operation, include
  */
 function lateErrorEvents(operation: Operation, all: readonly TracedMessage[]): readonly StoryEvent[] {
   const messages = messagesOf(operation, all);
-  const keys = operationKeys(operation).filter((key) => typeof key === 'string');
+  const keys = effectsOf(operation).keys.filter((key) => typeof key === 'string');
   const errors = messages.flatMap((response, index) => {
     const text = errorText(response);
     const request = messages.findLast(({ to }, before) => before < index && to === response.from);
@@ -131,38 +133,7 @@ function lateErrorEvents(operation: Operation, all: readonly TracedMessage[]): r
     }));
 }
 
-const show = (value: Value, limit = 40): string => shorten(valueId(value), limit);
-
-const showKey = (key: Value): string => (typeof key === 'string' ? shorten(key, 40) : show(key));
-
-/** Returns a noun phrase such as `write of k3 = 7`. */
-function describeCall(operation: Operation): string {
-  const { f, key, input } = operation;
-  if (f === 'txn') return `transaction (${describeParts(operation)})`;
-  if (f === 'cas' && Array.isArray(input))
-    return `cas of ${showKey(key)} from ${input.map((one: Value) => show(one)).join(' to ')}`;
-  if (f === 'write' || f === 'read') return `${f} of ${showKey(key)}${f === 'write' ? ` = ${show(input)}` : ''}`;
-  return `call ${f}(${[...(key === null ? [] : [showKey(key)]), ...(input === null ? [] : [show(input)])].join(', ')})`;
-}
-
-/** Returns a verb phrase for a successful operation, such as `read k3 = 7`. */
-function describeResult(operation: Operation): string {
-  const { f, key, input, output } = operation;
-  if (f === 'write') return `wrote ${key === null ? '' : `${showKey(key)} = `}${show(input)}`;
-  if (f === 'read') return `read ${key === null ? '' : `${showKey(key)} = `}${show(output, 80)}`;
-  const call = describeCall(operation);
-  if (isRefused(operation)) return `had its ${call} refused with ${show(output, 80)}`;
-  const hasResult = f !== 'txn' && (f === 'send' || writtenBy(operation).length === 0) && output !== null;
-  return `completed a ${call}${hasResult ? ` with ${show(output, 80)}` : ''}`;
-}
-
-/** Lists the parts of a transaction: `read k1 = [1,2], append 3 to k2`. */
-function describeParts(operation: Operation): string {
-  const parts = transactionParts(operation).map(([f = null, key = null, value = null]) => {
-    if (f === 'append') return `append ${show(value)} to ${showKey(key)}`;
-    if (f === 'c') return `if ${showKey(key)} has version ${show(value)}`;
-    if (f !== 'r' && f !== 'read') return `${f === 'w' ? 'write' : showKey(f)} ${showKey(key)} = ${show(value)}`;
-    return `read ${showKey(key)}${operation.type === 'ok' && !isRefused(operation) ? ` = ${show(value)}` : ''}`;
-  });
-  return shorten(parts.join(', '), 160);
-}
+const style: PhraseStyle = {
+  value: (value) => shorten(valueId(value), 80),
+  key: (key) => shorten(typeof key === 'string' ? key : valueId(key), 40),
+};

@@ -3,7 +3,7 @@
  * message that it was handling, and any change of its role. Lines are chosen by their form and never interpreted, so the
  * story works for any protocol.
  */
-import type { Operation } from 'knossos-ts';
+import { type Operation, effectsOf } from 'knossos-ts';
 import { groupBy } from '../../core/group-by.ts';
 import { formatSuspicion, isLifecycleLine } from '../../core/log-lines.ts';
 import { clientId } from '../../protocol/wire.ts';
@@ -11,7 +11,7 @@ import type { LogLine, RoleChange } from '../../report/incident.ts';
 import type { TracedMessage } from '../../report/message-trace.ts';
 import { joinNames } from '../judge/incidents/circumstances.ts';
 import { type Classify, templateOf, wordsOf } from '../judge/incidents/line-topics.ts';
-import { seenBy, writtenBy, valueId } from '../judge/observed.ts';
+import { valueId } from '../judge/value-id.ts';
 import type { Focus } from './focus.ts';
 import { describeArrival, isIrregular, isNeeded, scoreArrivals } from './message-events.ts';
 import { findRoutineLines, repeatsMessage } from './routine-lines.ts';
@@ -142,7 +142,7 @@ function scoreLines(steps: readonly Step[], sources: StepSources, startUpEnd: nu
   const { incident, evidence, keys } = focus;
   const values = new Set(
     evidence
-      .flatMap((one) => [...writtenBy({ ...one, type: 'info' }), ...seenBy(one).slice(-1)])
+      .flatMap((one) => [...effectsOf(one).attempts, ...effectsOf(one).elementsRead.slice(-1)])
       .map(({ value }) => valueId(value)),
   );
   const deciding = findDecidingSteps(focus, steps, messages);

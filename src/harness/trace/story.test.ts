@@ -165,9 +165,9 @@ const write = (id: number, from: number, to: number): Operation => ({
 test('a story says which operations overlap, and dates each by its completion', () => {
   const story = tell({ operations: [write(1, 10, 40), write(2, 20, 30), write(3, 40, 50)] });
   expect(story.slice(0, -1).map(({ at, text }) => `${at / ms} ${text}`)).toEqual([
-    '30 Process 2 wrote k1 = 2, concurrently with process 1.',
-    '40 Process 1 wrote k1 = 1, concurrently with process 2.',
-    '50 Process 3 wrote k1 = 3.',
+    '30 Process 2 wrote 2 to key k1, concurrently with process 1.',
+    '40 Process 1 wrote 1 to key k1, concurrently with process 2.',
+    '50 Process 3 wrote 3 to key k1.',
   ]);
 });
 

@@ -1,30 +1,15 @@
 /** Converts paths in the graph into edges with human-readable reasons. */
-import type { Operation, Value } from '../../history/operation.ts';
-import { isList, showKey, showValue } from '../../history/value.ts';
+import { phrase } from '../../data-types/phrase.ts';
+import type { Operation } from '../../history/operation.ts';
+import { showValue } from '../../history/value.ts';
 import type { DerivedEdges, Successors } from '../index/graph.ts';
 import { initially, type HistoryIndex } from '../index/history-index.ts';
 import type { Edge, EdgeRule } from './edges.ts';
 import { shortestPath, type Step } from './shortest-path.ts';
 
 /** Describes an operation, for example "process 3's write of 5 to x". */
-export function describeOperation({ process, f, key, input, output }: Operation): string {
-  const of = (preposition: string): string => (key === null ? '' : ` ${preposition} ${showKey(key)}`);
-  if (f === 'read') return `process ${process}'s read of ${showValue(output)}${of('from')}`;
-  if (f === 'cas' && isList(input)) {
-    const swapped = `process ${process}'s cas of ${showValue(input[0] ?? null)} to ${showValue(input[1] ?? null)}${of('on')}`;
-    const current = valueSeenByFailedCas(output);
-    return current === undefined
-      ? swapped
-      : `process ${process}'s failed cas that saw ${showValue(current)}${of('on')}`;
-  }
-  return `process ${process}'s ${f} of ${showValue(input)}${of('to')}`;
-}
-
-function valueSeenByFailedCas(output: Value): Value | undefined {
-  return typeof output === 'object' && output !== null && !isList(output) && output['swapped'] === false
-    ? (output['current'] ?? null)
-    : undefined;
-}
+export const describeOperation = (operation: Operation): string =>
+  `process ${operation.process}'s ${phrase(operation, 'keyed')}`;
 
 export class Explainer {
   readonly #index: HistoryIndex;

@@ -2,9 +2,10 @@
  * Explains a cycle in one sentence. Common patterns have their own wording. For any other cycle, the sentence lists the
  * edges.
  */
+import { phrase } from '../../data-types/phrase.ts';
 import { expectedValue } from '../../data-types/register-values.ts';
 import type { Operation } from '../../history/operation.ts';
-import { isList, sameValue, showKey, showValue } from '../../history/value.ts';
+import { sameValue, showKey, showValue } from '../../history/value.ts';
 import { formatGap } from '../../transactions/graph/describe.ts';
 import type { Edge } from './edges.ts';
 import { describeOperation } from './explainer.ts';
@@ -109,13 +110,7 @@ const formatNode = ({ node }: Operation): string => (node === undefined ? '' : `
 const formatKey = ({ key }: Operation, preposition: string): string =>
   key === null ? '' : ` ${preposition} key ${showKey(key)}`;
 
-function describe(operation: Operation): string {
-  const { process, f, input, output } = operation;
-  if (f === 'read')
-    return `Process ${process} read ${showValue(output)}${formatKey(operation, 'from')}${formatNode(operation)}`;
-  const what = isList(input) ? input.map(showValue).join(' to ') : showValue(input);
-  return `Process ${process} performed a ${f} of ${what}${formatKey(operation, 'on')}${formatNode(operation)}`;
-}
+const describe = (operation: Operation): string => `Process ${operation.process} ${phrase(operation, 'past')}`;
 
 /** Returns a function that explains why the write `newer` precedes the read. */
 function explainPrecedence(

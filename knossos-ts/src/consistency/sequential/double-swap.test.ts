@@ -38,7 +38,7 @@ test('an earlier violation takes precedence', () => {
 test('a write that fits neither before nor after a cas is explained without blaming either', () => {
   expect(sequential('w x 1; w x 3; r x 2', '; c x 1 2')).toMatchObject({
     sentence:
-      "Process 0's write of 3 to x cannot be ordered before or after process 1's cas of 1 to 2 on x: if it came first, it would have overwritten the 1 that the cas saw; if it came second, it would have overwritten the 2 that process 0's read of 2 from x saw later.",
+      "Process 0's write of 3 to x cannot be ordered before or after process 1's cas from 1 to 2 on x: if it came first, it would have overwritten the 1 that the cas saw; if it came second, it would have overwritten the 2 that process 0's read of 2 from x saw later.",
     verified: true,
   });
 });

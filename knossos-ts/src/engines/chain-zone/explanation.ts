@@ -10,7 +10,8 @@ import {
 import { bruteForceLimit, hasLegalOrder } from '../../explain/brute-force.ts';
 import { forcedOrders } from '../../explain/forced-orders.ts';
 import { truncateProof, analyzeOrders } from '../../explain/orders.ts';
-import { describeCall, describeGap, describeResult, nameWithProcess } from '../../explain/phrases.ts';
+import { phrase } from '../../data-types/phrase.ts';
+import { describeGap, describeResult, nameWithProcess } from '../../explain/phrases.ts';
 import { explainRegister, withLater } from '../../explain/register-sentences.ts';
 import { ValueIndex } from '../../explain/value-index.ts';
 import type { Operation, Value } from '../../history/operation.ts';
@@ -194,7 +195,7 @@ function describeViolation(resolved: ResolvedCertificate): string {
   const [one, other, third, fourth] = resolved.pivots;
   switch (resolved.kind) {
     case 'contradiction':
-      return `Process ${resolved.offender.process} ${describeCall(resolved.offender)}, although that is the value it expected.`;
+      return `Process ${resolved.offender.process} ${phrase(resolved.offender, 'past')}, although that is the value it expected.`;
     case 'thin-air':
       return thinAir(resolved, one as Operation);
     case 'lost-update':
@@ -236,13 +237,13 @@ const describeConflict = (early: Operation | undefined, late: Operation): string
 function thinAir({ offender, operations }: ResolvedCertificate, first: Operation): string {
   const value = formatValue(observedValue(first));
   if (first === offender)
-    return `Process ${offender.process} ${describeCall(offender)}, but no write of ${value} took effect.`;
+    return `Process ${offender.process} ${phrase(offender, 'past')}, but no write of ${value} took effect.`;
   const between = operations.filter((operation) => operation !== offender).length;
   const through =
     between === 1
       ? nameWithProcess(first)
       : `a chain of ${count(between)} operations, starting with ${nameWithProcess(first)}`;
-  return `Process ${offender.process} ${describeCall(offender)}, which can only come from ${through}, but no write of ${value} took effect.`;
+  return `Process ${offender.process} ${phrase(offender, 'past')}, which can only come from ${through}, but no write of ${value} took effect.`;
 }
 
 function outOfOrder({ operations }: ResolvedCertificate, late: Operation, high: Operation): string {
@@ -252,7 +253,7 @@ function outOfOrder({ operations }: ResolvedCertificate, late: Operation, high: 
       ? ''
       : `, via ${listed(chain.slice(0, 3).map((one) => nameWithProcess(one)))}${chain.length > 3 ? ` and ${count(chain.length - 3)} more` : ''}`;
   const later = describeGap(high.completedAt, late.invokedAt, 'after');
-  return `Process ${late.process} ${describeCall(late)}, ${later} ${describeResult(high, late)}, which must be the newer value${steps}.`;
+  return `Process ${late.process} ${phrase(late, 'past')}, ${later} ${describeResult(high, late)}, which must be the newer value${steps}.`;
 }
 
 type Ends = readonly [early: Operation | undefined, late: Operation];

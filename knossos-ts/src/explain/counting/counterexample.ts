@@ -4,7 +4,8 @@ import type { Operation, Value } from '../../history/operation.ts';
 import { showValue } from '../../history/value.ts';
 import { capitalize, count, pluralize } from '../../text/format.ts';
 import type { Counterexample, WriteShortage } from '../../verdict.ts';
-import { describeCall, nameWithProcess } from '../phrases.ts';
+import { phrase } from '../../data-types/phrase.ts';
+import { nameWithProcess } from '../phrases.ts';
 import { verifyShortage } from './verify.ts';
 import { lastObserver, type Shortage } from './write-shortage.ts';
 
@@ -33,7 +34,7 @@ export function explainShortage(
     : '';
   return {
     key,
-    sentence: `By the time process ${last.process} ${describeCall(last)}, ${why}${indeterminate}.`,
+    sentence: `By the time process ${last.process} ${phrase(last, 'past')}, ${why}${indeterminate}.`,
     operations: history.filter((operation) => involved.has(operation)),
     impossible: last.id,
     order: [],

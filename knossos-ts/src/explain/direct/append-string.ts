@@ -4,7 +4,8 @@
  */
 import type { Operation } from '../../history/operation.ts';
 import type { Words } from '../../data-types/data-type.ts';
-import { describeCall, describeGap } from '../phrases.ts';
+import { phrase } from '../../data-types/phrase.ts';
+import { describeGap } from '../phrases.ts';
 import { isOk, mayHaveHappened, type DirectViolation, type Suspected } from './violation.ts';
 
 /** Above this number of operations, comparing all pairs would take more than a few tens of milliseconds. */
@@ -36,7 +37,7 @@ export function findStringViolation(
       lost === undefined
         ? `${observer} had ${words.deed(longer, '')}`
         : `process ${lost.process}'s append of ${JSON.stringify(asString(lost.input))} was acknowledged`;
-    const sentence = `Process ${subject.process} ${describeCall(subject, words)}, ${later} ${earlier}, and no put can have taken effect in between.`;
+    const sentence = `Process ${subject.process} ${phrase(subject, 'past', { words })}, ${later} ${earlier}, and no put can have taken effect in between.`;
     return { sentence, operations: [longer, subject], subject };
   }
   return undefined;

@@ -2,7 +2,7 @@
 import type { Operation } from '../../history/operation.ts';
 import { amountOf, countSeen, sum, type Count } from '../../data-types/counter.ts';
 import type { Words } from '../../data-types/data-type.ts';
-import { describeCall } from '../phrases.ts';
+import { phrase } from '../../data-types/phrase.ts';
 import { mayHaveHappened, type DirectViolation, type Suspected } from './violation.ts';
 
 interface Change {
@@ -41,7 +41,7 @@ export function findCounterViolation(
     const min = sum(initial, sum(called.down(subject.returned), finished.up(subject.called)));
     if (seen <= max && seen >= min) continue;
     const bound = seen > max ? `cannot have been more than ${max}` : `cannot have been less than ${min}`;
-    const sentence = `Process ${subject.process} ${describeCall(subject, words)}, although the count ${bound} at that time.`;
+    const sentence = `Process ${subject.process} ${phrase(subject, 'past', { words })}, although the count ${bound} at that time.`;
     const others = adds.filter((one) => one !== subject && one.called <= subject.returned);
     return { sentence, operations: [...needed(others, subject, seen > max), subject], subject };
   }

@@ -7,7 +7,8 @@ import { isRefusedAcquire, type Lock } from '../../data-types/mutex.ts';
 import { wasRefused } from '../../data-types/owned-lock.ts';
 import type { Operation } from '../../history/operation.ts';
 import { type ValueKey, valueKey } from '../../history/value.ts';
-import { describeCall, describeGap } from '../phrases.ts';
+import { phrase } from '../../data-types/phrase.ts';
+import { describeGap } from '../phrases.ts';
 import { pluralize } from '../../text/format.ts';
 import { isOk, mayComeBetween, mayHaveHappened, type DirectViolation, type Suspected, groupBy } from './violation.ts';
 
@@ -48,7 +49,7 @@ function findPremature(
   if (subject === undefined) return undefined;
   const why = initial === 'held' ? 'it was held and no release had started by then' : 'no acquire had started by then';
   return {
-    sentence: `Process ${subject.process} ${describeCall(subject, words)}, although ${why}.`,
+    sentence: `Process ${subject.process} ${phrase(subject, 'past', { words })}, although ${why}.`,
     operations: [subject],
     subject,
   };
@@ -76,7 +77,7 @@ function findRepeated(
       continue;
     const later = describeGap(before.completedAt, subject.invokedAt, 'after');
     const who = before.process === subject.process ? 'it' : `process ${before.process}`;
-    const sentence = `Process ${subject.process} ${describeCall(subject, words)}, ${later} ${who} had ${did}, and no ${needed} can have taken effect in between.`;
+    const sentence = `Process ${subject.process} ${phrase(subject, 'past', { words })}, ${later} ${who} had ${did}, and no ${needed} can have taken effect in between.`;
     return { sentence, operations: [before, subject], subject };
   }
   return undefined;
@@ -112,7 +113,7 @@ function findSurplus(
     const holder = f === 'acquire' ? findHolder(done.slice(0, index), others.slice(0, invoked), subject) : undefined;
     const held = holder === undefined ? '' : `, although process ${holder.process} had acquired it and not released it`;
     const opposite = f === 'acquire' ? 'release' : 'acquire';
-    const sentence = `Process ${subject.process} ${describeCall(subject, words)}${held}: by then ${pluralize(index + 1, f)} had succeeded, and at most ${pluralize(possible, opposite)} can have taken effect.`;
+    const sentence = `Process ${subject.process} ${phrase(subject, 'past', { words })}${held}: by then ${pluralize(index + 1, f)} had succeeded, and at most ${pluralize(possible, opposite)} can have taken effect.`;
     return { sentence, operations: [holder ?? (done[index - 1] as Operation), subject], subject };
   }
   return undefined;
@@ -157,7 +158,7 @@ export function findOwnedLockViolation(
     if (holder !== undefined && areTogether && suspected(subject)) {
       const later = describeGap(holder.completedAt, subject.completedAt, 'after');
       const who = `process ${holder.process} had ${words.deed(holder, '')}`;
-      const sentence = `Process ${subject.process} ${describeCall(subject, words)}, ${later} ${who}, and no release can have taken effect by then.`;
+      const sentence = `Process ${subject.process} ${phrase(subject, 'past', { words })}, ${later} ${who}, and no release can have taken effect by then.`;
       return { sentence, operations: [holder, subject], subject };
     }
     if (longest === undefined || hold.until > longest.until) longest = hold;

@@ -8,7 +8,8 @@ import { foundEmpty, queueWords, type Contents } from '../../data-types/fifo-que
 import { passagesOf, type Inflow, type Passage, type Passages, EmptyMoments } from '../../data-types/queue-passages.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { sameValue, showValue, valueKey, type ValueKey } from '../../history/value.ts';
-import { describeCall, describeGap, describeNever, nameWithProcess } from '../phrases.ts';
+import { phrase } from '../../data-types/phrase.ts';
+import { describeGap, describeNever, nameWithProcess } from '../phrases.ts';
 import { count, listed, pluralize } from '../../text/format.ts';
 import { groupBy, isOk, mayHaveHappened, type DirectViolation, type Suspected } from './violation.ts';
 
@@ -91,7 +92,7 @@ function findUnexplained(
     (dequeue) => suspected(dequeue) && !enqueues.some(({ called }) => called <= dequeue.returned),
   );
   if (subject === undefined) return undefined;
-  const who = `Process ${subject.process} ${describeCall(subject, queueWords)}`;
+  const who = `Process ${subject.process} ${phrase(subject, 'past', { words: queueWords })}`;
   const [early] = enqueues;
   const idle = failed.find(({ called }) => called <= subject.returned);
   const why =
@@ -150,7 +151,7 @@ function findReordering({ all, untaken }: Passages, suspected: Suspected): Direc
 function describeReordering(slow: Passage, fast: Passage, untaken: readonly Passage[]): DirectViolation {
   const [in2, subject] = [fast.enqueue, fast.dequeue as Operation];
   const [one, other] = [showValue(slow.value), showValue(fast.value)];
-  const opening = `Process ${subject.process} ${describeCall(subject, queueWords)} out of order: `;
+  const opening = `Process ${subject.process} ${phrase(subject, 'past', { words: queueWords })} out of order: `;
   if (slow.rank > 0) {
     const takers = takersBefore(slow.rank, untaken);
     const values = showValues(untaken.slice(0, slow.rank + 1));
@@ -216,7 +217,7 @@ function describeFalseEmpty(
 ): DirectViolation {
   const [inside] = cover as readonly [Passage];
   const rank = Math.max(...cover.map((passage) => passage.rank));
-  const who = `Process ${subject.process} ${describeCall(subject, queueWords)}`;
+  const who = `Process ${subject.process} ${phrase(subject, 'past', { words: queueWords })}`;
   if (cover.length > 1 || rank > 0) {
     const last = untaken[rank];
     const takers = takersBefore(rank, untaken);

@@ -5,7 +5,8 @@ import type { Operation, Value } from '../../history/operation.ts';
 import { showValue, valueKey, type ValueKey } from '../../history/value.ts';
 import type { Words } from '../../data-types/data-type.ts';
 import { membersSeen, presenceSeen, seenTwice, type Members } from '../../data-types/set.ts';
-import { describeCall, describeGap, describeNever, nameWithProcess } from '../phrases.ts';
+import { phrase } from '../../data-types/phrase.ts';
+import { describeGap, describeNever, nameWithProcess } from '../phrases.ts';
 import { firstReturned, groupBy, isOk, mayHaveHappened, type DirectViolation, type Suspected } from './violation.ts';
 
 export function findSetViolation(
@@ -66,7 +67,7 @@ function without(some: readonly Operation[], all: readonly Operation[]): readonl
 
 function describeDuplicate(subject: Operation, words: Words): DirectViolation {
   const shown = showValue(seenTwice(subject) ?? null);
-  const seen = describeCall({ ...subject, output: null }, words).replace('{}', showValue(subject.output));
+  const seen = phrase({ ...subject, output: null }, 'past', { words }).replace('{}', showValue(subject.output));
   const sentence = `Process ${subject.process} ${seen}, which contains ${shown} more than once; a set holds each element once.`;
   return { sentence, operations: [subject], subject };
 }
@@ -101,7 +102,7 @@ function findUnexplained(
       : idle !== undefined
         ? `, although ${nameWithProcess(idle, words)} definitely failed and nothing else ever added ${showValue(value)} there`
         : `, but nothing ${subject.f === 'add' ? 'else ' : ''}${describeNever('added', value, failed)}`;
-  const sentence = `Process ${subject.process} ${describeCall(subject, words)}${why}.`;
+  const sentence = `Process ${subject.process} ${phrase(subject, 'past', { words })}${why}.`;
   return { sentence, operations: early === undefined ? [subject] : [subject, early], subject };
 }
 
@@ -119,7 +120,7 @@ function findMissing(
     const observer = wasAdded ? added : seen;
     if (observer === undefined || observer.returned >= subject.called) continue;
     const shown = showValue(value);
-    const who = `Process ${subject.process} ${describeCall(subject, words)}${subject.f === 'read' ? ` without ${shown}` : ''}`;
+    const who = `Process ${subject.process} ${phrase(subject, 'past', { words })}${subject.f === 'read' ? ` without ${shown}` : ''}`;
     const later = describeGap(observer.completedAt, subject.invokedAt, 'after');
     const earlier = wasAdded
       ? `process ${observer.process}'s add of ${shown} was acknowledged`

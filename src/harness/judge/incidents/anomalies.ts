@@ -2,9 +2,9 @@
  * Gives a violation its usual name. A function here returns a name only if the history proves it, and otherwise
  * undefined. The names of transaction anomalies follow Adya (1999) and Elle (Kingsbury and Alvaro, 2020).
  */
-import type { Anomaly, Operation, Value } from 'knossos-ts';
+import { type Anomaly, type Operation, type Value, type KeyedValue, effectsOf } from 'knossos-ts';
 import type { Refutation } from '../../../report/run-report.ts';
-import { attemptedWrites, isRefused, valueId, writtenBy } from '../observed.ts';
+import { valueId } from '../value-id.ts';
 
 export const lostWrite = 'lost write';
 export const neverWritten = 'read of a value never written';
@@ -17,9 +17,6 @@ export interface KeyHistory {
   /** The values with which the key ended: the last value of each node, and the results of the final reads. */
   readonly finalValues: readonly Value[];
 }
-
-const registerFunctions: ReadonlySet<string> = new Set(['read', 'write', 'cas', 'insert']);
-const collectionFunctions: ReadonlySet<string> = new Set(['read', 'append', 'elements', 'add']);
 
 /** Names the anomaly that an impossible operation shows on a register, a set or a list. */
 export function nameKeyAnomaly(offending: Operation, history: KeyHistory): string | undefined {
@@ -39,22 +36,18 @@ type KeyAnomaly = { readonly lost: readonly Operation[] } | string | undefined;
 function classify(offending: Operation, history: KeyHistory): KeyAnomaly {
   const { operations } = history;
   if (offending.type !== 'ok') return undefined;
-  if (operations.every(({ f }) => registerFunctions.has(f))) return classifyRegister(offending, history);
-  return operations.every(({ f }) => collectionFunctions.has(f)) ? classifyCollection(offending, history) : undefined;
+  const targets = new Set(operations.map((one) => effectsOf(one).target));
+  const isOnly = (target: string): boolean => [...targets].every((one) => one === target || one === 'any');
+  if (isOnly('register')) return classifyRegister(offending, history);
+  return isOnly('collection') ? classifyCollection(offending, history) : undefined;
 }
+
+const firstId = ([first]: readonly KeyedValue[]): string | undefined => first && valueId(first.value);
 
 /** Returns the id of the value that an operation found in a register, if its result reveals that value. */
-function observed(operation: Operation): string | undefined {
-  const { f, type, input, output } = operation;
-  if (type !== 'ok' || f === 'write') return undefined;
-  if (f === 'read') return valueId(output);
-  if (!isRefused(operation)) return valueId(Array.isArray(input) && f === 'cas' ? (input[0] as Value) : null);
-  const { current } = (output ?? {}) as { readonly current?: Value };
-  return current === undefined ? undefined : valueId(current);
-}
+const observed = (operation: Operation): string | undefined => firstId(effectsOf(operation).reads);
 
-const written = (operation: Operation): string | undefined =>
-  operation.type === 'fail' ? undefined : writtenBy(operation).map(({ value }) => valueId(value))[0];
+const written = (operation: Operation): string | undefined => firstId(effectsOf(operation).writes);
 
 function classifyRegister(offending: Operation, { operations, finalValues }: KeyHistory): KeyAnomaly {
   const seen = observed(offending);
@@ -63,7 +56,7 @@ function classifyRegister(offending: Operation, { operations, finalValues }: Key
   const isInitial = seen === valueId(null);
   const sources = others.filter((one) => written(one) === seen && one.called < offending.returned);
   if (sources.length === 0 && !isInitial) {
-    const attempts = others.filter((one) => attemptedWrites(one).some(({ value }) => valueId(value) === seen));
+    const attempts = others.filter((one) => effectsOf(one).attempts.some(({ value }) => valueId(value) === seen));
     return nameUnfoundedRead(offending, attempts);
   }
   const isUpdate = (one: Operation): boolean => observed(one) === seen && (written(one) ?? seen) !== seen;
@@ -87,8 +80,10 @@ function classifyRegister(offending: Operation, { operations, finalValues }: Key
     others.some((one) => one.type === 'ok' && one.returned > offending.called && newerValues.has(observed(one)));
   const isContinued = operations.some((one) => one.called >= offending.called && isUpdate(one));
   const isFinal = finalValues.length > 0 && finalValues.every((value) => valueId(value) === seen);
+  // If the old value was written again, ending with it shows nothing.
+  const isRewritten = others.some((one) => written(one) === seen && one.called > offending.returned);
   const lost = newer.filter((one) => written(one) !== undefined);
-  if (!reappears && lost.length > 0 && (isFinal || isContinued)) return { lost };
+  if (!reappears && !isRewritten && lost.length > 0 && (isFinal || isContinued)) return { lost };
   return written(offending) === undefined ? staleRead : undefined;
 }
 
@@ -102,7 +97,7 @@ function nameUnfoundedRead(offending: Operation, attempts: readonly Operation[])
   return attempts.some(({ called }) => called < offending.returned) ? 'aborted read' : 'read of a future write';
 }
 
-const isWrite = ({ f }: Operation): boolean => f === 'add' || f === 'append';
+const isWrite = (operation: Operation): boolean => !effectsOf(operation).readOnly;
 
 const elementsOf = (value: Value): readonly string[] =>
   Array.isArray(value) ? (value as readonly Value[]).map(valueId) : [];
@@ -163,12 +158,9 @@ export function nameTransactionAnomaly(
   return transactionAnomalies[anomaly] ?? `${anomaly} cycle`;
 }
 
-/** A transaction's input is a list of parts, each of the form `[function, key, value]`. */
-const hasSeveralKeys = ({ input }: Operation): boolean =>
-  Array.isArray(input) &&
-  new Set((input as readonly (readonly Value[])[]).map(([, key = null]) => valueId(key))).size > 1;
+const hasSeveralKeys = (operation: Operation): boolean => effectsOf(operation).keys.length > 1;
 
 function haveDisjointWrites(transactions: readonly Operation[]): boolean {
-  const keys = transactions.flatMap((one) => [...new Set(attemptedWrites(one).map(({ key }) => valueId(key)))]);
+  const keys = transactions.flatMap((one) => [...new Set(effectsOf(one).attempts.map(({ key }) => valueId(key)))]);
   return new Set(keys).size === keys.length;
 }

@@ -2,7 +2,7 @@
  * Adds the circumstances of a failure to its sentence, such as `while n1 was cut off from n2 and n3`. The wording states
  * only what happened at the same time, never a cause.
  */
-import type { Operation } from 'knossos-ts';
+import { type Operation, effectsOf } from 'knossos-ts';
 import { capitalize } from '../../../core/format.ts';
 import { formatElapsed } from '../../../environments/faults.ts';
 import type { LoggedFault } from '../fault-log.ts';
@@ -35,9 +35,10 @@ export function withLateReturn(sentence: string, offending: Operation, faults: r
   const { f, invokedAt, completedAt } = offending;
   if (completedAt - invokedAt < minSlowLatency) return sentence;
   const ended = faults.find(({ endedAt }) => endedAt !== null && endedAt > invokedAt && endedAt <= completedAt);
-  const name = f === 'txn' ? 'transaction' : ['read', 'write', 'cas'].includes(f) ? f : `call to ${f}`;
+  const { target } = effectsOf(offending);
+  const name = target === 'transaction' ? target : target === 'register' || target === 'any' ? f : `call to ${f}`;
   // The sentence may describe other operations than the read that revealed the anomaly.
-  const needsProcess = f === 'txn' || (f === 'read' && !sentence.includes('read'));
+  const needsProcess = target === 'transaction' || (target === 'any' && !sentence.includes(f));
   const noun = needsProcess ? `${name} of process ${offending.process}` : name;
   const latency = formatElapsed(completedAt - invokedAt);
   if (ended === undefined) return `${sentence} The ${noun} returned ${latency} after it was invoked.`;

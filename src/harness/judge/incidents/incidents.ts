@@ -9,6 +9,7 @@ import {
   type Value,
   impossibleOperations,
   keyedOperations,
+  effectsOf,
 } from 'knossos-ts';
 import type { Violation } from '../../../protocol/system.ts';
 import type { FalseSuspicion, Incident, KeyLog, RoleChange, Interval, Deposed } from '../../../report/incident.ts';
@@ -20,7 +21,7 @@ import type { ReadLogs } from '../../results/node-logs.ts';
 import { findSuspicionBefore } from '../false-suspicions.ts';
 import type { LoggedFault } from '../fault-log.ts';
 import { GroupHistory } from '../group-history.ts';
-import { transactionParts, valueId } from '../observed.ts';
+import { valueId } from '../value-id.ts';
 import { type KeyHistory, findLostWrites, lostWrite, neverWritten } from './anomalies.ts';
 import { withCircumstances, withLateReturn } from './circumstances.ts';
 import {
@@ -427,10 +428,7 @@ function toViolation(
 const nemesesOf = ({ begin: { nemesis, fault } }: LoggedFault): readonly string[] =>
   fault.kind === 'disk' && fault.trouble.type === 'torn' ? [nemesis, 'power'] : [nemesis];
 
-const valuesRead = (operation: Operation): readonly Value[] =>
-  operation.f === 'txn'
-    ? transactionParts(operation).flatMap(([f, , value = null]) => (f === 'read' ? [value] : []))
-    : [operation.output];
+const valuesRead = (operation: Operation): readonly Value[] => effectsOf(operation).reads.map(({ value }) => value);
 
 const pointInTime = (time: number): Interval => ({ from: time, to: time });
 

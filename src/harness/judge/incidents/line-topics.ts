@@ -1,6 +1,5 @@
 /** Determines which log lines concern the keys of an incident, without knowing the system that wrote them. */
-import type { Operation, Value } from 'knossos-ts';
-import { operationKeys } from '../observed.ts';
+import { type Operation, type Value, effectsOf } from 'knossos-ts';
 
 /** `related` lines name a key of the incident, `unrelated` lines name only other keys, and `general` lines name none. */
 export type Topic = 'related' | 'general' | 'unrelated';
@@ -29,7 +28,7 @@ export const templateOf = (text: string): string =>
 export function lineClassifier(operations: readonly Operation[]): (keys: readonly Value[]) => Classify {
   const all = new Set<string>();
   for (const operation of operations)
-    for (const key of operationKeys(operation)) if (typeof key === 'string') all.add(key);
+    for (const key of effectsOf(operation).keys) if (typeof key === 'string') all.add(key);
   return (keys) => {
     const own = new Set(keys.map(String));
     if (own.size === 0) return () => 'general';

@@ -1,7 +1,7 @@
 /** Finds when a stall started. The harness detects a stall only at a deadline, often long after the first symptom. */
 import type { Operation } from 'knossos-ts';
 import type { Interval } from '../../../report/incident.ts';
-import { valueId } from '../observed.ts';
+import { valueId } from '../value-id.ts';
 
 export interface Stall {
   /** Names the stalled operations: `write`, or `read on key k1`. */

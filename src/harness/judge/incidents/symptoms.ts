@@ -2,13 +2,13 @@
  * Extracts symptoms from the results of a run. A symptom is a failure as seen on one key, on one node or in one model.
  * Symptoms with a common cause are later grouped into an incident.
  */
-import type { Operation, Counterexample, Value, Peek } from 'knossos-ts';
+import { type Operation, type Counterexample, type Value, type Peek, effectsOf } from 'knossos-ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { type Incident, keyEvidence } from '../../../report/incident.ts';
 import type { ModelReport, Refutation, FindingReport } from '../../../report/run-report.ts';
 import type { MarkEvent } from '../../results/marks.ts';
 import { type Repeats, failedNodes, findSourceLocation, firstLine, groupFindings } from '../findings.ts';
-import { operationKeys, seenBy, valueId, writtenBy } from '../observed.ts';
+import { valueId } from '../value-id.ts';
 import { type KeyHistory, nameKeyAnomaly, nameTransactionAnomaly } from './anomalies.ts';
 import { explainCycle } from './cycle-reasons.ts';
 import { findStall } from './stalls.ts';
@@ -69,7 +69,7 @@ export function keySymptoms(
  * the newer values were lost, and the result is the last time an operation wrote or read them.
  */
 function lastCorrectTime({ operations }: Counterexample, offending: Operation, all: readonly Operation[]): number {
-  const seen = new Set(seenBy(offending).map(keyedValueId));
+  const seen = new Set(effectsOf(offending).elementsRead.map(keyedValueId));
   const earlier = operations.filter(({ type, returned }) => type === 'ok' && returned < offending.called);
   const newer = new Set(earlier.flatMap(valueIds).filter((value) => !seen.has(value)));
   const hasNewerValue = (operation: Operation): boolean => valueIds(operation).some((value) => newer.has(value));
@@ -83,7 +83,7 @@ function lastCorrectTime({ operations }: Counterexample, offending: Operation, a
 }
 
 const valueIds = (operation: Operation): readonly string[] =>
-  [...writtenBy(operation), ...seenBy(operation)].map(keyedValueId);
+  [...effectsOf(operation).writes, ...effectsOf(operation).elementsRead].map(keyedValueId);
 
 const keyedValueId = ({ value }: { readonly value: Value }): string => valueId(value);
 
@@ -99,7 +99,7 @@ export function cycleSymptom(
   const at = refutation === undefined ? undefined : findOffendingOperation(refutation);
   if (refutation === undefined || at === undefined) return null;
   const { operations, verified, sentence, anomaly, name } = refutation;
-  const names = new Set(operationKeys(at).map(valueId));
+  const names = new Set(effectsOf(at).keys.map(valueId));
   const from = name === undefined ? lastSuccess(at, names, all) : earliestCause(refutation, all);
   return {
     sentence,
@@ -134,12 +134,12 @@ const earliestCause = ({ operations, needsFinalPhase }: Refutation, all: readonl
 /** Returns the keys that several operations of a cycle share, starting with those of the offending operation. */
 function findCycleKeys(offending: Operation, operations: readonly Operation[]): readonly Value[] {
   const uses = [offending, ...operations.filter(({ id }) => id !== offending.id)].flatMap((one) =>
-    operationKeys(one).map((key) => ({ key, id: one.id })),
+    effectsOf(one).keys.map((key) => ({ key, id: one.id })),
   );
   const shared = [...groupBy(uses, ({ key }) => valueId(key)).values()].flatMap(([first, ...others]) =>
     others.some(({ id }) => id !== first.id) ? [first.key] : [],
   );
-  return shared.length > 0 ? shared : operationKeys(offending);
+  return shared.length > 0 ? shared : effectsOf(offending).keys;
 }
 
 /**
@@ -158,7 +158,7 @@ function lastSuccess(offending: Operation, keys: ReadonlySet<string>, all: reado
   for (const operation of all) {
     if (operation.called >= offending.called) break;
     const { type, returned, completedAt } = operation;
-    if (type === 'ok' && returned < offending.called && operationKeys(operation).some((key) => keys.has(valueId(key))))
+    if (type === 'ok' && returned < offending.called && effectsOf(operation).keys.some((key) => keys.has(valueId(key))))
       latest = Math.max(latest ?? 0, completedAt);
   }
   return latest ?? offending.invokedAt;
@@ -190,7 +190,7 @@ export function replicaSymptom({ models, divergence, findings, peeks, operations
   let last: Operation | undefined;
   for (const one of operations)
     if (one.type === 'ok' && one.returned > (last?.returned ?? -Infinity))
-      if (writtenBy(one).some((written) => valueId(written.key) === name)) last = one;
+      if (effectsOf(one).writes.some((written) => valueId(written.key) === name)) last = one;
   const to = Math.max(...peeks.map(({ time }) => time));
   const lost = peeks.every(({ value }) => value === null) ? (last ?? null) : null;
   const ifAgreed = lost === null ? 'final value never written' : 'lost key';
