@@ -27,6 +27,13 @@ export interface Inspection {
 /** A node's view of its role in one replication group. */
 export type GroupStatus = { readonly name: string; readonly leads: boolean; readonly term?: number };
 
+/** A node took a role at `at`, in nanoseconds. The role of a node that leads is always `leader`. */
+export interface RoleChange {
+  readonly at: number;
+  readonly node: NodeId;
+  readonly role: string;
+}
+
 /** A node of a ring, and its view of its successor. */
 export interface RingNode {
   readonly node: NodeId;

@@ -4,6 +4,7 @@
  */
 import type { Choices } from '../core/choices.ts';
 import type { NodeId } from '../core/ids.ts';
+import type { RoleChange } from '../core/inspection.ts';
 import type { Cancel, Duration, Instant } from '../core/time.ts';
 import type { Attempt } from '../protocol/client.ts';
 import type { SystemOptions } from '../protocol/protocol.ts';
@@ -175,8 +176,8 @@ export interface Cluster extends AsyncDisposable {
    * that can count cheaply implement it.
    */
   inputs?(): { readonly [pair: string]: number };
-  /** Simulation only: the nodes that have led, in order. Empty unless the run records or follows a script. */
-  leaders?(): readonly NodeId[];
+  /** Simulation only: the roles that the nodes took, in order. Empty unless the run records or follows a script. */
+  roleChanges?(): readonly RoleChange[];
   /** Returns the counters that the environment keeps for the nodes. If there are none, the nodes report their own. */
   counters?(): { readonly [name: string]: number } | undefined;
   /**
@@ -207,7 +208,8 @@ export interface StoreVersion {
 }
 
 export interface Finding {
-  readonly kind: 'crash' | 'exit' | 'storm' | 'runaway' | 'protocol';
+  /** `memory` is not held against the system, which may just have a large state. It leaves the run undecided. */
+  readonly kind: 'crash' | 'exit' | 'storm' | 'runaway' | 'memory' | 'protocol';
   /** Empty if no single node is responsible. */
   readonly node: NodeId | '';
   readonly at: Instant;

@@ -2,6 +2,7 @@
 import { computeFigures } from '../report/figures.ts';
 import type { RunOutcome, RunReport } from '../report/run-report.ts';
 import type { Figures } from '../report/run-summary.ts';
+import { memoryItem } from './judge/outcome.ts';
 import type { FinishedRun } from './run.ts';
 
 export interface SeedResult {
@@ -35,20 +36,24 @@ export const isFailing = ({ kind }: Pick<SeedResult, 'kind'>): boolean => kind =
 /** Whether a limit on CPU time or memory ended the run. Its last step then varies, so traces cannot be compared. */
 export const isRunaway = ({ findings }: Pick<SeedResult, 'findings'>): boolean => findings.includes('runaway');
 
-/** Whether two runs of a seed both failed, and may differ only because of such a limit. */
+const ranOutOfMemory = ({ coverage }: Pick<SeedResult, 'coverage'>): boolean =>
+  coverage.some(({ name }) => name === memoryItem);
+
+/** Whether two runs of a seed may differ only because of such a limit. */
 export const areRunaways = (one: SeedResult, other: SeedResult): boolean =>
-  [one, other].every(isFailing) && [one, other].some(isRunaway);
+  [one, other].some(ranOutOfMemory) || ([one, other].every(isFailing) && [one, other].some(isRunaway));
 
 /** Whether a rerun repeated the seed. A seed without a trace hash is compared by its step count and outcome. */
 export const isRepeatedBy = (
-  { trace, kind, findings }: SeedResult,
-  rerun: Pick<RunReport, 'trace'> & { readonly outcome: Pick<RunOutcome, 'kind'> },
+  { trace, kind, findings, coverage }: SeedResult,
+  rerun: Pick<RunReport, 'trace' | 'coverage'> & { readonly outcome: Pick<RunOutcome, 'kind'> },
 ): boolean =>
-  isRunaway({ findings })
+  [{ coverage }, rerun].some(ranOutOfMemory) ||
+  (isRunaway({ findings })
     ? isFailing(rerun.outcome)
     : trace?.hash === ''
       ? trace.events === rerun.trace?.events && kind === rerun.outcome.kind
-      : trace?.hash === rerun.trace?.hash;
+      : trace?.hash === rerun.trace?.hash);
 
 /** Whether the seed produced a verdict on everything that a checker can decide. */
 export const isConclusive = ({ kind, undecidable, coverage }: SeedResult): boolean =>

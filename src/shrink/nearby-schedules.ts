@@ -9,6 +9,7 @@ import type { Environment } from '../environments/environment.ts';
 import { findFirstIndex } from '../harness/judge/spans.ts';
 import { type RunPlan, type Test, durationLimits } from '../harness/plan/plan.ts';
 import { run } from '../harness/run.ts';
+import { listTiming } from '../harness/script/recorded-failure.ts';
 import { findScriptProblem } from '../harness/script/script-problems.ts';
 import type { Script } from '../harness/script/script.ts';
 import { type Candidate, moveTimes, permuteNodes } from './edits.ts';
@@ -88,7 +89,7 @@ function* nearbySchedules({ plan, system }: Test, script: Script, count: number)
     const moved = moveTimes(swapsNodes ? swapNodes(original, random) : original, scaleGaps(script, factorOf));
     const nearby = { ...scriptedPlan(plan, moved), ...stretchTimeouts(plan, scale), stopsEarly: plan.stopsEarly };
     if (findScriptProblem(moved.script, nearby) === null && moved.script.end.at <= maxLength)
-      yield { plan: nearby, scale, swapsNodes };
+      yield { plan: { ...nearby, script: { ...moved.script, failedWith: listTiming(nearby) } }, scale, swapsNodes };
   }
 }
 

@@ -36,7 +36,7 @@ it('starts at the counterexample, and gives the part of its leader to the first 
     visibleAt: 12_050 * ms,
     calls: ['effect', 'evidence', 'evidence'],
     unconfirmed: [],
-    leaders: [],
+    roles: [],
     anomaly: undefined,
     elections: [
       { node: 'n1', at: 900 * ms },

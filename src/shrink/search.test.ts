@@ -18,7 +18,7 @@ const failedWith = (fields: Partial<FailedTrial> = {}): FailedTrial => ({
   calls: [],
   unconfirmed: [],
   elections: [],
-  leaders: [],
+  roles: [],
   anomaly: undefined,
   ...fields,
 });

@@ -29,7 +29,7 @@ async function shrink(kind: 'protocol' | 'service'): Promise<readonly RunPlan[]>
       calls,
       unconfirmed: [],
       elections: [],
-      leaders: [],
+      roles: [],
       anomaly: undefined,
     };
     return { steps: 1, failed: calls.length === 0 ? null : failed };

@@ -7,7 +7,8 @@ import { UsageError } from '../core/errors.ts';
 import { inSeconds, milliseconds, nanoseconds } from '../core/time.ts';
 import { longestTimeout } from '../harness/plan/options.ts';
 import { type RunPlan, type Test, claimsOf, ownClaims } from '../harness/plan/plan.ts';
-import { callsIn, faultsIn, markFailed } from '../harness/script/script.ts';
+import { markFailed } from '../harness/script/recorded-failure.ts';
+import { callsIn, faultsIn } from '../harness/script/script.ts';
 import type { RunSize, Shrinkage } from '../report/shrinkage.ts';
 import { type Candidate, filterDraws, withScript } from './edits.ts';
 import type { Failure } from './failure.ts';
@@ -260,11 +261,11 @@ async function toPlan(
 function describePlan(
   { plan, failure }: Problem,
   candidate: Candidate,
-  { trace, leaders }: FailedTrial,
+  { trace, roles }: FailedTrial,
   known: Pick<Shrinkage, 'from' | 'before' | 'isComplete'>,
   areNeeded: boolean,
 ): RunPlan {
-  const failed = markFailed(candidate.script, leaders);
+  const failed = markFailed(candidate.script, plan, roles);
   const script = failure.kind === 'violation' ? { ...failed, needsSuccess: true as const } : failed;
   const nemeses = [...new Set(faultsIn(script).map(({ nemesis }) => nemesis))];
   const shrunk: Shrinkage = {

@@ -1,6 +1,6 @@
 /** A trial runs one candidate in simulation, and reports whether it still has the failure. */
 import { type Operation, operationsIn, effectsOf } from 'knossos-ts';
-import type { NodeId } from '../core/ids.ts';
+import type { RoleChange } from '../core/inspection.ts';
 import type { Environment } from '../environments/environment.ts';
 import type { Workload } from '../generators/workload.ts';
 import { type CheckLimits, defaultCheckLimits } from '../harness/judge/model-reports.ts';
@@ -53,8 +53,8 @@ export interface FailedTrial {
   /** The indexes of the faults that did not take effect, in the order of injection. */
   readonly unconfirmed: readonly number[];
   readonly elections: readonly Election[];
-  /** The nodes that led, in order. Unlike `elections`, it includes leaders that were too brief for polling. */
-  readonly leaders: readonly NodeId[];
+  /** The roles that the nodes took. Unlike `elections`, they include leaders that were too brief for polling. */
+  readonly roles: readonly RoleChange[];
   /** The name of the violation, such as `lost write`. */
   readonly anomaly: string | undefined;
 }
@@ -97,7 +97,7 @@ export async function runTrial(
     ),
     unconfirmed: report.faults.flatMap(({ proof }, index) => (proof.held ? [] : [index])),
     elections,
-    leaders: recorder.leaders,
+    roles: recorder.roles,
     anomaly: findAnomaly(report.incidents ?? []),
   };
   return { steps, failed };

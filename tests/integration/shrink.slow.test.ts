@@ -73,12 +73,21 @@ describe('a shrunk run', () => {
     expect([updated.code, updated.out]).toEqual([1, expect.not.stringContaining('nearby')]);
   });
 
-  it('is inconclusive if no schedule has the failover that it relied on', async () => {
+  it('is inconclusive if it passes with other timeouts than it failed with', async () => {
+    const { code, out } = await harness(`replay ${withElectionTimeouts(3)} --bug none`);
+    expect([code, out]).toEqual([2, expect.stringMatching(/does not show a fix: heartbeat is \d+ instead of \d+/)]);
+  });
+
+  it.each([
+    ['', 'the planted bug stale-read is still on'],
+    [' --bug none', 'the leader did not change'],
+  ])('is inconclusive if no schedule has the failover that it relied on%s', async (flag, reason) => {
     const script = JSON.parse(read('bug.json'));
     script.script.actions = script.script.actions.filter(({ type }: { type: string }) => type === 'call');
     writeFileSync(project.path('no-failover.json'), JSON.stringify(script));
-    const { code, out } = await harness('replay no-failover.json --store slower');
-    expect([code, out]).toEqual([2, expect.stringContaining('the leader did not change')]);
+    const { code, out } = await harness(`replay no-failover.json --store slower --json${flag}`);
+    expect([code, (JSON.parse(out) as RunReport).outcome]).toMatchObject([2, { exitCode: 2 }]);
+    expect(out).toContain(reason);
     expect((await harness('analyze --store slower')).code).toBe(2);
   });
 

@@ -14,7 +14,7 @@ import { writeAtomically } from '../../harness/results/atomic-write.ts';
 import { formatScriptFile, scriptFile } from '../../harness/results/stored-plan.ts';
 import { type FinishedRun, run } from '../../harness/run.ts';
 import { ScriptRecorder } from '../../harness/script/recorder.ts';
-import { markFailed } from '../../harness/script/script.ts';
+import { hasFailedBefore, markFailed } from '../../harness/script/recorded-failure.ts';
 import type { System } from '../../protocol/system.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { type NearbyResult, type NearbySchedule, searchNearby } from '../../shrink/nearby-schedules.ts';
@@ -71,26 +71,24 @@ async function replaySimulation(
     };
     const exact = await runPlan(test.plan);
     const { script } = test.plan;
-    const hadFailed = script?.failed === true || before.shrunk !== undefined;
     const { exitCode } = exact.finished.report.outcome;
-    const mustSearch = script !== undefined && hadFailed && exitCode !== 1 && !signal.aborted;
+    const mustSearch = script !== undefined && hasFailedBefore(before) && exitCode !== 1 && !signal.aborted;
     if (mustSearch)
       terminal.note('The script no longer fails. Trying nearby schedules, in case only the timing has changed.');
     const nearby = mustSearch ? await searchNearby(test, script, grace.cuttingOff, signal) : null;
     const missedFailover = exact.finished.report.coverage.some(({ name, met }) => name === failoverItem && !met);
     const substitute = nearby?.failing ?? (missedFailover ? nearby?.passing : null) ?? null;
-    const { plan, recorder, finished } = substitute === null || signal.aborted ? exact : await runPlan(substitute.plan);
+    // A pass does not count if the search was cut short. The run is then saved as an interrupted one.
+    const isCutShort = mustSearch && signal.aborted && exitCode === 0;
+    const shown = isCutShort ? test.plan : signal.aborted ? undefined : substitute?.plan;
+    const { plan, recorder, finished } = shown === undefined ? exact : await runPlan(shown);
     const { report } = finished;
     await showRun({ terminal, reports: saved.reports, json }, finished);
-    if (signal.aborted && mustSearch && report.outcome.exitCode === 0) {
-      print('? Inconclusive: the search of nearby schedules was interrupted, so the bug may remain.');
-      return 2;
-    }
     if (signal.aborted) return report.outcome.exitCode;
     const changed = findChangedBinaries(saved.versions, report.versions);
     for (const line of formatBinariesRow(changed?.length === 0 ? ['the same as before'] : (changed ?? []))) print(line);
     print(`  steps       ${compareSteps({ ...saved, plan: before }, report, test.system.kind, changed)}`);
-    if (nearby !== null) print(`  nearby      ${describeSearch(nearby, substitute)}`);
+    if (nearby !== null) print(`  nearby      ${describeSearch(nearby, substitute, report)}`);
     if (file !== undefined && recorder !== undefined) {
       writeScript(file, plan, recorder, report);
       print(`  script      ${file}`);
@@ -106,9 +104,14 @@ interface Replayed {
 }
 
 /** `shown` is the schedule that was reported instead of the script's own. */
-function describeSearch({ tried, failing, passing }: NearbyResult, shown: NearbySchedule | null): string {
+function describeSearch(
+  { tried, failing, passing }: NearbyResult,
+  shown: NearbySchedule | null,
+  { plan }: RunReport,
+): string {
   const none = `None of ${pluralize(tried, 'nearby schedule')} failed`;
-  if (shown === null) return passing === null ? `${none}, but none was conclusive.` : `${none} either.`;
+  if (shown === null)
+    return passing === null && plan.bug === null ? `${none}, but none was conclusive.` : `${none} either.`;
   const changes = `about ${Number(shown.scale.toPrecision(2))} times the length${shown.swapsNodes ? ', on other nodes' : ''}`;
   return failing === null
     ? `${none}. The script itself had no failover, so this run follows one that has (${changes}).`
@@ -119,7 +122,8 @@ function describeSearch({ tried, failing, passing }: NearbyResult, shown: Nearby
 function writeScript(file: string, recorded: RunPlan, recorder: ScriptRecorder, report: RunReport): void {
   const { nodes, concurrency } = recorded;
   const { startedAt, versions } = report;
-  const script = report.outcome.exitCode === 1 ? markFailed(recorder.script(), recorder.leaders) : recorder.script();
+  const script =
+    report.outcome.exitCode === 1 ? markFailed(recorder.script(), recorded, recorder.roles) : recorder.script();
   const plan = scriptedPlan(recorded, { nodes, concurrency, script });
   const text = formatScriptFile({ schema: 1, startedAt, versions, plan }, script, dirname(file));
   if (existsSync(file)) {

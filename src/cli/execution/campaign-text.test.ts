@@ -146,7 +146,7 @@ describe('the output of explore', () => {
 });
 
 it('warns about a run that was not saved, and about a rerun with a different trace', () => {
-  const run = { report: { outcome: violated, trace: violated.trace } };
+  const run = { report: { outcome: violated, coverage: [], trace: violated.trace } };
   expect(
     [
       { result: violated, run, error: null },

@@ -8,6 +8,7 @@ import {
   messageOf,
 } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
+import type { RoleChange } from '../../core/inspection.ts';
 import { merge } from '../../core/merge.ts';
 import { type Random, seeded } from '../../core/random.ts';
 import { type Duration, type Instant, milliseconds } from '../../core/time.ts';
@@ -49,11 +50,11 @@ import { Echoes, ScriptedEchoes } from './echoes.ts';
 import { SimulatedFaults } from './faults.ts';
 import { InputCount } from './input-count.ts';
 import { InputWaiter } from './input-waiter.ts';
-import { Leaders } from './leaders.ts';
 import { MessageLog } from './message-log.ts';
 import { NodeLogs } from './node-logs.ts';
 import { type StepWatcher, withWatchers } from './node-step.ts';
 import { type ProgramLauncher, Programs } from './programs.ts';
+import { RoleLog } from './role-log.ts';
 import { RunawayDetector } from './runaway.ts';
 import { Servers, type ServersOptions } from './servers.ts';
 import { StormDetector } from './storm.ts';
@@ -88,7 +89,7 @@ export class SimulatedCluster implements Cluster {
   readonly #network: SimulatedNetwork;
   readonly #clients: SimulatedClients;
   readonly #inputs = new InputCount();
-  readonly #leaders = new Leaders();
+  readonly #roles = new RoleLog(() => this.#timeline.now());
   readonly #sent: MessageCounters = { serverMessages: 0, clientMessages: 0 };
   readonly #findings: Finding[] = [];
   readonly #failures: string[] = [];
@@ -159,7 +160,7 @@ export class SimulatedCluster implements Cluster {
       });
     const [inputWaiter, triggers] = [new InputWaiter(), new TriggerDetector(random.fork('cues'))];
     this.#triggers = triggers;
-    const watchers = [this.#inputs, inputWaiter, triggers, ...echoWatchers, ...(choices ? [this.#leaders] : [])];
+    const watchers = [this.#inputs, inputWaiter, triggers, ...echoWatchers, ...(choices ? [this.#roles] : [])];
     const world = createWorld(timeline, clients);
     const servers = this.#createServers(deployment, { random, watchers, clock: world });
     this.#servers = servers;
@@ -236,8 +237,8 @@ export class SimulatedCluster implements Cluster {
     return this.#inputs.counts();
   }
 
-  leaders(): readonly NodeId[] {
-    return [...this.#leaders.nodes];
+  roleChanges(): readonly RoleChange[] {
+    return this.#roles.changes;
   }
 
   counters(): { readonly [name: string]: number } | undefined {

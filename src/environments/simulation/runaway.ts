@@ -1,10 +1,11 @@
 /**
  * Detects a protocol that loops or allocates without end, before it hangs or kills the process. The limits use the
  * thread's CPU time and the memory that survives a garbage collection, never real time. They grow with the run, because
- * a step of a large run may rightly take long, for example to recover from a long log.
+ * a step of a large run may rightly take long, for example to recover from a long log. A lack of memory is
+ * no finding unless it is clear that a step does not end, because the protocol may just have a large state.
  */
 import { readFileSync } from 'node:fs';
-import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { formatCount } from '../../core/format.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -27,14 +28,27 @@ const window = { length: milliseconds(100), factor: 5, minTicks: 20 };
  */
 const maxBytesPerStep = { earlier: 4096, current: 1024 };
 
-/** V8 aborts the process, whatever its heap limit, when an array outgrows 900 MB. */
-const maxStepBytes = 384 * 2 ** 20;
+const megabyte = 2 ** 20;
+
+/** The limits on CPU time grow by their own size for this many new bytes, because building a large table takes time. */
+const bytesPerStepLimit = 128 * megabyte;
+
+/**
+ * A step counts as endless once it has allocated `bytes`, or has grown one array to `arrayBytes`. V8 would abort the
+ * process the next time that this array grows, whatever its heap limit. A smaller allocation may be a large table.
+ */
+const endless = { bytes: 2000 * megabyte, arrayBytes: 680 * megabyte };
+
+const memoryAdvice =
+  'If the protocol needs that much, raise the heap limit with NODE_OPTIONS=--max-old-space-size=MEGABYTES, or use fewer nodes.';
 
 /** A step that has lasted for more than one tick. */
 interface LongStep {
   readonly count: number;
   readonly startMs: number;
   ticks: number;
+  /** The live bytes that it added to V8's space for large objects, and how often in a row they rose as an array does. */
+  large: { readonly bytes: number; readonly jumps: number };
 }
 
 export class RunawayDetector {
@@ -43,17 +57,17 @@ export class RunawayDetector {
   readonly #nodes: readonly NodeId[];
   readonly #stepLimitMs: number;
   readonly #startMs = threadCpuMs();
-  /** Growth below this size endangers nothing, and a correct protocol may need it. */
-  readonly #minBytes = getHeapStatistics().heap_size_limit / 2;
+  readonly #heapLimit = getHeapStatistics().heap_size_limit;
   /** The memory in use after the first task, which starts the nodes. */
   #startBytes: number | null = null;
-  #heapBytes = 0;
+  /** The heap and its large objects at the start of the current task. */
+  #before = { heap: 0, large: 0 };
   /** Garbage is not collected again until this much memory is in use. */
   #collectAt = 0;
   #step: LongStep | null = null;
   /** The current virtual second, and the number of steps before it was first seen. */
   #second = { at: 0, events: 0 };
-  #window = { at: 0, startMs: this.#startMs, ticks: 0 };
+  #window = { at: 0, startMs: this.#startMs, bytes: usedBytes(), ticks: 0 };
 
   constructor(timeline: Pick<Timeline, 'now' | 'events'>, nodes: readonly NodeId[], stepLimitMs: number) {
     this.#timeline = timeline;
@@ -68,7 +82,7 @@ export class RunawayDetector {
 
   /** Runs some events. After a finding, the state of the nodes is undefined, so no more events may run. */
   run(task: () => void): Finding | null {
-    this.#heapBytes = getHeapStatistics().used_heap_size;
+    this.#before = { heap: heapBytes(), large: largeBytes() };
     const finding = this.#watchdog.run(task, () => this.#checkStep());
     setStepOwner(null);
     this.#startBytes ??= usedBytes();
@@ -79,14 +93,39 @@ export class RunawayDetector {
     const { owner, count } = currentStep;
     if (owner === null) return null;
     const now = threadCpuMs();
-    if (this.#step?.count !== count) this.#step = { count, startMs: now, ticks: 0 };
+    if (this.#step?.count !== count) this.#step = { count, startMs: now, ticks: 0, large: { bytes: 0, jumps: 0 } };
     const { startMs } = this.#step;
-    const limitMs = this.#stepLimitMs + (startMs - this.#startMs);
+    const limitMs = this.#limitMs(1, startMs, heapBytes() - this.#before.heap);
     if (++this.#step.ticks * tickMs >= limitMs / 4 && now - startMs >= limitMs)
       return this.#stepFinding(owner, `It was stopped after ${((now - startMs) / 1000).toPrecision(2)} s of CPU time.`);
-    const maxBytes = this.#heapBytes + Math.max(this.#heapBytes, Math.min(this.#minBytes / 4, maxStepBytes));
-    const bytes = this.#liveBytesAbove(maxBytes, () => getHeapStatistics().used_heap_size);
-    return bytes === null ? null : this.#stepFinding(owner, `It was stopped when ${formatBytes(bytes)} were in use.`);
+    const array = this.#findHugeArray(this.#step);
+    if (array !== null) return this.#stopAllocation(owner, array, endless.arrayBytes);
+    const { heap } = this.#before;
+    const bytes = this.#liveBytesAbove(Math.min(heap + this.#heapLimit / 2, 0.7 * this.#heapLimit), heapBytes);
+    return bytes === null ? null : this.#stopAllocation(owner, bytes - heap, endless.bytes);
+  }
+
+  /**
+   * Returns the size of an array that cannot safely grow again, or null. V8 enlarges an array by half each time, which
+   * tells it from many large objects and from one that is allocated at once.
+   */
+  #findHugeArray(step: LongStep): number | null {
+    const maxBytes = Math.min(endless.arrayBytes, this.#heapLimit / 3);
+    const measure = (): number => largeBytes() - this.#before.large;
+    if (measure() < Math.max(maxBytes / 4, 1.2 * step.large.bytes)) return null;
+    collectGarbage();
+    const bytes = measure();
+    if (bytes < 1.2 * step.large.bytes) return null;
+    step.large = { bytes, jumps: bytes >= 1.4 * step.large.bytes ? step.large.jumps + 1 : 0 };
+    return bytes >= maxBytes && step.large.jumps >= 2 ? bytes : null;
+  }
+
+  #stopAllocation(owner: string, bytes: number, endlessBytes: number): Finding {
+    if (bytes >= endlessBytes)
+      return this.#stepFinding(owner, `It was stopped after allocating ${formatBytes(bytes)}.`);
+    const position = findSystemPosition(new Error());
+    const text = `The heap was nearly full when a step of ${owner} had allocated ${formatBytes(bytes)}, so the run was stopped. The step may be in an endless loop${position === null ? '' : ` (${position})`}. ${memoryAdvice}`;
+    return this.#runFinding('memory', mapStackToSources(text));
   }
 
   /** Must be called on top of the step's stack. */
@@ -109,27 +148,33 @@ export class RunawayDetector {
     if (this.#timeline.now() - this.#second.at >= seconds(1)) this.#second = { at: this.#timeline.now(), events };
     const earlier = this.#second.events;
     const allowed = maxBytesPerStep.earlier * earlier + maxBytesPerStep.current * (events - earlier);
-    const bytes = this.#liveBytesAbove(startBytes + Math.max(this.#minBytes, allowed), usedBytes);
+    const bytes = this.#liveBytesAbove(startBytes + Math.max(this.#heapLimit / 2, allowed), usedBytes);
     if (bytes === null) return null;
     return this.#runFinding(
-      `the memory of the nodes grew by ${formatBytes(bytes - startBytes)} in ${formatCount(events)} steps, so the run was aborted; their state or their messages probably grow without bound`,
+      'memory',
+      `The memory of the nodes grew by ${formatBytes(bytes - startBytes)} in ${formatCount(events)} steps, so the run was stopped. Their state or their messages may grow without bound. ${memoryAdvice}`,
     );
   }
 
   #checkWindow(): Finding | null {
     const [at, now] = [this.#timeline.now(), threadCpuMs()];
-    if (at - this.#window.at >= window.length) this.#window = { at, startMs: now, ticks: 0 };
-    const { startMs } = this.#window;
-    const limitMs = window.factor * this.#stepLimitMs + (startMs - this.#startMs);
+    if (at - this.#window.at >= window.length) this.#window = { at, startMs: now, bytes: usedBytes(), ticks: 0 };
+    const { startMs, bytes } = this.#window;
+    const limitMs = this.#limitMs(window.factor, startMs, usedBytes() - bytes);
     // The ticks tell many slow steps from one long check by the harness.
     if (++this.#window.ticks < window.minTicks || now - startMs < limitMs) return null;
     return this.#runFinding(
+      'runaway',
       `the nodes used ${Math.round((now - startMs) / 1000)} s of CPU time within ${window.length / 1e6} ms of virtual time, so the run was aborted; they are probably stuck in an endless loop of messages or timers`,
     );
   }
 
-  #runFinding(text: string): Finding {
-    return { kind: 'runaway', node: '', at: this.#timeline.now(), text };
+  #limitMs(factor: number, startMs: number, newBytes: number): number {
+    return this.#stepLimitMs * (factor + Math.max(0, newBytes) / bytesPerStepLimit) + (startMs - this.#startMs);
+  }
+
+  #runFinding(kind: 'runaway' | 'memory', text: string): Finding {
+    return { kind, node: '', at: this.#timeline.now(), text };
   }
 
   /** Returns the memory in use if it exceeds `maxBytes` even after a garbage collection, and otherwise null. */
@@ -142,7 +187,15 @@ export class RunawayDetector {
   }
 }
 
-const formatBytes = (bytes: number): string => `${formatCount(Math.round(bytes / 2 ** 20))} MB`;
+const formatBytes = (bytes: number): string => `${formatCount(Math.round(bytes / megabyte))} MB`;
+
+const heapBytes = (): number => getHeapStatistics().used_heap_size;
+
+const largeBytes = (): number =>
+  getHeapSpaceStatistics().reduce(
+    (sum, space) => sum + (space.space_name.includes('large') ? space.space_used_size : 0),
+    0,
+  );
 
 function usedBytes(): number {
   const { used_heap_size: heap, external_memory: buffers } = getHeapStatistics();

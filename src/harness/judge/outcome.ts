@@ -37,6 +37,9 @@ export interface OutcomeInput {
 export const noClaimReason =
   'The system claims nothing with these options, so no consistency model is enforced. Add --claim MODEL to enforce one.';
 
+/** The name of the coverage item that a run misses if it was stopped for lack of memory. */
+export const memoryItem = 'enough memory';
+
 export function judge({
   subject,
   bug = null,
@@ -65,6 +68,11 @@ export function judge({
   if (findings.length > 0) {
     const headline = `${subject} ${summarizeFindings(groups)}.`;
     return { kind: 'finding', exitCode: 1, headline, reasons: [...findingTexts, ...unmet, ...notes] };
+  }
+  // A batch tolerates some inconclusive seeds, but names every undecided one.
+  if (coverage.some(({ name }) => name === memoryItem)) {
+    const headline = `Undecided: ${subject} needed more memory than the simulation has.`;
+    return { kind: 'unknown', exitCode: 2, headline, reasons: unmet };
   }
   if (refusedCalls !== undefined) {
     const headline = `Inconclusive: ${subject} failed after the simulation had refused ${refusedCalls.join(' and ')}.`;

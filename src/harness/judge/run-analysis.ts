@@ -38,11 +38,11 @@ import { countMessages } from './message-counts.ts';
 import { type CheckLimits, modelReports, unclaimedFunctions } from './model-reports.ts';
 import { operationErrors } from './operation-errors.ts';
 import { checkOutages } from './outage-coverage.ts';
-import { type OutcomeInput, judge } from './outcome.ts';
+import { type OutcomeInput, judge, memoryItem } from './outcome.ts';
 import { checkProperty, checkSettlement } from './property.ts';
 import { excuseAfterRefusals } from './refusals.ts';
 import { checkConvergence, checkReplicaCoverage, stalenessReport } from './replicas.ts';
-import { checkScriptCoverage, scriptRemarks } from './script-coverage.ts';
+import { checkFixCoverage, checkScriptCoverage, scriptRemarks } from './script-coverage.ts';
 import { findDecider } from './transactions.ts';
 
 export interface Recording {
@@ -93,7 +93,7 @@ export async function analyze(
   const falseSuspicions = findFalseSuspicions(marks, faults);
   const conditions = { nodes: plan.nodes, faults, falseSuspicions, clockError: clocks?.error };
   const end = marks.findLast(({ mark }) => isEnd(mark))?.mark as MarkOf<'phase'> | undefined;
-  const isComplete = end !== undefined && end.interrupted !== true;
+  const isComplete = end !== undefined && end.interrupted !== true && findMemoryStop(marks) === undefined;
   const finalFrom = marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final')?.index ?? Infinity;
   const { replicas, ...eventual } = checkEventual(test, operations, marks, { isComplete, finalFrom });
   const judgedFrom = isComplete ? finite(finalFrom) : null;
@@ -108,7 +108,7 @@ export async function analyze(
   const { models, findings, refusedCalls, notes: refusals } = excuseAfterRefusals(marks, checked, failed);
   const injected = { nemeses: faultNemesisNames(test), operations, faults, marks, schedule: plan.schedule };
   const compared = checkReplicaCoverage(replicas, models, plan.nodes.length);
-  const coverage = [...findCoverage(recording, injected, end, finalFrom), ...compared];
+  const coverage = [...findCoverage(recording, injected, end, finalFrom, { models, findings }), ...compared];
   const remarks = collectNotes(recording, injected, finalFrom);
   const shrunk = findShrinkage(plan, end?.trace?.hash);
   const found = { ...conditions, models, operations, marks, shrunk, readLogs, peeks: replicas?.divergent ?? [] };
@@ -182,14 +182,22 @@ function findCoverage(
   injected: FaultCoverageInput,
   end: MarkOf<'phase'> | undefined,
   finalFrom: number,
+  { models, findings }: Pick<RunReport, 'models' | 'findings'>,
 ): RunReport['coverage'] {
   const { plan, system, workload } = test;
   const { operations, faults, marks } = injected;
-  const [ended, interrupted] = [end !== undefined, end?.interrupted === true];
+  const ended = end !== undefined;
+  const interrupted = end?.interrupted === true;
   // The run of a program ends at its first finding, and any run at an endless loop. That explains what was not tested.
   if (system.kind === 'program' && marks.some(({ mark }) => mark.mark === 'finding' && mark.node !== '')) return [];
   if (marks.some(({ mark }) => mark.mark === 'finding' && mark.kind === 'runaway')) return [];
-  if (plan.script !== undefined) return checkScriptCoverage(plan.script, operations, faults, end);
+  const outOfMemory = findMemoryStop(marks);
+  if (outOfMemory !== undefined) return [{ name: memoryItem, met: false, text: outOfMemory }];
+  if (plan.script !== undefined) {
+    const hasFailed = findings.length > 0 || models.some(({ judged, valid }) => judged && valid === false);
+    const fix = hasFailed || !ended || interrupted ? [] : checkFixCoverage(plan.script, plan, end.hadFailover);
+    return [...checkScriptCoverage(plan.script, operations, faults, end), ...fix];
+  }
   const common = checkCoverage({
     ...injected,
     primaryTargets: system.kind === 'service' && system.leadership === undefined ? primaryTargets(test) : [],
@@ -378,6 +386,10 @@ function countLeaderChanges(marks: readonly MarkEvent[]): number | null {
 const missedDeadlines = (marks: readonly MarkEvent[]): readonly string[] =>
   marks.flatMap(({ mark }) => (mark.mark === 'note' ? [mark.text] : []));
 
+/** Returns the explanation if the run was stopped for lack of memory. */
+const findMemoryStop = (marks: readonly MarkEvent[]): string | undefined =>
+  marks.flatMap(({ mark }) => (mark.mark === 'finding' && mark.kind === 'memory' ? [mark.text] : []))[0];
+
 const isEnd = (mark: MarkEvent['mark']): boolean => mark.mark === 'phase' && mark.phase === 'end';
 
 const systemTitle = ({ name, title }: Test['system']): string => title ?? capitalize(name);
@@ -409,7 +421,7 @@ function extractFindings(
   conditions: RunConditions,
 ): ReturnType<typeof excuseFindings> {
   const recorded = marks.flatMap(({ mark }) => {
-    if (mark.mark !== 'finding') return [];
+    if (mark.mark !== 'finding' || mark.kind === 'memory') return [];
     const { kind, node, at, text } = mark;
     return [{ kind, node, at, text }];
   });

@@ -38,10 +38,3 @@ it('a script that tests consistency is not covered if none of its calls succeeds
     )[0]?.met;
   expect([covers('fail', 'info'), covers('fail', 'ok')]).toEqual([false, true]);
 });
-
-it('a script is not covered if it misses the failover of the recorded run', () => {
-  expect([true, false].flatMap((hadFailover) => cover({ end: { hadFailover } }))).toEqual([
-    'true: The script was performed: 1 fault and 2 calls.',
-    expect.stringMatching(/^false: The recorded failure followed a failover, but the leader did not change/),
-  ]);
-});

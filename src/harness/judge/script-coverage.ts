@@ -1,6 +1,6 @@
 /**
  * The coverage check of a script. A script is small on purpose, so the usual requirements do not apply. It only has to
- * be performed.
+ * be performed, and to test its bug under the conditions in which it failed.
  */
 import type { Operation } from 'knossos-ts';
 import { pluralize } from '../../core/format.ts';
@@ -8,20 +8,18 @@ import type { CoverageItem } from '../../report/run-report.ts';
 import { recoveryGuarantee } from '../drive/recovery.ts';
 import type { Test } from '../plan/plan.ts';
 import type { MarkOf } from '../results/marks.ts';
+import { findTimingChanges, hasFailedBefore, neededFailovers } from '../script/recorded-failure.ts';
 import { type Script, callsIn, faultsIn } from '../script/script.ts';
 import type { LoggedFault } from './fault-log.ts';
 
 /** The name of the coverage item that a replay misses if it lacks the failover of the recorded run. */
 export const failoverItem = 'failover repeated';
 
-const missedFailover =
-  "The recorded failure followed a failover, but the leader did not change in this run, so it does not show a fix. If the system's timing has changed, find the failure again with harness explore.";
-
 export function checkScriptCoverage(
   script: Script,
   operations: readonly Operation[],
   faults: readonly LoggedFault[],
-  end: Pick<MarkOf<'phase'>, 'interrupted' | 'hadFailover'> | undefined,
+  end: Pick<MarkOf<'phase'>, 'interrupted'> | undefined,
 ): readonly CoverageItem[] {
   const name = 'script performed';
   const unmet = (text: string): readonly CoverageItem[] => [{ name, met: false, text }];
@@ -37,9 +35,29 @@ export function checkScriptCoverage(
     const { fault, targets } = failed.begin;
     return unmet(`The script's ${fault.kind} fault (${targets}) did not take effect: ${failed.proof.text}`);
   }
-  if (end.hadFailover === false) return [{ name: failoverItem, met: false, text: missedFailover }];
   const performed = `${pluralize(faultsIn(script).length, 'fault')} and ${pluralize(calls, 'call')}`;
   return [{ name, met: true, text: `The script was performed: ${performed}.` }];
+}
+
+/** Returns the reason why a run without a failure does not show that the bug of its script was fixed. */
+export function checkFixCoverage(
+  script: Script,
+  plan: Test['plan'],
+  hadFailover: boolean | undefined,
+): readonly CoverageItem[] {
+  const name = 'fix tested';
+  if (plan.bug !== null && hasFailedBefore(plan)) {
+    const text = `The script no longer fails although the planted bug ${plan.bug} is still on, so the run did not reach the recorded failure. Find it again with harness explore, or test without the bug: --bug none.`;
+    return [{ name, met: false, text }];
+  }
+  const changes = findTimingChanges(script, plan);
+  if (changes.length > 0) {
+    const text = `The script failed with other options, so a pass does not show a fix: ${changes.join(', ')}. Restore them, or test the new ones with harness explore.`;
+    return [{ name, met: false, text }];
+  }
+  if (hadFailover !== false) return [];
+  const text = `The recorded failure followed a failover, but the ${neededFailovers(script).join(' or the ')} did not change in this run, so it does not show a fix. If the system's timing has changed, find the failure again with harness explore.`;
+  return [{ name: failoverItem, met: false, text }];
 }
 
 /** Missed deadlines do not make a script inconclusive, so they are shown as remarks. */

@@ -1,6 +1,7 @@
 /** Records a simulated run as a script. Recording does not affect the run. */
 import type { Choices, Replay, Route, Transmission } from '../../core/choices.ts';
 import { type NodeId, noKey } from '../../core/ids.ts';
+import type { RoleChange } from '../../core/inspection.ts';
 import type { Json } from '../../core/json.ts';
 import { type Instant, instant } from '../../core/time.ts';
 import type { SentMessage } from '../../report/shrinkage.ts';
@@ -29,8 +30,8 @@ interface RecordedStream {
 }
 
 export class ScriptRecorder implements Choices {
-  /** The nodes that led, in order. The driver sets it when the run ends. */
-  leaders: readonly NodeId[] = [];
+  /** The roles that the nodes took. The driver sets them when the run ends. */
+  roles: readonly RoleChange[] = [];
   readonly #plan: RunPlan;
   /** Null unless the run itself follows a script. */
   readonly #scripted: ScriptedChoices | null;

@@ -55,6 +55,8 @@ export const scriptSchema: v.GenericSchema<unknown, Script> = v.strictObject({
   needsSuccess: v.optional(v.literal(true)),
   failed: v.optional(v.literal(true)),
   needsFailover: v.optional(v.literal(true)),
+  needsTakeover: v.optional(v.array(v.string())),
+  failedWith: v.optional(v.array(v.strictTuple([v.string(), v.number()]))),
   actions: v.array(
     v.variant('type', [
       v.strictObject({
@@ -100,8 +102,8 @@ export function formatScript(script: Script): string {
   const fields = [
     `"seed": ${seed}`,
     `"quickChecks": ${quickChecks}`,
-    ...(['needsSuccess', 'failed', 'needsFailover'] as const).flatMap((flag) =>
-      script[flag] === true ? [`"${flag}": true`] : [],
+    ...(['needsSuccess', 'failed', 'needsFailover', 'needsTakeover', 'failedWith'] as const).flatMap((name) =>
+      script[name] === undefined ? [] : [`"${name}": ${JSON.stringify(script[name])}`],
     ),
     `"actions": ${list(actions)}`,
     `"end": ${JSON.stringify(end)}`,

@@ -22,6 +22,10 @@ export interface Script {
   readonly failed?: true | undefined;
   /** Set if that run had a failover. A replay is then inconclusive unless its leader changes too. */
   readonly needsFailover?: true | undefined;
+  /** The other roles that failed over in that run, such as `tail`. */
+  readonly needsTakeover?: readonly string[] | undefined;
+  /** The numeric options and client timeouts of that run. A replay with other values cannot show a fix. */
+  readonly failedWith?: readonly (readonly [name: string, value: number])[] | undefined;
   /** Sorted by time. Only calls may come after `end`, and only in a liveness phase. */
   readonly actions: readonly Action[];
   /** The end of the main phase. Faults that are still active are then healed. */
@@ -104,16 +108,3 @@ export const byThread = (name: string, concurrency: number): string =>
 
 /** The name of the stream that holds the normal latencies of a route. */
 export const routeName = ({ from, to, type }: Route): string => `${from}>${to} ${type}`;
-
-/**
- * Marks the script of a failed run. `leaders` are the nodes that led in that run, in order. A change of leader counts as
- * a failover only if a fault disabled an earlier leader. Otherwise the bug may have caused it, and a fix would remove it.
- */
-export function markFailed(script: Script, leaders: readonly NodeId[]): Script {
-  const replaced = leaders.slice(0, -1);
-  const hadFailover = faultsIn(script).some(
-    ({ fault, nodes }) =>
-      ['partition', 'kill', 'pause'].includes(fault.kind) && nodes.some((node) => replaced.includes(node)),
-  );
-  return { ...script, failed: true, needsFailover: hadFailover || undefined };
-}
