@@ -58,7 +58,7 @@ export default defineConfig(({ mode }) => {
       experimental: { fsModuleCache: true },
       projects: [
         project('knossos-ts', 'knossos-ts', { ...shared, setupFiles: 'knossos-ts/src/testing/cpu-time.ts' }),
-        project('unit', '{src,systems,stores,workloads,nemeses,reports}', shared),
+        project('unit', '{src,systems,workloads,nemeses,reports}', shared),
         project('whole', 'tests', { exclude: ['tests/{docker,browser}/**'], ...programs, ...(slow ? {} : shared) }),
         project('pages', 'tests/browser', programs),
         project('docker', 'tests/docker', alone),

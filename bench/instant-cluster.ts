@@ -8,7 +8,7 @@ import type { Faults } from '../src/environments/faults.ts';
 import type { ClientContext, ClientEffects, ClientInput, ClientMachine } from '../src/protocol/client.ts';
 import type { AnyProtocolSystem, ServiceSystem } from '../src/protocol/system.ts';
 import type { RequestBody, ResponseBody } from '../src/protocol/wire.ts';
-import { defineStore } from '../src/stores/define-store.ts';
+import { defineStore } from '../src/store-api/define-store.ts';
 
 interface Request {
   readonly receiver: ClientReceiver;

@@ -11,7 +11,7 @@ import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { writeAtomically } from '../src/harness/results/atomic-write.ts';
+import { writeAtomically } from '../src/run/results/atomic-write.ts';
 import { LongHistory } from './long-history.ts';
 
 const checkout = fileURLToPath(new URL('../../', import.meta.url));

@@ -6,7 +6,7 @@
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { execa } from 'execa';
-import { faultPatterns } from '../src/nemesis/real/pattern.ts';
+import { faultPatterns } from '../src/run/schedule/real/pattern.ts';
 
 const { values: flags, positionals: cases } = parseArgs({
   allowPositionals: true,

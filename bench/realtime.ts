@@ -3,9 +3,9 @@
  * nodes, 10 clients, 50 operations per second, heartbeats every 100 ms, partitions and kills.
  */
 import { simulation } from '../src/environments/simulation/simulation.ts';
-import { expand } from '../src/harness/plan/expand.ts';
-import { defaultCheckLimits } from '../src/harness/judge/model-reports.ts';
-import { run } from '../src/harness/run.ts';
+import { expand } from '../src/run/plan/expand.ts';
+import { defaultCheckLimits } from '../src/run/judge/model-reports.ts';
+import { run } from '../src/run/run.ts';
 import { nemeses } from '../nemeses/index.ts';
 import { systems } from '../systems/index.ts';
 import { workloads } from '../workloads/index.ts';

@@ -4,7 +4,7 @@ import { catalogue } from '../src/cli/catalogue.ts';
 import { SeedPool } from '../src/cli/execution/seed-pool.ts';
 import { simulated } from '../src/cli/execution/environments.ts';
 import { createSwarm } from '../src/cli/execution/seed-draws.ts';
-import { runSeeds } from '../src/harness/run-seeds.ts';
+import { runSeeds } from '../src/campaigns/run-seeds.ts';
 import { type Figure, measure } from './figure.ts';
 
 const seedsPerThread = 60;

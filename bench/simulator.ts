@@ -1,9 +1,9 @@
 /** Measures Raft in simulation: 5 nodes, 10 clients, three nemeses, with the codec and the trace hash, without checking. */
 import { simulation } from '../src/environments/simulation/simulation.ts';
-import { drive } from '../src/harness/drive/driver.ts';
-import { expand } from '../src/harness/plan/expand.ts';
-import { Journal } from '../src/harness/results/journal.ts';
-import { systemOptionsOf } from '../src/harness/plan/plan.ts';
+import { drive } from '../src/run/drive/driver.ts';
+import { expand } from '../src/run/plan/expand.ts';
+import { Journal } from '../src/run/results/journal.ts';
+import { systemOptionsOf } from '../src/run/plan/plan.ts';
 import { nemeses } from '../nemeses/index.ts';
 import { systems } from '../systems/index.ts';
 import { workloads } from '../workloads/index.ts';

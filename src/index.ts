@@ -1,8 +1,8 @@
 /** The public API, for configuration files and for systems, workloads, nemeses and reports in other repositories. */
 
 // Testing your own store.
-export { defineConfig, type Configuration } from './stores/define-config.ts';
-export { defineStore } from './stores/define-store.ts';
+export { defineConfig, type Configuration } from './store-api/define-config.ts';
+export { defineStore } from './store-api/define-store.ts';
 export type {
   Options,
   StartedNode,
@@ -13,14 +13,14 @@ export type {
   StoreRole,
   NodeStatus,
   ReachableNode,
-} from './stores/definition.ts';
+} from './store-api/definition.ts';
 export type { Violation } from './protocol/system.ts';
-export { program } from './stores/program.ts';
-export { Redirect, Refused } from './stores/failures.ts';
+export { program } from './store-api/program.ts';
+export { Redirect, Refused } from './store-api/failures.ts';
 export { translateAddress } from './protocol/service.ts';
 
 // Recording a history from existing tests.
-export { type Recorder, recorder } from './stores/recorder.ts';
+export { type Recorder, recorder } from './store-api/recorder.ts';
 
 // Shared types and values.
 export { type NodeId, type ProcessId, nodeId, nodeNames, processId } from './core/ids.ts';

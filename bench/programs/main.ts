@@ -12,10 +12,10 @@ import { programCatalogue } from '../../src/cli/catalogue.ts';
 import { chooseEnvironment } from '../../src/cli/execution/environments.ts';
 import { savingSettings } from '../../src/cli/execution/run-test.ts';
 import { formatCount } from '../../src/core/format.ts';
-import { type PlanRequest, expand } from '../../src/harness/plan/expand.ts';
-import { type FinishedRun, run } from '../../src/harness/run.ts';
+import { type PlanRequest, expand } from '../../src/run/plan/expand.ts';
+import { type FinishedRun, run } from '../../src/run/run.ts';
 import type { ProgramSystem } from '../../src/protocol/system.ts';
-import { totalCpuSeconds } from '../../src/runtimes/program/supervised-cpu.ts';
+import { totalCpuSeconds } from '../../src/environments/supervisor/supervised-cpu.ts';
 import { measure, perCpuSecond } from '../figure.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'harness-bench-'));

@@ -4,10 +4,10 @@
  */
 import { readFileSync } from 'node:fs';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
-import type { Search } from '../../src/explore/swarm.ts';
-import { type PlanRequest, expand } from '../../src/harness/plan/expand.ts';
-import { type RunPlan, faultNemesisNames } from '../../src/harness/plan/plan.ts';
-import { isFailing, seedResult } from '../../src/harness/seed-result.ts';
+import type { Search } from '../../src/campaigns/explore/swarm.ts';
+import { type PlanRequest, expand } from '../../src/run/plan/expand.ts';
+import { type RunPlan, faultNemesisNames } from '../../src/run/plan/plan.ts';
+import { isFailing, seedResult } from '../../src/campaigns/seed-result.ts';
 import { catalogue } from '../../src/cli/catalogue.ts';
 import { seedEnvironment, tuneCompiler } from '../../src/cli/execution/explore-seed.ts';
 import { createSwarm } from '../../src/cli/execution/seed-draws.ts';

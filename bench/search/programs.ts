@@ -6,7 +6,7 @@ import { ExecaError, execa } from 'execa';
 import { createJiti } from 'jiti';
 import pLimit from 'p-limit';
 import { maxYoungGenerationSizeMb } from '../../src/cli/execution/seed-pool.ts';
-import type { PlanRequest } from '../../src/harness/plan/expand.ts';
+import type { PlanRequest } from '../../src/run/plan/expand.ts';
 import type { CampaignPlan, CampaignResult, ReplayPlan } from './campaign.ts';
 import { type Edit, bundleMutated } from './mutated.ts';
 

@@ -1,15 +1,15 @@
 /** The two halves of a shrinking measurement: shrinking a failure, and replaying the result on the correct system. */
 import type { Environment } from '../../src/environments/environment.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
-import { defaultCheckLimits } from '../../src/harness/judge/model-reports.ts';
-import { resolve } from '../../src/harness/plan/expand.ts';
-import type { RunPlan, Test } from '../../src/harness/plan/plan.ts';
-import { run } from '../../src/harness/run.ts';
+import { defaultCheckLimits } from '../../src/run/judge/model-reports.ts';
+import { resolve } from '../../src/run/plan/expand.ts';
+import type { RunPlan, Test } from '../../src/run/plan/plan.ts';
+import { run } from '../../src/run/run.ts';
 import { catalogue } from '../../src/cli/catalogue.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { findFailure } from '../../src/shrink/failure.ts';
-import { shrinkSimulation } from '../../src/shrink/shrink-simulation.ts';
-import { type RunTrial, runTrial } from '../../src/shrink/trial.ts';
+import { findFailure } from '../../src/campaigns/shrink/failure.ts';
+import { shrinkSimulation } from '../../src/campaigns/shrink/shrink-simulation.ts';
+import { type RunTrial, runTrial } from '../../src/campaigns/shrink/trial.ts';
 
 export interface ShrunkCase {
   /** `Failure.kind`. */

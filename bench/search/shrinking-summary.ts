@@ -1,5 +1,5 @@
 /** Formats the results of `bench:shrink`. */
-import { markdownTable } from '../../src/explore/markdown-table.ts';
+import { markdownTable } from '../../src/campaigns/measure/markdown-table.ts';
 import type { RunSize, Shrinkage } from '../../src/report/shrinkage.ts';
 import type { Mutant } from './programs.ts';
 import type { ShrunkCase } from './shrink-case.ts';

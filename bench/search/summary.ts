@@ -1,5 +1,5 @@
 /** Formats the benchmark's table: for each system, how many mutations were found and how much CPU time it took. */
-import { markdownTable } from '../../src/explore/markdown-table.ts';
+import { markdownTable } from '../../src/campaigns/measure/markdown-table.ts';
 import type { CampaignResult } from './campaign.ts';
 
 export interface Measured extends CampaignResult {

@@ -8,10 +8,10 @@ import { join } from 'node:path';
 import { catalogue } from '../../src/cli/catalogue.ts';
 import { simulated } from '../../src/cli/execution/environments.ts';
 import { planTest, savingSettings } from '../../src/cli/execution/run-test.ts';
-import { run } from '../../src/harness/run.ts';
-import { totalCpuSeconds } from '../../src/runtimes/program/supervised-cpu.ts';
-import { requireSupervisor } from '../../src/runtimes/program/supervised-process.ts';
-import { stores } from '../../stores/index.ts';
+import { run } from '../../src/run/run.ts';
+import { totalCpuSeconds } from '../../src/environments/supervisor/supervised-cpu.ts';
+import { requireSupervisor } from '../../src/environments/supervisor/supervised-process.ts';
+import { stores } from '../../systems/stores/index.ts';
 import { measure } from '../figure.ts';
 
 const targetCpuSeconds = 8;

@@ -1,5 +1,5 @@
 /**
- * The known behavior of the stores in `stores/`, as runs that must reproduce it. Cases that expect `violation` are
+ * The known behavior of the stores in `systems/stores/`, as runs that must reproduce it. Cases that expect `violation` are
  * negative controls: a weaker setting is checked against a stronger claim, with the load and faults that expose the
  * difference.
  */

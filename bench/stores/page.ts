@@ -1,7 +1,7 @@
 /** Generates docs/generated/real-stores.md from the results of all stores. */
 import { formatCount, formatPercent } from '../../src/core/format.ts';
-import { markdownTable } from '../../src/explore/markdown-table.ts';
-import { quote } from '../../src/harness/plan/command.ts';
+import { markdownTable } from '../../src/campaigns/measure/markdown-table.ts';
+import { quote } from '../../src/run/plan/command.ts';
 import { combineFigures } from '../../src/report/figures.ts';
 import type { RunSummary } from '../../src/report/run-summary.ts';
 import { formatDuration } from '../../reports/wording.ts';
@@ -36,7 +36,7 @@ export function page(all: readonly CaseResult[], method: string): string {
 
 function section(store: string, seen: readonly CaseResult[]): readonly string[] {
   const source = published[store];
-  const about = `[Claims and options](../../stores/${store}/README.md).`;
+  const about = `[Claims and options](../../systems/stores/${store}/README.md).`;
   return [
     `## ${store}`,
     source === undefined ? about : `${about} See also: [${source.title}](${source.url}).`,

@@ -5,7 +5,7 @@
 import { nemeses } from '../../nemeses/index.ts';
 import { systems } from '../../systems/index.ts';
 import { programWorkloads, workloads } from '../../workloads/index.ts';
-import type { Catalogue } from '../harness/plan/catalogue.ts';
+import type { Catalogue } from '../run/plan/catalogue.ts';
 import { programSystem } from '../protocol/maelstrom/program-system.ts';
 import type { ProgramSystem } from '../protocol/system.ts';
 

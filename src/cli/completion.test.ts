@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { stores } from '../../stores/index.ts';
+import { stores } from '../../systems/stores/index.ts';
 import { catalogue } from './catalogue.ts';
 import { complete } from './completion.ts';
 

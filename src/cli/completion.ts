@@ -1,6 +1,6 @@
 /** Shell completion. Loads the catalogue only if a name has to be completed. */
 import type { Nemesis } from '../nemesis/nemesis.ts';
-import type { Catalogue } from '../harness/plan/catalogue.ts';
+import type { Catalogue } from '../run/plan/catalogue.ts';
 import { currentFlagName } from '../core/aliases.ts';
 import { commands, findCommand } from './commands.ts';
 import { noChoices, visibleFlags } from './flag-definitions.ts';
@@ -37,7 +37,8 @@ async function findCandidates(words: readonly string[], word: string): Promise<r
 
 const catalogue = async (): Promise<Catalogue> => (await import('./catalogue.ts')).catalogue;
 
-const stores = async (): Promise<readonly string[]> => Object.keys((await import('../../stores/index.ts')).stores);
+const stores = async (): Promise<readonly string[]> =>
+  Object.keys((await import('../../systems/stores/index.ts')).stores);
 
 const loadAllNames = async (): Promise<readonly string[]> => [
   ...Object.values(await catalogue()).flatMap(Object.keys),

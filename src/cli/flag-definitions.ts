@@ -33,7 +33,7 @@ export const noChoices: Choices = { systems: [], stores: [], workloads: [], neme
 /** Loads the catalogue, which is slow. Only the help needs this. */
 export async function loadChoices(): Promise<Choices> {
   const { systems, workloads, nemeses } = (await import('./catalogue.ts')).catalogue;
-  const { stores } = await import('../../stores/index.ts');
+  const { stores } = await import('../../systems/stores/index.ts');
   return {
     systems: Object.keys(systems),
     stores: Object.keys(stores),

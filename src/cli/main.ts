@@ -8,8 +8,8 @@ import { tmpdir } from 'node:os';
 import { Interruption, UnsupportedError, UsageError, messageOf } from '../core/errors.ts';
 import { MachineError, type ErrorLocation, isExhausted, machineError } from '../core/machine-error.ts';
 import { unknownName } from '../core/suggest.ts';
-import { reportToOwner } from '../runtimes/real/isolation.ts';
-import { mapStackToSources } from '../runtimes/source-positions.ts';
+import { reportToOwner } from '../store-api/isolation.ts';
+import { mapStackToSources } from '../environments/source-positions.ts';
 import { terminalWidth } from './columns.ts';
 import { commands, findCommand } from './commands.ts';
 import { loadChoices, noChoices } from './flag-definitions.ts';
@@ -39,7 +39,7 @@ export async function main(argv: readonly string[], screen: Terminal = terminal)
 
 /**
  * Makes uncaught errors exit with code 255. Node's default, 1, would mean that the system violated its claim. Nodes
- * that are still running are cleaned up by their supervisor.
+ * that are still running are cleaned up by their janitor.
  */
 export function guardProcess(argv: readonly string[], screen: Terminal = terminal): void {
   const fail = (error: unknown): void => {

@@ -2,8 +2,8 @@
 import { accessSync, closeSync, constants, existsSync, openSync, readSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { UsageError } from '../core/errors.ts';
-import { findOnPath } from '../harness/find-on-path.ts';
-import { quote } from '../harness/plan/command.ts';
+import { findOnPath } from '../run/find-on-path.ts';
+import { quote } from '../run/plan/command.ts';
 import type { ProgramSystem } from '../protocol/system.ts';
 
 /**

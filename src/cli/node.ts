@@ -1,10 +1,10 @@
 /**
  * The entry point of a node process. It reads its configuration from its argument or from standard input; see
- * runtimes/real/node-config.ts.
+ * environments/real/node/node-config.ts.
  */
 import { systems } from '../../systems/index.ts';
 import type { System } from '../protocol/system.ts';
-import { runNode } from '../runtimes/real/node-program.ts';
+import { runNode } from '../environments/real/node/node-program.ts';
 
 const known: ReadonlyMap<string, System> = new Map(Object.entries(systems));
 

@@ -4,18 +4,18 @@
  */
 import { tmpdir } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
-import { stores } from '../../stores/index.ts';
+import { stores } from '../../systems/stores/index.ts';
 import { UsageError, messageOf } from '../core/errors.ts';
 import { MachineError, inTemporary, isExhausted, machineError } from '../core/machine-error.ts';
 import { simulation } from '../environments/simulation/simulation.ts';
-import type { Step } from '../explore/determinism.ts';
-import { type SeedResult, seedResult } from '../harness/seed-result.ts';
-import type { Catalogue } from '../harness/plan/catalogue.ts';
-import { type PlanRequest, expand } from '../harness/plan/expand.ts';
-import { defaultCheckLimits } from '../harness/judge/model-reports.ts';
-import { type Source, type Test, faultNemesisNames } from '../harness/plan/plan.ts';
-import { run } from '../harness/run.ts';
-import { type TrialRequest, type TrialResult, runTrial } from '../shrink/trial.ts';
+import type { Step } from '../campaigns/explore/determinism.ts';
+import { type SeedResult, seedResult } from '../campaigns/seed-result.ts';
+import type { Catalogue } from '../run/plan/catalogue.ts';
+import { type PlanRequest, expand } from '../run/plan/expand.ts';
+import { defaultCheckLimits } from '../run/judge/model-reports.ts';
+import { type Source, type Test, faultNemesisNames } from '../run/plan/plan.ts';
+import { run } from '../run/run.ts';
+import { type TrialRequest, type TrialResult, runTrial } from '../campaigns/shrink/trial.ts';
 import { catalogue as own } from './catalogue.ts';
 import { configureForSavedRun } from './configuration.ts';
 import { seedEnvironment, tuneCompiler } from './execution/explore-seed.ts';

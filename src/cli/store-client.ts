@@ -1,9 +1,9 @@
 /** The entry point of the supervised process that runs the clients of a simulated store. */
-import { stores } from '../../stores/index.ts';
+import { stores } from '../../systems/stores/index.ts';
 import { UsageError } from '../core/errors.ts';
-import { type HostSettings, serveClients } from '../environments/simulation/client-host.ts';
+import { type HostSettings, serveClients } from '../environments/simulation/server/client-host.ts';
 import type { ServiceSystem, System } from '../protocol/system.ts';
-import { reportToOwner } from '../runtimes/real/isolation.ts';
+import { reportToOwner } from '../store-api/isolation.ts';
 
 async function loadSystems({ source }: HostSettings): Promise<{ readonly [name: string]: System }> {
   if (source === undefined) return stores;

@@ -1,6 +1,6 @@
 /**
  * The services that a host needs from its environment: clocks, timers, a network and a disk. There are two
- * implementations, on virtual time (runtimes/simulated) and on a real machine (runtimes/real).
+ * implementations, on virtual time (environments/simulation/runtime) and on a real machine (environments/real/node).
  */
 import type { NodeId } from '../core/ids.ts';
 import type { Cancel, Duration, Now } from '../core/time.ts';

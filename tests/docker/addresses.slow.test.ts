@@ -7,7 +7,7 @@ import type { Engine } from '../../src/environments/docker/engine.ts';
 import type { Environment } from '../../src/environments/environment.ts';
 import { translateAddress } from '../../src/protocol/service.ts';
 import type { System } from '../../src/protocol/system.ts';
-import { defineStore } from '../../src/stores/define-store.ts';
+import { defineStore } from '../../src/store-api/define-store.ts';
 import { TestCluster } from '../contract/test-cluster.ts';
 import { ledger } from '../fixtures/ledger.ts';
 import { listeningSockets } from '../fixtures/listening-sockets.ts';

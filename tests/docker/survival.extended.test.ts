@@ -30,7 +30,7 @@ afterEach(async () => {
 interface Harness {
   readonly pid: number;
   readonly run: string;
-  readonly supervisor: number;
+  readonly janitor: number;
   readonly kill: () => Promise<void>;
 }
 
@@ -41,14 +41,14 @@ const harness = async (): Promise<Harness> => {
   let output = '';
   child.stdout.on('data', (chunk: Buffer) => (output += chunk.toString()));
   await expect.poll(() => output).toContain('\n');
-  const { run, supervisor, answer } = JSON.parse(output) as { run: string; supervisor: number; answer: unknown };
+  const { run, janitor, answer } = JSON.parse(output) as { run: string; janitor: number; answer: unknown };
   expect(answer).toEqual({ ok: true, value: 'n1: is frozen (its container is paused)' });
   closing.push(() => removeRun(engine.docker, run));
   const kill = async (): Promise<void> => {
     child.kill('SIGKILL');
     await child;
   };
-  return { pid: child.pid as number, run, supervisor, kill };
+  return { pid: child.pid as number, run, janitor, kill };
 };
 
 const deploy = async (signal = new AbortController().signal): Promise<DockerCluster> => {
@@ -80,12 +80,12 @@ describe.skipIf(possibleEngine === null)('on the engine', () => {
     await expect.poll(async () => await remains(run)).toEqual([0, 0, 0]);
   });
 
-  test('if the supervisor is killed too, the next start cleans up without disturbing other runs', async () => {
+  test('if the janitor is killed too, the next start cleans up without disturbing other runs', async () => {
     const neighbor = await deploy();
-    const { pid, run, supervisor, kill } = await harness();
-    // Stop the harness first, so that it cannot start another supervisor.
+    const { pid, run, janitor, kill } = await harness();
+    // Stop the harness first, so that it cannot start another janitor.
     process.kill(pid, 'SIGSTOP');
-    process.kill(supervisor, 'SIGKILL');
+    process.kill(janitor, 'SIGKILL');
     await kill();
     expect(await remains(run)).toEqual([6, 1, 3]);
 

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { catalogue } from '../../src/cli/catalogue.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { storedOptions } from '../../src/core/aliases.ts';
-import { expand, resolve } from '../../src/harness/plan/expand.ts';
+import { expand, resolve } from '../../src/run/plan/expand.ts';
 import { TempProject } from './temp-project.ts';
 
 const environment = { ...simulation(), reason: '' };

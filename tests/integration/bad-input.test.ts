@@ -2,7 +2,7 @@
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { catalogue, maelstromWorkloads } from '../../src/cli/catalogue.ts';
 import { reporters } from '../../src/cli/reporters.ts';
-import { stores } from '../../stores/index.ts';
+import { stores } from '../../systems/stores/index.ts';
 import { workloads } from '../../workloads/index.ts';
 import { TempProject, program } from './temp-project.ts';
 import { execa } from 'execa';

@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { catalogue } from '../../src/cli/catalogue.ts';
 import { simulated } from '../../src/cli/execution/environments.ts';
-import { capPage, formatLoss } from '../../src/explore/cap-page.ts';
-import { measureCap } from '../../src/explore/cap.ts';
+import { capPage, formatLoss } from '../../src/campaigns/measure/cap-page.ts';
+import { measureCap } from '../../src/campaigns/measure/cap.ts';
 import { raft } from '../../systems/raft/system.ts';
 import { systems } from '../../systems/index.ts';
 

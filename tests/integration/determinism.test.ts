@@ -2,11 +2,11 @@
 import { describe, expect, it } from 'vitest';
 import { milliseconds } from '../../src/core/time.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
-import { type Step, type SeedThread, runTwice } from '../../src/explore/determinism.ts';
-import { type SeedResult, seedResult } from '../../src/harness/seed-result.ts';
-import { expand } from '../../src/harness/plan/expand.ts';
-import { defaultCheckLimits } from '../../src/harness/judge/model-reports.ts';
-import { run } from '../../src/harness/run.ts';
+import { type Step, type SeedThread, runTwice } from '../../src/campaigns/explore/determinism.ts';
+import { type SeedResult, seedResult } from '../../src/campaigns/seed-result.ts';
+import { expand } from '../../src/run/plan/expand.ts';
+import { defaultCheckLimits } from '../../src/run/judge/model-reports.ts';
+import { run } from '../../src/run/run.ts';
 import type { ClientContext, ClientMachine } from '../../src/protocol/client.ts';
 import type { ProtocolTypes, Protocol } from '../../src/protocol/protocol.ts';
 import type { AnyProtocolSystem } from '../../src/protocol/system.ts';

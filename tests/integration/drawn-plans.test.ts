@@ -2,9 +2,9 @@
 import { expect, it } from 'vitest';
 import { catalogue } from '../../src/cli/catalogue.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
-import { type Search, drawSwarm, expandWidest } from '../../src/explore/swarm.ts';
-import { repeatCommand } from '../../src/harness/plan/command.ts';
-import { type PlanRequest, expand } from '../../src/harness/plan/expand.ts';
+import { type Search, drawSwarm, expandWidest } from '../../src/campaigns/explore/swarm.ts';
+import { repeatCommand } from '../../src/run/plan/command.ts';
+import { type PlanRequest, expand } from '../../src/run/plan/expand.ts';
 
 const environment = { ...simulation(), reason: '' };
 

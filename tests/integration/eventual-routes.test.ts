@@ -6,9 +6,9 @@ import { type CheckFileOptions, type Value, checkFile, formatHistory, operations
 import { afterAll, describe, expect, test } from 'vitest';
 import { catalogue } from '../../src/cli/catalogue.ts';
 import type { ProgramWorkload, Workload } from '../../src/generators/workload.ts';
-import { checkImported, importedTest } from '../../src/harness/imported/check-imported.ts';
-import { convertHistory } from '../../src/harness/imported/convert-history.ts';
-import { marksOf } from '../../src/harness/results/marks.ts';
+import { checkImported, importedTest } from '../../src/run/imported/check-imported.ts';
+import { convertHistory } from '../../src/run/imported/convert-history.ts';
+import { marksOf } from '../../src/run/results/marks.ts';
 import { counter } from '../../workloads/counter.ts';
 import { gCounter, pnCounter } from '../../workloads/maelstrom/counters.ts';
 import { gSet } from '../../workloads/maelstrom/sets.ts';

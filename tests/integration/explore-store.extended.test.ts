@@ -1,6 +1,6 @@
 /** `explore`, `shrink`, `replay` and `matrix` for a user's store. Needs Python, a C compiler and user namespaces. */
 import { beforeEach, expect, it } from 'vitest';
-import { findServerLimitation } from '../../src/runtimes/server/server-support.ts';
+import { findServerLimitation } from '../../src/environments/simulation/server/server-support.ts';
 import { projectWith, replaceText } from './simulated-stores.ts';
 
 const limitation = findServerLimitation();

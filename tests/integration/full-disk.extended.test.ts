@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, test } from 'vitest';
-import { findServerLimitation } from '../../src/runtimes/server/server-support.ts';
+import { findServerLimitation } from '../../src/environments/simulation/server/server-support.ts';
 import { projectWith, replaceText } from './simulated-stores.ts';
 import { TempProject, program } from './temp-project.ts';
 import { SmallDisk, whyNoSmallDisk } from './small-disk.ts';

@@ -11,10 +11,10 @@ import { verdictSection } from '../../reports/html/verdict-section.ts';
 import { runOperations } from '../../reports/operations/run-operations.ts';
 import { annotationRows } from '../../reports/plots/annotations.ts';
 import type { Inspection } from '../../src/core/inspection.ts';
-import { expand } from '../../src/harness/plan/expand.ts';
-import { run } from '../../src/harness/run.ts';
-import { type FakeBehaviour, fakeEnvironment } from '../../src/harness/testing/fake-cluster.ts';
-import { fakeCatalogue, fakeEnvironmentChoice, ledger } from '../../src/harness/testing/fake-test.ts';
+import { expand } from '../../src/run/plan/expand.ts';
+import { run } from '../../src/run/run.ts';
+import { type FakeBehaviour, fakeEnvironment } from '../../src/run/testing/fake-cluster.ts';
+import { fakeCatalogue, fakeEnvironmentChoice, ledger } from '../../src/run/testing/fake-test.ts';
 import { member } from '../../src/nemesis/testing/view.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { runFolders } from '../../src/harness/results/run-folders.ts';
+import { runFolders } from '../../src/run/results/run-folders.ts';
 import type { CommandRecord } from '../../src/report/run-summary.ts';
 import { TempProject, program } from './temp-project.ts';
 

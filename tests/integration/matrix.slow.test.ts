@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { CommandRecord } from '../../src/report/run-summary.ts';
-import { stores } from '../../stores/index.ts';
+import { stores } from '../../systems/stores/index.ts';
 import { systems } from '../../systems/index.ts';
 import { TempProject } from './temp-project.ts';
 

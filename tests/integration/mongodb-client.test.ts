@@ -7,9 +7,9 @@ import {
   type TopologyDescription,
 } from 'mongodb';
 import { expect, test, vi } from 'vitest';
-import type { Options } from '../../src/stores/definition.ts';
-import { isRedirect, isRefused } from '../../src/stores/failures.ts';
-import { createClient } from '../../stores/mongodb/client.ts';
+import type { Options } from '../../src/store-api/definition.ts';
+import { isRedirect, isRefused } from '../../src/store-api/failures.ts';
+import { createClient } from '../../systems/stores/mongodb/client.ts';
 
 /** Returns a client whose driver is a mock of a primary. */
 function mockClient(options: Options = {}) {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { readRecordsIn } from '../../src/harness/results/records.ts';
+import { readRecordsIn } from '../../src/run/results/records.ts';
 import { TempProject } from './temp-project.ts';
 
 const root = join(import.meta.dirname, '..', '..');

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execaSync } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { stores } from '../../stores/index.ts';
+import { stores } from '../../systems/stores/index.ts';
 import { systems } from '../../systems/index.ts';
 import { TempProject } from './temp-project.ts';
 

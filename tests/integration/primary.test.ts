@@ -2,9 +2,9 @@
 import { describe, expect, it } from 'vitest';
 import { catalogue } from '../../src/cli/catalogue.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
-import { expand } from '../../src/harness/plan/expand.ts';
-import { run } from '../../src/harness/run.ts';
-import { defineStore } from '../../src/stores/define-store.ts';
+import { expand } from '../../src/run/plan/expand.ts';
+import { run } from '../../src/run/run.ts';
+import { defineStore } from '../../src/store-api/define-store.ts';
 
 describe('a store without status', () => {
   const kv = defineStore({ name: 'kv', client: () => ({}), promise: 'linearizable' });

@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { programCatalogue } from '../../src/cli/catalogue.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
-import { repeatCommand } from '../../src/harness/plan/command.ts';
-import { type PlanRequest, expand } from '../../src/harness/plan/expand.ts';
+import { repeatCommand } from '../../src/run/plan/command.ts';
+import { type PlanRequest, expand } from '../../src/run/plan/expand.ts';
 
 const command = { path: '/opt/node', args: ['-x', 'a b'] };
 const catalogue = programCatalogue('node', command);

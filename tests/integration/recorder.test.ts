@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { main } from '../../src/main.ts';
-import { type Recorder, recorder } from '../../src/stores/recorder.ts';
+import { type Recorder, recorder } from '../../src/store-api/recorder.ts';
 
 let folder: string;
 let path: string;

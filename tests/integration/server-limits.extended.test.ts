@@ -1,6 +1,6 @@
 /** A simulated server that runs away is stopped at a stated limit, and the store is not blamed. */
 import { expect, it } from 'vitest';
-import { findServerLimitation } from '../../src/runtimes/server/server-support.ts';
+import { findServerLimitation } from '../../src/environments/simulation/server/server-support.ts';
 import { projectWith, replaceText } from './simulated-stores.ts';
 
 it.runIf(findServerLimitation() === null).each([

@@ -8,7 +8,7 @@ import { type CommandResult, type TempProject, program } from './temp-project.ts
 export interface Processes {
   readonly harness: number;
   readonly nodes: readonly number[];
-  readonly supervisors: readonly number[];
+  readonly janitors: readonly number[];
 }
 
 /** Lists the children of the harness process. Uses `ps` for portability. */
@@ -20,7 +20,7 @@ function listProcesses(harness: number): Processes {
     .map(([, pid, ...words]) => ({ pid: Number(pid), isNode: words.join(' ').includes('node-bundle') }));
   const selectPids = (isNode: boolean): readonly number[] =>
     children.filter((child) => child.isNode === isNode).map(({ pid }) => pid);
-  return { harness, nodes: selectPids(true), supervisors: selectPids(false) };
+  return { harness, nodes: selectPids(true), janitors: selectPids(false) };
 }
 
 export const isAlive = (pid: number): boolean => {
@@ -70,7 +70,7 @@ export async function runAndSignal(
   await act(processes);
   const { exitCode, stdout, stderr } = await running;
   const left = [
-    ...[...processes.nodes, ...processes.supervisors].filter(isAlive),
+    ...[...processes.nodes, ...processes.janitors].filter(isAlive),
     ...readdirSync(project.folder).filter((name) => name.startsWith('harness-run')),
   ];
   return { code: exitCode ?? -1, out: stdout, err: stderr, left };

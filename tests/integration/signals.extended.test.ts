@@ -24,12 +24,12 @@ test('a closed terminal, which sends SIGHUP twice, stops the run, and the partia
   expect({ code, left }).toEqual({ code: 2, left: [] });
 });
 
-test('Ctrl-C to the process group does not kill the nodes, even if the supervisor got SIGTERM first', async () => {
+test('Ctrl-C to the process group does not kill the nodes, even if the janitor got SIGTERM first', async () => {
   const { code, out, left } = await runAndSignal(
     project,
     () => hasServed(project),
-    ({ harness, supervisors }) => {
-      for (const pid of supervisors) process.kill(pid, 'SIGTERM');
+    ({ harness, janitors }) => {
+      for (const pid of janitors) process.kill(pid, 'SIGTERM');
       process.kill(-harness, 'SIGINT');
     },
   );

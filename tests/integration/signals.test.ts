@@ -13,8 +13,8 @@ test('SIGTERM to all processes of a run is inconclusive, and the partial history
   const { code, out, err, left } = await runAndSignal(
     project,
     () => hasServed(project),
-    ({ harness, nodes, supervisors }) => {
-      for (const pid of [...nodes, ...supervisors, harness]) process.kill(pid, 'SIGTERM');
+    ({ harness, nodes, janitors }) => {
+      for (const pid of [...nodes, ...janitors, harness]) process.kill(pid, 'SIGTERM');
     },
   );
   expect(out).toMatch(/^\? Inconclusive: /m);

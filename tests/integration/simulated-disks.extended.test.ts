@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { beforeEach, expect, it } from 'vitest';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { findServerLimitation } from '../../src/runtimes/server/server-support.ts';
+import { findServerLimitation } from '../../src/environments/simulation/server/server-support.ts';
 import { projectWith, replaceText, simulate } from './simulated-stores.ts';
 
 const limitation = findServerLimitation();

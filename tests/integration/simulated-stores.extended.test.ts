@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { findServerLimitation } from '../../src/runtimes/server/server-support.ts';
+import { findServerLimitation } from '../../src/environments/simulation/server/server-support.ts';
 import {
   confirmedFaults,
   doctor,

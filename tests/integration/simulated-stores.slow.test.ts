@@ -1,7 +1,7 @@
 /** End-to-end tests of real servers in simulation. Needs etcd, Python, a C compiler and user namespaces. */
 import { execa } from 'execa';
 import { beforeEach, expect, it } from 'vitest';
-import { findServerLimitation } from '../../src/runtimes/server/server-support.ts';
+import { findServerLimitation } from '../../src/environments/simulation/server/server-support.ts';
 import { confirmedFaults, doctor, expectRepeats, projectWith, replaceText, simulate } from './simulated-stores.ts';
 import { program } from './temp-project.ts';
 

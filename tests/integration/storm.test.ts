@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import { catalogue } from '../../src/cli/catalogue.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
-import { expand } from '../../src/harness/plan/expand.ts';
-import { defaultCheckLimits } from '../../src/harness/judge/model-reports.ts';
-import { run } from '../../src/harness/run.ts';
+import { expand } from '../../src/run/plan/expand.ts';
+import { defaultCheckLimits } from '../../src/run/judge/model-reports.ts';
+import { run } from '../../src/run/run.ts';
 
 test("a message storm is a finding, and the run's operations are still reported", async () => {
   const environment = simulation({ stormLimit: 5000 });

@@ -66,7 +66,16 @@ const impure: readonly (readonly [code: string, rule: string])[] = [
   ["export const a = async (): Promise<unknown> => import('node:os');", 'import(no-nodejs-modules)'],
 ];
 
-const pureLayers = ['systems', 'workloads', 'nemeses', 'src/core', 'src/protocol', 'src/generators', 'src/nemesis'];
+const pureLayers = [
+  'systems',
+  'workloads',
+  'nemeses',
+  'src/core',
+  'src/protocol',
+  'src/generators',
+  'src/nemesis',
+  'src/run/schedule',
+];
 
 /**
  * Code that the linter must report anywhere. Most of these rules need types, so they also show that type-aware linting
@@ -111,7 +120,7 @@ describe('npm run lint', () => {
   });
 
   it('applies the general and type-aware rules', async () => {
-    const cases = unsafe.map(([code, rule], index) => ({ path: `src/harness/file-${index}.ts`, code, rule }));
+    const cases = unsafe.map(([code, rule], index) => ({ path: `src/run/file-${index}.ts`, code, rule }));
     const reported = await lint(Object.fromEntries(cases.map(({ path, code }) => [path, code])));
     const missed = cases.filter(({ path, rule }) => reported[path]?.includes(rule) !== true);
     expect(missed).toEqual([]);

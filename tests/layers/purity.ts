@@ -15,6 +15,7 @@ export const pureLayers: readonly string[] = [
   'src/protocol/',
   'src/generators/',
   'src/nemesis/',
+  'src/run/schedule/',
 ];
 
 /** Forbidden built-ins: clocks, dynamic code, shared memory, observable garbage collection, and locales. */
@@ -32,7 +33,8 @@ const forbidden: ReadonlySet<string> = new Set([
   'toLocaleString',
 ]);
 
-export const isPure = (path: string): boolean => pureLayers.some((layer) => path.startsWith(layer)) && !isTest(path);
+export const isPure = (path: string): boolean =>
+  pureLayers.some((layer) => path.startsWith(layer)) && !path.startsWith('systems/stores/') && !isTest(path);
 
 /** Returns `file:line name` for each forbidden name in a pure layer. */
 export function findImpurities({ sources, checker }: Pick<Program, 'sources' | 'checker'>): string[] {

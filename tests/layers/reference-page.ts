@@ -1,5 +1,5 @@
 /** Generates docs/generated/reference.md, and the tables in the READMEs, from the commands and registries. */
-import { stores } from '../../stores/index.ts';
+import { stores } from '../../systems/stores/index.ts';
 import { catalogue, programCatalogue } from '../../src/cli/catalogue.ts';
 import { commands } from '../../src/cli/commands.ts';
 import { loadChoices, visibleFlags } from '../../src/cli/flag-definitions.ts';
@@ -9,9 +9,9 @@ import { nodeNames } from '../../src/core/ids.ts';
 import { dockerFaultKinds, dockerLimitations } from '../../src/environments/docker/docker.ts';
 import { localFaultSupport } from '../../src/environments/local/local.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
-import { markdownTable } from '../../src/explore/markdown-table.ts';
-import { type EnvironmentChoice, expand, type PlanRequest } from '../../src/harness/plan/expand.ts';
-import { defaultNodeCount } from '../../src/harness/plan/plan.ts';
+import { markdownTable } from '../../src/campaigns/measure/markdown-table.ts';
+import { type EnvironmentChoice, expand, type PlanRequest } from '../../src/run/plan/expand.ts';
+import { defaultNodeCount } from '../../src/run/plan/plan.ts';
 import type { Bug, OptionDefinition, System } from '../../src/protocol/system.ts';
 
 /** The command that regenerates the pages. */
@@ -114,7 +114,7 @@ const systemSections = (): readonly string[] => [
   ...systems.flatMap(systemDetails),
   '## Existing stores',
   rows(['store', 'description', 'default claims'], existing, (store) => [
-    `[${code(store.name)}](../../stores/${store.name}/README.md)`,
+    `[${code(store.name)}](../../systems/stores/${store.name}/README.md)`,
     store.summary,
     defaultClaims(store),
   ]),

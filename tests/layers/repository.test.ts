@@ -69,7 +69,7 @@ describe('the files', () => {
     expect(
       ['src/utils.ts', 'src/x/helpers.ts', 'common.test.ts', 'types.ts', 'src/camelCase.ts'].filter(hasValidName),
     ).toEqual([]);
-    expect(hasValidName('src/runtimes/real/peer-link.test.ts')).toBe(true);
+    expect(hasValidName('src/environments/real/node/peer-link.test.ts')).toBe(true);
   });
 
   it('use named exports, except for configuration files', () => {

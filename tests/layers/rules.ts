@@ -27,14 +27,17 @@ const interfaces = ['environment', 'faults'].map((name) => `src/environments/${n
 const implementations = ['simulation', 'local', 'docker', 'attached'].map((name) => `src/environments/${name}`);
 /** The code shared by the environments with real nodes. */
 const real = 'src/environments/real';
-const engine = ['src/core', 'src/protocol', 'src/generators', 'src/nemesis', 'src/report', 'knossos-ts'];
+const nodeRuntime = `${real}/node`;
+const supervisor = 'src/environments/supervisor';
+const schedule = 'src/run/schedule';
+const engine = ['src/core', 'src/protocol', 'src/generators', 'src/nemesis', schedule, 'src/report', 'knossos-ts'];
 const testLibraries = ['vitest', 'fast-check', 'playwright-core'];
 
 /** The registries, which map names to plugins. Other layers may import only these files from a plugin folder. */
 const runnable = ['systems', 'workloads', 'nemeses'].map((name) => `${name}/index.ts`);
 const reported = 'reports/index.ts';
 /** The registry of existing stores, whose clients are loaded on demand. */
-const existingStores = 'stores/index.ts';
+const existingStores = 'systems/stores/index.ts';
 /** The one-line run summaries, which commands render in several formats. */
 const rows = 'reports/rows';
 const registries = [...runnable, reported, existingStores];
@@ -47,37 +50,64 @@ export const layers: readonly Layer[] = [
   { path: 'src/core', allowed: [], external: false, packages: ['fastest-levenshtein'] },
   { path: 'src/protocol', allowed: ['src/core', 'knossos-ts'], external: false },
   { path: 'src/generators', allowed: ['src/core', 'knossos-ts'], types: ['src/protocol'], external: false },
-  { path: 'src/runtimes', allowed: ['src/core', 'src/protocol'], external: true },
   { path: 'src/environments', allowed: ['src/core', 'src/protocol'], external: true },
-  { path: real, allowed: ['src/core', 'src/protocol', 'src/runtimes', 'src/environments'], external: true },
+  ...[real, nodeRuntime, supervisor].map((path) => ({
+    path,
+    allowed: ['src/core', 'src/protocol', 'src/environments', ...(path === real ? [nodeRuntime] : [])],
+    external: true,
+  })),
   ...implementations.map((path) => ({
     path,
-    allowed: ['src/core', 'src/protocol', 'src/runtimes', 'src/environments', real, `${path}/program-cluster.ts`],
+    allowed: [
+      'src/core',
+      'src/protocol',
+      'src/environments',
+      real,
+      nodeRuntime,
+      supervisor,
+      `${path}/program-cluster.ts`,
+    ],
     external: true,
   })),
   // Node programs on real time use the simulated network.
   {
     path: 'src/environments/local/program-cluster.ts',
-    allowed: ['src/runtimes', 'src/environments', real, 'src/environments/local', 'src/environments/simulation'],
+    allowed: ['src/environments', real, 'src/environments/local', 'src/environments/simulation'],
     external: true,
   },
   { path: 'src/nemesis', allowed: ['src/core', 'src/environments/faults.ts'], external: false },
   { path: 'src/report', allowed: ['src/core', 'knossos-ts'], external: true },
-  { path: 'src/harness', allowed: [...engine, ...interfaces], external: true },
-  { path: 'src/shrink', allowed: [...engine, ...interfaces, 'src/harness'], external: true },
+  { path: 'src/run', allowed: [...engine, ...interfaces], external: true },
+  { path: schedule, allowed: ['src/core', 'src/nemesis', 'src/environments/faults.ts'], external: false },
+  { path: 'src/campaigns', allowed: ['src/core', 'src/report', 'src/run'], external: true },
+  { path: 'src/campaigns/shrink', allowed: [...engine, ...interfaces, 'src/run', 'src/campaigns'], external: true },
   {
-    path: 'src/explore',
-    allowed: ['src/core', 'src/harness'],
+    path: 'src/campaigns/explore',
+    allowed: ['src/core', 'src/run', 'src/campaigns'],
     types: ['src/report', 'src/environments'],
     external: true,
   },
   {
-    path: 'src/matrix',
-    allowed: ['src/core', 'src/harness', 'src/report', ...interfaces, rows, 'reports/wording.ts', 'knossos-ts'],
+    path: 'src/campaigns/measure',
+    allowed: ['src/core', 'src/run', 'src/campaigns', 'src/campaigns/explore'],
+    external: true,
+  },
+  {
+    path: 'src/campaigns/matrix',
+    allowed: [
+      'src/core',
+      'src/run',
+      'src/campaigns',
+      'src/report',
+      ...interfaces,
+      rows,
+      'reports/wording.ts',
+      'knossos-ts',
+    ],
     external: true,
   },
   { path: 'systems', allowed: ['src/core', 'src/protocol', 'knossos-ts'], external: false },
-  { path: 'stores', allowed: ['src/core', 'src/protocol', 'src/stores'], external: true },
+  { path: 'systems/stores', allowed: ['src/core', 'src/protocol', 'src/store-api'], external: true },
   {
     path: 'workloads',
     allowed: ['src/core', 'src/generators', 'knossos-ts'],
@@ -90,16 +120,18 @@ export const layers: readonly Layer[] = [
     path: 'src/cli',
     allowed: [
       ...engine,
-      'src/harness',
-      'src/shrink',
-      'src/explore',
-      'src/matrix',
+      'src/run',
+      'src/campaigns',
+      'src/campaigns/measure',
+      'src/campaigns/shrink',
+      'src/campaigns/explore',
+      'src/campaigns/matrix',
       'src/environments',
       ...implementations,
       // To check whether the process of a run is still alive.
       `${real}/process-table.ts`,
-      'src/runtimes',
-      'src/stores',
+      supervisor,
+      'src/store-api',
       reported,
       existingStores,
       'src/index.ts',
@@ -111,17 +143,25 @@ export const layers: readonly Layer[] = [
   // The only CLI files that may import specific plugins: the catalogue and the node program.
   {
     path: cliFile('catalogue'),
-    allowed: [...engine, 'src/harness', 'src/environments', ...implementations, 'src/cli', ...runnable],
+    allowed: [...engine, 'src/run', 'src/environments', ...implementations, 'src/cli', ...runnable],
     external: true,
   },
   {
     path: cliFile('node'),
-    allowed: ['src/core', 'src/protocol', 'src/runtimes/real', 'systems/index.ts'],
+    allowed: ['src/core', 'src/protocol', nodeRuntime, 'systems/index.ts'],
     external: true,
   },
   {
-    path: 'src/stores',
-    allowed: ['src/core', 'src/protocol', 'src/generators', 'src/nemesis', 'src/report', 'src/runtimes', 'knossos-ts'],
+    path: 'src/store-api',
+    allowed: [
+      'src/core',
+      'src/protocol',
+      'src/generators',
+      'src/nemesis',
+      'src/report',
+      'src/environments/lines.ts',
+      'knossos-ts',
+    ],
     external: true,
   },
   { path: 'src/main.ts', allowed: ['src/core', 'src/cli'], external: true },
@@ -133,7 +173,7 @@ export const layers: readonly Layer[] = [
       'src/generators',
       'src/nemesis',
       'src/report',
-      'src/stores',
+      'src/store-api',
       'systems/shared',
     ],
     external: false,

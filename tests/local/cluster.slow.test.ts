@@ -289,7 +289,7 @@ describe('a deployment', () => {
 
   test('can be disposed of twice with its nodes in any state, and leaves no process behind', async () => {
     const cluster = await deploy();
-    const pids = [...cluster.pids().values(), cluster.supervisor as number];
+    const pids = [...cluster.pids().values(), cluster.janitor as number];
     await inject(cluster, 1, { kind: 'pause', nodes: [n1] });
     await inject(cluster, 2, { kind: 'kill', nodes: [n2] });
     const ending = heal(cluster, 2);

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { seeded } from '../../src/core/random.ts';
-import { RealDisk } from '../../src/runtimes/real/disk.ts';
+import { RealDisk } from '../../src/environments/real/node/disk.ts';
 import { diskDriver } from './programs.ts';
 
 test('a process killed at any moment keeps every durable record, and replaces its log atomically', async () => {

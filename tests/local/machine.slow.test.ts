@@ -11,7 +11,7 @@ import type { Result, Fault } from '../../src/environments/faults.ts';
 import { local } from '../../src/environments/local/local.ts';
 import { buildNodeConfig } from '../../src/environments/real/build-node-config.ts';
 import { clientId } from '../../src/protocol/wire.ts';
-import { exitCodes } from '../../src/runtimes/real/exit-codes.ts';
+import { exitCodes } from '../../src/environments/real/node/exit-codes.ts';
 import { ledger } from '../fixtures/ledger.ts';
 import { SmallDisk, whyNoSmallDisk } from '../integration/small-disk.ts';
 import { ledgerNode } from './programs.ts';

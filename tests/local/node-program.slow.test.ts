@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
-import { exitCodes } from '../../src/runtimes/real/exit-codes.ts';
+import { exitCodes } from '../../src/environments/real/node/exit-codes.ts';
 import { frameRecord } from '../../src/protocol/record-log.ts';
-import { findLastCrash } from '../../src/runtimes/crash-format.ts';
-import { mapStackToSources } from '../../src/runtimes/source-positions.ts';
+import { findLastCrash } from '../../src/environments/crash-format.ts';
+import { mapStackToSources } from '../../src/environments/source-positions.ts';
 import { bundle, ledgerNode } from './programs.ts';
 
 const run = (input: string) => execa(process.execPath, [fileURLToPath(ledgerNode), '-'], { input, reject: false });
@@ -70,8 +70,8 @@ test('a position in the bundle is mapped to its source position', () => {
       .split('\n')
       .findIndex((text) => text.includes(declaration)) + 1;
   const translated = mapStackToSources(`at step (${bundle.href}:${line}:1)`);
-  const source = /^at step \(src\/runtimes\/real\/disk\.ts:(\d+):\d+\)$/.exec(translated)?.[1];
-  const sources = readFileSync(new URL('../../src/runtimes/real/disk.ts', import.meta.url), 'utf8');
+  const source = /^at step \(src\/environments\/real\/node\/disk\.ts:(\d+):\d+\)$/.exec(translated)?.[1];
+  const sources = readFileSync(new URL('../../src/environments/real/node/disk.ts', import.meta.url), 'utf8');
   expect(sources.split('\n')[Number(source) - 1]).toContain(declaration);
 });
 

@@ -5,8 +5,8 @@ import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { program } from '../../src/stores/program.ts';
-import { reach } from '../../src/stores/reach.ts';
+import { program } from '../../src/store-api/program.ts';
+import { reach } from '../../src/store-api/reach.ts';
 import { root } from '../layers/program.ts';
 
 const hasPython = spawnSync('python3', ['--version']).status === 0;

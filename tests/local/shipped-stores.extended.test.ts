@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, test, vi } from 'vitest';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { stores } from '../../stores/index.ts';
+import { stores } from '../../systems/stores/index.ts';
 import { listeningSockets } from '../fixtures/listening-sockets.ts';
 import { TempProject, program } from '../integration/temp-project.ts';
 import { root } from '../layers/program.ts';

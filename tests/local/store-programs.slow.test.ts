@@ -11,13 +11,13 @@ import { ProcessLauncher } from '../../src/environments/local/process-launcher.t
 import { identify, stoppedThreads } from '../../src/environments/real/process-table.ts';
 import type { ConnectionContext } from '../../src/protocol/service.ts';
 import type { ServiceSystem } from '../../src/protocol/system.ts';
-import type { NodeCommand } from '../../src/stores/definition.ts';
-import { nodeCommand } from '../../src/stores/node-command.ts';
-import { galera } from '../../stores/galera/galera.ts';
-import { password } from '../../stores/password.ts';
-import { postgres } from '../../stores/postgres/postgres.ts';
-import { redis } from '../../stores/redis/redis.ts';
-import { zookeeper } from '../../stores/zookeeper/zookeeper.ts';
+import type { NodeCommand } from '../../src/store-api/definition.ts';
+import { nodeCommand } from '../../src/store-api/node-command.ts';
+import { galera } from '../../systems/stores/galera/galera.ts';
+import { password } from '../../systems/stores/password.ts';
+import { postgres } from '../../systems/stores/postgres/postgres.ts';
+import { redis } from '../../systems/stores/redis/redis.ts';
+import { zookeeper } from '../../systems/stores/zookeeper/zookeeper.ts';
 import { TempProject } from '../integration/temp-project.ts';
 import { ledgerNode } from './programs.ts';
 

@@ -26,7 +26,7 @@ afterEach(async () => {
 
 interface Harness {
   readonly pid: number;
-  /** The PIDs of its nodes, the first of which is paused, and of its supervisor. */
+  /** The PIDs of its nodes, the first of which is paused, and of its janitor. */
   readonly pids: readonly number[];
   readonly kill: () => Promise<void>;
 }
@@ -96,15 +96,15 @@ test('a harness that is killed while a node is stopped leaves no process and no 
   expect(leftoverFiles()).toEqual([]);
 });
 
-test('if the supervisor is killed too, the next start cleans up without disturbing other runs', async () => {
+test('if the janitor is killed too, the next start cleans up without disturbing other runs', async () => {
   vi.stubEnv('TMPDIR', temporary);
   closing.push(() => vi.unstubAllEnvs());
   const neighbor = await deploy();
   const { pid, pids, kill } = await harness();
-  const supervisor = pids.at(-1) as number;
-  // Stop the harness first, so that it cannot start another supervisor.
+  const janitor = pids.at(-1) as number;
+  // Stop the harness first, so that it cannot start another janitor.
   process.kill(pid, 'SIGSTOP');
-  process.kill(supervisor, 'SIGKILL');
+  process.kill(janitor, 'SIGKILL');
   await kill();
   // The paused node cannot notice that its harness is gone.
   await expect.poll(() => alive(pids)).toEqual([pids[0]]);
@@ -119,19 +119,19 @@ test('if the supervisor is killed too, the next start cleans up without disturbi
   expect(leftoverFiles()).toEqual([]);
 });
 
-test('a supervisor ignores termination signals and still cleans up', async () => {
+test('a janitor ignores termination signals and still cleans up', async () => {
   const { pid, pids, kill } = await harness();
-  const supervisor = pids.at(-1) as number;
-  await expect.poll(() => catchesHangups(supervisor)).toBe(true);
-  // Stop the harness first, so that it cannot start another supervisor.
+  const janitor = pids.at(-1) as number;
+  await expect.poll(() => catchesHangups(janitor)).toBe(true);
+  // Stop the harness first, so that it cannot start another janitor.
   process.kill(pid, 'SIGSTOP');
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.kill(supervisor, signal);
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.kill(janitor, signal);
   await kill();
   await expect.poll(() => alive(pids)).toEqual([]);
   expect(leftoverFiles()).toEqual([]);
 });
 
-test('a supervisor that dies is replaced by one with the same state', async () => {
+test('a janitor that dies is replaced by one with the same state', async () => {
   const { pid, pids, kill } = await harness();
   const first = pids.at(-1) as number;
   process.kill(first, 'SIGKILL');

@@ -2,9 +2,9 @@
 import { expect, it } from 'vitest';
 import { catalogue } from '../../src/cli/catalogue.ts';
 import { instant } from '../../src/core/time.ts';
-import type { RunPlan } from '../../src/harness/plan/plan.ts';
-import { resolveScript } from '../../src/harness/plan/script-plan.ts';
-import { scriptOf } from '../../src/harness/testing/scripts.ts';
+import type { RunPlan } from '../../src/run/plan/plan.ts';
+import { resolveScript } from '../../src/run/plan/script-plan.ts';
+import { scriptOf } from '../../src/run/testing/scripts.ts';
 import type { Call } from '../../src/protocol/client.ts';
 import { observeRun, planTest } from './runs.ts';
 

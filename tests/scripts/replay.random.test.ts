@@ -6,13 +6,13 @@ import { simulated } from '../../src/cli/execution/environments.ts';
 import { createSwarm } from '../../src/cli/execution/seed-draws.ts';
 import { seeded } from '../../src/core/random.ts';
 import { instant, seconds } from '../../src/core/time.ts';
-import { workloadFallbacks } from '../../src/harness/plan/options.ts';
-import type { Test } from '../../src/harness/plan/plan.ts';
-import { unsupported } from '../../src/harness/plan/workload-support.ts';
-import { type Script, callsIn, faultsIn } from '../../src/harness/script/script.ts';
-import { findScriptProblem } from '../../src/harness/script/script-problems.ts';
-import { inject, kill, partition } from '../../src/harness/testing/scripts.ts';
-import { removeCalls, removeFaults } from '../../src/shrink/edits.ts';
+import { workloadFallbacks } from '../../src/run/plan/options.ts';
+import type { Test } from '../../src/run/plan/plan.ts';
+import { unsupported } from '../../src/run/plan/workload-support.ts';
+import { type Script, callsIn, faultsIn } from '../../src/run/script/script.ts';
+import { findScriptProblem } from '../../src/run/script/script-problems.ts';
+import { inject, kill, partition } from '../../src/run/testing/scripts.ts';
+import { removeCalls, removeFaults } from '../../src/campaigns/shrink/edits.ts';
 import { type ObservedRun, observeRun, planTest, scriptedTest } from './runs.ts';
 
 /** Draws a test as `explore` does, with any workload, and shortens it. */

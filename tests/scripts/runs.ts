@@ -1,14 +1,14 @@
 /** Runs simulations in memory, and records them as scripts. */
 import { catalogue } from '../../src/cli/catalogue.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
-import { defaultCheckLimits } from '../../src/harness/judge/model-reports.ts';
-import { type PlanRequest, expand, resolve } from '../../src/harness/plan/expand.ts';
-import type { Test } from '../../src/harness/plan/plan.ts';
-import { run } from '../../src/harness/run.ts';
-import { ScriptRecorder } from '../../src/harness/script/recorder.ts';
-import type { Script } from '../../src/harness/script/script.ts';
+import { defaultCheckLimits } from '../../src/run/judge/model-reports.ts';
+import { type PlanRequest, expand, resolve } from '../../src/run/plan/expand.ts';
+import type { Test } from '../../src/run/plan/plan.ts';
+import { run } from '../../src/run/run.ts';
+import { ScriptRecorder } from '../../src/run/script/recorder.ts';
+import type { Script } from '../../src/run/script/script.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { scriptedPlan } from '../../src/shrink/search.ts';
+import { scriptedPlan } from '../../src/campaigns/shrink/search.ts';
 
 export interface ObservedRun {
   readonly report: RunReport;

@@ -2,12 +2,12 @@
 import { expect, it } from 'vitest';
 import { catalogue } from '../../src/cli/catalogue.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
-import { type PlanRequest, resolve } from '../../src/harness/plan/expand.ts';
-import type { RunPlan, Test } from '../../src/harness/plan/plan.ts';
-import { findScriptProblem } from '../../src/harness/script/script-problems.ts';
-import { type Failure, findFailure, showsFailure } from '../../src/shrink/failure.ts';
-import { shrinkSimulation } from '../../src/shrink/shrink-simulation.ts';
-import { type RunTrial, runTrial } from '../../src/shrink/trial.ts';
+import { type PlanRequest, resolve } from '../../src/run/plan/expand.ts';
+import type { RunPlan, Test } from '../../src/run/plan/plan.ts';
+import { findScriptProblem } from '../../src/run/script/script-problems.ts';
+import { type Failure, findFailure, showsFailure } from '../../src/campaigns/shrink/failure.ts';
+import { shrinkSimulation } from '../../src/campaigns/shrink/shrink-simulation.ts';
+import { type RunTrial, runTrial } from '../../src/campaigns/shrink/trial.ts';
 import { observeRun, planTest } from './runs.ts';
 
 const short = { nodeCount: 3, concurrency: '1n', rate: 15, timeLimit: 5, nemesisInterval: 1 };

@@ -3,8 +3,8 @@ import { expect, it } from 'vitest';
 import { catalogue } from '../../src/cli/catalogue.ts';
 import { simulated } from '../../src/cli/execution/environments.ts';
 import { createSwarm } from '../../src/cli/execution/seed-draws.ts';
-import { recoveryGuarantee } from '../../src/harness/drive/recovery.ts';
-import { claimsOf } from '../../src/harness/plan/plan.ts';
+import { recoveryGuarantee } from '../../src/run/drive/recovery.ts';
+import { claimsOf } from '../../src/run/plan/plan.ts';
 import { TempProject } from '../integration/temp-project.ts';
 import { planTest } from '../scripts/runs.ts';
 

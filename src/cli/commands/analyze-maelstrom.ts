@@ -1,10 +1,10 @@
 /** `harness check PATH --workload NAME`: checks a history that Maelstrom recorded, and prints the summary of a run. */
 import { readEdnFile } from 'knossos-ts';
 import { resultsText, summaryText } from '../../../reports/index.ts';
-import { checkImported, importedTest } from '../../harness/imported/check-imported.ts';
-import { find } from '../../harness/plan/catalogue.ts';
-import { quote } from '../../harness/plan/command.ts';
-import { toUsageError } from '../../harness/results/history-errors.ts';
+import { checkImported, importedTest } from '../../run/imported/check-imported.ts';
+import { find } from '../../run/plan/catalogue.ts';
+import { quote } from '../../run/plan/command.ts';
+import { toUsageError } from '../../run/results/history-errors.ts';
 import { catalogue, maelstromWorkloads } from '../catalogue.ts';
 import { type FlagValues, readSeconds, readString } from '../flag-values.ts';
 import { programName } from '../program.ts';

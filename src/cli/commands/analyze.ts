@@ -4,7 +4,7 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { UsageError } from '../../core/errors.ts';
-import { latestRun } from '../../harness/results/run-folders.ts';
+import { latestRun } from '../../run/results/run-folders.ts';
 import { type FlagValues, defaultResultsFolder, readString } from '../flag-values.ts';
 import type { Terminal } from '../terminal.ts';
 import { historyFileFlags, maelstromFlags } from './analyze-flags.ts';

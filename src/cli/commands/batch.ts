@@ -1,10 +1,10 @@
 /** A batch is a campaign in which every seed runs the same plan: `test --seeds`, or one cell of a matrix. */
-import { type BatchReport, batchReport, checkRerun, representativeSeed } from '../../harness/batch.ts';
-import { describeUnrepeatable, repeatCommand } from '../../harness/plan/command.ts';
-import { faultNemesisNames } from '../../harness/plan/plan.ts';
-import type { FinishedRun } from '../../harness/run.ts';
-import { type SeedResult, seedResult } from '../../harness/seed-result.ts';
-import type { SeedTotals } from '../../harness/seed-totals.ts';
+import { type BatchReport, batchReport, checkRerun, representativeSeed } from '../../campaigns/batch.ts';
+import { describeUnrepeatable, repeatCommand } from '../../run/plan/command.ts';
+import { faultNemesisNames } from '../../run/plan/plan.ts';
+import type { FinishedRun } from '../../run/run.ts';
+import { type SeedResult, seedResult } from '../../campaigns/seed-result.ts';
+import type { SeedTotals } from '../../campaigns/seed-totals.ts';
 import { type Campaign, type CampaignResult, logProgress, runCampaign } from '../execution/campaign.ts';
 import { formatBatch } from '../execution/campaign-text.ts';
 import { programName } from '../program.ts';

@@ -14,7 +14,7 @@ import {
   type ScoreboardSettings,
   readScoreboard,
   writeScoreboard,
-} from '../../explore/scoreboard-file.ts';
+} from '../../campaigns/measure/scoreboard-file.ts';
 import {
   type Entry,
   findEntry,
@@ -22,7 +22,7 @@ import {
   seedsPerCampaign,
   type BugTarget,
   formatCommands,
-} from '../../explore/scoreboard.ts';
+} from '../../campaigns/measure/scoreboard.ts';
 import {
   recordPage,
   recordSection,
@@ -35,8 +35,8 @@ import {
   type Effort,
   describeProblem,
   scoreTable,
-} from '../../explore/track-record.ts';
-import { writeAtomically } from '../../harness/results/atomic-write.ts';
+} from '../../campaigns/measure/track-record.ts';
+import { writeAtomically } from '../../run/results/atomic-write.ts';
 import { hashBuiltCode } from './code-hash.ts';
 import { simulated } from '../execution/environments.ts';
 import {
@@ -47,7 +47,7 @@ import {
   readSeconds,
   readString,
 } from '../flag-values.ts';
-import { stores } from '../../../stores/index.ts';
+import { stores } from '../../../systems/stores/index.ts';
 import { requireSimulation } from '../execution/simulation-only.ts';
 import { type PlantedBugRequest, type BugFilter, createTarget, plantedBugs } from './planted-bugs.ts';
 import { programName } from '../program.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { hashBinaries } from '../../harness/results/binaries.ts';
+import { hashBinaries } from '../../run/results/binaries.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { findChangedBinaries } from './changed-binaries.ts';
 

@@ -2,8 +2,8 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { writeRecord } from '../../harness/results/records.ts';
-import { createRunFolder } from '../../harness/results/run-folders.ts';
+import { writeRecord } from '../../run/results/records.ts';
+import { createRunFolder } from '../../run/results/run-folders.ts';
 import { recordOf } from '../../report/testing/rows.ts';
 import { main } from '../main.ts';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { buildListing, latestPerPlan } from '../../../reports/index.ts';
 import { pluralize } from '../../core/format.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
-import { findOldRuns, removeRun, runSize } from '../../harness/results/old-runs.ts';
+import { findOldRuns, removeRun, runSize } from '../../run/results/old-runs.ts';
 import { type FlagValues, defaultResultsFolder, readSeconds, readString } from '../flag-values.ts';
 import { loadRecords } from '../results/load-records.ts';
 import { listRunningTests } from '../results/running-tests.ts';

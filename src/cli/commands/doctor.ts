@@ -6,8 +6,8 @@ import { type PullPolicy, resolvePullPolicy } from '../../environments/docker/im
 import { type FaultSupport, type Capabilities, unusable } from '../../environments/capabilities.ts';
 import { localCapabilities } from '../../environments/local/local-capabilities.ts';
 import { simulatedCapabilities } from '../../environments/simulation/simulation.ts';
-import { describeSupervisor } from '../../runtimes/program/supervised-process.ts';
-import { findServerLimitation } from '../../runtimes/server/server-support.ts';
+import { describeSupervisor } from '../../environments/supervisor/supervised-process.ts';
+import { findServerLimitation } from '../../environments/simulation/server/server-support.ts';
 import { wrap } from '../columns.ts';
 import { type FlagValues, readString } from '../flag-values.ts';
 import { isWindows, noNodesOnWindows } from '../program.ts';

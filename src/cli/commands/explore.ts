@@ -1,19 +1,19 @@
 /** `harness explore`: runs many simulated seeds in parallel, each with randomly drawn options. */
 import { availableParallelism } from 'node:os';
-import { stores } from '../../../stores/index.ts';
+import { stores } from '../../../systems/stores/index.ts';
 import { pluralize } from '../../core/format.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
-import type { DeterminismCheck } from '../../explore/determinism.ts';
-import { type Exploration, judgeExploration } from '../../explore/exploration.ts';
-import { type ShardResult, writeShardResult } from '../../explore/shard-result.ts';
-import { representativeSeed } from '../../harness/batch.ts';
-import type { Catalogue } from '../../harness/plan/catalogue.ts';
-import { describeUnrepeatable, repeatCommand } from '../../harness/plan/command.ts';
-import type { PlanRequest } from '../../harness/plan/expand.ts';
-import { faultNemesisNames, randomPrimaryRemarks } from '../../harness/plan/plan.ts';
-import { formatShard, seedRange } from '../../harness/plan/shard.ts';
-import { type Seeds, isOnlyExit, pastExits } from '../../harness/run-seeds.ts';
-import { type SeedResult, isFailing } from '../../harness/seed-result.ts';
+import type { DeterminismCheck } from '../../campaigns/explore/determinism.ts';
+import { type Exploration, judgeExploration } from '../../campaigns/explore/exploration.ts';
+import { type ShardResult, writeShardResult } from '../../campaigns/explore/shard-result.ts';
+import { representativeSeed } from '../../campaigns/batch.ts';
+import type { Catalogue } from '../../run/plan/catalogue.ts';
+import { describeUnrepeatable, repeatCommand } from '../../run/plan/command.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import { faultNemesisNames, randomPrimaryRemarks } from '../../run/plan/plan.ts';
+import { formatShard, seedRange } from '../../run/plan/shard.ts';
+import { type Seeds, isOnlyExit, pastExits } from '../../campaigns/run-seeds.ts';
+import { type SeedResult, isFailing } from '../../campaigns/seed-result.ts';
 import type { RunSummary, Shard } from '../../report/run-summary.ts';
 import { type Campaign, type CampaignResult, type SavedRun, logProgress, runCampaign } from '../execution/campaign.ts';
 import {

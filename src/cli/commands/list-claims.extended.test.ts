@@ -1,6 +1,6 @@
 /** Tests the measurements behind the consistency page. */
 import { describe, expect, it } from 'vitest';
-import { measure, workloadsFor } from '../../explore/measure.ts';
+import { measure, workloadsFor } from '../../campaigns/measure/measure.ts';
 import { catalogue } from '../catalogue.ts';
 import { simulated } from '../execution/environments.ts';
 

@@ -1,8 +1,8 @@
 /** Tests the committed consistency page against the current registries. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { claimsTable, formatMinNodes } from '../../explore/claims-table.ts';
-import { listOptionSets } from '../../explore/measure.ts';
+import { claimsTable, formatMinNodes } from '../../campaigns/measure/claims-table.ts';
+import { listOptionSets } from '../../campaigns/measure/measure.ts';
 import { catalogue } from '../catalogue.ts';
 import { listCommand } from './list.ts';
 

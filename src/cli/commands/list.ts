@@ -5,7 +5,7 @@ import { UsageError } from '../../core/errors.ts';
 import { nodeNames } from '../../core/ids.ts';
 import { unknownName } from '../../core/suggest.ts';
 import type { Workload } from '../../generators/workload.ts';
-import { defaultNodeCount } from '../../harness/plan/plan.ts';
+import { defaultNodeCount } from '../../run/plan/plan.ts';
 import type { OptionDefinition } from '../../protocol/system.ts';
 import { catalogue as own, maelstromWorkloads } from '../catalogue.ts';
 import { terminalWidth } from '../columns.ts';

@@ -3,18 +3,18 @@
  * end.
  */
 import { relative } from 'node:path';
-import { stores } from '../../../stores/index.ts';
+import { stores } from '../../../systems/stores/index.ts';
 import { UsageError } from '../../core/errors.ts';
 import { resolvePullPolicy } from '../../environments/docker/images/pull-policy.ts';
 import { currentFlagName } from '../../core/aliases.ts';
-import type { Catalogue } from '../../harness/plan/catalogue.ts';
-import { expand } from '../../harness/plan/expand.ts';
-import type { Source } from '../../harness/plan/plan.ts';
-import { formatShard } from '../../harness/plan/shard.ts';
-import { readRecords } from '../../harness/results/records.ts';
-import { buildCells, type Axes } from '../../matrix/cells.ts';
-import { Progress, type MatrixRecord, requireSameCells, findInterrupted } from '../../matrix/progress.ts';
-import type { MatrixDefaults } from '../../stores/define-config.ts';
+import type { Catalogue } from '../../run/plan/catalogue.ts';
+import { expand } from '../../run/plan/expand.ts';
+import type { Source } from '../../run/plan/plan.ts';
+import { formatShard } from '../../run/plan/shard.ts';
+import { readRecords } from '../../run/results/records.ts';
+import { buildCells, type Axes } from '../../campaigns/matrix/cells.ts';
+import { Progress, type MatrixRecord, requireSameCells, findInterrupted } from '../../campaigns/matrix/progress.ts';
+import type { MatrixDefaults } from '../../store-api/define-config.ts';
 import { catalogue as own } from '../catalogue.ts';
 import { type Configured, configure, isFile } from '../configuration.ts';
 import { chooseEnvironment } from '../execution/environments.ts';

@@ -7,18 +7,18 @@ import { sep } from 'node:path';
 import { UsageError } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import { machineError, inResultsFolder } from '../../core/machine-error.ts';
-import { judgeExploration } from '../../explore/exploration.ts';
+import { judgeExploration } from '../../campaigns/explore/exploration.ts';
 import {
   readShardResult,
   countRemainingSeeds,
   type ShardResult,
   mergeShardResults,
-} from '../../explore/shard-result.ts';
-import { formatShard } from '../../harness/plan/shard.ts';
-import { type Moved, copyResults, withMovedFolders } from '../../harness/results/merge.ts';
-import { readRecords, recordsFolder, removeRecords } from '../../harness/results/records.ts';
-import { linkRuns } from '../../harness/results/run-folders.ts';
-import { type MatrixPlan, Progress } from '../../matrix/progress.ts';
+} from '../../campaigns/explore/shard-result.ts';
+import { formatShard } from '../../run/plan/shard.ts';
+import { type Moved, copyResults, withMovedFolders } from '../../run/results/merge.ts';
+import { readRecords, recordsFolder, removeRecords } from '../../run/results/records.ts';
+import { linkRuns } from '../../run/results/run-folders.ts';
+import { type MatrixPlan, Progress } from '../../campaigns/matrix/progress.ts';
 import {
   describeGaps,
   type StoredShard,
@@ -26,7 +26,7 @@ import {
   describeMissing,
   describeUnfinished,
   type ShardGroup,
-} from '../../matrix/shards.ts';
+} from '../../campaigns/matrix/shards.ts';
 import type { CommandRecord } from '../../report/run-summary.ts';
 import { type RemainingSeeds, campaignRow } from '../execution/campaign-row.ts';
 import {

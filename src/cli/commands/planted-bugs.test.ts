@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { claimsOf } from '../../harness/plan/plan.ts';
+import { claimsOf } from '../../run/plan/plan.ts';
 import { catalogue } from '../catalogue.ts';
 import { simulated } from '../execution/environments.ts';
 import { type PlantedBugRequest, plantedBugs, drawRequests } from './planted-bugs.ts';

@@ -1,9 +1,9 @@
 /** Lists the planted bugs in the catalogue and builds the runs that search for them. */
 import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
-import type { BugTarget } from '../../explore/scoreboard.ts';
-import { repeatCommand } from '../../harness/plan/command.ts';
-import type { PlanRequest } from '../../harness/plan/expand.ts';
+import type { BugTarget } from '../../campaigns/measure/scoreboard.ts';
+import { repeatCommand } from '../../run/plan/command.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
 import { catalogue } from '../catalogue.ts';
 import type { ChosenEnvironment } from '../execution/environments.ts';
 import { createSwarm } from '../execution/seed-draws.ts';

@@ -1,9 +1,9 @@
 /** `harness replay` on real nodes: injects the faults of a saved run again, and counts how often its failure recurs. */
 import { pluralize } from '../../core/format.ts';
-import type { FinishedRun } from '../../harness/run.ts';
+import type { FinishedRun } from '../../run/run.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
-import { type Failure, describeFailure, findFailure, showsFailure } from '../../shrink/failure.ts';
-import { withSchedule } from '../../shrink/fault-schedule.ts';
+import { type Failure, describeFailure, findFailure, showsFailure } from '../../campaigns/shrink/failure.ts';
+import { withSchedule } from '../../campaigns/shrink/fault-schedule.ts';
 import { formatRunCommand, showRun } from '../execution/run-test.ts';
 import type { FlagValues } from '../flag-values.ts';
 import { type Terminal, interruptible } from '../terminal.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { createRunFolder } from '../../harness/results/run-folders.ts';
+import { createRunFolder } from '../../run/results/run-folders.ts';
 import { locateRun } from './saved-run.ts';
 
 const store = mkdtempSync(join(tmpdir(), 'harness-saved-run-'));

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
-import { writeRecord } from '../../harness/results/records.ts';
+import { writeRecord } from '../../run/results/records.ts';
 import { recordOf } from '../../report/testing/rows.ts';
 import { main } from '../main.ts';
 

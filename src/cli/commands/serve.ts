@@ -5,7 +5,7 @@ import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type Running } from '../../../reports/index.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
-import { recordsChangedAt } from '../../harness/results/records.ts';
+import { recordsChangedAt } from '../../run/results/records.ts';
 import { type FlagValues, defaultResultsFolder, readNumber, readString } from '../flag-values.ts';
 import { listRunningTests } from '../results/running-tests.ts';
 import { renderIndexPage } from '../results/index-page.ts';

@@ -1,7 +1,7 @@
 /** Advises what to do with the result of `harness shrink`. */
 import { join } from 'node:path';
-import { quote } from '../../harness/plan/command.ts';
-import { scriptFile } from '../../harness/results/stored-plan.ts';
+import { quote } from '../../run/plan/command.ts';
+import { scriptFile } from '../../run/results/stored-plan.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
 import { formatRunCommand } from '../execution/run-test.ts';

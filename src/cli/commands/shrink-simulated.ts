@@ -2,8 +2,8 @@
 import { availableParallelism } from 'node:os';
 import { formatDuration } from '../../../reports/index.ts';
 import { seconds } from '../../core/time.ts';
-import { run } from '../../harness/run.ts';
-import { type Failure, describeFailure, findFailure } from '../../shrink/failure.ts';
+import { run } from '../../run/run.ts';
+import { type Failure, describeFailure, findFailure } from '../../campaigns/shrink/failure.ts';
 import { GracePeriod } from '../execution/grace-period.ts';
 import { formatRunCommand, savingSettings, showRun } from '../execution/run-test.ts';
 import { SeedPool } from '../execution/seed-pool.ts';

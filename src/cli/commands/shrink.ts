@@ -1,7 +1,7 @@
 /** `harness shrink`: reduces a failed run to a smaller run with the same kind of failure. */
 import { UsageError } from '../../core/errors.ts';
-import { quote } from '../../harness/plan/command.ts';
-import { findFailure, requireShrinkable } from '../../shrink/failure.ts';
+import { quote } from '../../run/plan/command.ts';
+import { findFailure, requireShrinkable } from '../../campaigns/shrink/failure.ts';
 import { type FlagValues, readSeconds, readString } from '../flag-values.ts';
 import { programName } from '../program.ts';
 import type { Terminal } from '../terminal.ts';

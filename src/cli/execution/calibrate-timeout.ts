@@ -1,11 +1,11 @@
 /** Measures the timeout of a node program or a store, from which a search derives the timing of its faults. */
 import { UnsupportedError } from '../../core/errors.ts';
-import { type Calibration, calibrate, calibrationRequest } from '../../explore/calibration.ts';
-import { userSettings } from '../../explore/draw-options.ts';
-import { realTimeCommand } from '../../harness/plan/command.ts';
+import { type Calibration, calibrate, calibrationRequest } from '../../campaigns/explore/calibration.ts';
+import { userSettings } from '../../campaigns/explore/draw-options.ts';
+import { realTimeCommand } from '../../run/plan/command.ts';
 import { programName } from '../program.ts';
-import type { PlanRequest } from '../../harness/plan/expand.ts';
-import type { Test } from '../../harness/plan/plan.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import type { Test } from '../../run/plan/plan.ts';
 import { GracePeriod } from './grace-period.ts';
 import { type RunCommand, planTest } from './run-test.ts';
 

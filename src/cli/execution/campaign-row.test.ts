@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { briefText } from '../../../reports/index.ts';
-import { batchReport } from '../../harness/batch.ts';
-import { type SeedTotals, emptyTotals } from '../../harness/seed-totals.ts';
+import { batchReport } from '../../campaigns/batch.ts';
+import { type SeedTotals, emptyTotals } from '../../campaigns/seed-totals.ts';
 import { rowOf } from '../../report/testing/rows.ts';
 import type { RunSummary } from '../../report/run-summary.ts';
 import { type RemainingSeeds, campaignRow } from './campaign-row.ts';

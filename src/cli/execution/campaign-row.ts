@@ -1,9 +1,9 @@
 /** Summarizes a campaign in one row. */
 import { formatCount, pluralize } from '../../core/format.ts';
 import { type Identity, missedText, outcomeLabels, rowExitCode, summarizeRun } from '../../../reports/index.ts';
-import type { BatchReport } from '../../harness/batch.ts';
-import type { SeedTotals } from '../../harness/seed-totals.ts';
-import type { FinishedRun } from '../../harness/run.ts';
+import type { BatchReport } from '../../campaigns/batch.ts';
+import type { SeedTotals } from '../../campaigns/seed-totals.ts';
+import type { FinishedRun } from '../../run/run.ts';
 import { combineFigures } from '../../report/figures.ts';
 import type { RunSummary } from '../../report/run-summary.ts';
 

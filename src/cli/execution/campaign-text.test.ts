@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { judgeExploration } from '../../explore/exploration.ts';
-import { batchReport } from '../../harness/batch.ts';
-import type { SeedResult } from '../../harness/seed-result.ts';
-import { addUp } from '../../harness/testing/add-up.ts';
-import { fakeSeedResult } from '../../harness/testing/seed-results.ts';
+import { judgeExploration } from '../../campaigns/explore/exploration.ts';
+import { batchReport } from '../../campaigns/batch.ts';
+import type { SeedResult } from '../../campaigns/seed-result.ts';
+import { addUp } from '../../campaigns/testing/add-up.ts';
+import { fakeSeedResult } from '../../campaigns/testing/seed-results.ts';
 import { shrunkOf } from '../../report/testing/rows.ts';
 import {
   type ExplorationDetails,

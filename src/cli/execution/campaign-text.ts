@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { printable } from 'knossos-ts';
 import { formatDuration, statusMark, formatVersion, shrinkageLines } from '../../../reports/index.ts';
 import { formatCount, formatPercentFloor, pluralize } from '../../core/format.ts';
-import type { Exploration } from '../../explore/exploration.ts';
-import type { BatchReport } from '../../harness/batch.ts';
-import type { FinishedRun } from '../../harness/run.ts';
-import { type SeedResult, isRepeatedBy } from '../../harness/seed-result.ts';
+import type { Exploration } from '../../campaigns/explore/exploration.ts';
+import type { BatchReport } from '../../campaigns/batch.ts';
+import type { FinishedRun } from '../../run/run.ts';
+import { type SeedResult, isRepeatedBy } from '../../campaigns/seed-result.ts';
 import type { ShrunkSummary } from '../../report/run-summary.ts';
 
 const maxReasons = 5;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { fakeSeedResult } from '../../harness/testing/seed-results.ts';
+import { fakeSeedResult } from '../../campaigns/testing/seed-results.ts';
 import { requireSameFailure, saveRuns } from './campaign.ts';
 
 const [four, seven] = [fakeSeedResult(4), fakeSeedResult(7)];

@@ -4,16 +4,16 @@
  */
 import { HarnessError, Interruption, UsageError, messageOf } from '../../core/errors.ts';
 import { MachineError } from '../../core/machine-error.ts';
-import type { DeterminismCheck } from '../../explore/determinism.ts';
-import type { BatchReport } from '../../harness/batch.ts';
-import type { PlanRequest } from '../../harness/plan/expand.ts';
-import { type Test, faultNemesisNames } from '../../harness/plan/plan.ts';
-import { discardRun } from '../../harness/results/old-runs.ts';
-import type { RunFolder } from '../../harness/results/run-folders.ts';
-import { writeReports, type FinishedRun } from '../../harness/run.ts';
-import { type Seeds, runSeeds } from '../../harness/run-seeds.ts';
-import { type SeedResult, isFailing, isRunaway, seedResult } from '../../harness/seed-result.ts';
-import type { SeedTotals } from '../../harness/seed-totals.ts';
+import type { DeterminismCheck } from '../../campaigns/explore/determinism.ts';
+import type { BatchReport } from '../../campaigns/batch.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import { type Test, faultNemesisNames } from '../../run/plan/plan.ts';
+import { discardRun } from '../../run/results/old-runs.ts';
+import type { RunFolder } from '../../run/results/run-folders.ts';
+import { writeReports, type FinishedRun } from '../../run/run.ts';
+import { type Seeds, runSeeds } from '../../campaigns/run-seeds.ts';
+import { type SeedResult, isFailing, isRunaway, seedResult } from '../../campaigns/seed-result.ts';
+import type { SeedTotals } from '../../campaigns/seed-totals.ts';
 import { reporters, reportersOfBatches } from '../reporters.ts';
 import { formatSeedRate } from './campaign-text.ts';
 import { FoundFailures } from './found-failures.ts';

@@ -6,7 +6,7 @@ import type { Engine } from '../../environments/docker/engine.ts';
 import type { PullPolicy } from '../../environments/docker/images/pull-policy.ts';
 import type { NodeLimits } from '../../environments/docker/parts.ts';
 import type { Environment } from '../../environments/environment.ts';
-import type { RunningCluster, Source } from '../../harness/plan/plan.ts';
+import type { RunningCluster, Source } from '../../run/plan/plan.ts';
 import { simulation } from '../../environments/simulation/simulation.ts';
 import { isWindows, noNodesOnWindows } from '../program.ts';
 

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import type { Environment } from '../../environments/environment.ts';
 import { simulation } from '../../environments/simulation/simulation.ts';
-import { defaultCheckLimits } from '../../harness/judge/model-reports.ts';
-import { type PlanRequest, expand } from '../../harness/plan/expand.ts';
-import type { Test } from '../../harness/plan/plan.ts';
-import { type FinishedRun, run } from '../../harness/run.ts';
-import { isRepeatedBy, seedResult } from '../../harness/seed-result.ts';
+import { defaultCheckLimits } from '../../run/judge/model-reports.ts';
+import { type PlanRequest, expand } from '../../run/plan/expand.ts';
+import type { Test } from '../../run/plan/plan.ts';
+import { type FinishedRun, run } from '../../run/run.ts';
+import { isRepeatedBy, seedResult } from '../../campaigns/seed-result.ts';
 import { catalogue } from '../catalogue.ts';
 import { seedEnvironment } from './explore-seed.ts';
 

@@ -2,7 +2,7 @@
 import { setFlagsFromString } from 'node:v8';
 import type { Environment } from '../../environments/environment.ts';
 import { simulation } from '../../environments/simulation/simulation.ts';
-import type { Test } from '../../harness/plan/plan.ts';
+import type { Test } from '../../run/plan/plan.ts';
 
 /** One in this many seeds is serialized and hashed. */
 const samplingInterval = 100;

@@ -2,13 +2,13 @@
  * Prints and saves the failing seeds of a simulated campaign before anything slow is done with them. Confirming a seed,
  * waiting for lower seeds and building a report can take minutes, and the process may be killed in that time.
  */
-import { repeatCommand } from '../../harness/plan/command.ts';
-import type { Test } from '../../harness/plan/plan.ts';
-import { discardRun } from '../../harness/results/old-runs.ts';
-import type { RunFolder } from '../../harness/results/run-folders.ts';
-import { savePlan } from '../../harness/run.ts';
-import { isOnlyExit } from '../../harness/run-seeds.ts';
-import type { SeedResult } from '../../harness/seed-result.ts';
+import { repeatCommand } from '../../run/plan/command.ts';
+import type { Test } from '../../run/plan/plan.ts';
+import { discardRun } from '../../run/results/old-runs.ts';
+import type { RunFolder } from '../../run/results/run-folders.ts';
+import { savePlan } from '../../run/run.ts';
+import { isOnlyExit } from '../../campaigns/run-seeds.ts';
+import type { SeedResult } from '../../campaigns/seed-result.ts';
 import { programName } from '../program.ts';
 import { type RunCommand, customResultsFolder, savingSettings } from './run-test.ts';
 

@@ -1,5 +1,5 @@
 import { UsageError } from '../../core/errors.ts';
-import { type KeepData, keepDataPolicies } from '../../harness/results/node-data.ts';
+import { type KeepData, keepDataPolicies } from '../../run/results/node-data.ts';
 import type { FlagValues } from '../flag-values.ts';
 
 /** Reads `--keep-data`. Throws a UsageError for an unknown value, so that a typo never deletes data. */

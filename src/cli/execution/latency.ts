@@ -1,7 +1,7 @@
 /** Translates `--latency` and `--latency-dist` into the settings of `--network`. */
 import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
-import { maxDelay } from '../../harness/plan/network.ts';
+import { maxDelay } from '../../run/plan/network.ts';
 import { type FlagValues, readNumber, readString } from '../flag-values.ts';
 
 /** The network setting of each distribution, given its mean in milliseconds. */

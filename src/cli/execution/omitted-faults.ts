@@ -1,8 +1,8 @@
 /** Names the nemeses that a search with `--nemesis all` leaves out, so that its pass is not taken to cover them. */
 import { UnsupportedError } from '../../core/errors.ts';
-import { expandWidest } from '../../explore/swarm.ts';
-import type { PlanRequest } from '../../harness/plan/expand.ts';
-import type { Test } from '../../harness/plan/plan.ts';
+import { expandWidest } from '../../campaigns/explore/swarm.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import type { Test } from '../../run/plan/plan.ts';
 import { type RunCommand, planTest } from './run-test.ts';
 
 /** Returns null if the user named the nemeses, or if none is left out. */

@@ -3,7 +3,7 @@
  */
 import { formatRunSize } from '../../../reports/index.ts';
 import type { RunSize } from '../../report/shrinkage.ts';
-import type { Progress } from '../../harness/drive/phases.ts';
+import type { Progress } from '../../run/drive/phases.ts';
 
 export interface ProgressView<State = Progress> {
   show(progress: State): void;

@@ -2,8 +2,8 @@
 import { randomInt } from 'node:crypto';
 import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
-import { durationLimits } from '../../harness/plan/plan.ts';
-import type { PlanRequest } from '../../harness/plan/expand.ts';
+import { durationLimits } from '../../run/plan/plan.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
 import { topologyNames } from '../../protocol/maelstrom/topologies.ts';
 import { type FlagValues, readNumber, readSeconds, readString } from '../flag-values.ts';
 import { readNetwork } from './latency.ts';

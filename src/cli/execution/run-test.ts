@@ -1,14 +1,14 @@
 /** Runs a single test and prints its result. Shared by all commands that run tests. */
 import { type Identity, describeBugDefaults, identifyRun } from '../../../reports/index.ts';
 import { inSeconds } from '../../core/time.ts';
-import type { Progress } from '../../harness/drive/phases.ts';
-import { defaultCheckLimits } from '../../harness/judge/model-reports.ts';
-import { noClaimReason } from '../../harness/judge/outcome.ts';
-import type { Catalogue } from '../../harness/plan/catalogue.ts';
-import { bugDefaults, quote, repeatCommand } from '../../harness/plan/command.ts';
-import { expand, type PlanRequest } from '../../harness/plan/expand.ts';
-import { type Test, claimsNothing } from '../../harness/plan/plan.ts';
-import { writeReports, type FinishedRun, type RunSettings, run } from '../../harness/run.ts';
+import type { Progress } from '../../run/drive/phases.ts';
+import { defaultCheckLimits } from '../../run/judge/model-reports.ts';
+import { noClaimReason } from '../../run/judge/outcome.ts';
+import type { Catalogue } from '../../run/plan/catalogue.ts';
+import { bugDefaults, quote, repeatCommand } from '../../run/plan/command.ts';
+import { expand, type PlanRequest } from '../../run/plan/expand.ts';
+import { type Test, claimsNothing } from '../../run/plan/plan.ts';
+import { writeReports, type FinishedRun, type RunSettings, run } from '../../run/run.ts';
 import type { Reporter } from '../../report/reporter.ts';
 import type { CommandRows } from '../results/command-rows.ts';
 import type { ChosenEnvironment } from './environments.ts';

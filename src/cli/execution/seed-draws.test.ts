@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { stores } from '../../../stores/index.ts';
+import { stores } from '../../../systems/stores/index.ts';
 import { catalogue as own, programCatalogue } from '../catalogue.ts';
 import { simulated } from './environments.ts';
 import { planTest } from './run-test.ts';
 import { createSwarm } from './seed-draws.ts';
 import { milliseconds, seconds } from '../../core/time.ts';
-import type { PlanRequest } from '../../harness/plan/expand.ts';
-import type { Test } from '../../harness/plan/plan.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import type { Test } from '../../run/plan/plan.ts';
 
 const [catalogue, chosen] = [programCatalogue('node', { path: '/node', args: [] }), simulated()];
 

@@ -1,10 +1,17 @@
 /** Draws the request of each seed of a search. */
 import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
-import { drawProgramRun } from '../../explore/draw-program.ts';
-import { type Search, defaultSearch, drawSwarm, expandWidest, isSearch, searches } from '../../explore/swarm.ts';
-import type { Catalogue } from '../../harness/plan/catalogue.ts';
-import { type PlanRequest, expand } from '../../harness/plan/expand.ts';
+import { drawProgramRun } from '../../campaigns/explore/draw-program.ts';
+import {
+  type Search,
+  defaultSearch,
+  drawSwarm,
+  expandWidest,
+  isSearch,
+  searches,
+} from '../../campaigns/explore/swarm.ts';
+import type { Catalogue } from '../../run/plan/catalogue.ts';
+import { type PlanRequest, expand } from '../../run/plan/expand.ts';
 import type { ChosenEnvironment } from './environments.ts';
 import { type FlagValues, readString } from '../flag-values.ts';
 

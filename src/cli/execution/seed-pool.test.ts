@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { fakeSeedResult } from '../../harness/testing/seed-results.ts';
-import { type RunSeed, runSeeds } from '../../harness/run-seeds.ts';
-import type { SeedResult } from '../../harness/seed-result.ts';
-import type { TrialRequest } from '../../shrink/trial.ts';
+import { fakeSeedResult } from '../../campaigns/testing/seed-results.ts';
+import { type RunSeed, runSeeds } from '../../campaigns/run-seeds.ts';
+import type { SeedResult } from '../../campaigns/seed-result.ts';
+import type { TrialRequest } from '../../campaigns/shrink/trial.ts';
 import { SeedPool, type SeedRunner } from './seed-pool.ts';
 
 /** Fake workers whose traces all differ, so a determinism check fails whenever it uses two of them. */

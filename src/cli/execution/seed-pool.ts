@@ -4,11 +4,11 @@ import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import { HarnessError, Interruption, UsageError } from '../../core/errors.ts';
 import { MachineError } from '../../core/machine-error.ts';
-import { type DeterminismCheck, type SeedThread, runTwice, type Step } from '../../explore/determinism.ts';
-import type { PlanRequest } from '../../harness/plan/expand.ts';
-import type { RunSeed } from '../../harness/run-seeds.ts';
-import { type SeedResult, isFailing } from '../../harness/seed-result.ts';
-import type { RunTrial, TrialRequest, TrialResult } from '../../shrink/trial.ts';
+import { type DeterminismCheck, type SeedThread, runTwice, type Step } from '../../campaigns/explore/determinism.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import type { RunSeed } from '../../campaigns/run-seeds.ts';
+import { type SeedResult, isFailing } from '../../campaigns/seed-result.ts';
+import type { RunTrial, TrialRequest, TrialResult } from '../../campaigns/shrink/trial.ts';
 import type { SeedJob, SeedRun, TrialJob, WorkerReply, WorkerTask } from '../seed-program.ts';
 
 export type SeedRunner = Pick<SeedWorker, 'run' | 'record' | 'trial' | 'close'>;

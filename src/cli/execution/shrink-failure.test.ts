@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { violated } from '../../../reports/testing/runs.ts';
-import type { FinishedRun } from '../../harness/run.ts';
-import { fakeSeedResult } from '../../harness/testing/seed-results.ts';
+import type { FinishedRun } from '../../run/run.ts';
+import { fakeSeedResult } from '../../campaigns/testing/seed-results.ts';
 import { catalogue } from '../catalogue.ts';
 import { simulated } from './environments.ts';
 import { type RunCommand, planTest } from './run-test.ts';

@@ -2,11 +2,11 @@
 import { formatDuration, summarizeShrunkRun } from '../../../reports/index.ts';
 import { messageOf } from '../../core/errors.ts';
 import { seconds } from '../../core/time.ts';
-import { isNondeterministic } from '../../explore/determinism.ts';
-import type { FinishedRun } from '../../harness/run.ts';
-import { type SeedResult, isRepeatedBy } from '../../harness/seed-result.ts';
+import { isNondeterministic } from '../../campaigns/explore/determinism.ts';
+import type { FinishedRun } from '../../run/run.ts';
+import { type SeedResult, isRepeatedBy } from '../../campaigns/seed-result.ts';
 import type { ShrunkSummary } from '../../report/run-summary.ts';
-import { findFailure } from '../../shrink/failure.ts';
+import { findFailure } from '../../campaigns/shrink/failure.ts';
 import { type RunCommand, formatRunCommand, showRun } from './run-test.ts';
 import { type ShrinkSettings, describeScript, shrinkRun } from './shrink-run.ts';
 

@@ -1,7 +1,7 @@
 /** Flag handling for commands that can be sharded or resumed. */
 import { UsageError } from '../../core/errors.ts';
-import { quote } from '../../harness/plan/command.ts';
-import { parseShard } from '../../harness/plan/shard.ts';
+import { quote } from '../../run/plan/command.ts';
+import { parseShard } from '../../run/plan/shard.ts';
 import type { Shard } from '../../report/run-summary.ts';
 import { type FlagValues, readString } from '../flag-values.ts';
 import { programName } from '../program.ts';

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { readRecords } from '../../harness/results/records.ts';
+import { readRecords } from '../../run/results/records.ts';
 import { rowOf } from '../../report/testing/rows.ts';
 import { CommandRows } from './command-rows.ts';
 

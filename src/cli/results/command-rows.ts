@@ -3,7 +3,7 @@
  */
 import { messageOf } from '../../core/errors.ts';
 import { inResultsFolder, machineError } from '../../core/machine-error.ts';
-import { addPastResult, newRecordId, writeRecord } from '../../harness/results/records.ts';
+import { addPastResult, newRecordId, writeRecord } from '../../run/results/records.ts';
 import { findChanges } from '../../report/changes.ts';
 import type { RowReporter } from '../../report/row-reporter.ts';
 import type { CommandRecord, Gap, RunSummary } from '../../report/run-summary.ts';

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { parseWorkflowCommands } from '../../../reports/testing/github-runner.ts';
-import { Progress } from '../../matrix/progress.ts';
-import { formatMatrix } from '../../matrix/table.ts';
+import { Progress } from '../../campaigns/matrix/progress.ts';
+import { formatMatrix } from '../../campaigns/matrix/table.ts';
 import { rowOf } from '../../report/testing/rows.ts';
 import { createCommandRows } from './row-reporters.ts';
 

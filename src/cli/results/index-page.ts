@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { buildListing, indexPage } from '../../../reports/index.ts';
-import { writeAtomically } from '../../harness/results/atomic-write.ts';
+import { writeAtomically } from '../../run/results/atomic-write.ts';
 import { type RecordSources, loadRecords, maxRecentRecords } from './load-records.ts';
 import { harnessVersion } from '../program.ts';
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
 import { valid, violated } from '../../../reports/testing/runs.ts';
-import { addPastResult, writeRecord } from '../../harness/results/records.ts';
+import { addPastResult, writeRecord } from '../../run/results/records.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { recordOf } from '../../report/testing/rows.ts';
 import { loadRecords } from './load-records.ts';

@@ -6,8 +6,8 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { summarizeRun } from '../../../reports/index.ts';
-import { parseRecord, readRecords, readRecordsIn, writeRecord } from '../../harness/results/records.ts';
-import { type StoredRun, runFolders } from '../../harness/results/run-folders.ts';
+import { parseRecord, readRecords, readRecordsIn, writeRecord } from '../../run/results/records.ts';
+import { type StoredRun, runFolders } from '../../run/results/run-folders.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { CommandRecord } from '../../report/run-summary.ts';
 

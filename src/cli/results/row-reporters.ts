@@ -5,7 +5,7 @@ import { rowReporters } from '../../../reports/index.ts';
 import { UsageError } from '../../core/errors.ts';
 import { machineError } from '../../core/machine-error.ts';
 import { unknownName } from '../../core/suggest.ts';
-import { writeAtomically } from '../../harness/results/atomic-write.ts';
+import { writeAtomically } from '../../run/results/atomic-write.ts';
 import type { RowReporterKind } from '../../report/row-reporter.ts';
 import type { CommandRecord } from '../../report/run-summary.ts';
 import { CommandRows, type ResultFile } from './command-rows.ts';

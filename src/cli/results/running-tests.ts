@@ -16,8 +16,8 @@ import {
   ownIdentity,
   pidScope,
 } from '../../environments/real/process-table.ts';
-import type { Progress } from '../../harness/drive/phases.ts';
-import { writeAtomically } from '../../harness/results/atomic-write.ts';
+import type { Progress } from '../../run/drive/phases.ts';
+import { writeAtomically } from '../../run/results/atomic-write.ts';
 import { phaseText } from '../execution/progress.ts';
 
 const number = v.pipe(v.number(), v.finite());

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { valid, violated } from '../../../reports/testing/runs.ts';
-import { readRecords, writeRecord } from '../../harness/results/records.ts';
+import { readRecords, writeRecord } from '../../run/results/records.ts';
 import type { RunSummary } from '../../report/run-summary.ts';
 import { night, recordOf, rowOf } from '../../report/testing/rows.ts';
 import { updateVerdict, applyVerdict } from './update-verdict.ts';

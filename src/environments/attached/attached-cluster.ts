@@ -6,7 +6,7 @@ import type { NodeId } from '../../core/ids.ts';
 import { inMilliseconds } from '../../core/time.ts';
 import { type ServiceSystem, portsOf } from '../../protocol/system.ts';
 import type { ClientId } from '../../protocol/wire.ts';
-import { realClock } from '../../runtimes/real/clock.ts';
+import { realClock } from '../real/node/clock.ts';
 import type { Cluster, Deployment, Finding, StoreVersion } from '../environment.ts';
 import { Control } from '../real/control.ts';
 import { bypassProxy } from '../real/proxy-bypass.ts';

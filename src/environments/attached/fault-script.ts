@@ -5,8 +5,8 @@ import { execa } from 'execa';
 import { UsageError, HarnessError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
 import type { FaultKind } from '../faults.ts';
-import { Supervisor } from '../real/supervisor.ts';
-import type { SupervisorMessage } from './supervisor-program.ts';
+import { Janitor } from '../real/janitor.ts';
+import type { JanitorMessage } from './janitor-program.ts';
 
 export type ScriptedKind = Extract<FaultKind, 'kill' | 'pause' | 'partition'>;
 
@@ -109,12 +109,12 @@ function killGroup(pid: number | undefined): void {
 }
 
 /**
- * Injects and heals faults through the fault script. Each injected fault is registered with a supervisor, which heals
+ * Injects and heals faults through the fault script. Each injected fault is registered with a janitor, which heals
  * it if the harness dies.
  */
 export class ScriptedFaults {
   readonly #script: FaultScript;
-  readonly #supervisor: Supervisor = new Supervisor(new URL('./supervisor-program.js', import.meta.url));
+  readonly #janitor: Janitor = new Janitor(new URL('./janitor-program.js', import.meta.url));
 
   constructor(script: FaultScript) {
     this.#script = script;
@@ -141,25 +141,25 @@ export class ScriptedFaults {
     const args = ['end', kind, node];
     const output = this.#requireSuccess(args, await this.#script.call(args));
     const name = faultKey(kind, node);
-    this.#supervisor.forget(name, { kind: 'healed', name });
+    this.#janitor.forget(name, { kind: 'healed', name });
     return output;
   }
 
-  /** Stops the supervisor, which first retries any fault that could not be healed. */
+  /** Stops the janitor, which first retries any fault that could not be healed. */
   async close(): Promise<void> {
-    await this.#supervisor.close();
+    await this.#janitor.close();
   }
 
   #register(kind: ScriptedKind, node: string, pid: number | null): void {
     const name = faultKey(kind, node);
-    const message: SupervisorMessage = {
+    const message: JanitorMessage = {
       kind: 'injected',
       name,
       script: this.#script.path,
       args: ['end', kind, node],
       pid,
     };
-    this.#supervisor.register(name, message);
+    this.#janitor.register(name, message);
   }
 
   #requireSuccess(args: readonly string[], { ok, output, how }: CallResult): string {

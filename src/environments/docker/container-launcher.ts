@@ -6,7 +6,7 @@ import { mkdirSync } from 'node:fs';
 import type { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { messageOf } from '../../core/errors.ts';
-import { exitCodes } from '../../runtimes/real/exit-codes.ts';
+import { exitCodes } from '../real/node/exit-codes.ts';
 import { type Exit, exitBySignal, interruption } from '../real/exit.ts';
 import { appendToLog } from '../real/node-log.ts';
 import type { Incarnation, NodeLauncher, NodeState } from '../real/real-node.ts';

@@ -10,14 +10,14 @@ import type Docker from 'dockerode';
 import pLimit, { type LimitFunction } from 'p-limit';
 import { HarnessError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import type { Address } from '../../runtimes/real/address.ts';
+import type { Address } from '../real/node/address.ts';
 import type { Deployment } from '../environment.ts';
 import type { FaultKind } from '../faults.ts';
 import { ClockFaults } from '../real/clock-faults.ts';
 import { FirewalledLinks } from '../real/firewalled-links.ts';
 import { type CommonParts, type NodePlatform, RealCluster } from '../real/real-cluster.ts';
 import type { FaultHandler } from '../real/real-faults.ts';
-import { Supervisor } from '../real/supervisor.ts';
+import { Janitor } from '../real/janitor.ts';
 import { withTimeout } from '../real/timeouts.ts';
 import { ContainerFactory } from './container-factory.ts';
 import { ContainerLauncher } from './container-launcher.ts';
@@ -46,7 +46,7 @@ export class ContainerPlatform implements NodePlatform {
   readonly cleanupSteps: NodePlatform['cleanupSteps'];
   readonly members: NodePlatform['members'];
   readonly run: string = randomBytes(4).toString('hex');
-  readonly supervisor: Supervisor;
+  readonly janitor: Janitor;
   readonly #parts: DockerParts;
   readonly #deployment: Deployment;
   readonly #launch: Launch;
@@ -85,9 +85,9 @@ export class ContainerPlatform implements NodePlatform {
     this.#factory = new ContainerFactory({ parts, launch: this.#launch, run: this.run, labels: this.#labels });
     this.members = this.#launch.members;
     this.links = new FirewalledLinks(this.#sidecars, this.#launch.linkPorts);
-    this.supervisor = new Supervisor(new URL('./supervisor-program.js', import.meta.url));
-    this.supervisor.register(this.run, { kind: 'run', run: this.run, location: parts.engine.location });
-    this.supervisor.register(this.folder, { kind: 'remove', path: this.folder });
+    this.janitor = new Janitor(new URL('./janitor-program.js', import.meta.url));
+    this.janitor.register(this.run, { kind: 'run', run: this.run, location: parts.engine.location });
+    this.janitor.register(this.folder, { kind: 'remove', path: this.folder });
     this.cleanupSteps = [
       // This comes first, so that no more sidecars start while the data is collected.
       () => (this.#closing = true),
@@ -95,7 +95,7 @@ export class ContainerPlatform implements NodePlatform {
       () => this.#disconnect(),
       () => this.#remove(),
       () => this.#closed.abort(),
-      () => this.supervisor.close(),
+      () => this.janitor.close(),
       () => rmSync(this.folder, { recursive: true, force: true }),
     ];
   }
@@ -294,14 +294,14 @@ export class ContainerPlatform implements NodePlatform {
     }
     if (failures.length > 0)
       throw new HarnessError(`${failures.join('; ')}. To remove the leftovers, run: harness clean`);
-    this.supervisor.forget(this.run, { kind: 'gone', run: this.run });
+    this.janitor.forget(this.run, { kind: 'gone', run: this.run });
   }
 }
 
 export class DockerCluster extends RealCluster {
   readonly #platform: ContainerPlatform;
 
-  /** Starts only the supervisor process. */
+  /** Starts only the janitor process. */
   constructor(deployment: Deployment, parts: DockerParts) {
     const platform = new ContainerPlatform(deployment, parts);
     super(deployment, platform);
@@ -314,7 +314,7 @@ export class DockerCluster extends RealCluster {
   }
 
   /** The PID of the process that cleans up if the harness is killed. */
-  get supervisor(): number | undefined {
-    return this.#platform.supervisor.pid;
+  get janitor(): number | undefined {
+    return this.#platform.janitor.pid;
   }
 }

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import * as v from 'valibot';
 import { UsageError } from '../../core/errors.ts';
 
-/** Where and how to connect to an engine. It is plain data, so that it can be sent to the supervisor process. */
+/** Where and how to connect to an engine. It is plain data, so that it can be sent to the janitor process. */
 export interface EngineLocation {
   /** The address in the format of DOCKER_HOST, including the port for TCP. */
   readonly endpoint: string;

@@ -224,7 +224,7 @@ const ownerSchema = v.object({
 
 /**
  * Creates a temporary folder that records its owner, so that a later start can remove it if both the harness and its
- * supervisor are killed.
+ * janitor are killed.
  */
 export function temporaryFolder(
   kind: 'docker' | 'debian',

@@ -6,7 +6,7 @@
  */
 import type { Server, Socket } from 'node:net';
 import { connect, createServer } from 'node:net';
-import { Lines, decodeLines } from '../../runtimes/real/lines.ts';
+import { Lines, decodeLines } from '../lines.ts';
 import type { ProbeFate } from '../real/link-checker.ts';
 import type { ShapingRule } from '../real/shaping.ts';
 import { DelayLine } from './delay-line.ts';

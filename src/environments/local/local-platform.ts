@@ -1,15 +1,15 @@
-/** The base of all local platforms: a temporary folder, an owner file, and a supervisor that outlives the harness. */
+/** The base of all local platforms: a temporary folder, an owner file, and a janitor that outlives the harness. */
 import { existsSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { NodeId } from '../../core/ids.ts';
 import { deletedFolder, inResultsFolder, inTemporary } from '../../core/machine-error.ts';
-import { type Address, checkedSocketPath } from '../../runtimes/real/address.ts';
+import { type Address, checkedSocketPath } from '../real/node/address.ts';
 import type { Deployment } from '../environment.ts';
 import { requireOpenFiles } from '../real/open-files.ts';
 import { identify } from '../real/process-table.ts';
 import type { NodePlatform } from '../real/real-cluster.ts';
-import { Supervisor } from '../real/supervisor.ts';
+import { Janitor } from '../real/janitor.ts';
 import { makeTemporary } from '../real/temporary-folder.ts';
 import { OwnerFile, folderPrefix } from './owners.ts';
 import { type ProcessOptions, ProcessLauncher } from './process-launcher.ts';
@@ -18,7 +18,7 @@ export abstract class LocalPlatform implements NodePlatform {
   readonly title: string = 'local';
   readonly epoch: number = Date.now();
   readonly folder: string;
-  readonly supervisor: Supervisor;
+  readonly janitor: Janitor;
   readonly launchers: Map<NodeId, ProcessLauncher> = new Map();
   readonly cleanupSteps: NodePlatform['cleanupSteps'];
   abstract readonly links: NodePlatform['links'];
@@ -33,12 +33,12 @@ export abstract class LocalPlatform implements NodePlatform {
     this.deployment = deployment;
     this.folder = socketFolder(deployment.nodes);
     this.#owner = createOwnerFile(this.folder);
-    this.supervisor = new Supervisor(new URL('./supervisor-program.js', import.meta.url));
-    for (const path of [this.folder, this.#owner.path]) this.supervisor.register(path, { kind: 'remove', path });
+    this.janitor = new Janitor(new URL('./janitor-program.js', import.meta.url));
+    for (const path of [this.folder, this.#owner.path]) this.janitor.register(path, { kind: 'remove', path });
     this.cleanupSteps = [
       () => (this.#isClosing = true),
       () => this.closeLinks(),
-      () => this.supervisor.close(),
+      () => this.janitor.close(),
       () => rmSync(this.folder, { recursive: true, force: true }),
       () => this.#owner.remove(),
     ];
@@ -60,7 +60,7 @@ export abstract class LocalPlatform implements NodePlatform {
     const process = identify(pid);
     if (process === null) return;
     this.#owner.add(process);
-    this.supervisor.register(String(pid), { kind: 'started', process });
+    this.janitor.register(String(pid), { kind: 'started', process });
   }
 
   protected launcher(name: NodeId, folder: string, launch: ProcessOptions['launch']): ProcessLauncher {
@@ -71,11 +71,11 @@ export abstract class LocalPlatform implements NodePlatform {
       launch,
       onStarted: (process) => {
         this.#owner.add(process);
-        this.supervisor.register(String(process.pid), { kind: 'started', process });
+        this.janitor.register(String(process.pid), { kind: 'started', process });
       },
       onGone: (process) => {
         this.#owner.delete(process);
-        this.supervisor.forget(String(process.pid), { kind: 'gone', process });
+        this.janitor.forget(String(process.pid), { kind: 'gone', process });
       },
     });
     this.launchers.set(name, launcher);

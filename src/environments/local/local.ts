@@ -28,8 +28,8 @@ export class LocalCluster extends RealCluster {
     this.#platform = platform;
   }
 
-  get supervisor(): number | undefined {
-    return this.#platform.supervisor.pid;
+  get janitor(): number | undefined {
+    return this.#platform.janitor.pid;
   }
 
   /** Returns the PIDs of the running nodes. */

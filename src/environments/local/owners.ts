@@ -80,7 +80,7 @@ export class OwnerFile {
     rmSync(this.path, { force: true });
   }
 
-  /** Rewrites the file. Errors such as a full disk are ignored, because the supervisor tracks the processes too. */
+  /** Rewrites the file. Errors such as a full disk are ignored, because the janitor tracks the processes too. */
   #update(): void {
     try {
       this.#write();

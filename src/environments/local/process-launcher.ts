@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { clauseOf } from '../../core/errors.ts';
 import { type ErrorLocation, deletedFolder, machineError } from '../../core/machine-error.ts';
-import { exitCodes } from '../../runtimes/real/exit-codes.ts';
+import { exitCodes } from '../real/node/exit-codes.ts';
 import { exitBySignal, type Exit } from '../real/exit.ts';
 import {
   type ProcessIdentity,

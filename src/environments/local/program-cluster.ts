@@ -2,14 +2,14 @@
  * Runs node programs on real time. All their messages pass through the harness, so they use the network and the faults
  * of the simulation, and need no privileges.
  */
-import { PipedProcess } from '../../runtimes/program/piped-process.ts';
-import type { ProgramLaunch } from '../../runtimes/program/program-process.ts';
+import { PipedProcess } from './piped-process.ts';
+import type { ProgramLaunch } from '../program-process.ts';
 import type { Cluster, Deployment } from '../environment.ts';
 import { requireOpenFiles } from '../real/open-files.ts';
 import { findDescendants, identify, killProcess } from '../real/process-table.ts';
-import { Supervisor } from '../real/supervisor.ts';
+import { Janitor } from '../real/janitor.ts';
 import { SimulatedCluster } from '../simulation/cluster.ts';
-import type { ProgramLauncher } from '../simulation/programs.ts';
+import type { ProgramLauncher } from '../simulation/program/programs.ts';
 
 const pipesPerNode = 3;
 
@@ -30,7 +30,7 @@ class ProcessTree extends PipedProcess {
 }
 
 class PipedLauncher implements ProgramLauncher {
-  readonly #supervisor = new Supervisor(new URL('./supervisor-program.js', import.meta.url));
+  readonly #janitor = new Janitor(new URL('./janitor-program.js', import.meta.url));
   readonly #exits: Promise<void>[] = [];
 
   start(launch: ProgramLaunch, _seeds: unknown, wake: () => void): PipedProcess {
@@ -38,13 +38,13 @@ class PipedLauncher implements ProgramLauncher {
     const process = piped.identity;
     if (process === null) return piped;
     const name = String(process.pid);
-    this.#supervisor.register(name, { kind: 'started', process });
-    this.#exits.push(piped.exited.then(() => this.#supervisor.forget(name, { kind: 'gone', process })));
+    this.#janitor.register(name, { kind: 'started', process });
+    this.#exits.push(piped.exited.then(() => this.#janitor.forget(name, { kind: 'gone', process })));
     return piped;
   }
 
   async close(): Promise<void> {
     await Promise.all(this.#exits);
-    await this.#supervisor.close();
+    await this.#janitor.close();
   }
 }

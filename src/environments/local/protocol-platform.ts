@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, basename } from 'node:path';
 import { type NodeId, nodeId } from '../../core/ids.ts';
-import type { Address } from '../../runtimes/real/address.ts';
+import type { Address } from '../real/node/address.ts';
 import type { Deployment } from '../environment.ts';
 import type { FaultKind } from '../faults.ts';
 import { linkName, openLinks } from '../link-evidence.ts';

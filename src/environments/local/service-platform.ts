@@ -11,7 +11,7 @@ import { HarnessError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { peerPort } from '../../protocol/service.ts';
 import { type ServiceSystem, portsOf } from '../../protocol/system.ts';
-import type { Address } from '../../runtimes/real/address.ts';
+import type { Address } from '../real/node/address.ts';
 import type { Deployment } from '../environment.ts';
 import type { FaultKind } from '../faults.ts';
 import { ClockFaults } from '../real/clock-faults.ts';
@@ -123,7 +123,7 @@ export class ServicePlatform extends LocalPlatform {
   #createGroup(node: NodeId): IoGroup | null {
     if (whyNoIoLimits() !== null) return null;
     const group = new IoGroup(`${basename(this.folder)}-${node}`);
-    this.supervisor.register(group.path, { kind: 'remove', path: group.path });
+    this.janitor.register(group.path, { kind: 'remove', path: group.path });
     return group;
   }
 

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../core/ids.ts';
-import type { NodeConfig } from '../../runtimes/real/node-config.ts';
+import type { NodeConfig } from './node/node-config.ts';
 import type { Deployment } from '../environment.ts';
 
 /** The part of a node's configuration that depends on the environment. */

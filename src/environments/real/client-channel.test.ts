@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { nodeId } from '../../core/ids.ts';
 import type { RequestBody } from '../../protocol/wire.ts';
 import { clientId } from '../../protocol/wire.ts';
-import { realClock } from '../../runtimes/real/clock.ts';
+import { realClock } from './node/clock.ts';
 import type { ClientConnection } from '../environment.ts';
 import { frameChannels, RealWorld } from './real-world.ts';
 

@@ -10,9 +10,9 @@ import { messageOf } from '../../core/errors.ts';
 import type { Attempt } from '../../protocol/client.ts';
 import type { ClientId, RequestBody, ResponseBody } from '../../protocol/wire.ts';
 import { decodeFrame, encodeFrame } from '../../protocol/wire.ts';
-import type { Address } from '../../runtimes/real/address.ts';
-import { connectOptions } from '../../runtimes/real/address.ts';
-import { Lines, decodeLines } from '../../runtimes/real/lines.ts';
+import type { Address } from './node/address.ts';
+import { connectOptions } from './node/address.ts';
+import { Lines, decodeLines } from '../lines.ts';
 import type { ClientReceiver } from '../environment.ts';
 
 /** Timeout for connecting, in milliseconds. */

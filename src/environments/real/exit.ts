@@ -5,7 +5,7 @@
  * it.
  */
 import type { NodeId } from '../../core/ids.ts';
-import { exitCodes } from '../../runtimes/real/exit-codes.ts';
+import { exitCodes } from './node/exit-codes.ts';
 
 /** Describes how an incarnation of a node ended. */
 export interface Exit {

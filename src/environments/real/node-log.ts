@@ -8,7 +8,7 @@ import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { formatLogLine } from '../../core/log-lines.ts';
 import type { Instant } from '../../core/time.ts';
-import { findLastCrash } from '../../runtimes/crash-format.ts';
+import { findLastCrash } from '../crash-format.ts';
 
 const tailLines = 15;
 const tailBytes = 16 * 1024;

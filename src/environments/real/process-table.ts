@@ -183,7 +183,7 @@ function readPs(pid: number): Stat | null {
   return state && startedAt ? { state, startedAt, parent: 0 } : null;
 }
 
-/** Uses `spawnSync`, because loading a process library would take a supervisor longer than the rest of its work. */
+/** Uses `spawnSync`, because loading a process library would take a janitor longer than the rest of its work. */
 function runQuery(program: string, args: readonly string[]): string | null {
   // `ps` must print the same start time for every caller. Under cron, sysctl is not on the PATH.
   const env = { ...process.env, PATH: `${process.env['PATH'] ?? '/usr/bin'}:/bin:/usr/sbin`, LC_ALL: 'C', TZ: 'UTC0' };

@@ -2,8 +2,8 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Cancel, Duration, Instant } from '../../core/time.ts';
 import type { Attempt } from '../../protocol/client.ts';
 import type { ClientId, RequestBody } from '../../protocol/wire.ts';
-import type { Address } from '../../runtimes/real/address.ts';
-import type { Clock } from '../../runtimes/real/clock.ts';
+import type { Address } from './node/address.ts';
+import type { Clock } from './node/clock.ts';
 import type { ClientConnection, ClientReceiver, World } from '../environment.ts';
 import { ClientChannel } from './client-channel.ts';
 

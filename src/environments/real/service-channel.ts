@@ -20,7 +20,7 @@ import {
 import type { ServiceSystem } from '../../protocol/system.ts';
 import type { RequestBody, ResponseBody } from '../../protocol/wire.ts';
 import { errorBody } from '../../protocol/wire.ts';
-import type { Address } from '../../runtimes/real/address.ts';
+import type { Address } from './node/address.ts';
 import type { Channel, ChannelEnds } from './real-world.ts';
 import { withTimeout } from './timeouts.ts';
 

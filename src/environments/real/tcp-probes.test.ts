@@ -1,6 +1,6 @@
 import { type AddressInfo, connect, createServer, Socket } from 'node:net';
 import { describe, expect, it, vi } from 'vitest';
-import { RealNetwork } from '../../runtimes/real/network.ts';
+import { RealNetwork } from './node/network.ts';
 import { answerPushes, dial, push } from './tcp-probes.ts';
 
 /** Returns a port that was free a moment ago. */

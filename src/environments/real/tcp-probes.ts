@@ -33,7 +33,7 @@ export interface Push {
 
 type UnixPush = Pick<Push, 'bytes' | 'within'> & { readonly path: string };
 
-/** The ping of a peer link (see runtimes/real/peer-link.ts). */
+/** The ping of a peer link (see node/peer-link.ts). */
 const ping = 'ping\n';
 const answerBytes = 'pong\n'.length;
 

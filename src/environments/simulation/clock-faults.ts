@@ -5,7 +5,7 @@
 import type { NodeId } from '../../core/ids.ts';
 import type { Cancel, Duration, Instant } from '../../core/time.ts';
 import { milliseconds, nanoseconds } from '../../core/time.ts';
-import type { SimulatedClocks } from '../../runtimes/simulated/clocks.ts';
+import type { SimulatedClocks } from './runtime/clocks.ts';
 import { formatElapsed } from '../faults.ts';
 import type { Result, ClockSkew, Done, Fault, FaultId } from '../faults.ts';
 import { type FaultHandler, collectResults, getNode, type SimulatedParts } from './parts.ts';

@@ -17,21 +17,16 @@ import type { Crash } from '../../protocol/host.ts';
 import { isClient } from '../../protocol/maelstrom/envelope.ts';
 import { asProtocol } from '../../protocol/system.ts';
 import { type ClientId, type MessageCounters, decodeFrame, messageType } from '../../protocol/wire.ts';
-import { crashDetails } from '../../runtimes/crash-format.ts';
-import { ProgramError } from '../../runtimes/program/program-error.ts';
-import { wakeTimer } from '../../runtimes/program/program-node.ts';
-import { SimulatedClients } from '../../runtimes/simulated/clients.ts';
-import { Interruptions } from '../../runtimes/simulated/interruptions.ts';
-import type { Transit } from '../../runtimes/simulated/message-observer.ts';
-import {
-  type TransportHooks,
-  defaultProfile,
-  reliableProfile,
-  SimulatedNetwork,
-} from '../../runtimes/simulated/network.ts';
-import { SimulatedNode } from '../../runtimes/simulated/node.ts';
-import { RealTime } from '../../runtimes/simulated/real-time.ts';
-import { type StepObserver, Timeline } from '../../runtimes/simulated/timeline.ts';
+import { crashDetails } from '../crash-format.ts';
+import { ProgramError } from '../program-error.ts';
+import { wakeTimer } from './program/program-node.ts';
+import { SimulatedClients } from './runtime/clients.ts';
+import { Interruptions } from './runtime/interruptions.ts';
+import type { Transit } from './runtime/message-observer.ts';
+import { type TransportHooks, defaultProfile, reliableProfile, SimulatedNetwork } from './runtime/network.ts';
+import { SimulatedNode } from './runtime/node.ts';
+import { RealTime } from './runtime/real-time.ts';
+import { type StepObserver, Timeline } from './runtime/timeline.ts';
 import type {
   Cluster,
   Deployment,
@@ -53,10 +48,10 @@ import { InputWaiter } from './input-waiter.ts';
 import { MessageLog } from './message-log.ts';
 import { NodeLogs } from './node-logs.ts';
 import { type StepWatcher, withWatchers } from './node-step.ts';
-import { type ProgramLauncher, Programs } from './programs.ts';
+import { type ProgramLauncher, Programs } from './program/programs.ts';
 import { RoleLog } from './role-log.ts';
 import { RunawayDetector } from './runaway.ts';
-import { Servers, type ServersOptions } from './servers.ts';
+import { Servers, type ServersOptions } from './server/servers.ts';
 import { StormDetector } from './storm.ts';
 
 /** Settings of the event loop. On virtual time, they do not affect the simulated events. */

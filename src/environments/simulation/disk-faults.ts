@@ -7,7 +7,7 @@ import { pluralize } from '../../core/format.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Cancel, type Duration, milliseconds, seconds } from '../../core/time.ts';
 import { readRecords } from '../../protocol/record-log.ts';
-import type { SimulatedNode } from '../../runtimes/simulated/node.ts';
+import type { SimulatedNode } from './runtime/node.ts';
 import { formatElapsed, type Result, type Done, type Fault, type FaultId } from '../faults.ts';
 import type { NodeFaults } from './node-faults.ts';
 import { type FaultHandler, collectResults, getNode, type SimulatedParts, endedEarly } from './parts.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { NodeId } from '../../core/ids.ts';
 import { seeded } from '../../core/random.ts';
 import { milliseconds } from '../../core/time.ts';
-import { Timeline } from '../../runtimes/simulated/timeline.ts';
+import { Timeline } from './runtime/timeline.ts';
 import { Echoes } from './echoes.ts';
 import { makeStep } from './testing/steps.ts';
 

@@ -14,7 +14,7 @@ import type { Random } from '../../core/random.ts';
 import { type Instant, instant, nanoseconds } from '../../core/time.ts';
 import type { Encoded } from '../../protocol/encoding.ts';
 import { decodeFrame, messageType } from '../../protocol/wire.ts';
-import type { Timeline } from '../../runtimes/simulated/timeline.ts';
+import type { Timeline } from './runtime/timeline.ts';
 import type { NetworkProfile } from '../environment.ts';
 import { type NodeStep, type StepWatcher, messageShape, involvedNodes } from './node-step.ts';
 

@@ -7,7 +7,7 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
 import { milliseconds, nanoseconds } from '../../core/time.ts';
 import type { Json } from '../../core/json.ts';
-import type { SimulatedNode } from '../../runtimes/simulated/node.ts';
+import type { SimulatedNode } from './runtime/node.ts';
 import type { Countdown, Trigger, Done, Fault, FaultId, FaultKind, Faults } from '../faults.ts';
 import { affectedNodes } from '../faults.ts';
 import type { Membership } from '../membership.ts';
@@ -17,7 +17,7 @@ import { LinkFaults } from './link-faults.ts';
 import { NodeFaults } from './node-faults.ts';
 import { PacketFaults } from './packet-faults.ts';
 import type { FaultHandler, SimulatedParts } from './parts.ts';
-import { ServerDiskFaults } from './server-disk-faults.ts';
+import { ServerDiskFaults } from './server/server-disk-faults.ts';
 
 type Handlers = { readonly [K in FaultKind]: FaultHandler<Extract<Fault, { kind: K }>> };
 

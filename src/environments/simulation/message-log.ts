@@ -1,5 +1,5 @@
 /** Reports each copy of a message once, as soon as its fate is known. */
-import type { MessageObserver, Transit } from '../../runtimes/simulated/message-observer.ts';
+import type { MessageObserver, Transit } from './runtime/message-observer.ts';
 import { decodeFrame } from '../../protocol/wire.ts';
 import type { ObservedMessage } from '../environment.ts';
 

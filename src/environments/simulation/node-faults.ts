@@ -5,8 +5,8 @@
 import type { NodeId } from '../../core/ids.ts';
 import type { Duration } from '../../core/time.ts';
 import { inMilliseconds, microseconds, milliseconds } from '../../core/time.ts';
-import { describePowerLosses } from '../../runtimes/server/power-loss.ts';
-import type { SimulatedNode } from '../../runtimes/simulated/node.ts';
+import { describePowerLosses } from './server/power-loss.ts';
+import type { SimulatedNode } from './runtime/node.ts';
 import { type Done, type Fault, type FaultId, combineResults, success } from '../faults.ts';
 import { encodeFrame } from '../../protocol/wire.ts';
 import { endedEarly, type FaultHandler, getNode, type SimulatedParts } from './parts.ts';

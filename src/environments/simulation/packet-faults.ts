@@ -6,8 +6,8 @@
 import { seeded } from '../../core/random.ts';
 import type { Duration } from '../../core/time.ts';
 import { microseconds, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
-import { type LinkFault, noLinkFault } from '../../runtimes/simulated/link-fault.ts';
-import type { SimulatedProfile } from '../../runtimes/simulated/network.ts';
+import { type LinkFault, noLinkFault } from './runtime/link-fault.ts';
+import type { SimulatedProfile } from './runtime/network.ts';
 import type { Result, Done, Fault, FaultId, Link, PacketInterference, MessageFilter } from '../faults.ts';
 import { formatElapsed } from '../faults.ts';
 import { maxArrivalTime, sendDuration, LinkProbes, type ProbeCounts, type ProbePlan } from './link-probes.ts';

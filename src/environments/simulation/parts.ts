@@ -1,12 +1,12 @@
 /** The parts of a simulated cluster that faults act on. */
 import type { NodeId } from '../../core/ids.ts';
-import type { SimulatedClients } from '../../runtimes/simulated/clients.ts';
-import type { SimulatedNetwork } from '../../runtimes/simulated/network.ts';
-import type { SimulatedNode } from '../../runtimes/simulated/node.ts';
-import type { Timeline } from '../../runtimes/simulated/timeline.ts';
+import type { SimulatedClients } from './runtime/clients.ts';
+import type { SimulatedNetwork } from './runtime/network.ts';
+import type { SimulatedNode } from './runtime/node.ts';
+import type { Timeline } from './runtime/timeline.ts';
 import { combineResults, type Result, type Done, type FaultId } from '../faults.ts';
 import type { InputWaiter } from './input-waiter.ts';
-import type { Servers } from './servers.ts';
+import type { Servers } from './server/servers.ts';
 import type { TriggerDetector } from './triggers.ts';
 
 export interface SimulatedParts {

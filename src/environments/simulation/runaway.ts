@@ -11,8 +11,8 @@ import { formatCount } from '../../core/format.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { milliseconds, seconds } from '../../core/time.ts';
 import { currentStep, setStepOwner } from '../../protocol/current-step.ts';
-import type { Timeline } from '../../runtimes/simulated/timeline.ts';
-import { findSystemPosition, mapStackToSources } from '../../runtimes/source-positions.ts';
+import type { Timeline } from './runtime/timeline.ts';
+import { findSystemPosition, mapStackToSources } from '../source-positions.ts';
 import type { Finding } from '../environment.ts';
 import { ownWatchdog, tickMs } from './watchdog.ts';
 

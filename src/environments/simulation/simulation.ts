@@ -1,8 +1,8 @@
 /**
  * The simulated environment, which runs a whole cluster in memory on virtual time. The same seed produces the same run.
  */
-import { requireSupervisor, startSupervised } from '../../runtimes/program/supervised-process.ts';
-import type { StepObserver } from '../../runtimes/simulated/timeline.ts';
+import { requireSupervisor, startSupervised } from '../supervisor/supervised-process.ts';
+import type { StepObserver } from './runtime/timeline.ts';
 import { type Capabilities, supported } from '../capabilities.ts';
 import type { Environment } from '../environment.ts';
 import { SimulatedCluster } from './cluster.ts';

@@ -1,11 +1,11 @@
 /** Users repeat a search by its seeds, so a released search must keep its plans. Never update these hashes. */
 import { expect, it } from 'vitest';
 import { catalogue, programCatalogue } from '../../../src/cli/catalogue.ts';
-import type { Catalogue } from '../../../src/harness/plan/catalogue.ts';
-import type { PlanRequest } from '../../../src/harness/plan/expand.ts';
-import type { Test } from '../../../src/harness/plan/plan.ts';
-import { formatStoredPlan } from '../../../src/harness/results/stored-plan.ts';
-import { stores } from '../../../stores/index.ts';
+import type { Catalogue } from '../../../src/run/plan/catalogue.ts';
+import type { PlanRequest } from '../../../src/run/plan/expand.ts';
+import type { Test } from '../../../src/run/plan/plan.ts';
+import { formatStoredPlan } from '../../../src/run/results/stored-plan.ts';
+import { stores } from '../../../systems/stores/index.ts';
 import { digest, drawTests, releasedSearches } from './draws.ts';
 
 /** Returns the plan as stored in test.json. Options with default values are omitted, so that new ones may be added. */

@@ -5,11 +5,11 @@
 import { expect, it } from 'vitest';
 import { catalogue } from '../../../src/cli/catalogue.ts';
 import { simulation } from '../../../src/environments/simulation/simulation.ts';
-import { defaultCheckLimits } from '../../../src/harness/judge/model-reports.ts';
-import { run } from '../../../src/harness/run.ts';
+import { defaultCheckLimits } from '../../../src/run/judge/model-reports.ts';
+import { run } from '../../../src/run/run.ts';
 import { digest, drawTests, releasedSearches } from './draws.ts';
 
-const limits = { ...defaultCheckLimits, workers: 0, onlyClaims: true };
+const limits = { ...defaultCheckLimits, workers: 0, onlyClaims: true } as const;
 
 it.each(Object.keys(catalogue.systems))('%s', async (system) => {
   const hashes = [];

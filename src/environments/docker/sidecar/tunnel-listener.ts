@@ -4,7 +4,7 @@
  */
 import type { Server, Socket } from 'node:net';
 import { createServer } from 'node:net';
-import type { Address } from '../../../runtimes/real/address.ts';
+import type { Address } from '../../real/node/address.ts';
 import type { Sidecar } from './sidecar.ts';
 
 export class TunnelListener {

@@ -1,0 +1,197 @@
+/**
+ * Estimates the longest timeout of a node program or a store, because the swarm derives all its times from it.
+ * One short run with a light load isolates a node a few times:
+ *
+ * - If the nodes elect leaders, the estimate is the median time until an isolated leader was replaced.
+ * - Otherwise it is the typical period of the messages that timers send, such as retries and gossip. The messages of a
+ *   store are opaque, so it gets a default instead.
+ */
+import { UnsupportedError } from '../../core/errors.ts';
+import type { NodeId } from '../../core/ids.ts';
+import { isLeading } from '../../core/inspection.ts';
+import { type Duration, milliseconds, seconds } from '../../core/time.ts';
+import type { Cluster, Environment, ObservedMessage } from '../../environments/environment.ts';
+import { defaultCheckLimits } from '../../run/judge/model-reports.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import type { Test } from '../../run/plan/plan.ts';
+import { type RunSettings, run } from '../../run/run.ts';
+import { rounded } from './draw-options.ts';
+import { defaultTimeout } from './draw-program.ts';
+
+export interface Calibration {
+  /** In milliseconds. */
+  readonly timeout: number;
+  /** What was measured. `none` means that the timeout is a default. */
+  readonly evidence: 'elections' | 'timers' | 'none';
+  /** The first mistake or crash of the program, if any. */
+  readonly findings: readonly string[];
+}
+
+/** In milliseconds. */
+const timeouts = { min: 100, max: 10_000 };
+/** How long to wait for the first leader, and then for a reaction to each isolation. */
+const [maxStartTime, maxIsolationTime] = [seconds(4), milliseconds(timeouts.max)];
+const isolations = 3;
+/** Stores are tuned for real networks, and some take several timeouts to fail over. */
+const maxFailoverTime = seconds(20);
+
+/**
+ * Returns the request for the calibration run. Its seed is fixed, so that all shards of a campaign get the same result.
+ * A store may work only with the given number of nodes.
+ */
+export const calibrationRequest = (
+  { system, source, workload, set, nodeCount }: PlanRequest,
+  isStore: boolean,
+): PlanRequest => ({
+  system,
+  source,
+  workload,
+  set,
+  seed: 1,
+  nodeCount: (isStore ? nodeCount : undefined) ?? 3,
+  rate: 2,
+  timeLimit: 60,
+});
+
+/**
+ * `test` is the expanded `calibrationRequest`, and `environment` is the simulation. Rejects with a UsageError if the
+ * system does not start, and with an UnsupportedError if the simulation cannot run it.
+ */
+export async function calibrate(
+  { test, completed }: Required<Pick<RunSettings, 'test' | 'completed'>>,
+  environment: Environment,
+  signal: AbortSignal,
+): Promise<Calibration> {
+  const done = new AbortController();
+  const isStore = test.system.kind === 'service';
+  const messages: ObservedMessage[] = [];
+  const deployed: { cluster: Cluster; elections: ElectionTimer }[] = [];
+  const deploy: Environment['deploy'] = async (deployment, own) => {
+    const observer = isStore ? {} : { onMessage: (one: ObservedMessage) => void messages.push(one) };
+    const cluster = await environment.deploy({ ...deployment, ...observer }, own);
+    deployed.push({ cluster, elections: new ElectionTimer(cluster, test, () => done.abort()) });
+    return cluster;
+  };
+  await run({
+    test,
+    completed,
+    environment: { ...environment, deploy },
+    resultsFolder: null,
+    version: '',
+    program: '',
+    limits: { ...defaultCheckLimits, workers: 0, onlyClaims: true },
+    signal: AbortSignal.any([signal, done.signal]),
+    onProgress: ({ phase }) => (phase === 'setup' || phase === 'main' ? deployed[0]?.elections.poll() : undefined),
+  });
+  const cluster = deployed[0]?.cluster;
+  const findings = (cluster?.findings() ?? []).slice(0, 1).map(({ text }) => text);
+  const [failure] = cluster?.failures?.() ?? [];
+  if (failure !== undefined) throw new UnsupportedError(failure);
+  const elections = deployed[0]?.elections.durations ?? [];
+  // The first election often starts at once, so it counts only if there was no other. For a store, it is part of the start.
+  const time =
+    median(elections.slice(1)) ?? (isStore ? null : (elections[0] ?? findTimerPeriod(messages, test.plan.nodes)));
+  if (time === null) return { timeout: defaultTimeout, evidence: 'none', findings };
+  const timeout = Math.min(timeouts.max, Math.max(timeouts.min, rounded(time / 1e6)));
+  return { timeout, evidence: elections.length > 0 ? 'elections' : 'timers', findings };
+}
+
+/** Returns how long to wait for a new leader. A store that cannot show a failover is only started. */
+function maxWait({ system, plan }: Test): Duration {
+  if (system.kind !== 'service') return maxIsolationTime;
+  return plan.nodes.length < 3 || system.leadership !== undefined ? seconds(0) : maxFailoverTime;
+}
+
+/** Isolates each new leader, or the first node if there is none, and measures the time until the next election. */
+class ElectionTimer {
+  /** In nanoseconds. */
+  readonly durations: number[] = [];
+  readonly #cluster: Cluster;
+  readonly #maxWait: Duration;
+  readonly #finish: () => void;
+  #isolated: NodeId | null = null;
+  /** The number of isolations so far, which is also the id of the active fault. */
+  #count = 0;
+  #since: number;
+  #highestTerm = -Infinity;
+  #isFinished = false;
+
+  constructor(cluster: Cluster, test: Test, finish: () => void) {
+    this.#cluster = cluster;
+    this.#maxWait = maxWait(test);
+    // A store may have taken long to start.
+    this.#since = test.system.kind === 'service' ? cluster.world.now() : 0;
+    this.#finish = finish;
+  }
+
+  /** Must be called periodically. */
+  poll(): void {
+    const { nodes, world, faults } = this.#cluster;
+    if (this.#isFinished) return;
+    const waited = world.now() - this.#since;
+    if (waited > this.#maxWait || this.#cluster.findings().length > 0) return this.#end();
+    if (this.#isolated === null && waited > maxStartTime) return this.#isolate(nodes[0] as NodeId);
+    for (const node of nodes)
+      faults.inspect(node, (result) => {
+        if (result.ok && isLeading(result.value)) this.#onLeader(node, result.value.term);
+      });
+  }
+
+  #onLeader(node: NodeId, term: number | undefined): void {
+    if (this.#isFinished || node === this.#isolated || (term !== undefined && term <= this.#highestTerm)) return;
+    const now = this.#cluster.world.now();
+    // A late first election is timed from the start of the cluster, although a node was isolated in the meantime.
+    this.durations.push(this.durations.length === 0 ? now : now - this.#since);
+    this.#highestTerm = term ?? this.#highestTerm;
+    // Without terms, a deposed leader that has not noticed yet would count as newly elected.
+    if (this.durations.length > (term === undefined ? 1 : isolations)) return this.#end();
+    this.#isolate(node);
+  }
+
+  #isolate(node: NodeId): void {
+    const { nodes, world, faults } = this.#cluster;
+    if (this.#isolated !== null) faults.heal(this.#count, () => {});
+    const cut = nodes.flatMap((other) => (other === node ? [] : [[node, other] as const, [other, node] as const]));
+    faults.inject(++this.#count, { kind: 'partition', cut }, () => {});
+    [this.#isolated, this.#since] = [node, world.now()];
+  }
+
+  #end(): void {
+    this.#isFinished = true;
+    this.#finish();
+  }
+}
+
+/** A message that a node sends within this time after receiving one counts as a reaction to it. */
+const reactionTime = milliseconds(2);
+
+/**
+ * Returns the median period of the messages that nodes send without a preceding input, in nanoseconds, or null if there
+ * are none. A message is compared with the last one on its link that has the same content, or else the same type.
+ */
+export function findTimerPeriod(messages: readonly ObservedMessage[], nodes: readonly string[]): number | null {
+  const events = messages
+    .flatMap((message) => [
+      { at: message.sentAt, isInput: false, message },
+      ...(message.receivedAt === null ? [] : [{ at: message.receivedAt, isInput: true, message }]),
+    ])
+    .toSorted((one, other) => one.at - other.at || Number(other.isInput) - Number(one.isInput));
+  const [inputAt, sentAt] = [new Map<string, number>(), new Map<string, number>()];
+  const periods: number[] = [];
+  for (const { at, isInput, message } of events) {
+    const { from, to, frame } = message;
+    if (isInput) inputAt.set(to, at);
+    if (isInput || !nodes.includes(from)) continue;
+    const content = frame.replace(/"msg_id":\d+/, '');
+    const type = `${from} ${to} ${/"type":"[^"]*"/.exec(frame)?.[0]}`;
+    const isTimer = at - (inputAt.get(from) ?? -Infinity) > reactionTime;
+    const period = at - (sentAt.get(content) ?? sentAt.get(type) ?? at);
+    if (isTimer && period > reactionTime) periods.push(period);
+    sentAt.set(content, at).set(type, at);
+  }
+  return median(periods);
+}
+
+/** Returns the lower median, or null for an empty list. */
+const median = (values: readonly number[]): number | null =>
+  values.toSorted((one, other) => one - other)[(values.length - 1) >> 1] ?? null;

@@ -1,0 +1,126 @@
+/**
+ * Checks that a seed always produces the same trace, so that failures are reproducible. The seed runs in two threads
+ * with different prior state, and the trace hashes are compared. If they differ, both threads rerun it and record every
+ * step. The first differing step is at, or shortly after, the point where real time or real randomness leaked in.
+ */
+import { HarnessError } from '../../core/errors.ts';
+import { areRunaways, isFailing, type SeedResult } from '../seed-result.ts';
+import type { RunSeed } from '../run-seeds.ts';
+
+/** One step of a simulation: machine `who` handled `input` at virtual time `at`, in nanoseconds. */
+export interface Step {
+  readonly at: number;
+  readonly who: string;
+  readonly kind: string;
+  readonly input: string;
+}
+
+export type RecordSeed = (seed: number) => Promise<readonly Step[]>;
+
+export interface SeedThread {
+  readonly run: RunSeed;
+  readonly record: RecordSeed;
+}
+
+export interface DeterminismCheck {
+  /** Whether to run a seed a second time, given the result of its first run. */
+  readonly runsTwice: (result: SeedResult) => boolean;
+  /** Whether a seed of a built-in protocol needs a trace hash. Default: every seed does. */
+  readonly needsHash?: (seed: number) => boolean;
+  /** Whether a seed that has failed without a trace hash is run again to get one. */
+  readonly hashesFailures?: boolean;
+  /** Returns an explanation if the system is not to blame for different traces. See `describeUnrepeatable`. */
+  readonly describeLimit?: (seed: number) => string | null;
+}
+
+/** Runs the selected seeds in both threads. Different traces are a finding, unless they are a limit of the harness. */
+export const runTwice =
+  (first: SeedThread, second: SeedThread, check: DeterminismCheck = { runsTwice: () => true }): RunSeed =>
+  async (seed) => {
+    const one = await first.run(seed);
+    if (!check.runsTwice(one)) return one;
+    // A failure stands even if it cannot be confirmed, for example after an interruption.
+    let failed = isFailing(one) ? one : null;
+    try {
+      const other = await second.run(seed);
+      failed ??= isFailing(other) ? other : null;
+      if (one.trace === null || other.trace === null)
+        throw new HarnessError(`Seed ${seed} produced no trace to compare.`);
+      const compared = { ...one, compared: true };
+      if (one.trace.hash === other.trace.hash || areRunaways(one, other)) return compared;
+      const difference = await describeDivergence(seed, first, second);
+      const limit = check.describeLimit?.(seed) ?? null;
+      return limit === null
+        ? reportDivergence(compared, other, difference)
+        : reportLimit(compared, other, limit, difference);
+    } catch (error) {
+      if (failed === null) throw error;
+      return failed;
+    }
+  };
+
+const nondeterminism = 'The run is not deterministic';
+
+/** Whether the two runs of the seed took different steps. */
+export const isNondeterministic = ({ headline, reasons }: SeedResult): boolean =>
+  [headline, ...reasons].some((text) => text.startsWith(nondeterminism));
+
+function reportDivergence(one: SeedResult, other: SeedResult, difference: string): SeedResult {
+  const headline = `${nondeterminism}: it produced the traces ${one.trace?.hash} and ${other.trace?.hash}.`;
+  if (one.kind === 'violated') return { ...one, reasons: [headline, difference, ...one.reasons] };
+  const before = isFailing(one) ? [one.headline, ...one.reasons] : [];
+  return { ...one, kind: 'finding', headline, reasons: [difference, ...before] };
+}
+
+/** A failure that either run has shown remains a failure. Otherwise the seed is undecided. */
+function reportLimit(one: SeedResult, other: SeedResult, limit: string, difference: string): SeedResult {
+  const failed = [one, other].find(isFailing);
+  const headline = `${nondeterminism}.`;
+  const reason = `${headline} ${limit}\n${difference}`;
+  if (failed === undefined) return { ...one, kind: 'unknown', headline, reasons: [reason] };
+  return { ...failed, compared: true, reasons: [reason, ...failed.reasons] };
+}
+
+async function describeDivergence(seed: number, first: SeedThread, second: SeedThread): Promise<string> {
+  const [one, other] = [await first.record(seed), await second.record(seed)];
+  return (
+    describeFirstDifference(one, other) ??
+    'Two more runs produced identical steps, so the cause is intermittent and outside the simulation.'
+  );
+}
+
+/** Shows the first step that differs, on several lines. Returns null if there is none. */
+export function describeFirstDifference(one: readonly Step[], other: readonly Step[]): string | null {
+  const index = firstDifference(one, other);
+  if (index === null) return null;
+  return [
+    `The runs first differ at step ${index + 1}:`,
+    `  first run:  ${formatStep(one[index])}`,
+    `  second run: ${formatStep(other[index])}`,
+    ...(index === 0 ? [] : [`  previous:   ${formatStep(one[index - 1])}`]),
+  ].join('\n');
+}
+
+/** Returns the index of the first step that differs, or null if there is none. */
+export function firstDifference(one: readonly Step[], other: readonly Step[]): number | null {
+  for (let index = 0; index < Math.max(one.length, other.length); index++) {
+    const [left, right] = [one[index], other[index]];
+    if (
+      left?.at !== right?.at ||
+      left?.who !== right?.who ||
+      left?.kind !== right?.kind ||
+      left?.input !== right?.input
+    )
+      return index;
+  }
+  return null;
+}
+
+const maxInputLength = 300;
+
+function formatStep(step: Step | undefined): string {
+  if (step === undefined) return '(ended)';
+  const { at, who, kind, input } = step;
+  const shown = input.length > maxInputLength ? `${input.slice(0, maxInputLength)}...` : input;
+  return `${(at / 1e6).toFixed(6)} ms, ${who}, ${kind}${shown === '' ? '' : `: ${shown}`}`;
+}

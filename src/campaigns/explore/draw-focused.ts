@@ -1,0 +1,153 @@
+/**
+ * The quorum churn of `--search focused`, tuned with `npm run bench:search` for the CPU time until a bug is found. It
+ * differs from that of `mixed` mainly in these ways:
+ *
+ * - Consecutive seeds take turns among several kinds of run (focused-turns.ts), so that a short search misses none.
+ * - A timeout spans fewer heartbeats, which are most of the steps of a leader-based system.
+ * - Clients usually give up soon. Their retries at nodes that cannot serve are otherwise up to a third of all steps.
+ * - Some runs have clock faults, and messages that are lost or very late.
+ */
+import { nodeNames } from '../../core/ids.ts';
+import { type Random, seeded } from '../../core/random.ts';
+import { inSeconds } from '../../core/time.ts';
+import { recoveryGuarantee } from '../../run/drive/recovery.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import { maxDelay, parseNetwork } from '../../run/plan/network.ts';
+import { type Test, claimsOf } from '../../run/plan/plan.ts';
+import { drawSystem, logUniform, needsAccurateTimeouts, nodeCountsFor, rounded, userSettings } from './draw-options.ts';
+import {
+  type ChurnTuning,
+  drawQuorumChurn,
+  mixedTuning,
+  onlyConverges,
+  scaleOperationTimeout,
+} from './draw-quorum-churn.ts';
+import { type Turn, turnOf } from './focused-turns.ts';
+
+/** The other seeds get fault bursts or long faults, which cost two to three times as much. */
+const churnProbability = 0.94;
+
+/** Returns null if this seed does not draw quorum churn, or if the request does not allow it. */
+export function drawFocusedChurn(base: PlanRequest, widest: Test, seed: number): PlanRequest | null {
+  const random = seeded(seed).fork('focused');
+  const turn = turnOf(widest, seed);
+  const size = turn.nodeCount;
+  const fits =
+    size !== undefined && widest.system.countByzantine === undefined && nodeCountsFor(widest, [size])[0] === size;
+  const nodeCount = base.nodeCount ?? (fits ? size : undefined);
+  const sizes = turn.prefersSmallSizes === true ? drawSizes(base, widest, random.fork('sizes')) : [];
+  const set = [...(base.set ?? []), ...sizes];
+  const tuning = drawTuning(turn, widest, random.fork('tuning'));
+  const drawn = drawRecovering({ ...base, nodeCount, set }, widest, seed, tuning);
+  if (drawn === null) return null;
+  return {
+    ...drawn,
+    churnProfile: turn.profile,
+    ...drawLength(widest, random.fork('length')),
+    ...drawClockFaults(turn, widest, drawn, random.fork('clock')),
+    ...(base.attemptTimeout === undefined && base.operationTimeout === undefined
+      ? drawTimeouts(turn, widest, drawn, random.fork('timeouts'))
+      : {}),
+    ...(base.weather === undefined ? drawLateMessages(base, widest, drawn, random.fork('network')) : {}),
+  };
+}
+
+/** Falls back to the mildest times of `mixed` if only they let the system claim recovery, because stalls are bugs too. */
+function drawRecovering(base: PlanRequest, widest: Test, seed: number, tuning: ChurnTuning): PlanRequest | null {
+  const recovers = (drawn: PlanRequest): boolean => recoveryGuarantee(withTimes(widest, drawn)).kind === 'guaranteed';
+  const tuned = drawQuorumChurn(base, widest, seed, tuning);
+  if (tuned === null || recovers(tuned)) return tuned;
+  const { exponent, minDelay } = mixedTuning;
+  const fallback = drawQuorumChurn(base, widest, seed, { ...tuning, exponent, minDelay, spreads: [1.2] });
+  return fallback !== null && recovers(fallback) ? fallback : tuned;
+}
+
+/** Applies the parts of a request that determine the time bounds of the system's claims. */
+function withTimes(widest: Test, drawn: PlanRequest): Test {
+  const { plan } = widest;
+  const nodes = nodeNames(drawn.nodeCount ?? plan.nodes.length);
+  const systemOptions = { ...plan.systemOptions, ...userSettings(drawn, widest).system };
+  const weather = drawn.weather === undefined ? plan.weather : parseNetwork(drawn.weather);
+  return { ...widest, plan: { ...plan, nodes, systemOptions, weather } };
+}
+
+function drawTuning(turn: Turn, widest: Test, random: Random): ChurnTuning {
+  const times = { exponent: 0.48, spreads: turn.variesTimes === true ? [1.8] : [1.2, 1.4] };
+  return {
+    ...mixedTuning,
+    ...(needsAccurateTimeouts(widest) ? {} : times),
+    probability: churnProbability,
+    nemeses: turn.nemeses ?? {},
+    // On a faster network, nodes that bounce a message back and forth would use up most of the CPU time.
+    minDelay: 0.006,
+    replay: turn.replays === true ? 1 : mixedTuning.replay,
+    length: turn.length ?? 150,
+    workload: drawKeys(turn, widest, random),
+  };
+}
+
+/** Transactions interfere across keys and shards, whereas `mixed` mostly draws a single key. */
+function drawKeys({ keys }: Turn, widest: Test, random: Random): ChurnTuning['workload'] {
+  if (widest.workload.functions(widest.plan.workloadOptions).includes('txn'))
+    return { keys: random.pick([2, 3, 5, 8]) };
+  return keys === undefined || onlyConverges(widest) ? {} : { keys: random.pick(keys), 'operations-per-key': 150 };
+}
+
+/** Adds clock faults. They are long faults, so each spans several transitions. */
+function drawClockFaults(turn: Turn, widest: Test, drawn: PlanRequest, random: Random): Partial<PlanRequest> {
+  const { nemesis, strikes: pace = 0, nemesisInterval } = drawn;
+  const hasClock = widest.selections.some((one) => one.nemesis.name === 'clock' && one.variants.length > 0);
+  if (!hasClock || onlyConverges(widest)) return {};
+  if (!random.chance(turn.nemeses?.['clock'] ?? 0.15)) return {};
+  // The first one starts after a third of the interval, and must not fall into the warmup, which includes an election.
+  const ideal = rounded((widest.system.leadership === 'leaderless' ? 4 : 12) * pace);
+  const interval = nemesisInterval ?? ideal;
+  const fitsRun = interval >= ideal / 2 && interval <= 4 * ideal;
+  return fitsRun ? { nemesis: `${nemesis},clock`, nemesisInterval: interval } : {};
+}
+
+/** Gives each option with `explored` values a second chance to take one. Times are scaled instead. */
+function drawSizes(base: PlanRequest, widest: Test, random: Random): readonly string[] {
+  const options = widest.system.options.filter(
+    ({ unit, fallback }) => unit === undefined && typeof fallback === 'number',
+  );
+  return drawSystem(userSettings(base, widest).system, { ...widest, system: { ...widest.system, options } }, random);
+}
+
+/** Draws the operation timeout from the two ends of the range of `mixed`, but leaves an operation enough time. */
+function drawTimeouts(
+  { longRetries = 0.25 }: Turn,
+  widest: Test,
+  drawn: PlanRequest,
+  random: Random,
+): Partial<PlanRequest> {
+  const { strikes: pace = 0, attemptTimeout = 0 } = drawn;
+  const factor = random.chance(longRetries) ? 12 : 1.5;
+  const needed = claimsOf(withTimes(widest, drawn))
+    .flatMap(({ operationTime }) => operationTime ?? [])
+    .map(inSeconds);
+  return { operationTimeout: scaleOperationTimeout(pace, Math.max(attemptTimeout, ...needed), factor) };
+}
+
+/** Replicas are compared only at the end of a run. If that is the only check, many short runs beat a long one. */
+const drawLength = (widest: Test, random: Random): Partial<PlanRequest> =>
+  onlyConverges(widest) && random.chance(0.6) ? { shifts: 4 + random.below(12) } : {};
+
+/**
+ * These are packet faults, so they require the `packets` nemesis. If `all` omits it to avoid false suspicions, late
+ * duplicates remain, because they delay no heartbeat.
+ */
+function drawLateMessages(base: PlanRequest, widest: Test, drawn: PlanRequest, random: Random): Partial<PlanRequest> {
+  const { nemesis = '', strikes: pace = 0, weather } = drawn;
+  const drawTime = (min: number, max: number): number =>
+    Math.min(maxDelay, rounded(1000 * pace * logUniform(min, max, random)));
+  const duplicates = { weather: `${weather},late-duplicate=0.15,late-duplicate-max=${drawTime(0.3, 8)}` };
+  const kind = random.unit();
+  if (!nemesis.split(',').includes('packets'))
+    return base.nemesis === 'all' && needsAccurateTimeouts(widest) && kind < 0.5 ? duplicates : {};
+  // No system claims progress while messages are held back.
+  if (kind < 0.2)
+    return { weather: `${weather},hold=${random.pick([0.03, 0.1])},hold-max=${drawTime(0.3, 5)}`, liveness: false };
+  if (kind < 0.4) return duplicates;
+  return kind < 0.5 ? { weather: `${weather},loss=0.05` } : {};
+}

@@ -1,0 +1,155 @@
+/** Draws the options that the user did not set: the node count, and the options of the system and the workload. */
+import { UsageError } from '../../core/errors.ts';
+import { nodeNames } from '../../core/ids.ts';
+import type { Random } from '../../core/random.ts';
+import { strictestAssumptions } from '../../run/judge/assumptions.ts';
+import { areClaimsDecidable } from '../../run/judge/model-reports.ts';
+import { originalOptionName } from '../../core/aliases.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import { parseSettings, durationOptions } from '../../run/plan/options.ts';
+import { type Test, claimsOf, defaultNodeCount, systemOptionsOf } from '../../run/plan/plan.ts';
+
+/**
+ * Filters `counts` to the node counts that the options allow. Claims may depend on the count: R=1 and W=5 are
+ * linearizable on five nodes but only eventually consistent on six. If the workload can check the claims for the
+ * default count, counts for which it cannot are dropped too.
+ */
+export function nodeCountsFor(widest: Test, counts: readonly number[]): readonly number[] {
+  const defaultCount = defaultNodeCount(widest.system);
+  const accepted = counts.filter((count) => accepts(widest, count) && countSpared(widest, count) < count);
+  const possible = accepted.length === 0 && accepts(widest, defaultCount) ? [defaultCount] : accepted;
+  const [closest = defaultCount] = possible.toSorted(
+    (one, other) => Math.abs(one - defaultCount) - Math.abs(other - defaultCount),
+  );
+  const isDecidable = (count: number): boolean =>
+    areClaimsDecidable({ ...widest, plan: { ...widest.plan, nodes: nodeNames(count) } });
+  if (isDecidable(closest)) return possible.filter(isDecidable);
+  // More Byzantine nodes than the default cluster tolerates need a larger one.
+  const largest = widest.plan.nodes.length;
+  return widest.system.countByzantine !== undefined && isDecidable(largest) ? [largest] : possible;
+}
+
+/**
+ * Whether the system accepts the plan's options, overridden by `options`, with this many nodes. For example, a quorum
+ * of five needs five nodes.
+ */
+function accepts({ system, plan }: Test, nodeCount: number, options: Test['plan']['systemOptions'] = {}): boolean {
+  const systemOptions = { ...plan.systemOptions, ...options };
+  try {
+    system.claims(systemOptionsOf({ ...plan, systemOptions }), nodeNames(nodeCount));
+    return true;
+  } catch (error) {
+    if (error instanceof UsageError) return false;
+    throw error;
+  }
+}
+
+/** Returns how many nodes of a cluster of this size the claims assume to be never down. */
+export function countSpared(test: Test, nodeCount: number = test.plan.nodes.length): number {
+  const claims = claimsOf({ ...test, plan: { ...test.plan, nodes: nodeNames(nodeCount) } });
+  return strictestAssumptions(claims).neverDown?.length ?? 0;
+}
+
+/** Whether a false suspicion would leave the run unjudged. Timeouts and network must then keep a failure detector accurate. */
+export const needsAccurateTimeouts = (test: Test): boolean =>
+  claimsOf(test).some(({ assumes }) => assumes.noFalseSuspicion === true);
+
+/** Returns the options that the user set, grouped by owner (system or workload). */
+export const userSettings = ({ set = [] }: PlanRequest, { system, workload }: Test): ReturnType<typeof parseSettings> =>
+  parseSettings(set, [
+    { owner: 'system', name: system.name, definitions: system.options },
+    { owner: 'workload', name: workload.name, definitions: workload.options },
+  ]);
+
+/** Whether a system option must keep its value, because the user set it or a planted bug needs it. */
+const isPinned = (set: Test['plan']['systemOptions'], { bug }: Pick<Test, 'bug'>, name: string): boolean =>
+  Object.hasOwn(set, name) || Object.hasOwn(bug?.options ?? {}, name);
+
+/**
+ * Draws system options, using only the values in `explored` because options determine what a system claims. Options
+ * that a planted bug needs are not drawn, since other values may hide the bug.
+ */
+export const drawSystem = (
+  set: Test['plan']['systemOptions'],
+  test: Pick<Test, 'system' | 'bug'>,
+  random: Random,
+): readonly string[] =>
+  test.system.options.flatMap(({ name, explored }) => {
+    const own = random.fork(originalOptionName('system', test.system, name));
+    if (explored === undefined || isPinned(set, test, name) || own.chance(0.5)) return [];
+    return [`system.${name}=${own.pick(explored)}`];
+  });
+
+export interface Scaling {
+  readonly nodeCount: number;
+  /** Scales the default value of a timing option, in milliseconds. */
+  readonly scaled: (time: number) => number;
+  /** Each scaled value is then multiplied or divided by a random factor of at most this size. */
+  readonly spread: number;
+}
+
+/** Draws the system's timing options that are not pinned. Returns no options if the system rejects every attempt. */
+export function drawTimes(
+  widest: Test,
+  set: Test['plan']['systemOptions'],
+  { nodeCount, scaled, spread }: Scaling,
+  random: Random,
+): { readonly [name: string]: number } {
+  const free = durationOptions(widest.system.options).filter(({ name }) => !isPinned(set, widest, name));
+  for (const factor of [spread, spread, spread, spread, 1]) {
+    const times = Object.fromEntries(
+      free.map(({ name, fallback, range: [min, max] = [1, Infinity] }) => {
+        const drawn = Math.round(scaled(Number(fallback)) * factor ** (2 * random.unit() - 1));
+        return [name, Math.min(max, Math.max(min, drawn))];
+      }),
+    );
+    if (accepts(widest, nodeCount, times)) return times;
+  }
+  return {};
+}
+
+/**
+ * Draws workload options. Options named in `drawn` take that value, clamped to their range; `drawKnobs` draws the rest.
+ */
+export function drawWorkload(
+  set: Test['plan']['workloadOptions'],
+  widest: Test,
+  drawn: ReadonlyMap<string, number>,
+  random: Random,
+): readonly string[] {
+  const own = widest.workload.options.flatMap(({ name, range, shareOf }) => {
+    const value = Object.hasOwn(set, name) ? undefined : drawn.get(name);
+    if (value === undefined || range === undefined) return [];
+    // A disabled operation type stays disabled, because the system or the checker may not support it.
+    if (shareOf !== undefined && widest.plan.workloadOptions[name] === 0) return [];
+    return [`workload.${name}=${Math.min(range[1], Math.max(range[0], value))}`];
+  });
+  return [...drawKnobs({ ...set, ...Object.fromEntries(drawn) }, widest, random), ...own];
+}
+
+/**
+ * Draws numeric workload options between a quarter and four times their defaults. Options that default to 0 usually
+ * stay 0.
+ */
+export function drawKnobs(
+  set: Test['plan']['workloadOptions'],
+  { system, workload }: Test,
+  random: Random,
+): readonly string[] {
+  return workload.options.flatMap(({ name, fallback, range, shareOf }) => {
+    const own = random.fork(originalOptionName('workload', workload, name));
+    if (shareOf !== undefined && !system.operations.includes(shareOf)) return [];
+    if (Object.hasOwn(set, name) || typeof fallback !== 'number' || range === undefined || own.chance(0.5)) return [];
+    const [min, max] = range;
+    const drawn = fallback === 0 ? (own.chance(0.4) ? max * own.unit() : 0) : fallback * 4 ** (2 * own.unit() - 1);
+    const whole = Number.isInteger(fallback) && max > 1 ? Math.round(drawn) : rounded(drawn);
+    const value = Math.min(max, Math.max(min, whole));
+    return value === fallback ? [] : [`workload.${name}=${value}`];
+  });
+}
+
+/** Draws from a log-uniform distribution: every order of magnitude is equally likely. */
+export const logUniform = (min: number, max: number, random: Random): number => min * (max / min) ** random.unit();
+
+/** Rounds to two significant digits, so that commands stay readable. */
+export const rounded = (number: number): number => Number(number.toPrecision(2));

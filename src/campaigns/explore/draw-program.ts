@@ -1,0 +1,201 @@
+/**
+ * Draws the runs of a node program or a store. They differ from those of a protocol in three ways:
+ *
+ * - The network does not duplicate messages. For a node program it only delivers some of them late, as Maelstrom's
+ *   does. For a store it may lose segments, which TCP retransmits.
+ * - The system's timeouts cannot be scaled. All times are multiples of the pace, which is its longest timeout.
+ * - A virtual second costs far more CPU time, so runs have few nodes, few faults and few operations.
+ */
+import { type Random, seeded } from '../../core/random.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import { maxDelay } from '../../run/plan/network.ts';
+import { longestTimeout } from '../../run/plan/options.ts';
+import { type Test, claimsOf } from '../../run/plan/plan.ts';
+import { drawBurstNemeses } from './draw-fault-bursts.ts';
+import { drawWorkload, logUniform, rounded, userSettings } from './draw-options.ts';
+import { drawChurnKeys, drawChurnNemeses } from './draw-quorum-churn.ts';
+import { type Search, drawLongFaultNemeses, usesChurn } from './swarm.ts';
+
+/** The choices that depend on the kind of system and on the workload's claim. */
+interface Style {
+  readonly nodeCounts: readonly number[];
+  /** The probability of quorum churn. */
+  readonly churn: number;
+  /** The probability of fault bursts for a seed without quorum churn. The other seeds get long faults. */
+  readonly bursts: number;
+  /** The probability that a run with short faults uses each nemesis. Defaults to those of a protocol. */
+  readonly nemeses?: { readonly [Kind in 'churn' | 'bursts']: ReadonlyMap<string, number> };
+  /** The probability that a run with long faults uses each nemesis. Defaults to that of a protocol. */
+  readonly longFaults?: number;
+  /** In seconds. */
+  readonly maxPace: number;
+  /** The longest delay of a late message, in seconds. */
+  readonly maxLateness: number;
+}
+
+const consistent: Style = {
+  nodeCounts: [3, 3, 3, 3, 3, 3, 3, 3, 4, 5],
+  churn: 0.85,
+  bursts: 0.5,
+  maxPace: 60,
+  maxLateness: 60,
+};
+
+/**
+ * Gossip needs no quorum, but some bugs need several hops. The nodes have a fixed time to converge, so neither late
+ * messages nor the backoff after a long fault may use it up. Quorum churn sends the next calls as soon as the last have
+ * completed, which makes tens of thousands of operations if nodes answer on their own.
+ */
+const quorumless: Style = { nodeCounts: [3, 3, 4, 5, 5], churn: 0, bursts: 0.5, maxPace: 2, maxLateness: 0.3 };
+
+/**
+ * Many stores need three nodes. A run has time for only a few faults, so it uses few nemeses. Fault bursts favor power
+ * loss, which tests recovery as a kill does, and durability as well.
+ */
+const store: Style = {
+  nodeCounts: [3, 3, 3, 3, 3, 3, 3, 3, 3, 5],
+  churn: 0.4,
+  bursts: 0.7,
+  nemeses: {
+    churn: new Map(Object.entries({ partition: 0.7, kill: 0.75, power: 0.25, pause: 0.35, packets: 0.25 })),
+    bursts: new Map(Object.entries({ partition: 0.35, kill: 0.25, power: 0.65, pause: 0.2, packets: 0.15 })),
+  },
+  longFaults: 0.3,
+  maxPace: 60,
+  maxLateness: 0,
+};
+
+/** The highest rate that is drawn for a store, in calls per second. */
+const maxStoreRate = 50;
+
+/** The guarantees that a node can keep without waiting for other nodes. */
+const quorumlessGuarantees: ReadonlySet<string> = new Set(['eventual', 'uniqueness', 'echo-integrity']);
+
+/** The timeout that is assumed if the system's is unknown, in milliseconds. */
+export const defaultTimeout = 1000;
+
+/** In seconds. */
+const minPace = 0.05;
+
+interface Drawing {
+  readonly base: PlanRequest;
+  readonly widest: Test;
+  readonly style: Style;
+  readonly nodeCount: number;
+  /** In seconds. */
+  readonly pace: number;
+}
+
+type Faults = Pick<PlanRequest, 'nemesis' | 'strikes' | 'shifts' | 'nemesisInterval' | 'timeLimit'>;
+
+/**
+ * Returns the request for one seed. See `drawSwarm`. A node program has its timeout as an option, and that of a store is
+ * `storeTimeout`, in milliseconds.
+ */
+export function drawProgramRun(
+  base: PlanRequest,
+  widest: Test,
+  seed: number,
+  search: Search,
+  storeTimeout: number = defaultTimeout,
+): PlanRequest {
+  const random = seeded(seed).fork('program');
+  const style = styleOf(widest);
+  const timeout = style === store ? storeTimeout : longestTimeout(widest.system.options, widest.plan.systemOptions);
+  const pace = base.strikes ?? Math.min(style.maxPace, Math.max(minPace, (timeout || defaultTimeout) / 1000));
+  const nodeCount = base.nodeCount ?? random.fork('nodes').pick(style.nodeCounts);
+  const drawing = { base, widest, style, nodeCount, pace };
+  const faults = drawFaults(drawing, search, random.fork('faults'));
+  const rate = rounded(logUniform(6, 15, random.fork('rate')) / Math.min(pace, 2));
+  const operationTimeout = base.operationTimeout ?? Math.max(base.attemptTimeout ?? 0, rounded(Math.max(1, pace)));
+  const drawKeys = style === store && faults.shifts === undefined ? drawStoreKeys : drawChurnKeys;
+  const keys = drawKeys(widest, random.fork('keys'));
+  return {
+    ...base,
+    ...faults,
+    seed,
+    nodeCount,
+    rate: base.rate ?? (style === store ? Math.min(maxStoreRate, rate) : rate),
+    concurrency: base.concurrency ?? '3n',
+    attemptTimeout: base.attemptTimeout ?? Math.min(1, operationTimeout),
+    operationTimeout,
+    // Neither a program nor a store claims a recovery time, so a liveness phase could not fail.
+    liveness: false,
+    weather: base.weather ?? drawNetworkProfile(drawing, random.fork('network')),
+    set: [
+      ...(base.set ?? []),
+      ...drawWorkload(userSettings(base, widest).workload, widest, keys, random.fork('knobs')),
+    ],
+  };
+}
+
+function styleOf(test: Test): Style {
+  if (test.system.kind === 'service') return store;
+  return claimsOf(test).every(({ model }) => quorumlessGuarantees.has(model)) ? quorumless : consistent;
+}
+
+/** Favors plain writes, which always change the state, over a cas, which often fails. */
+const drawStoreKeys = (_test: Test, random: Random): ReadonlyMap<string, number> =>
+  new Map([
+    ['keys', random.pick([1, 2, 3, 5])],
+    ['operations-per-key', 200],
+    ['read', 100],
+    ['write', 100],
+    ['cas', 60],
+  ]);
+
+function drawFaults(drawing: Drawing, search: Search, random: Random): Faults {
+  const { base, widest, style, nodeCount } = drawing;
+  const allowsShortFaults =
+    search !== 'classic' &&
+    (nodeCount > 1 || style === store) &&
+    base.nemesis?.includes(':') !== true &&
+    widest.selections.some(({ nemesis }) => nemesis.strike !== undefined);
+  if (!allowsShortFaults) return drawLongFaults(drawing, random);
+  const churn = usesChurn(search) && random.chance(style.churn) ? drawChurn(drawing, random) : null;
+  if (churn !== null) return churn;
+  return base.strikes !== undefined || random.chance(style.bursts)
+    ? drawBursts(drawing, random)
+    : drawLongFaults(drawing, random);
+}
+
+/** Returns null if the request does not allow quorum churn. */
+function drawChurn({ base, widest, style, nodeCount, pace }: Drawing, random: Random): Faults | null {
+  const capable = widest.selections.filter(({ nemesis }) => nemesis.strike !== undefined);
+  const nemeses = drawChurnNemeses(capable, random.fork('nemeses'), style.nemeses?.churn).map(
+    ({ nemesis }) => nemesis.name,
+  );
+  const shifts = random.pick([4, 6, 6, 8]);
+  const timeLimit = base.timeLimit ?? rounded((15 + 3 * shifts) * pace);
+  if (nodeCount < 3 || nemeses.length === 0 || timeLimit < (5 + shifts) * pace) return null;
+  return { nemesis: nemeses.join(','), strikes: pace, shifts, timeLimit };
+}
+
+const drawBursts = ({ base, widest, style, nodeCount, pace }: Drawing, random: Random): Faults => ({
+  nemesis: drawBurstNemeses(widest, nodeCount, random.fork('nemeses'), style.nemeses?.bursts).join(','),
+  strikes: pace,
+  nemesisInterval: base.nemesisInterval ?? rounded(2 * pace),
+  timeLimit: base.timeLimit ?? rounded(10 * pace),
+});
+
+function drawLongFaults({ base, widest, style, nodeCount, pace }: Drawing, random: Random): Faults {
+  const interval = base.nemesisInterval ?? rounded(pace * logUniform(1, 2, random));
+  const timeLimit = base.timeLimit ?? rounded(6 * interval);
+  return {
+    nemesis: drawLongFaultNemeses(base, widest, nodeCount, random.fork('nemeses'), style.longFaults),
+    nemesisInterval: base.nemesisInterval ?? Math.min(interval, timeLimit / 2),
+    timeLimit,
+  };
+}
+
+/** Late and lost messages are packet faults, so they are drawn only if the user has selected the `packets` nemesis. */
+function drawNetworkProfile({ widest, style, pace }: Drawing, random: Random): string {
+  const delay = rounded(1000 * Math.min(1, pace) * logUniform(0.001, 0.02, random));
+  const normal = `delay=${rounded(delay / 10)}-${delay}`;
+  if (!widest.selections.some(({ nemesis }) => nemesis.name === 'packets') || random.chance(0.15)) return normal;
+  // A late segment delays all later ones on its connection, so even a little loss slows a store down.
+  if (style === store)
+    return random.chance(0.2) ? `${normal},loss=${rounded(logUniform(0.002, 0.02, random))}` : normal;
+  const lateMax = rounded(1000 * Math.min(style.maxLateness, pace * logUniform(0.2, 1, random)));
+  return `${normal},hold=${random.pick([0.1, 0.2, 0.3, 0.4])},hold-max=${Math.min(maxDelay, lateMax)}`;
+}

@@ -1,0 +1,234 @@
+/**
+ * Draws runs with quorum churn. They aim to spend few simulation steps per quorum change, so they use short timeouts,
+ * few heartbeats per timeout and few clients. Times are multiples of the pace, which is the system's longest timeout.
+ */
+import { type Random, seeded } from '../../core/random.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import { longestTimeout, durationOptions } from '../../run/plan/options.ts';
+import { type Test, claimsOf } from '../../run/plan/plan.ts';
+import {
+  type Scaling,
+  logUniform,
+  drawSystem,
+  drawTimes,
+  drawWorkload,
+  nodeCountsFor,
+  rounded,
+  userSettings,
+} from './draw-options.ts';
+
+/** The probability that a run uses each nemesis. */
+const nemesisProbabilities = new Map([
+  ['partition', 0.95],
+  ['kill', 0.9],
+  ['pause', 0.9],
+  ['packets', 0.8],
+]);
+const defaultProbability = 0.45;
+
+/** The parameters in which the searches differ. */
+export interface ChurnTuning {
+  /** The probability that a seed gets quorum churn. */
+  readonly probability: number;
+  /** Replacements for `nemesisProbabilities`. */
+  readonly nemeses: { readonly [name: string]: number };
+  /** The ratios of the system's times are raised to this power. At 0.65, ten heartbeats per timeout become 4.5. */
+  readonly exponent: number;
+  /** The candidates for `Scaling.spread`. */
+  readonly spreads: readonly number[];
+  /** The lower bound of the longest normal frame delay, as a multiple of the pace. */
+  readonly minDelay: number;
+  /** The probability that packet faults include the replay of old messages. */
+  readonly replay: number;
+  /** The number of transitions multiplied by the node count. */
+  readonly length: number;
+  /** Replacements for the workload options of `drawChurnKeys`. */
+  readonly workload: { readonly [name: string]: number };
+}
+
+export const mixedTuning: ChurnTuning = {
+  probability: 0.85,
+  nemeses: {},
+  exponent: 0.65,
+  spreads: [1.2, 1.5],
+  minDelay: 0.002,
+  replay: 0.65,
+  length: 180,
+  workload: {},
+};
+
+/**
+ * Three nodes find the most bugs for their cost. With four, a membership change also changes the size of a majority.
+ */
+const nodeCounts = { fixed: [3, 3, 3, 5], changing: [3, 3, 4, 4, 4, 4, 5], byzantine: [4, 4, 4, 4, 5] };
+
+/**
+ * The range of the system's longest timeout, in seconds. The maximum is lower with membership changes, because several
+ * quorum changes must fit within their fixed deadline.
+ */
+const paceLimits = { min: 0.05, maxWithMembership: 1, max: 60 };
+
+/** The longest sync of a simulated disk, in seconds. */
+const longestSync = 0.001;
+
+/** Returns null if this seed does not draw quorum churn, or if the request does not allow it. */
+export function drawQuorumChurn(
+  base: PlanRequest,
+  widest: Test,
+  seed: number,
+  tuning: ChurnTuning = mixedTuning,
+): PlanRequest | null {
+  const random = seeded(seed).fork('shifts');
+  const breaking = widest.selections.filter(({ variants }) => variants.length > 0);
+  const burstCapable = breaking.filter(({ nemesis }) => nemesis.strike !== undefined);
+  // Transitions cannot use nemeses that have only long faults, so draw churn less often if the user named such a
+  // nemesis.
+  const namesOthers = base.nemesis !== 'all' && burstCapable.length < breaking.length;
+  if (!random.chance(namesOthers ? 0.25 : tuning.probability)) return null;
+  const drawn = drawChurnNemeses(
+    burstCapable,
+    random.fork('nemeses'),
+    new Map([...nemesisProbabilities, ...Object.entries(tuning.nemeses)]),
+  );
+  const changesMembership = drawn.some(({ nemesis }) => nemesis.needs.includes('membership'));
+  const fixed = widest.system.countByzantine === undefined ? nodeCounts.fixed : nodeCounts.byzantine;
+  const counts = nodeCountsFor(widest, changesMembership ? nodeCounts.changing : fixed);
+  const nodeCount = base.nodeCount ?? (counts.length === 0 ? 0 : random.pick(counts));
+  const nemeses = drawn
+    .filter(({ variants }) => variants.some(({ minimumNodes }) => minimumNodes <= nodeCount))
+    .map(({ nemesis }) => nemesis.name);
+  if (nodeCount < 3 || nemeses.length === 0) return null;
+  const given = userSettings(base, widest);
+  // Do not scale the timeouts if the user set any of these options, because their values assume the default timeouts.
+  const keepsTimes = [
+    base.weather,
+    base.rate,
+    base.strikes,
+    ...durationOptions(widest.system.options).map(({ name }) => given.system[name]),
+  ].some((value) => value !== undefined);
+  const times = keepsTimes
+    ? {}
+    : drawTimes(widest, given.system, { nodeCount, ...drawScale(widest, tuning, random) }, random);
+  /** In seconds. */
+  const pace = base.strikes ?? longestTimeout(widest.system.options, { ...widest.plan.systemOptions, ...times }) / 1000;
+  const shifts = Math.ceil(tuning.length / nodeCount);
+  const timeLimit = base.timeLimit ?? rounded((20 + 5 * shifts) * pace);
+  if (
+    pace < paceLimits.min ||
+    pace > (changesMembership ? paceLimits.maxWithMembership : paceLimits.max) ||
+    timeLimit < (15 + shifts) * pace
+  )
+    return null;
+  /** The longest normal frame delay, as a multiple of the system's longest timeout. */
+  const delay = logUniform(tuning.minDelay, 0.038, random.fork('delay'));
+  const keys = new Map([...drawChurnKeys(widest, random.fork('keys')), ...Object.entries(tuning.workload)]);
+  return {
+    ...base,
+    ...drawClients(base, { pace, delay, nodeCount }, random.fork('clients')),
+    seed,
+    nodeCount,
+    nemesis: nemeses.join(','),
+    strikes: base.strikes ?? rounded(pace),
+    shifts,
+    timeLimit,
+    liveness: base.liveness === true && random.chance(0.3),
+    weather:
+      base.weather ?? drawNetworkProfile(nemeses, { pace, delay, replay: tuning.replay }, random.fork('weather')),
+    set: [
+      ...(base.set ?? []),
+      ...drawWorkload(given.workload, widest, keys, random.fork('knobs')),
+      ...drawSystem({ ...given.system, ...times }, widest, random.fork('system')),
+      ...Object.entries(times).map(([name, value]) => `system.${name}=${value}`),
+    ],
+  };
+}
+
+/** Draws nemeses, at least one of which can exclude nodes from a quorum. Returns none if no nemesis can. */
+export function drawChurnNemeses(
+  burstCapable: Test['selections'],
+  random: Random,
+  probabilities: ReadonlyMap<string, number> = nemesisProbabilities,
+): Test['selections'] {
+  const able = burstCapable.filter(({ nemesis }) => nemesis.shifts?.sideline !== undefined);
+  if (able.length === 0) return [];
+  const on = burstCapable.filter(({ nemesis: { name } }) =>
+    random.fork(name).chance(probabilities.get(name) ?? defaultProbability),
+  );
+  return on.some((one) => able.includes(one)) ? on : [random.pick(able), ...on];
+}
+
+/** Shrinks long times more than short ones. */
+function drawScale({ system }: Test, { exponent, spreads }: ChurnTuning, random: Random): Omit<Scaling, 'nodeCount'> {
+  const longest = longestTimeout(system.options, {});
+  const pace = Math.min(longest, random.pick([80, 100, 150]));
+  return { scaled: (time) => pace * (time / longest) ** exponent, spread: random.pick(spreads) };
+}
+
+/** Returns `factor` times the shortest useful operation timeout, but at most an hour. All times are in seconds. */
+export const scaleOperationTimeout = (pace: number, attemptTimeout: number, factor: number): number =>
+  rounded(Math.min(3600, Math.max(0.15, 1.5 * pace, attemptTimeout) * factor));
+
+/**
+ * Draws the client settings. Most clients stay idle, so that every node has a free client when one is needed. The rate
+ * applies only before and after the churn.
+ */
+function drawClients(
+  base: PlanRequest,
+  { pace, delay, nodeCount }: { readonly pace: number; readonly delay: number; readonly nodeCount: number },
+  random: Random,
+): Pick<PlanRequest, 'rate' | 'concurrency' | 'attemptTimeout' | 'operationTimeout'> {
+  const perNode = random.pick([3, 4]);
+  // Each request may cost the system a round trip and a sync. If all clients retry faster than that, it stays
+  // overloaded forever, which no claim covers.
+  const minAttemptTimeout = 1.5 * perNode * nodeCount * (delay * Math.min(1, pace) + longestSync);
+  const drawn = rounded(Math.max(minAttemptTimeout, pace * logUniform(0.13, 5, random)));
+  const attemptTimeout = base.attemptTimeout ?? Math.min(drawn, base.operationTimeout ?? Infinity);
+  const longer = scaleOperationTimeout(pace, attemptTimeout, logUniform(1.5, 15, random));
+  return {
+    rate: base.rate ?? rounded(20 / pace),
+    concurrency: base.concurrency ?? `${perNode}n`,
+    attemptTimeout,
+    operationTimeout: base.operationTimeout ?? longer,
+  };
+}
+
+export const onlyConverges = (test: Test): boolean => claimsOf(test).every(({ model }) => model === 'eventual');
+
+/**
+ * Draws the workload's keys and operation mix. A write makes replicas equal again and so erases the evidence of a bug,
+ * whereas a cas that fails on one replica leaves it diverged. Most runs therefore use few writes, and the others retire
+ * their keys early.
+ */
+export function drawChurnKeys(test: Test, random: Random): ReadonlyMap<string, number> {
+  // Divergence is only visible for the last write to each key, so use many keys if convergence is the only claim.
+  const keyCounts = onlyConverges(test) ? [2, 15, 40, 40] : [1, 1, 1, 2, 5];
+  const swaps = Number(test.plan.workloadOptions['cas']) > 0 && random.chance(0.8);
+  return new Map([
+    ['keys', random.pick(keyCounts)],
+    ['operations-per-key', Math.round(swaps ? logUniform(15, 300, random) : logUniform(5, 100, random))],
+    ['read', 30],
+    ['write', swaps ? 3 : 100],
+    ['cas', 100],
+  ]);
+}
+
+/**
+ * Draws a network profile mild enough for the systems' liveness claims. Echoes, duplicates and late requests require
+ * the `packets` nemesis.
+ */
+function drawNetworkProfile(
+  nemeses: readonly string[],
+  { pace, delay, replay }: { readonly pace: number; readonly delay: number; readonly replay: number },
+  random: Random,
+): string {
+  const times = (count: number): number => rounded(count * 1000 * Math.min(1, pace));
+  const words = [`delay=${times(delay / 20)}-${times(delay)},slow=${random.pick([0.005, 0.1])},slow-max=${times(0.1)}`];
+  if (!nemeses.includes('packets')) return words.join(',');
+  if (random.chance(replay)) words.push(`replay=${random.pick([0.4, 0.9])},replay-max-age=${times(15)}`);
+  if (random.chance(0.2)) words.push('duplicate=0.2');
+  if (random.chance(0.35))
+    words.push(
+      `late-request=${rounded(logUniform(0.05, 0.5, random))},late-request-max=${times(logUniform(0.03, 3, random))}`,
+    );
+  return words.join(',');
+}

@@ -1,0 +1,57 @@
+/** Combines the results of an exploration: the verdict, the failures and the coverage. */
+import { type BatchReport, batchReport } from '../batch.ts';
+import type { SeedResult } from '../seed-result.ts';
+import type { Counts, InconclusiveReason, SeedTotals } from '../seed-totals.ts';
+
+export interface Exploration extends BatchReport {
+  /** The first failures, in seed order. Without --keep-going there is at most one. */
+  readonly failures: readonly SeedResult[];
+  /** The number of confirmed faults, by variant such as `partition:ring`. */
+  readonly provenVariants: { readonly [variant: string]: number };
+  /** How often each kind of input reached a node in each role, as in `append > follower`. */
+  readonly inputs: { readonly [pair: string]: number };
+  /**
+   * Pairs of input and role that never occurred, although the input and the role each occurred in other pairs. Some of
+   * these pairs are impossible. Inputs that no node received are not listed here or in `inputs`.
+   */
+  readonly neverMet: readonly string[];
+  /** The number of seeds that were run twice to compare their traces. */
+  readonly compared: number;
+  /** Why seeds were inconclusive, most frequent reason first. */
+  readonly doubts: readonly InconclusiveReason[];
+}
+
+/**
+ * Judges an exploration of `requested` seeds. Only nemeses that some seed used must be confirmed, because a small
+ * exploration may not draw them all.
+ */
+export function judgeExploration(totals: SeedTotals, requested: number): Exploration {
+  const { nemeses, failures, provenVariants, compared, doubts } = totals;
+  const inputs = sorted(totals.inputs);
+  return {
+    ...batchReport(totals, requested, nemeses.toSorted()),
+    failures,
+    provenVariants: sorted(provenVariants),
+    inputs,
+    neverMet: findUnseenPairs(Object.keys(inputs)),
+    compared,
+    doubts: doubts.toSorted((one, other) => other.seeds - one.seeds),
+  };
+}
+
+/** Sorts by name, so that the same seeds always produce the same output. */
+const sorted = (counts: Counts): Counts =>
+  Object.fromEntries(Object.entries(counts).toSorted(([one], [other]) => (one < other ? -1 : 1)));
+
+/** Separates an input and a role, as in `append > follower`. */
+const arrow = ' > ';
+
+function findUnseenPairs(pairs: readonly string[]): readonly string[] {
+  const split = pairs.map((pair) => ({ pair, at: pair.lastIndexOf(arrow) }));
+  const inputs = new Set(split.map(({ pair, at }) => pair.slice(0, at)));
+  const roles = [...new Set(split.map(({ pair, at }) => pair.slice(at + arrow.length)))].toSorted();
+  const met = new Set(pairs);
+  return [...inputs]
+    .toSorted()
+    .flatMap((input) => roles.map((role) => input + arrow + role).filter((pair) => !met.has(pair)));
+}

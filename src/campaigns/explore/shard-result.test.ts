@@ -1,0 +1,41 @@
+import { expect, it } from 'vitest';
+import { addUp } from '../testing/add-up.ts';
+import { fakeSeedResult } from '../testing/seed-results.ts';
+import { type ShardResult, mergeShardResults, countRemainingSeeds } from './shard-result.ts';
+
+/** Returns the result of shard `index` of 3. Each shard has ten seeds. */
+function part(index: number, failing: readonly number[], more: Partial<ShardResult> = {}): ShardResult {
+  const seeds = Array.from({ length: 10 }, (_, offset) => 10 * (index - 1) + offset + 1);
+  const results = seeds.map((seed) => fakeSeedResult(seed, failing.includes(seed) ? { kind: 'violated' } : {}));
+  return {
+    schema: 1,
+    asked: {},
+    wanted: 30,
+    keepGoing: true,
+    checksDeterminism: false,
+    seconds: 2,
+    totals: addUp(results),
+    commands: Object.fromEntries(failing.map((seed) => [seed, `repeat ${seed}`])),
+    ...more,
+  };
+}
+
+it('merges the totals and the commands of failed seeds', () => {
+  const { totals, seconds, commands } = mergeShardResults([part(1, [4]), part(2, []), part(3, [21, 29])]);
+  expect(totals).toMatchObject({ count: 30, first: 1, last: 30, kinds: { valid: 27, violated: 3 } });
+  expect(commands).toEqual({ 4: 'repeat 4', 21: 'repeat 21', 29: 'repeat 29' });
+  expect(seconds).toBe(6);
+});
+
+it('stops at the first failure, as a single machine would', () => {
+  const parts = [part(1, []), part(2, [20]), part(3, [30])].map((one) => ({ ...one, keepGoing: false }));
+  expect(mergeShardResults(parts).totals).toMatchObject({ count: 20, last: 20, kinds: { violated: 1 } });
+});
+
+it('counts the remaining seeds of an interrupted shard', () => {
+  const shard = { index: 2, count: 3 };
+  const some = { totals: addUp([fakeSeedResult(11), fakeSeedResult(12, { kind: 'violated' })]) };
+  expect(countRemainingSeeds(part(2, []), shard)).toBe(0);
+  expect(countRemainingSeeds(part(2, [], some), shard)).toBe(8);
+  expect(countRemainingSeeds(part(2, [], { ...some, keepGoing: false }), shard)).toBe(0);
+});

@@ -1,0 +1,64 @@
+/**
+ * The result that each shard of an exploration saves. Merging these gives the same result as running all seeds on one
+ * machine.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { upgradeFlags } from '../../core/aliases.ts';
+import { seedRange } from '../../run/plan/shard.ts';
+import { type SeedTotals, mergeTotals, emptyTotals } from '../seed-totals.ts';
+import { writeAtomically } from '../../run/results/atomic-write.ts';
+import type { Shard } from '../../report/run-summary.ts';
+
+export interface ShardResult {
+  readonly schema: 1;
+  /** The flags that determine which runs are executed, by name. */
+  readonly asked: { readonly [flag: string]: unknown };
+  /** The number of seeds over all shards. */
+  readonly wanted: number;
+  readonly keepGoing: boolean;
+  readonly checksDeterminism: boolean;
+  readonly seconds: number;
+  readonly totals: SeedTotals;
+  /** The commands that repeat the failures, by seed. */
+  readonly commands: { readonly [seed: string]: string };
+}
+
+const resultPath = (store: string, record: string): string => join(store, 'parts', `${record}.json`);
+
+/** `record` is the id of the shard's command record. */
+export const writeShardResult = (store: string, record: string, part: ShardResult): void =>
+  writeAtomically(resultPath(store, record), `${JSON.stringify(part)}\n`);
+
+/** Returns null if the file is missing or has another schema. */
+export function readShardResult(store: string, record: string): ShardResult | null {
+  const path = resultPath(store, record);
+  if (!existsSync(path)) return null;
+  const part = JSON.parse(readFileSync(path, 'utf8')) as ShardResult | null;
+  return part?.schema === 1 ? { ...part, asked: upgradeFlags(part.asked) } : null;
+}
+
+/** Returns how many seeds the shard has yet to run. A shard that stopped at a failure has none left. */
+export function countRemainingSeeds({ totals, wanted, keepGoing }: ShardResult, shard: Shard): number {
+  return !keepGoing && totals.failures.length > 0 ? 0 : seedRange(shard, wanted).count - totals.count;
+}
+
+export type MergedResults = Pick<ShardResult, 'totals' | 'seconds' | 'commands'>;
+
+/**
+ * Merges shard results, which must be in seed order. They are read one at a time because they may not all fit in
+ * memory. Without --keep-going, a single machine would have stopped at the first failure, so later seeds are ignored.
+ */
+export function mergeShardResults(parts: Iterable<ShardResult>): MergedResults {
+  let totals = emptyTotals;
+  let seconds = 0;
+  const commands: Record<string, string> = {};
+  for (const part of parts) {
+    const known = totals.failures.length;
+    totals = mergeTotals(totals, part.totals);
+    seconds += part.seconds;
+    for (const { seed } of totals.failures.slice(known)) commands[seed] = part.commands[seed] ?? '';
+    if (!part.keepGoing && totals.failures.length > 0) break;
+  }
+  return { totals, seconds, commands };
+}

@@ -1,0 +1,197 @@
+/**
+ * Draws the options of a run from its seed. Many configurations that each omit some features find more bugs than one
+ * with everything enabled, because features can mask each other (Groce et al., "Swarm Testing", ISSTA 2012).
+ *
+ * Only options that the user did not set are drawn: nemeses and their variants, intervals, node count, network profile
+ * and load. They become part of the request as if the user had typed them, so one command repeats the run. The draws
+ * depend on the seed and the request but never on the bug, so a buggy run and its control run get the same options.
+ */
+import { UsageError } from '../../core/errors.ts';
+import { type Random, seeded } from '../../core/random.ts';
+import { isEnforceable } from '../../run/judge/model-reports.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import { longestTimeout } from '../../run/plan/options.ts';
+import { type Test, canFollowBroadcasts, claimsOf } from '../../run/plan/plan.ts';
+import {
+  countSpared,
+  drawKnobs,
+  drawSystem,
+  needsAccurateTimeouts,
+  nodeCountsFor,
+  rounded,
+  userSettings,
+} from './draw-options.ts';
+import { drawFocusedChurn } from './draw-focused.ts';
+import { drawQuorumChurn } from './draw-quorum-churn.ts';
+import { drawFaultBursts } from './draw-fault-bursts.ts';
+
+/** The size of the largest cluster that is drawn. */
+const maxNodes = 7;
+
+/** Expands a request with the largest node count that can be drawn or, if that is rejected, with the default count. */
+export function expandWidest(request: PlanRequest, expand: (request: PlanRequest) => Test): Test {
+  try {
+    return expand({ ...request, nodeCount: request.nodeCount ?? maxNodes });
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    return expand(request);
+  }
+}
+
+/** Mostly three and five, the common sizes. The other sizes expose mistakes in quorum arithmetic. */
+const nodeCounts = [1, 2, 3, 3, 3, 4, 5, 5, 5, 6, maxNodes];
+const timeLimits = [5, 10, 10, 20];
+const concurrencies = ['1n', '2n', '2n', '3n'];
+
+/**
+ * `focused` is `mixed` with the changes in draw-focused.ts. `bursts` excludes quorum churn. `classic` also excludes fault
+ * bursts, as in version 0.1.0. The last three were defaults once, so their plans must not change.
+ */
+export const searches = ['focused', 'mixed', 'bursts', 'classic'] as const;
+export type Search = (typeof searches)[number];
+export const defaultSearch: Search = 'focused';
+export const usesChurn = (search: Search): boolean => search === 'focused' || search === 'mixed';
+export const isSearch = (name: string): name is Search => (searches as readonly string[]).includes(name);
+
+/**
+ * Returns the request for one seed. `widest` is `base` expanded with the largest node count that can be drawn, so it
+ * includes every possible nemesis, variant and workload option. Long faults, fault bursts and quorum churn expose
+ * different bugs, so all three are drawn.
+ */
+export function drawSwarm(base: PlanRequest, widest: Test, seed: number, search: Search = defaultSearch): PlanRequest {
+  const drawn = drawBeyondClockBound(base, widest, seed, search) ?? drawRequest(base, widest, seed, search);
+  // A liveness phase that has to be skipped would make the seed inconclusive.
+  return claimsProgress(widest) ? drawn : { ...drawn, liveness: false };
+}
+
+/** Whether some claim guarantees progress, at least while all nodes are healthy. */
+const claimsProgress = (test: Test): boolean =>
+  claimsOf(test).some((claim) => claim.live(test.plan.nodes, test.plan.nodes).length > 0);
+
+/**
+ * Some seeds exceed the bound on the clock error, if some claim needs no such bound and so still gives them a
+ * verdict. Returns null for all other seeds, and if the user named the variants of the clock nemesis.
+ */
+function drawBeyondClockBound(base: PlanRequest, widest: Test, seed: number, search: Search): PlanRequest | null {
+  const clock = widest.selections.find(({ variants }) => variants.some(({ needs }) => needs === 'clock:within-bound'));
+  if (clock === undefined) return null;
+  const { name, variants } = clock.nemesis;
+  const hasVerdict = claimsOf(widest).some(
+    (one) => one.assumes.maxClockError === undefined && isEnforceable(one, widest),
+  );
+  const random = seeded(seed).fork('beyond clock bound');
+  if (!hasVerdict || base.nemesis?.includes(`${name}:`) === true || !random.chance(search === 'focused' ? 0.15 : 1 / 3))
+    return null;
+  // Quorum churn may end before a long fault starts.
+  const drawn = drawRequest(base, widest, seed, usesChurn(search) ? 'bursts' : search);
+  const others = drawn.nemesis?.split(',').filter((one) => one !== name) ?? [];
+  const beyond = random.shuffle(variants.filter((one) => !clock.variants.includes(one))).slice(0, 2);
+  return { ...drawn, nemesis: [...others, ...beyond.map((one) => `${name}:${one.name}`)].join(',') };
+}
+
+function drawRequest(base: PlanRequest, widest: Test, seed: number, search: Search): PlanRequest {
+  if (search === 'classic' || !allowsFaultBursts(base, widest)) return drawClassic(base, widest, seed);
+  // Bursts that follow broadcasts hit the short periods in which such a system is vulnerable far more often.
+  const prefersBursts =
+    canFollowBroadcasts(widest) &&
+    seeded(seed)
+      .fork('broadcasts')
+      .chance(search === 'focused' ? 0.5 : 0.8);
+  // Quorum churn must be able to take any node out of the majority.
+  const mayChurn = usesChurn(search) && !prefersBursts && countSpared(widest) === 0;
+  const churn = mayChurn ? (search === 'focused' ? drawFocusedChurn : drawQuorumChurn)(base, widest, seed) : null;
+  return churn ?? drawFaultBursts(base, widest, seed) ?? drawClassic(base, widest, seed);
+}
+
+/**
+ * Whether the request allows fault bursts. They choose their own targets, so named variants rule them out, and they
+ * derive their timing from the system's timeouts.
+ */
+const allowsFaultBursts = ({ nemesis: asked = '' }: PlanRequest, { selections, system }: Test): boolean =>
+  !asked.includes(':') &&
+  selections.some(({ nemesis }) => nemesis.strike !== undefined) &&
+  longestTimeout(system.options, {}) > 0;
+
+function drawClassic(base: PlanRequest, widest: Test, seed: number): PlanRequest {
+  const random = seeded(seed).fork('swarm');
+  const given = userSettings(base, widest);
+  const nodeCount = base.nodeCount ?? random.fork('nodes').pick(nodeCountsFor(widest, nodeCounts));
+  const timeLimit = base.timeLimit ?? Math.max(random.fork('time').pick(timeLimits), 2 * (base.nemesisInterval ?? 0));
+  const nemesisInterval = base.nemesisInterval ?? Math.min(drawInterval(random.fork('interval')), timeLimit / 2);
+  return {
+    ...base,
+    seed,
+    nodeCount,
+    timeLimit,
+    nemesis: drawLongFaultNemeses(base, widest, nodeCount, random.fork('nemeses')),
+    nemesisInterval,
+    rate: base.rate ?? rounded(20 * 10 ** random.fork('rate').unit()),
+    concurrency: base.concurrency ?? random.fork('concurrency').pick(concurrencies),
+    weather:
+      base.weather ?? (needsAccurateTimeouts(widest) ? drawTimelyProfile : drawNetworkProfile)(random.fork('weather')),
+    set: [
+      ...(base.set ?? []),
+      ...drawKnobs(given.workload, widest, random.fork('knobs')),
+      ...drawSystem(given.system, widest, random.fork('system')),
+    ],
+  };
+}
+
+/** Enables each nemesis independently, but always at least one. Sometimes only a few of its variants are enabled. */
+export function drawLongFaultNemeses(
+  { nemesis: asked = '' }: PlanRequest,
+  widest: Test,
+  nodeCount: number,
+  random: Random,
+  usualProbability: number = 0.5,
+): string {
+  const candidates = widest.selections.flatMap(({ nemesis, variants }) => {
+    const able = variants.filter(({ minimumNodes }) => minimumNodes <= nodeCount);
+    // A bare nemesis name selects all variants that are possible with this many nodes.
+    const all = !asked.includes(`${nemesis.name}:`);
+    return able.length === 0 ? [] : [{ name: nemesis.name, able: able.map(({ name }) => name), all }];
+  });
+  if (candidates.length === 0) return 'none';
+  // With only two nemeses, a bug often needs both of them.
+  const probability = candidates.length > 2 ? usualProbability : 0.8;
+  const on = candidates.filter(({ name }) => random.fork(name).chance(probability));
+  const chosen = on.length > 0 ? on : [random.pick(candidates)];
+  // A variant that is selected by name is injected even if it cannot spare the nodes that must stay up.
+  const mayNarrow = countSpared(widest) === 0;
+  return chosen
+    .flatMap(({ name, able, all }) => {
+      const own = random.fork(`${name} variants`);
+      const some = mayNarrow && own.chance(0.25) ? own.shuffle(able).slice(0, 1 + own.below(2)) : able;
+      return all && some.length === able.length ? [name] : some.map((variant) => `${name}:${variant}`);
+    })
+    .join(',');
+}
+
+/**
+ * Draws the nemesis interval in seconds. It is usually normal, but often so short that faults overlap and the cluster
+ * never settles.
+ */
+function drawInterval(random: Random): number {
+  const kind = random.unit();
+  if (kind < 0.3) return rounded(0.2 + 0.6 * random.unit());
+  return rounded(kind < 0.9 ? 1 + 2 * random.unit() : 4);
+}
+
+/** Draws a network that rarely loses or delays several messages in a row, so that heartbeats arrive in time. */
+function drawTimelyProfile(random: Random): string | undefined {
+  const kind = random.unit();
+  if (kind < 0.3) return undefined;
+  const delay = `delay=${rounded(random.unit())}-${rounded(5 + 25 * random.unit())}`;
+  if (kind < 0.6) return delay;
+  return `${delay},slow=0.05,loss=${rounded(0.02 * random.unit())},duplicate=${rounded(0.1 * random.unit())}`;
+}
+
+function drawNetworkProfile(random: Random): string | undefined {
+  const kind = random.unit();
+  if (kind < 0.4) return undefined;
+  if (kind < 0.6) return `delay=${rounded(random.unit())}-${rounded(5 + 25 * random.unit())}`;
+  if (kind < 0.75) return `slow=${rounded(0.02 + 0.1 * random.unit())},slow-max=${rounded(50 + 250 * random.unit())}`;
+  if (kind < 0.9) return `loss=${rounded(0.1 * random.unit())},duplicate=${rounded(0.1 * random.unit())}`;
+  const delay = `delay=${rounded(2 * random.unit())}-${rounded(10 + 50 * random.unit())}`;
+  return `${delay},slow=0.05,slow-max=${rounded(100 + 300 * random.unit())},loss=${rounded(0.05 * random.unit())}`;
+}

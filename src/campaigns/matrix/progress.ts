@@ -1,0 +1,149 @@
+/**
+ * Tracks which cells of a matrix have run, were skipped or remain. The command record stores this, so that an
+ * interrupted matrix can be resumed.
+ */
+import { UsageError } from '../../core/errors.ts';
+import { pluralize } from '../../core/format.ts';
+import { currentFlagName, upgradeTitle } from '../../core/aliases.ts';
+import type { CommandRecord, Gap, MatrixProgress, RunSummary, Shard } from '../../report/run-summary.ts';
+
+export interface MatrixPlan {
+  readonly asked: MatrixProgress['asked'];
+  /** The titles of all cells. */
+  readonly cells: readonly string[];
+  /** The indexes of the cells that this machine runs or skips. */
+  readonly own: readonly number[];
+  readonly shard: Shard | null;
+  /** Explains why a cell has not run, and gives the command that runs it. */
+  readonly whyLeft: (cell: number) => Pick<Gap, 'sentence' | 'repeat'>;
+}
+
+export class Progress {
+  readonly #plan: MatrixPlan;
+  readonly #earlier: CommandRecord | null;
+  readonly #rows = new Map<number, RunSummary>();
+  readonly #skipped = new Map<number, CommandRecord['skipped'][number]>();
+
+  /** `earlier` is the record of the interrupted matrix when resuming, and null otherwise. */
+  constructor(plan: MatrixPlan, earlier: CommandRecord | null) {
+    this.#plan = plan;
+    this.#earlier = earlier;
+    for (const [index, row] of earlier?.rows.entries() ?? []) {
+      const cell = earlier?.matrix?.rows[index];
+      if (cell !== undefined) this.#rows.set(cell, row);
+    }
+  }
+
+  /** The indexes of the cells that have yet to run. */
+  get left(): readonly number[] {
+    return this.#plan.own.filter((cell) => !this.#rows.has(cell) && !this.#skipped.has(cell));
+  }
+
+  add(cell: number, row: RunSummary): void {
+    this.#rows.set(cell, row);
+  }
+
+  skip(cell: number, reason: string): void {
+    this.#skipped.set(cell, { title: this.#plan.cells[cell] ?? '', reason });
+  }
+
+  /** 1 for any violation or finding, otherwise 2 if anything is undecided or missing, or if nothing was run. */
+  get exitCode(): number {
+    const codes = [...this.#rows.values()].map(({ exitCode }) => exitCode);
+    if (codes.includes(1)) return 1;
+    return codes.length === 0 || codes.includes(2) || this.#gaps().length > 0 ? 2 : 0;
+  }
+
+  /** Returns a gap for each remaining cell and, with `--fail-on-skip`, one for all skipped cells. */
+  #gaps(): readonly Gap[] {
+    const { asked, cells, whyLeft } = this.#plan;
+    const left = this.left.map((cell): Gap => ({ title: cells[cell] ?? '', brief: 'not run', ...whyLeft(cell) }));
+    if (asked['fail-on-skip'] !== true || this.#skipped.size === 0) return left;
+    const sentence =
+      `--fail-on-skip was given, and the matrix skipped ${pluralize(this.#skipped.size, 'cell')}. ` +
+      'Fix the reason given for each, or select only supported cells, for example with --nemesis.';
+    return [...left, { title: 'skipped cells', brief: 'not allowed', sentence, repeat: null }];
+  }
+
+  /** Adds the progress to a command record, in cell order. */
+  readonly complete = (record: CommandRecord): CommandRecord => {
+    const { asked, cells, shard } = this.#plan;
+    const rows = inOrder(this.#rows);
+    const skipped = inOrder(this.#skipped);
+    return {
+      ...record,
+      ...(this.#earlier === null ? {} : { id: this.#earlier.id, startedAt: this.#earlier.startedAt }),
+      seconds: record.seconds + (this.#earlier?.seconds ?? 0),
+      rows: rows.map(([, row]) => row),
+      skipped: skipped.map(([, one]) => one),
+      gaps: this.#gaps(),
+      ...(shard === null ? {} : { shard }),
+      matrix: {
+        asked,
+        cells,
+        rows: rows.map(([cell]) => cell),
+        skipped: skipped.map(([cell]) => cell),
+        left: this.left,
+      },
+    };
+  };
+}
+
+const inOrder = <T>(cells: ReadonlyMap<number, T>): readonly (readonly [number, T])[] =>
+  [...cells].toSorted(([one], [other]) => one - other);
+
+export type MatrixRecord = CommandRecord & { readonly matrix: MatrixProgress };
+
+const isUnfinished = (record: CommandRecord): record is MatrixRecord =>
+  record.matrix !== undefined && record.matrix.left.length > 0;
+
+/**
+ * Returns the newest matrix with remaining cells. `flags` holds the cell-selecting flags that the user typed, which are
+ * optional when resuming. Throws a UsageError if there is no such matrix, or if a flag differs from its stored value.
+ */
+export function findInterrupted(
+  records: readonly CommandRecord[],
+  flags: MatrixProgress['asked'],
+  store: string,
+): MatrixRecord {
+  const found = records.findLast(isUnfinished);
+  if (found === undefined)
+    throw new UsageError(`There is no interrupted matrix in ${store}. Remove --resume, or choose another --store.`);
+  for (const [flag, value] of Object.entries(flags)) {
+    const before = found.matrix.asked[flag];
+    if (JSON.stringify(before) !== JSON.stringify(value))
+      throw new UsageError(
+        `The interrupted matrix from ${found.startedAt} has ${formatFlag(flag, before)}, not ${formatFlag(flag, value)}. ` +
+          `Remove --${currentFlagName(flag)} to resume that matrix, or remove --resume to start a new one.`,
+      );
+  }
+  return found;
+}
+
+const formatFlag = (flag: string, value: unknown): string =>
+  value === undefined
+    ? `no --${currentFlagName(flag)}`
+    : [value]
+        .flat()
+        .map((one) => `--${currentFlagName(flag)} ${typeof one === 'string' ? one : JSON.stringify(one)}`)
+        .join(' ');
+
+/**
+ * Throws a UsageError if the same flags select different cells, because the harness or the configuration has changed.
+ */
+export function requireSameCells({ matrix, startedAt }: MatrixRecord, cells: readonly string[]): void {
+  const [stored, current] = [matrix.cells.map(upgradeTitle), cells.map(upgradeTitle)];
+  const removed = stored.find((cell) => !current.includes(cell));
+  const added = current.find((cell) => !stored.includes(cell));
+  // Cells are identified by index, so the counts must match too.
+  if (removed === undefined && added === undefined && cells.length === matrix.cells.length) return;
+  const difference =
+    removed !== undefined
+      ? `${removed} was removed`
+      : added !== undefined
+        ? `${added} was added`
+        : 'some were duplicates';
+  throw new UsageError(
+    `The interrupted matrix from ${startedAt} had different cells: ${difference}. Remove --resume to start a new matrix.`,
+  );
+}

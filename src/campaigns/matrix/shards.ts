@@ -1,0 +1,89 @@
+/** Groups the shards in several results folders by command, and describes the ones that are missing or unfinished. */
+import { UsageError } from '../../core/errors.ts';
+import { formatShard } from '../../run/plan/shard.ts';
+import { cellsLeft } from '../../run/results/records.ts';
+import type { CommandRecord, Shard } from '../../report/run-summary.ts';
+
+export interface StoredShard {
+  /** The results folder that contains the shard. */
+  readonly store: string;
+  readonly record: CommandRecord & { readonly shard: Shard };
+  /** A key that is equal for all shards of one command. */
+  readonly groupKey: string;
+  /** The remaining work, such as `12 cells`; null if the shard has finished. */
+  readonly left: string | null;
+}
+
+/** The shards of one command. */
+export interface ShardGroup {
+  /** Sorted by shard number. */
+  readonly shards: readonly StoredShard[];
+  /** The numbers of the shards that no results folder contains. */
+  readonly missing: readonly number[];
+}
+
+/**
+ * Returns the groups in order of first appearance. Throws a UsageError if two results folders contain the same shard.
+ */
+export const groupShards = (all: readonly StoredShard[]): readonly ShardGroup[] =>
+  [...new Set(all.map(({ groupKey }) => groupKey))].map((key) => {
+    const shards = distinct(all.filter((one) => one.groupKey === key));
+    const count = shards[0]?.record.shard.count ?? 0;
+    const found = new Set(shards.map(({ record }) => record.shard.index));
+    const missing = Array.from({ length: count }, (_, offset) => offset + 1).filter((index) => !found.has(index));
+    return { shards, missing };
+  });
+
+function distinct(all: readonly StoredShard[]): readonly StoredShard[] {
+  const shards = new Map<number, StoredShard>();
+  // Copies of a results folder share record ids, but one copy may predate a --resume. The copy with the fewest
+  // remaining cells sorts last and wins.
+  const copies = all.toReversed().toSorted((one, other) => cellsLeft(other.record) - cellsLeft(one.record));
+  for (const one of new Map(copies.map((found) => [found.record.id, found])).values()) {
+    const { shard, startedAt } = one.record;
+    const other = shards.get(shard.index);
+    if (other !== undefined && other.store !== one.store)
+      throw new UsageError(
+        `Both ${one.store} and ${other.store} contain shard ${formatShard(shard)}. Omit one of the folders, or rerun its job with the ` +
+          'missing shard number.',
+      );
+    // A results folder may also hold an earlier attempt with the same seeds.
+    if (other === undefined || other.record.startedAt < startedAt) shards.set(shard.index, one);
+  }
+  return [...shards.values()].toSorted((one, other) => one.record.shard.index - other.record.shard.index);
+}
+
+/** Returns one message per gap, or none if all shards are complete. */
+export const describeGaps = (group: ShardGroup): readonly string[] => [
+  ...(group.missing.length === 0 ? [] : [describeMissing(group)]),
+  ...group.shards.flatMap((shard) => {
+    if (shard.left === null) return [];
+    const { store, record } = shard;
+    const fix =
+      record.command === 'matrix' ? `Resume it with: harness matrix --resume --store ${store}` : 'Run it again.';
+    return [`${describeUnfinished(shard)} ${fix}`];
+  }),
+];
+
+/** For example `Missing: shards 1, 3 of 3 (matrix).` */
+export function describeMissing({ shards: [first], missing }: ShardGroup): string {
+  const count = first?.record.shard.count ?? 0;
+  return `Missing: shard${missing.length === 1 ? '' : 's'} ${formatRanges(missing)} of ${count} (${shardTitle(first)}).`;
+}
+
+export const describeUnfinished = (shard: StoredShard): string =>
+  `Unfinished: shard ${formatShard(shard.record.shard)} (${shardTitle(shard)}) in ${shard.store}, with ${shard.left} left.`;
+
+const shardTitle = (shard: StoredShard | undefined): string =>
+  shard?.record.command === 'matrix' ? 'matrix' : (shard?.record.rows[0]?.title ?? 'explore');
+
+/** Formats ascending numbers as ranges, such as `1, 4 to 99`. */
+function formatRanges(numbers: readonly number[]): string {
+  const ranges: { readonly from: number; to: number }[] = [];
+  for (const number of numbers) {
+    const last = ranges.at(-1);
+    if (last?.to === number - 1) last.to = number;
+    else ranges.push({ from: number, to: number });
+  }
+  return ranges.map(({ from, to }) => (from === to ? `${from}` : `${from} to ${to}`)).join(', ');
+}

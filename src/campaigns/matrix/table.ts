@@ -1,0 +1,123 @@
+/**
+ * Formats the result of a matrix: a table that is at most 100 columns wide, then the failures and the cells that did
+ * not run.
+ */
+import { printable } from 'knossos-ts';
+import { formatCount, formatPercent, pluralize } from '../../core/format.ts';
+import { briefLine, statusMark, formatSentence } from '../../../reports/rows/brief.ts';
+import { listGaps, groupGaps, listNotRun } from '../../../reports/rows/gaps.ts';
+import { formatDuration, testedLines } from '../../../reports/wording.ts';
+import type { CommandRecord, Gap, RunSummary } from '../../report/run-summary.ts';
+
+const widths = { title: 42, held: 19, served: 13, recovery: 9, operations: 11 } as const;
+const width = 100;
+
+/** Returns the command that replays a run, given its path in the results folder. */
+type ReplayCommand = (folder: string) => string;
+
+/** Files that could not be saved are omitted, because they are logged when the error occurs. */
+export function formatMatrix(
+  record: Pick<CommandRecord, 'rows' | 'skipped' | 'gaps' | 'matrix'>,
+  replayCommand: ReplayCommand,
+): string {
+  const { rows, skipped } = record;
+  const left = listNotRun(record);
+  const failures = rows.filter(({ exitCode }) => exitCode !== 0);
+  return [
+    ...(rows.length === 0 ? [] : ['', header, ...rows.flatMap(formatRow)]),
+    ...testedLines(rows).flatMap((line) => ['', ...wrap(line, '')]),
+    ...failures.flatMap((row) => ['', ...formatFailure(row, replayCommand)]),
+    ...formatReasons('Skipped', skipped),
+    ...formatNotRun(left),
+    ...listGaps(record).flatMap(({ brief, sentence }) => (brief === 'not allowed' ? ['', ...wrap(sentence, '')] : [])),
+    ...(rows.length + left.length === 0 ? ['', 'Every cell was skipped, so nothing was tested.'] : []),
+    '',
+    formatTotals(rows, skipped.length, left.length),
+  ].join('\n');
+}
+
+const header = columns('  cell', 'held', 'during faults', 'recovery', 'operations');
+
+function columns(title: string, held: string, served: string, recovery: string, operations: string): string {
+  return [
+    title.padEnd(widths.title + 2),
+    held.padEnd(widths.held),
+    served.padStart(widths.served),
+    recovery.padStart(widths.recovery),
+    operations.padStart(widths.operations),
+  ].join(' ');
+}
+
+/** A long title gets its own line. */
+function formatRow(row: RunSummary): readonly string[] {
+  const { title, holds, figures } = row;
+  const { served, recovery, operations } = figures;
+  const figuresAfter = (start: string): string =>
+    columns(
+      start,
+      formatHeld(holds),
+      formatPercent(served.ok, served.all),
+      recovery === null ? '–' : formatDuration(recovery),
+      formatCount(operations),
+    );
+  const name = `${statusMark(row)} ${printable(title)}`;
+  return name.length <= widths.title + 2 ? [figuresAfter(name)] : [name, figuresAfter('')];
+}
+
+/** Lists the strongest models that held. If they do not fit, shows the first and the number of others. */
+function formatHeld(holds: readonly string[]): string {
+  const [first = '–', ...others] = holds;
+  const all = holds.join(', ');
+  return all.length <= widths.held && all !== '' ? all : others.length === 0 ? first : `${first} +${others.length}`;
+}
+
+const formatFailure = (row: RunSummary, replayCommand: ReplayCommand): readonly string[] => [
+  briefLine(row),
+  ...(row.sentence === null ? [] : wrap(formatSentence(row), '  ')),
+  ...(row.shrunk === undefined
+    ? [`  ${printable(row.repeat)}`]
+    : [`  shrunk:   ${printable(replayCommand(row.shrunk.folder))}`, `  original: ${printable(row.repeat)}`]),
+];
+
+/** Groups the cells by reason. */
+function formatReasons(heading: string, all: CommandRecord['skipped']): readonly string[] {
+  const texts = [...new Set(all.map(({ reason }) => reason))].flatMap((reason) => {
+    const titles = all.filter((one) => one.reason === reason).map(({ title }) => title);
+    return [...wrap(`${titles.join('; ')}:`, '  '), ...wrap(reason, '    ')];
+  });
+  return texts.length === 0 ? [] : ['', heading, ...texts];
+}
+
+function formatNotRun(left: readonly Gap[]): readonly string[] {
+  const texts = groupGaps(left).flatMap(({ titles, sentence, repeat }) => [
+    ...wrap(`${titles.join('; ')}:`, '  '),
+    ...wrap(sentence, '    '),
+    ...(repeat === null ? [] : [`    ${printable(repeat)}`]),
+  ]);
+  return texts.length === 0 ? [] : ['', 'Not run', ...texts];
+}
+
+function formatTotals(rows: readonly RunSummary[], skipped: number, left: number): string {
+  const ended = (code: number): number => rows.filter(({ exitCode }) => exitCode === code).length;
+  const parts = [
+    `${ended(0)} passed`,
+    `${ended(1)} failed`,
+    `${ended(2)} undecided`,
+    ...(skipped === 0 ? [] : [`${skipped} skipped`]),
+    ...(left === 0 ? [] : [`${left} not run`]),
+  ];
+  return `${pluralize(rows.length + skipped + left, 'cell')}: ${parts.join(', ')}.`;
+}
+
+function wrap(text: string, indent: string): readonly string[] {
+  const lines: string[] = [];
+  let line = indent;
+  for (const word of printable(text).split(' ')) {
+    if (line !== indent && line.length + 1 + word.length > width) {
+      lines.push(line);
+      line = indent;
+    }
+    line += line === indent ? word : ` ${word}`;
+  }
+  return [...lines, line];
+}

@@ -1,0 +1,254 @@
+/** The edits that make a candidate smaller. Each returns a new candidate, or null if it does not apply. */
+import type { NodeId } from '../../core/ids.ts';
+import { type Json, sameJson } from '../../core/json.ts';
+import { type Instant, instant } from '../../core/time.ts';
+import { renameFault } from '../../environments/faults.ts';
+import type { RunPlan } from '../../run/plan/plan.ts';
+import type { Action, CallAction, InjectAction, Script, ScriptedDisturbance } from '../../run/script/script.ts';
+
+/** The parts of a plan that shrinking changes. */
+export interface Candidate extends Pick<RunPlan, 'nodes' | 'concurrency'> {
+  readonly script: Script;
+}
+
+export const withScript = (candidate: Candidate, changes: Partial<Script>): Candidate => ({
+  ...candidate,
+  script: { ...candidate.script, ...changes },
+});
+
+export function removeFaults(candidate: Candidate, faults: readonly InjectAction[]): Candidate {
+  const ids = new Set(faults.map(({ id }) => id));
+  const actions = candidate.script.actions.filter((action) => action.type === 'call' || !ids.has(action.id));
+  return withScript(candidate, { actions });
+}
+
+export function removeDisturbances(candidate: Candidate, removed: readonly ScriptedDisturbance[]): Candidate {
+  const gone = new Set(removed);
+  return withScript(candidate, { disturbances: candidate.script.disturbances.filter((one) => !gone.has(one)) });
+}
+
+/**
+ * Removes calls. A cas that expected the value of a removed call would fail, and so would every cas after it. It
+ * therefore expects the value that came before the removed call instead.
+ */
+export function removeCalls(candidate: Candidate, calls: readonly CallAction[]): Candidate {
+  const gone = new Set<Action>(calls);
+  const replaced = new Map<string, Json>();
+  const latest = new Map<string, Json>();
+  const actions = candidate.script.actions.flatMap((action): readonly Action[] => {
+    if (action.type !== 'call') return [action];
+    const { f, key, value } = action;
+    if (f !== 'cas' && f !== 'write') return gone.has(action) ? [] : [action];
+    const [asked, written = null] = f === 'cas' ? (value as readonly Json[]) : [undefined, value];
+    const expected = asked === undefined ? undefined : (replaced.get(valueName(key, asked)) ?? asked);
+    if (gone.has(action)) {
+      const before = expected ?? latest.get(key);
+      if (before !== undefined) replaced.set(valueName(key, written), before);
+      return [];
+    }
+    if (f === 'write') latest.set(key, written);
+    return [
+      expected === undefined || sameJson(expected, asked ?? null) ? action : { ...action, value: [expected, written] },
+    ];
+  });
+  return withScript(candidate, { actions });
+}
+
+const valueName = (key: string, value: Json): string => `${key} ${JSON.stringify(value)}`;
+
+/** Replaces actions. The result is sorted by time again. */
+export function replaceActions(candidate: Candidate, replace: (action: Action) => readonly Action[]): Candidate {
+  const actions = candidate.script.actions.flatMap(replace).toSorted((one, other) => one.at - other.at);
+  return withScript(candidate, { actions });
+}
+
+/** Ends the main phase at `at`, and removes everything that comes later. */
+export function cutEnd(candidate: Candidate, at: number): Candidate | null {
+  const { actions, end, ending, disturbances } = candidate.script;
+  if (at >= end.at) return null;
+  if (ending.kind !== 'stop') return cutTime(candidate, at, end.at);
+  return withScript(candidate, {
+    actions: actions.filter((action) => action.at <= at),
+    end: { at: instant(at + 1) },
+    disturbances: disturbances.filter((one) => one.kind === 'clock-offset' || one.at <= at),
+  });
+}
+
+/**
+ * Removes a period, so that everything after it happens earlier. Faults that start and end within it are removed, and
+ * so are its calls.
+ */
+export function cutTime(candidate: Candidate, from: number, to: number): Candidate {
+  const { actions, end, disturbances } = candidate.script;
+  const isCut = (at: number): boolean => at > from && at < to;
+  const move = (at: number): Instant => instant(at <= from ? at : Math.max(from, at - (to - from)));
+  const healedAt = healingTimes(candidate.script);
+  const faults = actions.filter(
+    (one): one is InjectAction => one.type === 'inject' && isCut(one.at) && (healedAt.get(one.id) ?? end.at) <= to,
+  );
+  const calls = actions.filter((one): one is CallAction => one.type === 'call' && isCut(one.at));
+  const rest = removeCalls(removeFaults(candidate, faults), calls).script.actions;
+  const kept = withScript(candidate, {
+    actions: rest,
+    disturbances: disturbances.filter((one) => one.kind === 'clock-offset' || !isCut(one.at)),
+  });
+  return moveTimes(
+    filterDraws(kept, (_, at) => !isCut(at)),
+    move,
+  );
+}
+
+/** Makes everything after `from` happen `length` later, by cutting a period of negative length. */
+export const insertTime = (candidate: Candidate, from: number, length: number): Candidate =>
+  cutTime(candidate, from, from - length);
+
+/** Moves every event to the time that `move` returns. The order in time must not change. */
+export function moveTimes(candidate: Candidate, move: (at: number) => Instant): Candidate {
+  const { actions, end, disturbances, draws } = candidate.script;
+  return withScript(candidate, {
+    actions: actions.map((action) => ({ ...action, at: move(action.at) })),
+    end: { ...end, at: move(end.at) },
+    disturbances: disturbances.map((one) => {
+      if (one.kind === 'clock-offset') return one;
+      if (one.kind === 'lost') return { ...one, at: move(one.at) };
+      return { ...one, at: move(one.at), delay: move(one.at + one.delay) - move(one.at) };
+    }),
+    draws: mapDraws(draws, (name, at) => [name, move(at)]),
+  });
+}
+
+/** Returns when each fault is healed, by id. Faults that last until the end of the main phase are missing. */
+export const healingTimes = ({ actions }: Script): ReadonlyMap<number, Instant> =>
+  new Map(actions.flatMap((action) => (action.type === 'heal' ? [[action.id, action.at]] : [])));
+
+/** Moves each draw to the stream and time that `place` returns, or removes it. The order in time must not change. */
+function mapDraws(
+  draws: Script['draws'],
+  place: (name: string, at: number) => readonly [name: string, at: number] | null,
+): Script['draws'] {
+  const streams = new Map<string, number[]>();
+  for (const [name, entries] of Object.entries(draws))
+    for (let index = 0; index < entries.length; index += 2) {
+      const placed = place(name, entries[index] as number);
+      if (placed === null) continue;
+      const stream = streams.get(placed[0]) ?? [];
+      if (stream.push(placed[1], entries[index + 1] as number) === 2) streams.set(placed[0], stream);
+    }
+  return Object.fromEntries(streams);
+}
+
+/** Keeps only the draws that `keeps` selects. */
+export const filterDraws = (candidate: Candidate, keeps: (name: string, at: number) => boolean): Candidate =>
+  withScript(candidate, {
+    draws: mapDraws(candidate.script.draws, (name, at) => (keeps(name, at) ? [name, at] : null)),
+  });
+
+/** Maps the names of nodes and of clients, such as `n1` and `c4`. Null removes a node. */
+type Renaming = <Name extends string>(name: Name) => Name | null;
+
+/** Removes a node. The nodes after it move up, and its clients move to the other nodes. */
+export function removeNode(candidate: Candidate, index: number): Candidate | null {
+  const { nodes } = candidate;
+  if (nodes.length < 2) return null;
+  return relabel(candidate, nodes.slice(0, -1), (at) => (at === index ? null : at > index ? at - 1 : at));
+}
+
+/**
+ * Lets the nodes swap their parts after `from`: node `i` is replaced by node `order[i]`. The draws up to then are kept,
+ * so the same node wins the first election.
+ */
+export function permuteNodes(candidate: Candidate, order: readonly number[], from: number): Candidate {
+  const permuted = relabel(candidate, candidate.nodes, (index) => order[index] ?? index);
+  const { draws: early } = filterDraws(candidate, (_, at) => at <= from).script;
+  const { draws: late } = filterDraws(permuted, (_, at) => at > from).script;
+  const names = new Set([...Object.keys(early), ...Object.keys(late)]);
+  const draws = Object.fromEntries([...names].map((name) => [name, [...(early[name] ?? []), ...(late[name] ?? [])]]));
+  return withScript(permuted, { draws });
+}
+
+/** Renumbers the clients without gaps. Each keeps its node. */
+export const compactClients = (candidate: Candidate): Candidate =>
+  relabel(candidate, candidate.nodes, (index) => index);
+
+/** `place` maps the index of each node to its index in `nodes`, or to null to remove it. */
+function relabel(candidate: Candidate, nodes: readonly NodeId[], place: (index: number) => number | null): Candidate {
+  const { script, concurrency } = candidate;
+  const names = new Map<string, string | null>(
+    candidate.nodes.map((node, at) => [node, nodes[place(at) ?? -1] ?? null]),
+  );
+  const clientsPerNode = nodes.map(() => 0);
+  const clients = new Map<number, number>();
+  for (const action of script.actions) {
+    if (action.type !== 'call' || clients.has(action.client)) continue;
+    const home = place(action.client % candidate.nodes.length) ?? 0;
+    const rank = clientsPerNode[home] ?? 0;
+    clientsPerNode[home] = rank + 1;
+    clients.set(action.client, rank * nodes.length + home);
+  }
+  const rename = (name: string): string | null => {
+    if (!/^c\d+$/.test(name)) return names.has(name) ? (names.get(name) ?? null) : name;
+    const client = clients.get(Number(name.slice(1)) % concurrency);
+    return client === undefined ? null : `c${client}`;
+  };
+  const renamed = renameScript(script, rename as Renaming);
+  const actions = renamed.actions.map((one) =>
+    one.type === 'call' ? { ...one, client: clients.get(one.client) ?? 0 } : one,
+  );
+  return { nodes, concurrency: nodes.length * Math.max(1, ...clientsPerNode), script: { ...renamed, actions } };
+}
+
+function renameScript(script: Script, rename: Renaming): Script {
+  const removed = new Set<number>();
+  const actions = script.actions.flatMap((action): readonly Action[] => {
+    if (action.type === 'call') return [action];
+    if (action.type === 'heal') return removed.has(action.id) ? [] : [action];
+    const renamed = renameInjection(action, rename);
+    if (renamed === null) removed.add(action.id);
+    return renamed === null ? [] : [renamed];
+  });
+  const disturbances = script.disturbances.flatMap((one): readonly ScriptedDisturbance[] => {
+    if (one.kind === 'clock-offset') return renameNodes([one.node], rename).map((node) => ({ ...one, node }));
+    const [from, to] = [rename(one.from), rename(one.to)];
+    return from === null || to === null ? [] : [{ ...one, from, to }];
+  });
+  const draws = Object.entries(script.draws).flatMap(([name, entries]) => {
+    const words = name.split(/([ >/])/).map((word) => rename(word));
+    return words.includes(null) ? [] : [[words.join(''), entries] as const];
+  });
+  return {
+    ...script,
+    actions,
+    ending: renameEnding(script.ending, rename),
+    disturbances,
+    draws: Object.fromEntries(draws),
+  };
+}
+
+function renameEnding(ending: Script['ending'], rename: Renaming): Script['ending'] {
+  if (ending.kind !== 'liveness') return ending;
+  return {
+    kind: 'liveness',
+    healthy: renameNodes(ending.healthy, rename),
+    required: ending.required.flatMap(({ node, f }) =>
+      (node === null ? [null] : renameNodes([node], rename)).map((renamed) => ({ node: renamed, f })),
+    ),
+    faults: ending.faults.flatMap((one) => {
+      const fault = renameFault(one.fault, rename);
+      return fault === null ? [] : [{ fault, nodes: renameNodes(one.nodes, rename) }];
+    }),
+  };
+}
+
+/** Returns null if the fault affects only removed nodes. */
+export function renameInjection(action: InjectAction, rename: Renaming): InjectAction | null {
+  const fault = renameFault(action.fault, rename);
+  if (fault === null) return null;
+  const targets = action.targets
+    .replaceAll(/\w+/g, (word) => rename(word) ?? '')
+    .replaceAll(/ +(?=[ :,])/g, '')
+    .trim();
+  return { ...action, fault, targets, nodes: renameNodes(action.nodes, rename) };
+}
+
+const renameNodes = (nodes: readonly string[], rename: Renaming): readonly NodeId[] =>
+  nodes.flatMap((node) => rename(node as NodeId) ?? []);

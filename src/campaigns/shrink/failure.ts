@@ -1,0 +1,87 @@
+/**
+ * Identifies the failure of a run, so that other runs can be tested for the same kind of failure. Keys, nodes, values
+ * and times are ignored, because they change when a run is repeated or made smaller.
+ */
+import { UsageError } from '../../core/errors.ts';
+import { type CrashIdentity, identifyCrash, isSameCrash } from '../../run/judge/findings.ts';
+import type { RunPlan } from '../../run/plan/plan.ts';
+import { modelNoun } from '../../report/labels.ts';
+import type { FindingReport, ModelReport, RunReport } from '../../report/run-report.ts';
+
+/** Plain data, so that it can be sent to a worker thread. */
+export type Failure =
+  /**
+   * A violation of an enforced claim. `--claim` enforces it despite a false suspicion, and such a violation differs from
+   * one that the system's own claims forbid.
+   */
+  | { readonly kind: 'violation'; readonly model: string; readonly hasFalseSuspicion?: true }
+  | { readonly kind: 'divergence' }
+  | { readonly kind: 'stall' }
+  /** `System.atRest` did not hold in time. */
+  | { readonly kind: 'unsettled' }
+  /** Fewer calls succeeded than `--availability` requires. */
+  | { readonly kind: 'unavailability' }
+  /** Any other finding: an exception, an exit, a message storm or a failed client. */
+  | ({ readonly kind: 'crash' } & CrashIdentity);
+
+/** The parts of a `RunReport` that determine its failures. */
+export interface Verdicts extends Pick<RunReport, 'falseSuspicions'> {
+  readonly models: readonly Pick<ModelReport, 'model' | 'judged' | 'valid'>[];
+  readonly findings: readonly Pick<FindingReport, 'kind' | 'node' | 'at' | 'text'>[];
+}
+
+/** Returns the strongest violated claim, or else the earliest finding. Returns null if the run did not fail. */
+export const findFailure = (report: Verdicts): Failure | null => listFailures(report)[0] ?? null;
+
+/** Whether the report shows this kind of failure. It may show others too. */
+export const showsFailure = (report: Verdicts, failure: Failure): boolean =>
+  listFailures(report).some((found) => isSameFailure(found, failure));
+
+/** Returns a noun phrase, such as `a violation of linearizability`. */
+export function describeFailure(failure: Failure): string {
+  if (failure.kind === 'violation') return `a violation of ${modelNoun(failure.model)}`;
+  if (failure.kind === 'unavailability') return 'a missed availability target';
+  if (failure.kind === 'unsettled') return 'a cluster that does not stabilize';
+  if (failure.kind !== 'crash') return failure.kind === 'stall' ? 'a stall' : 'diverged replicas';
+  const noun = findingNouns.get(failure.finding) ?? 'a crash';
+  return failure.location === null ? noun : `${noun} at ${failure.location}`;
+}
+
+/** @throws UsageError if a smaller run could have the failure only because it is smaller. */
+export function requireShrinkable(failure: Failure, { availability = 1 }: Pick<RunPlan, 'availability'>): void {
+  if (failure.kind === 'unavailability' && availability < 1)
+    throw new UsageError(
+      `A run that misses --availability ${availability} cannot be shrunk, because removing calls changes the fraction that succeeds. To see why a call fails, use --availability total.`,
+    );
+}
+
+const findingNouns: ReadonlyMap<string, string> = new Map([
+  ['exit', 'an unexpected exit'],
+  ['protocol', 'a protocol violation'],
+  ['storm', 'a message storm'],
+  ['runaway', 'an endless loop or allocation'],
+  ['client', 'a client failure'],
+]);
+
+const listFailures = ({ models, findings, falseSuspicions }: Verdicts): readonly Failure[] => [
+  ...models.flatMap(({ model, judged, valid }): Failure[] =>
+    judged && valid === false
+      ? [{ kind: 'violation', model, ...(falseSuspicions === undefined ? {} : { hasFalseSuspicion: true }) }]
+      : [],
+  ),
+  ...findings.toSorted((one, other) => one.at - other.at).map(classifyFinding),
+];
+
+function classifyFinding(finding: Verdicts['findings'][number]): Failure {
+  if (finding.kind === 'divergence' || finding.kind === 'unsettled') return { kind: finding.kind };
+  if (finding.kind === 'availability') return { kind: 'unavailability' };
+  return finding.kind === 'liveness' ? { kind: 'stall' } : { kind: 'crash', ...identifyCrash(finding) };
+}
+
+function isSameFailure(one: Failure, other: Failure): boolean {
+  if (one.kind === 'violation' && other.kind === 'violation')
+    return one.model === other.model && one.hasFalseSuspicion === other.hasFalseSuspicion;
+  if (one.kind !== 'crash' || other.kind !== 'crash') return one.kind === other.kind;
+  // The place at which a loop is stopped, and the limit that stops it, vary between runs.
+  return (one.finding === 'runaway' && other.finding === 'runaway') || isSameCrash(one, other);
+}

@@ -1,0 +1,67 @@
+/** The candidates of shrinking on real nodes, and the ways to make one smaller. */
+import { type Duration, inSeconds, instant, nanoseconds, seconds } from '../../core/time.ts';
+import type { RunPlan } from '../../run/plan/plan.ts';
+import type { ScriptedFault } from '../../run/schedule/scripted-scheduler.ts';
+
+/** The parts of a plan that shrinking changes. Times count from the start of the main phase. */
+export interface FaultSchedule extends Pick<RunPlan, 'timeLimit' | 'liveness'> {
+  /** Sorted by start time. The faults of a liveness phase are not included. */
+  readonly faults: readonly ScriptedFault[];
+}
+
+/** Returns a plan that injects these faults into the nodes with the same roles. `file` is their schedule.json. */
+export function withSchedule(plan: RunPlan, { faults, timeLimit, liveness }: FaultSchedule, file: string): RunPlan {
+  const { schedule: _schedule, shrunk: _shrunk, ...rest } = plan;
+  if (faults.length === 0 && !liveness) return { ...rest, timeLimit, liveness, nemeses: ['none'] };
+  // A run must inject a fault of every nemesis that it names, so the unused ones are dropped. A liveness phase
+  // keeps them all, because they determine its faults.
+  const used = faults.map(({ nemesis, variant }) =>
+    plan.nemeses.includes(`${nemesis}:${variant}`) ? `${nemesis}:${variant}` : nemesis,
+  );
+  const ordered = [...plan.nemeses.filter((name) => liveness || used.includes(name)), ...used];
+  const schedule = { file, timesFrom: 'main-phase', matchesRoles: true, faults } as const;
+  return { ...rest, timeLimit, liveness, nemeses: [...new Set(ordered)], schedule };
+}
+
+export const withoutFaults = (schedule: FaultSchedule, removed: readonly ScriptedFault[]): FaultSchedule => ({
+  ...schedule,
+  faults: schedule.faults.filter((fault) => !removed.includes(fault)),
+});
+
+/** How long a run continues after the time of the failure, because timing varies between runs. */
+const margin = seconds(2);
+/** The longest period without a fault that `shortenIdleTime` leaves, so that clients can write and nodes can recover. */
+const maxIdle = seconds(2);
+
+/** Drops the faults that started after the failure, and ends the main phase shortly after it. */
+export function cutAfter(schedule: FaultSchedule, failedAt: number): FaultSchedule {
+  if (failedAt > schedule.timeLimit) return schedule;
+  const timeLimit = Math.min(schedule.timeLimit, roundUp(Math.max(0, failedAt) + margin)) as Duration;
+  const faults = schedule.faults
+    .filter(({ at }) => at <= failedAt)
+    .map((fault) => ({ ...fault, until: instant(Math.min(fault.until, timeLimit)) }));
+  return { faults, timeLimit, liveness: false };
+}
+
+/** Shortens the periods before, between and after the faults. Faults keep their lengths and overlaps. */
+export function shortenIdleTime(schedule: FaultSchedule): FaultSchedule {
+  if (schedule.faults.length === 0) return schedule;
+  let [saved, busyUntil] = [0, 0];
+  const faults = schedule.faults.map((fault) => {
+    // The end of a fault may be open.
+    const until = Math.min(fault.until, schedule.timeLimit);
+    saved += Math.max(0, fault.at - busyUntil - maxIdle);
+    busyUntil = Math.max(busyUntil, until);
+    return { ...fault, at: instant(fault.at - saved), until: instant(Math.max(fault.at, until) - saved) };
+  });
+  return { ...schedule, faults, timeLimit: roundUp(Math.min(schedule.timeLimit, busyUntil + maxIdle) - saved) };
+}
+
+/** Sorts the faults by how recently they were active before the failure, nearest first. */
+export function nearestFirst(faults: readonly ScriptedFault[], failedAt: number): readonly ScriptedFault[] {
+  const lastActive = ({ at, until }: ScriptedFault): number => (at > failedAt ? -1 : Math.min(until, failedAt));
+  return faults.toSorted((one, other) => lastActive(other) - lastActive(one) || other.at - one.at);
+}
+
+/** Rounds up to a tenth of a second, so that the repeat command has a short `--time-limit`. */
+const roundUp = (time: number): Duration => seconds(Math.ceil(inSeconds(nanoseconds(time)) * 10 - 1e-6) / 10);

@@ -1,0 +1,141 @@
+/**
+ * Searches the schedules near a script for a failure. A script fixes times and nodes, so other timeouts or another first
+ * leader can make it pass although its bug remains. Nearby schedules have the same faults and calls in the same order,
+ * but other times, and the nodes may swap their parts.
+ */
+import { type Random, seeded } from '../../core/random.ts';
+import { type Duration, type Instant, instant, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
+import type { Environment } from '../../environments/environment.ts';
+import { findFirstIndex } from '../../run/judge/spans.ts';
+import { type RunPlan, type Test, durationLimits } from '../../run/plan/plan.ts';
+import { run } from '../../run/run.ts';
+import { listTiming } from '../../run/script/recorded-failure.ts';
+import { findScriptProblem } from '../../run/script/script-problems.ts';
+import type { Script } from '../../run/script/script.ts';
+import { type Candidate, moveTimes, permuteNodes } from './edits.ts';
+import { scriptedPlan } from './search.ts';
+import { trialLimits } from './trial.ts';
+
+export interface NearbySchedule {
+  readonly plan: RunPlan;
+  /** The typical factor by which the times were multiplied. */
+  readonly scale: number;
+  readonly swapsNodes: boolean;
+}
+
+export interface NearbyResult {
+  /** The number of schedules that were run. */
+  readonly tried: number;
+  readonly failing: NearbySchedule | null;
+  /** The first schedule that passed conclusively. */
+  readonly passing: NearbySchedule | null;
+}
+
+/** The search ends after `runs` runs or `steps` simulated steps, so that its result does not depend on the machine. */
+const budgets: { readonly [Kind in Test['system']['kind']]: { readonly runs: number; readonly steps: number } } = {
+  protocol: { runs: 400, steps: 500_000 },
+  program: { runs: 40, steps: 100_000 },
+  service: { runs: 8, steps: 100_000 },
+};
+
+/** Programs and stores get a fixed time to converge, which the backoff after a much longer fault could use up. */
+const maxScales = { any: 32, beforeFinalReads: 2 };
+const minScale = 1 / 8;
+const maxLength = seconds(3_600);
+
+/** A gap this short between two actions probably aims at messages in flight, so it does not depend on timeouts. */
+const latenciesPerShortGap = 5;
+const defaultLatency = milliseconds(2);
+
+export async function searchNearby(
+  test: Test,
+  script: Script,
+  environment: Environment,
+  signal: AbortSignal,
+): Promise<NearbyResult> {
+  const budget = budgets[test.system.kind];
+  let [tried, steps] = [0, 0];
+  let passing: NearbySchedule | null = null;
+  for (const schedule of nearbySchedules(test, script, budget.runs)) {
+    if (steps >= budget.steps || signal.aborted) break;
+    const unsaved = { environment, resultsFolder: null, version: '', program: '', limits: trialLimits, signal };
+    const { report } = await run({ ...unsaved, test: { ...test, plan: schedule.plan } });
+    tried++;
+    steps += report.trace?.events ?? 0;
+    if (report.outcome.exitCode === 1) return { tried, failing: schedule, passing };
+    if (report.outcome.exitCode === 0) passing ??= schedule;
+  }
+  return { tried, failing: null, passing };
+}
+
+/** Alternates between schedules that only scale the times, and random ones. */
+function* nearbySchedules({ plan, system }: Test, script: Script, count: number): Iterable<NearbySchedule> {
+  const isProtocol = system.kind === 'protocol';
+  const scales = listScales(isProtocol || script.ending.kind === 'stop' ? maxScales.any : maxScales.beforeFinalReads);
+  const original = { nodes: plan.nodes, concurrency: plan.concurrency, script: { ...script, failed: true as const } };
+  const random = seeded(script.seed).fork('nearby');
+  const shortGap = latenciesPerShortGap * (plan.weather.delay?.[1] ?? defaultLatency);
+  for (let index = 0; index < count; index++) {
+    const uniform = index % 2 === 0 ? scales[Math.floor(index / 4)] : undefined;
+    const scale = uniform ?? (random.chance(0.3) ? 1 : (scales[Math.floor(scales.length * random.unit() ** 2)] ?? 1));
+    const swapsNodes = uniform === undefined && system.roleOf === undefined && random.chance(0.5);
+    const keepsShortGaps = uniform === undefined ? random.chance(0.7) : index % 4 === 0;
+    const jitter = uniform === undefined ? random.pick([0.1, 0.3, 1]) : 0;
+    const factorOf = (length: number, isFirst: boolean): number => {
+      const factor = (keepsShortGaps && length < shortGap ? 1 : scale) * 2 ** (jitter * (2 * random.unit() - 0.75));
+      // A program or store must not get its first call or fault before it is ready.
+      return isFirst && !isProtocol ? Math.max(1, factor) : factor;
+    };
+    const moved = moveTimes(swapsNodes ? swapNodes(original, random) : original, scaleGaps(script, factorOf));
+    const nearby = { ...scriptedPlan(plan, moved), ...stretchTimeouts(plan, scale), stopsEarly: plan.stopsEarly };
+    if (findScriptProblem(moved.script, nearby) === null && moved.script.end.at <= maxLength)
+      yield { plan: { ...nearby, script: { ...moved.script, failedWith: listTiming(nearby) } }, scale, swapsNodes };
+  }
+}
+
+/** Returns factors that are 9% apart. Coarse steps come first, and among them those near 1. */
+function listScales(max: number): readonly number[] {
+  const [from, to] = [8 * Math.log2(minScale), 8 * Math.log2(max)];
+  const exponents = Array.from({ length: to - from + 1 }, (_, index) => from + index).filter((one) => one !== 0);
+  return exponents.toSorted((one, other) => rank(one) - rank(other)).map((exponent) => 2 ** (exponent / 8));
+}
+
+/** A tie goes to the longer schedule, because a shrunk script has little slack. */
+const rank = (exponent: number): number =>
+  Math.abs(exponent - 0.5) * (exponent % 4 === 0 ? 1 : exponent % 2 === 0 ? 3 : 9);
+
+function swapNodes(candidate: Candidate, random: Random): Candidate {
+  const order = random.shuffle(candidate.nodes.map((_, index) => index));
+  return permuteNodes(candidate, order, candidate.script.actions[0]?.at ?? 0);
+}
+
+/**
+ * Returns a function that moves a time by multiplying each gap between two actions of the main phase by its own factor.
+ * Later times only shift, so the cluster keeps its full time to recover.
+ */
+function scaleGaps(
+  { actions, end }: Script,
+  factorOf: (length: number, isFirst: boolean) => number,
+): (at: number) => Instant {
+  const times = [0, ...actions.filter(({ at }) => at < end.at).map(({ at }) => at), end.at];
+  const factors = times.slice(1).map((to, gap) => factorOf(to - (times[gap] ?? 0), gap === 0));
+  const moved = [0];
+  const move = (at: number, gap: number): number =>
+    (moved[gap] ?? 0) + Math.round((at - (times[gap] ?? 0)) * (factors[gap] ?? 1));
+  for (const [gap, at] of times.slice(1).entries()) moved.push(move(at, gap));
+  return (at) => instant(move(at, findFirstIndex(times.length, (index) => (times[index] ?? 0) > at) - 1));
+}
+
+/** Timeouts are never shortened, because retries could then overload a correct system. */
+function stretchTimeouts(
+  { attemptTimeout, operationTimeout, strikes }: RunPlan,
+  scale: number,
+): Pick<RunPlan, 'attemptTimeout' | 'operationTimeout' | 'strikes'> {
+  const max = seconds(durationLimits['operation-timeout'][1]);
+  const stretch = (time: Duration): Duration => nanoseconds(Math.min(max, Math.round(time * Math.max(1, scale))));
+  return {
+    attemptTimeout: stretch(attemptTimeout),
+    operationTimeout: stretch(operationTimeout),
+    strikes: strikes && stretch(strikes),
+  };
+}

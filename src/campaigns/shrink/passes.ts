@@ -1,0 +1,457 @@
+/**
+ * The passes of the shrinker. Most are delta debugging (Zeller and Hildebrandt, "Simplifying and Isolating
+ * Failure-Inducing Input", TSE 2002): remove ever smaller chunks of a list, and keep each removal that still fails.
+ */
+import { noKey } from '../../core/ids.ts';
+import type { Json } from '../../core/json.ts';
+import { instant, milliseconds, seconds } from '../../core/time.ts';
+import { keysOfCall } from '../../generators/final-reads.ts';
+import { type Action, type CallAction, type InjectAction, callsIn, faultsIn } from '../../run/script/script.ts';
+import {
+  type Candidate,
+  compactClients,
+  cutEnd,
+  cutTime,
+  healingTimes,
+  insertTime,
+  removeCalls,
+  removeDisturbances,
+  removeFaults,
+  removeNode,
+  renameInjection,
+  replaceActions,
+  permuteNodes,
+  withScript,
+} from './edits.ts';
+import type { Search } from './search.ts';
+
+export type Pass = (search: Search) => Promise<void>;
+
+/** A list of parts that can be removed from a candidate. */
+export interface Parts<Part> {
+  readonly list: (candidate: Candidate) => readonly Part[];
+  readonly remove: (candidate: Candidate, parts: readonly Part[]) => Candidate | null;
+}
+
+export const faults: Parts<InjectAction> = { list: ({ script }) => faultsIn(script), remove: removeFaults };
+
+/** The calls of a liveness phase are not removed one by one, since a few failed calls prove no stall. */
+export const calls: Parts<CallAction> = {
+  list: ({ script }) => callsIn(script).filter(({ at }) => at <= script.end.at),
+  remove: removeCalls,
+};
+
+export const disturbances: Parts<Candidate['script']['disturbances'][number]> = {
+  list: ({ script }) => script.disturbances,
+  remove: removeDisturbances,
+};
+
+/** Removes ever smaller chunks, from the whole list down to chunks of which the list has `maxChunks`. */
+export async function removeChunks<Part>(
+  search: Search,
+  parts: Parts<Part>,
+  maxChunks: number = Infinity,
+): Promise<void> {
+  const count = (): number => parts.list(search.best).length;
+  for (let size = count(); size > 0 && count() / size <= maxChunks && !search.problem.trials.isOver;) {
+    await removeEach(search, parts, size);
+    size = size === 1 ? 0 : Math.ceil(Math.min(size, count()) / 2);
+  }
+}
+
+/** Tries to remove each chunk of this size, from the last to the first. */
+export async function removeEach<Part>(search: Search, { list, remove }: Parts<Part>, size: number): Promise<void> {
+  for (let end = list(search.best).length; end > 0;) {
+    const { best } = search;
+    const all = list(best);
+    const ends = Array.from({ length: Math.ceil(end / size) }, (_, index) => end - index * size);
+    const index = await search.tryInOrder(lazily(ends, (to) => remove(best, all.slice(Math.max(0, to - size), to))));
+    end = index < 0 ? 0 : Math.min(end - (index + 1) * size, list(search.best).length);
+  }
+}
+
+/** Builds each candidate only when it is tried. */
+function* lazily<Item>(items: Iterable<Item>, edit: (item: Item) => Candidate | null): Iterable<Candidate | null> {
+  for (const item of items) yield edit(item);
+}
+
+/** Tries the edits of a list in order. After a success, it lists them again and continues at the same index. */
+async function tryEach(search: Search, list: (best: Candidate) => readonly (() => Candidate | null)[]): Promise<void> {
+  for (let [start, left] = [0, list(search.best).length]; left > 0; left--) {
+    const index = await search.tryInOrder(lazily(list(search.best).slice(start), (edit) => edit()));
+    if (index < 0) return;
+    start += index;
+  }
+}
+
+/** The system's longest timeout, or a guess. */
+export const paceOf = (search: Search): number => search.problem.plan.strikes ?? search.problem.timeout ?? seconds(1);
+
+/** Removes what comes after the failure. If that time is unknown, removes ever smaller parts of the end. */
+export async function trimEnd(search: Search): Promise<void> {
+  const { best, result } = search;
+  if (result.visibleAt !== null) {
+    if (result.visibleAt + 1 < best.script.end.at) await search.attempt(cutEnd(best, result.visibleAt));
+    return;
+  }
+  const start = best.script.actions[0]?.at ?? 0;
+  // A trial that fails waits for a deadline and is expensive, so start with the shortest runs, which tend to pass.
+  const lengths = [32, 16, 8, 4]
+    .map((parts) => (best.script.end.at - start) / parts)
+    .filter((one) => one > paceOf(search));
+  await search.tryInOrder(lazily(lengths, (length) => cutEnd(best, Math.round(start + length))));
+  for (let length = (search.best.script.end.at - start) / 2; length > paceOf(search); length /= 2)
+    await search.attempt(cutEnd(search.best, Math.round(search.best.script.end.at - length)));
+}
+
+/**
+ * Removes everything before the last few faults. The nodes then start from other roles, so they are also permuted.
+ * These candidates are short, and so they are cheap.
+ */
+async function trimStart(search: Search): Promise<void> {
+  const { best } = search;
+  const all = faultsIn(best.script);
+  const start = best.script.actions[0]?.at ?? 0;
+  const cuts = [1, 2, 4, 6, 9, 14]
+    .filter((count) => count < all.length * 0.7)
+    .map((count) => Math.round((all.at(-count)?.at ?? 0) - paceOf(search) / 2))
+    .filter((at) => at > start);
+  function* candidates(): Iterable<Candidate> {
+    for (const at of cuts) {
+      const rest = cutTime(keepState(search, start, at), start, at);
+      yield rest;
+      for (const order of reorderings(best.nodes.length)) yield permuteNodes(rest, order, start);
+    }
+  }
+  await search.tryInOrder(candidates());
+}
+
+/** Returns the rotations and reflections of `count` indexes, except the identity. For three, these are all orders. */
+function reorderings(count: number): readonly (readonly number[])[] {
+  const rotations = Array.from({ length: count }, (_, by) =>
+    Array.from({ length: count }, (__, at) => (at + by) % count),
+  );
+  return [...rotations.slice(1), ...(count > 2 ? rotations.map((order) => order.toReversed()) : [])];
+}
+
+/** The periods from one fault to the next. Removing them keeps the later faults close to the state that they need. */
+const periods: Parts<readonly [from: number, to: number]> = {
+  list: ({ script }) => faultsIn(script).map(({ at }, index, all) => [at - 1, (all[index + 1] ?? script.end).at - 1]),
+  remove: (candidate, parts) => cutTime(candidate, parts[0]?.[0] ?? 0, parts.at(-1)?.[1] ?? 0),
+};
+
+/** Moves the last write of each key before `to` to `from`, where it survives a cut. */
+export function keepState(search: Search, from: number, to: number): Candidate {
+  const { best, result } = search;
+  const all = callsIn(best.script);
+  const later = new Set(all.filter(({ at }) => at >= to).map(({ key }) => key));
+  const last = new Map<string, Action>();
+  for (const [index, call] of all.entries())
+    if (call.at < to && result.calls[index] !== 'inert' && later.has(call.key)) last.set(call.key, call);
+  const kept = new Set(last.values());
+  return replaceActions(best, (one) => [
+    one.type === 'call' && kept.has(one) ? { ...asWrite(one), at: instant(from) } : one,
+  ]);
+}
+
+/** A write has the effect of a successful cas, and does not depend on earlier calls. */
+const asWrite = (call: CallAction): CallAction =>
+  call.f === 'cas' ? { ...call, f: 'write', value: (call.value as readonly Json[])[1] ?? null } : call;
+
+/** Removes whole classes of calls that are unlikely to matter: those on other keys, and those without an effect. */
+export async function removeUnrelatedCalls(search: Search): Promise<void> {
+  const select = (isRemoved: (call: CallAction, role: string | undefined) => boolean): Candidate | null => {
+    const { best, result } = search;
+    const removed = calls.list(best).filter((call, index) => isRemoved(call, result.calls[index]));
+    return removed.length === 0 ? null : removeCalls(best, removed);
+  };
+  const evidence = calls.list(search.best).filter((_, index) => search.result.calls[index] === 'evidence');
+  const keys = new Set(evidence.flatMap(keysOfCall));
+  if (keys.size > 0) {
+    if (await search.attempt(select((_, role) => role !== 'evidence'))) return;
+    await search.attempt(select((call) => !keysOfCall(call).some((key) => keys.has(key))));
+  } else await removeChunks(search, callsByKey, 8);
+  await search.attempt(select((_, role) => role === 'inert'));
+}
+
+const callsByKey: Parts<string> = {
+  list: (candidate) => [...new Set(calls.list(candidate).map(({ key }) => key))],
+  remove: (candidate, keys) =>
+    removeCalls(
+      candidate,
+      calls.list(candidate).filter(({ key }) => keys.includes(key)),
+    ),
+};
+
+const maxSimplifiedCalls = 25;
+
+/** Turns each cas into a write, and removes the parts of transactions. */
+async function simplifyCalls(search: Search): Promise<void> {
+  if (calls.list(search.best).length > maxSimplifiedCalls) return;
+  await tryEach(search, (best) =>
+    calls.list(best).flatMap((call) => {
+      const parts = call.f === 'txn' && Array.isArray(call.value) ? (call.value as readonly Json[]) : [];
+      const shorter = parts.length < 2 ? [] : parts.map((_, index) => ({ ...call, value: parts.toSpliced(index, 1) }));
+      const simpler = call.f === 'cas' ? [asWrite(call)] : shorter;
+      return simpler.map((other) => () => replaceActions(best, (one) => [one === call ? other : one]));
+    }),
+  );
+}
+
+/** Replaces two faults on the same nodes with one of them that lasts as long as both. */
+async function mergeFaults(search: Search): Promise<void> {
+  await tryEach(search, (best) => {
+    const all = faultsIn(best.script);
+    return all.flatMap((first, index) => {
+      const second = all.slice(index + 1).find(({ nodes }) => nodes.some((node) => first.nodes.includes(node)));
+      return second === undefined ? [] : [first, second].map((kept) => () => mergePair(best, first, second, kept));
+    });
+  });
+}
+
+function mergePair(best: Candidate, first: InjectAction, second: InjectAction, kept: InjectAction): Candidate {
+  const healedAt = healingTimes(best.script);
+  const [one = Infinity, other = Infinity] = [healedAt.get(first.id), healedAt.get(second.id)];
+  const lastId = one > other ? first.id : second.id;
+  return replaceActions(best, (action) => {
+    if (action.type === 'call' || (action.id !== first.id && action.id !== second.id)) return [action];
+    if (action.type === 'heal') return action.id === lastId ? [{ ...action, id: first.id }] : [];
+    return action === first ? [{ ...kept, id: first.id, at: first.at, order: first.order }] : [];
+  });
+}
+
+/** Retrying each removal in many variations is affordable only with this many faults and disturbances. */
+const maxIncidentalParts = 12;
+
+/**
+ * Removes the faults and disturbances that matter only by accident: because they decide which node has a role, or
+ * because they make the other faults last long enough. Each removal is retried with the nodes permuted, and with the
+ * last fault lasting longer.
+ */
+export async function removeIncidentalCauses(search: Search): Promise<void> {
+  for (let isSmaller = true; isSmaller;) {
+    const { best } = search;
+    const [allFaults, allDisturbances] = [faults.list(best), disturbances.list(best)];
+    if (allFaults.length + allDisturbances.length > maxIncidentalParts) return;
+    const smaller = [
+      ...allFaults.map((one) => removeFaults(best, [one])),
+      ...(allDisturbances.length === 0 ? [] : [removeDisturbances(best, allDisturbances)]),
+    ];
+    isSmaller = (await search.tryInOrder(vary(smaller, paceOf(search)))) >= 0;
+  }
+}
+
+/** The longest variation of a fault, as a multiple of the system's longest timeout. */
+const longFault = 4;
+
+function* vary(candidates: readonly Candidate[], pace: number): Iterable<Candidate> {
+  for (const candidate of candidates) {
+    const { actions } = candidate.script;
+    const last = faultsIn(candidate.script).at(-1);
+    const variations = last === undefined ? [candidate] : [candidate, insertTime(candidate, last.at, longFault * pace)];
+    for (const one of variations) {
+      yield one;
+      for (const order of reorderings(one.nodes.length)) yield permuteNodes(one, order, actions[0]?.at ?? 0);
+    }
+  }
+}
+
+/** Removes single nodes from the faults that affect several. */
+async function narrowFaults(search: Search): Promise<void> {
+  await tryEach(search, (best) =>
+    faultsIn(best.script).flatMap((action) =>
+      ('nodes' in action.fault && action.nodes.length > 1 ? action.nodes : []).map((node) => () => {
+        const narrower = renameInjection(action, (name) => (name === (node as string) ? null : name)) ?? action;
+        return replaceActions(best, (one) => [one === action ? narrower : one]);
+      }),
+    ),
+  );
+}
+
+async function removeNodes(search: Search): Promise<void> {
+  for (let left = search.best.nodes.length; left > 1; left--) {
+    const { best } = search;
+    const indexes = best.nodes.map((_, index) => index).toReversed();
+    if ((await search.tryInOrder(lazily(indexes, (index) => removeNode(best, index)))) < 0) return;
+  }
+}
+
+/** Gives the calls of a client to an earlier client of the same node, and then renumbers the clients. */
+async function mergeClients(search: Search): Promise<void> {
+  await tryEach(search, (best) => {
+    const clients = [...new Set(callsIn(best.script).map(({ client }) => client))];
+    return clients.flatMap((client, index) => {
+      const other = clients.slice(0, index).find((one) => (one - client) % best.nodes.length === 0);
+      if (other === undefined) return [];
+      const move = (one: Action): Action =>
+        one.type === 'call' && one.client === client ? { ...one, client: other } : one;
+      return [() => replaceActions(best, (one) => [move(one)])];
+    });
+  });
+  const compact = compactClients(search.best);
+  if (compact.concurrency < search.best.concurrency) await search.attempt(compact);
+}
+
+/**
+ * Delays each call that is made at the instant at which another operation completes. A checker that has only the times
+ * of the history would have to treat the two as concurrent.
+ */
+async function separateCalls(search: Search): Promise<void> {
+  const { best } = search;
+  const tied = new Set<Action>(calls.list(best).filter(({ order = 0 }) => order > 0));
+  if (tied.size === 0) return;
+  const later = replaceActions(best, (one) => [
+    tied.has(one) ? { ...one, at: instant(one.at + 1_000), order: 0 } : one,
+  ]);
+  const last = calls.list(best).at(-1)?.at ?? 0;
+  await search.attempt(
+    withScript(later, { end: { ...best.script.end, at: instant(Math.max(best.script.end.at, last + 1_001)) } }),
+  );
+}
+
+/** Renames the keys to `k1`, `k2` and so on. The final reads cover all keys up to the highest one. */
+async function compactKeys(search: Search): Promise<void> {
+  const { best } = search;
+  const keys = [...new Set(callsIn(best.script).flatMap(keysOfCall))];
+  if (!keys.every((key) => /^k\d+$/.test(key))) return;
+  if (keys.every((key) => Number(key.slice(1)) <= keys.length)) return;
+  const rename = (key: Json): string => `k${keys.indexOf(key as string) + 1}`;
+  await search.attempt(
+    replaceActions(best, (one) => {
+      if (one.type !== 'call') return [one];
+      if (one.key !== noKey) return [{ ...one, key: rename(one.key) }];
+      return [{ ...one, value: (one.value as readonly Json[][]).map((part) => part.with(1, rename(part[1] ?? null))) }];
+    }),
+  );
+}
+
+/** Periods without an action are shortened only if they are longer than this. */
+const minGap = milliseconds(20);
+
+/** Lists the periods between the actions of the main phase. */
+const listGaps = ({ script }: Candidate): readonly { readonly from: number; readonly length: number }[] =>
+  [...script.actions.filter(({ at }) => at <= script.end.at), script.end].map(({ at }, index, all) => {
+    const from = all[index - 1]?.at ?? 0;
+    return { from, length: at - from };
+  });
+
+/** Shortens the longest periods in which the script does nothing. */
+async function shortenGaps(search: Search, maxGaps: number): Promise<void> {
+  const shortest = Math.max(minGap, paceOf(search) / 4);
+  const longest = listGaps(search.best)
+    .map(({ length }, index) => ({ length, index }))
+    .filter(({ length }) => length > shortest)
+    .toSorted((one, other) => other.length - one.length);
+  for (const { index } of longest.slice(0, maxGaps)) {
+    const { best } = search;
+    const { from = 0, length = 0 } = listGaps(best)[index] ?? {};
+    const kept = [shortest / 4, 3 * paceOf(search), length / 2].filter((one) => one < 0.6 * length);
+    const cut = (one: number): Candidate =>
+      cutTime(best, Math.round(from + one / 2), Math.round(from + length - one / 2));
+    await search.tryInOrder(
+      lazily(
+        kept.toSorted((one, other) => one - other),
+        cut,
+      ),
+    );
+  }
+}
+
+/** The number of calls that remain in a liveness phase. */
+const livenessCalls = 4;
+/** The liveness phase allows this many timeouts after the recovery time. */
+const livenessTimeouts = 10;
+
+/**
+ * Removes the liveness phase, or reduces it to one requirement that a single client tries a few times after the
+ * recovery time. No other client and no disturbance is left that could make those calls fail.
+ */
+async function reduceLiveness(search: Search): Promise<void> {
+  const { best } = search;
+  const { ending, end } = best.script;
+  if (ending.kind !== 'liveness') return;
+  const late = callsIn(best.script).filter(({ at }) => at > end.at);
+  const main = withScript(best, {
+    actions: best.script.actions.filter(({ at }) => at <= end.at),
+    disturbances: best.script.disturbances.filter((one) => one.kind === 'clock-offset' || one.at <= end.at),
+  });
+  const from = (late.at(-1)?.at ?? 0) - livenessTimeouts * search.problem.plan.operationTimeout;
+  const single = (late.length > livenessCalls ? ending.required : []).map((required) => {
+    const isHome = ({ client }: CallAction): boolean => {
+      const home = best.nodes[client % best.nodes.length];
+      return required.node === null ? ending.healthy.some((node) => node === home) : home === required.node;
+    };
+    const tries = late.filter((call) => call.at >= from && call.f === required.f && isHome(call));
+    const [first] = tries;
+    if (first === undefined || tries.length < livenessCalls) return null;
+    const picked = Array.from({ length: livenessCalls }, (_, index) => ({
+      ...(tries[Math.floor((index * tries.length) / livenessCalls)] ?? first),
+      client: first.client,
+    }));
+    return withScript(main, {
+      actions: [...main.script.actions, ...picked],
+      ending: { ...ending, required: [required] },
+    });
+  });
+  await search.attempt(withScript(main, { ending: { kind: 'recover' } }), ...single);
+}
+
+/** Large cuts, which pay off even while each trial is long. */
+export const coarsePasses: readonly Pass[] = [
+  reduceLiveness,
+  trimEnd,
+  (search) => removeChunks(search, faults, 1),
+  trimStart,
+  removeUnrelatedCalls,
+  compactKeys,
+  (search) => removeChunks(search, disturbances, 1),
+];
+
+/**
+ * Removes ever smaller chunks of all kinds of parts in turn. Each success makes all later trials shorter, so no list is
+ * searched in detail while another still has large chunks to give.
+ */
+async function removeParts(search: Search): Promise<void> {
+  const removeAt = async <Part>(parts: Parts<Part>, chunks: number, maxChunks: number): Promise<void> => {
+    const count = parts.list(search.best).length;
+    if (chunks < 2 * count && chunks <= maxChunks) await removeEach(search, parts, Math.ceil(count / chunks));
+  };
+  for (let chunks = 1; chunks <= 64; chunks *= 2) {
+    const { version } = search;
+    await removeAt(faults, chunks, 64);
+    await removeAt(periods, chunks, 8);
+    await removeAt(calls, chunks, 64);
+    await removeAt(disturbances, chunks, 32);
+    if (search.version !== version && search.result.visibleAt !== null) await trimEnd(search);
+  }
+}
+
+export const finePasses: readonly Pass[] = [
+  removeUnrelatedCalls,
+  removeParts,
+  trimEnd,
+  (search) => shortenGaps(search, 2),
+  mergeFaults,
+  removeNodes,
+  simplifyCalls,
+];
+
+/** Edits that only make the result easier to read. */
+export const finalPasses: readonly Pass[] = [
+  narrowFaults,
+  (search) => shortenGaps(search, 8),
+  mergeClients,
+  compactKeys,
+  separateCalls,
+  trimEnd,
+];
+
+/** Removes single faults and disturbances. Returns true if each remaining one has been shown to be needed. */
+export async function removeSingleCauses(search: Search): Promise<boolean> {
+  for (let version = -1; version !== search.version;) {
+    version = search.version;
+    await removeEach(search, faults, 1);
+    await removeEach(search, disturbances, 1);
+  }
+  return !search.problem.trials.isOver;
+}

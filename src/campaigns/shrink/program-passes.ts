@@ -1,0 +1,187 @@
+/**
+ * The first passes for a node program or a store. Its trials are slow, so these passes guess well instead of trying everything.
+ * Its own random numbers are not in the script, so almost any edit changes the winners of all later elections. The first
+ * pass therefore removes the elections that precede the failure.
+ */
+import { instant, milliseconds } from '../../core/time.ts';
+import { type Action, type CallAction, callsIn } from '../../run/script/script.ts';
+import {
+  type Candidate,
+  cutTime,
+  healingTimes,
+  insertTime,
+  permuteNodes,
+  removeDisturbances,
+  withScript,
+} from './edits.ts';
+import {
+  type Parts,
+  type Pass,
+  calls,
+  disturbances,
+  faults,
+  keepState,
+  paceOf,
+  removeChunks,
+  removeEach,
+  removeUnrelatedCalls,
+  trimEnd,
+} from './passes.ts';
+import { type Search, candidatePlan } from './search.ts';
+import type { Election } from './trial.ts';
+
+/** A leader is noticed up to this long after its election, because the nodes are polled. */
+const detectionTime = milliseconds(200);
+/** The number of calls of the counterexample that are tried as the new start. */
+const maxAnchors = 3;
+/** The attempts often fail, so they must save an election or at least this fraction of the run. */
+const minSaving = 0.25;
+/**
+ * Each attempt waits for another time before the first action, as a fraction of the program's timeout. Its periodic
+ * tasks then fall differently between the actions.
+ */
+const waits = [0.1, 0.107, 0.123, 0.139, 0.151, 0.163];
+
+/**
+ * Removes everything up to shortly before a call of the counterexample. The node that wins the first election takes the
+ * part of the node that led at that call.
+ */
+export async function startAtEvidence(search: Search): Promise<void> {
+  const { best, result } = search;
+  const pace = paceOf(search);
+  const evidence = callsIn(best.script).filter((_, index) => result.calls[index] === 'evidence');
+  const [offending] = result.visibleAt === null ? [] : evidence.slice(-1);
+  const anchors = pickAnchors(
+    evidence.filter((call) => call !== offending),
+    pace,
+  );
+  if (anchors.length === 0) return;
+  const first = await findFirstElection(search);
+  const start = search.problem.readyAt ?? first?.at ?? 0;
+  function* candidates(): Iterable<Candidate> {
+    for (const [attempt, wait] of waits.entries())
+      for (const anchor of anchors) {
+        const [from, to] = [Math.round(start + wait * pace), Math.round(anchor - pace / 2)];
+        const leader = result.elections.findLast(({ at }) => at <= anchor + detectionTime);
+        const savesElection = leader !== undefined && (leader !== result.elections[0] || leader.node !== first?.node);
+        if (to - from <= (savesElection ? 0 : minSaving * best.script.end.at)) continue;
+        const cut = skipTo(search, start, from, to);
+        // Another election may take longer than the recorded one, so most attempts delay the offending call.
+        const isDelayed = offending !== undefined && attempt % 3 !== 2;
+        const rest = isDelayed ? insertTime(cut, offending.at - (to - from) - 1, pace) : cut;
+        yield first === null || leader === undefined ? rest : swapNodes(rest, first, leader);
+      }
+  }
+  await search.tryInOrder(candidates());
+}
+
+/** Returns the times of the latest calls, except those that closely follow another one. */
+const pickAnchors = (evidence: readonly CallAction[], pace: number): readonly number[] =>
+  evidence
+    .map(({ at }) => at)
+    .filter((at, index, all) => at - (all[index - 1] ?? -Infinity) > pace / 4)
+    .slice(-maxAnchors)
+    .toReversed();
+
+/** Runs the cluster undisturbed, and returns its first election. Returns null if the failed run had no leader either. */
+async function findFirstElection(search: Search): Promise<Election | null> {
+  const { best, result, problem } = search;
+  const [recorded] = result.elections;
+  if (recorded === undefined) return null;
+  // A store has elected its first leader before the first action.
+  if (problem.readyAt !== undefined) return recorded;
+  const end = { at: instant(recorded.at + paceOf(search)) };
+  const idle = withScript(best, { actions: [], disturbances: [], end, ending: { kind: 'stop' } });
+  const { elections } = await problem.trials.run({ plan: candidatePlan(problem, idle), failure: problem.failure });
+  return elections?.[0] ?? recorded;
+}
+
+/**
+ * Removes everything before `to`, and lets the rest follow at `from`. The last write of each key moves to `start`, where
+ * it can complete before the faults that are still active are injected again.
+ */
+function skipTo(search: Search, start: number, from: number, to: number): Candidate {
+  const kept = keepState(search, start, to);
+  const { actions, disturbances: all } = kept.script;
+  const healedAt = healingTimes(kept.script);
+  const early = withScript(kept, {
+    actions: actions
+      .flatMap((one): readonly Action[] => {
+        if (one.type === 'call') return one.at === start || one.at > from ? [one] : [];
+        return (healedAt.get(one.id) ?? Infinity) <= to ? [] : [{ ...one, at: instant(Math.max(from, one.at)) }];
+      })
+      .toSorted((one, other) => one.at - other.at),
+    disturbances: all.filter((one) => one.kind !== 'clock-offset' && one.at >= to),
+  });
+  return cutTime(early, from, to);
+}
+
+function swapNodes(candidate: Candidate, first: Election, other: Election): Candidate {
+  const [one, two] = [first, other].map(({ node }) => candidate.nodes.findIndex((name) => name === node));
+  const order = candidate.nodes.map((_, index) => (index === one ? two : index === two ? one : index) ?? index);
+  return permuteNodes(candidate, order, first.at);
+}
+
+/** The message types that are disturbed. The most frequent one comes first, so it is removed last. */
+const disturbedTypes: Parts<string> = {
+  list: ({ script }) => {
+    const types = script.disturbances.map(typeOf);
+    const count = (type: string): number => types.filter((one) => one === type).length;
+    return [...new Set(types)].toSorted((one, other) => count(other) - count(one));
+  },
+  remove: (candidate, types) =>
+    removeDisturbances(
+      candidate,
+      candidate.script.disturbances.filter((one) => types.includes(typeOf(one))),
+    ),
+};
+
+const typeOf = (one: Candidate['script']['disturbances'][number]): string => ('type' in one ? one.type : one.kind);
+
+/** Removes all disturbances, or else those of the rare message types together, and then those of each type. */
+async function removeDisturbedTypes(search: Search): Promise<void> {
+  const { list, remove } = disturbedTypes;
+  const types = list(search.best);
+  if (types.length === 0 || (await search.attempt(remove(search.best, types)))) return;
+  if (types.length > 3) await search.attempt(remove(search.best, types.slice(2)));
+  if (types.length > 1) await removeEach(search, disturbedTypes, 1);
+}
+
+/** With more disturbances than this, nearly every call is close to one. */
+const maxDisturbances = 10;
+
+/**
+ * Keeps the calls of the counterexample and those close to a disturbed message, which may be sent only because of them.
+ * Each distance is also another chance that the later elections have the right winners.
+ */
+async function keepCallsNearDisturbances(search: Search): Promise<void> {
+  const { best, result } = search;
+  const times = best.script.disturbances.flatMap((one) => ('at' in one ? [one.at] : []));
+  if (times.length === 0 || times.length > maxDisturbances || !result.calls.includes('evidence')) return;
+  const others = calls.list(best).filter((_, index) => result.calls[index] !== 'evidence');
+  const removals = [32, 16, 8, 4, 2]
+    .map((parts) => others.filter(({ at }) => times.every((time) => Math.abs(at - time) > paceOf(search) / parts)))
+    .filter(({ length }, index, all) => length > 0 && length !== all[index - 1]?.length);
+  await search.tryInOrder(removals.map((removed) => calls.remove(best, removed)));
+}
+
+/** Skips the removal of all disturbances, which has already been tried. */
+const someDisturbances: typeof disturbances = {
+  ...disturbances,
+  remove: (candidate, parts) =>
+    parts.length === candidate.script.disturbances.length ? null : disturbances.remove(candidate, parts),
+};
+
+/** Runs before the passes that all systems share. For a store, it replaces the coarse ones. */
+export const programPasses: readonly Pass[] = [
+  trimEnd,
+  startAtEvidence,
+  trimEnd,
+  removeDisturbedTypes,
+  (search) => removeChunks(search, someDisturbances, 8),
+  (search) => removeChunks(search, faults, 8),
+  trimEnd,
+  keepCallsNearDisturbances,
+  removeUnrelatedCalls,
+  (search) => removeChunks(search, calls, 4),
+];

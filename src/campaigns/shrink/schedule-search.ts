@@ -1,0 +1,165 @@
+/**
+ * Shrinks the fault schedule of a run on real nodes. Such runs are slow and not deterministic, so the search starts
+ * with the few faults nearest before the failure and adds more until the failure recurs. It then removes faults and idle
+ * time, as in delta debugging (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", 2002).
+ *
+ * One failure is enough to accept a smaller schedule, but one pass proves little. A fault counts as needed only if the
+ * runs with and without it differ by more than chance would explain, according to Fisher's exact test.
+ */
+import { seconds } from '../../core/time.ts';
+import type { ScriptedFault } from '../../run/schedule/scripted-scheduler.ts';
+import { type FaultSchedule, cutAfter, nearestFirst, shortenIdleTime, withoutFaults } from './fault-schedule.ts';
+
+export type Trial<Run> =
+  /** `failedAt` is in nanoseconds since the start of the main phase. */
+  | { readonly kind: 'recurred'; readonly failedAt: number; readonly run: Run }
+  | { readonly kind: 'passed' }
+  /** The run is no evidence either way: it failed in another way, or a fault did not take effect. */
+  | { readonly kind: 'inconclusive' }
+  /** The schedule was not run to its end, because time ran out or the search was interrupted. */
+  | { readonly kind: 'skipped' };
+
+/** Why a schedule is run. */
+export type Purpose =
+  | { readonly kind: 'reproduce' | 'shorten' | 'repeat' }
+  | { readonly kind: 'remove'; readonly faults: readonly ScriptedFault[] };
+
+export type RunTrial<Run> = (schedule: FaultSchedule, purpose: Purpose) => Promise<Trial<Run>>;
+
+/** How often the failure recurred when a schedule was repeated. */
+export interface Recurrence {
+  readonly failures: number;
+  readonly runs: number;
+}
+
+export interface ShrunkSchedule<Run> {
+  readonly schedule: FaultSchedule;
+  /** The first run in which this schedule failed. */
+  readonly run: Run;
+  /** Excludes the first run, which was selected because it failed. */
+  readonly recurrence: Recurrence;
+  /** For each fault of the schedule: the number of runs that passed without it, and whether that is significant. */
+  readonly faults: readonly { readonly passesWithout: number; readonly isNeeded: boolean }[];
+  /** False if time ran out. */
+  readonly isFinished: boolean;
+}
+
+interface Failing<Run> {
+  readonly schedule: FaultSchedule;
+  readonly failedAt: number;
+  readonly run: Run;
+}
+
+/** Returns null if the failure never recurred. The search ends when `runTrial` skips the remaining schedules. */
+export async function shrinkSchedule<Run>(
+  original: FaultSchedule,
+  failedAt: number,
+  runTrial: RunTrial<Run>,
+): Promise<ShrunkSchedule<Run> | null> {
+  let failing = await reproduce(original, failedAt, runTrial);
+  if (failing === null) return null;
+  for (;;) {
+    const result: Failing<Run> | ShrunkSchedule<Run> = await reduce(failing, runTrial);
+    if ('recurrence' in result) return result;
+    failing = result;
+  }
+}
+
+/** Runs ever larger parts of the original schedule, and starts over until one of them fails. */
+async function reproduce<Run>(
+  original: FaultSchedule,
+  failedAt: number,
+  runTrial: RunTrial<Run>,
+): Promise<Failing<Run> | null> {
+  const cut = cutAfter(original, failedAt);
+  const nearest = nearestFirst(cut.faults, failedAt);
+  let candidates: FaultSchedule[] = [];
+  for (let count = 1; count < nearest.length; count *= 2)
+    candidates.push(shortenIdleTime(withoutFaults(cut, nearest.slice(count))));
+  for (const whole of [shortenIdleTime(cut), cut, original]) {
+    const previous = candidates.at(-1);
+    if (previous === undefined || isSmaller(previous, whole)) candidates.push(whole);
+  }
+  while (candidates.length > 0) {
+    const round = candidates;
+    for (const schedule of round) {
+      const trial = await runTrial(schedule, { kind: 'reproduce' });
+      if (trial.kind === 'recurred') return { ...trial, schedule };
+      if (trial.kind === 'skipped') candidates = candidates.filter((other) => other !== schedule);
+    }
+  }
+  return null;
+}
+
+/** Saving less time than this is not worth a run. */
+const minSaving = seconds(1);
+
+const isSmaller = (one: FaultSchedule, other: FaultSchedule): boolean =>
+  one.faults.length < other.faults.length ||
+  (other.liveness && !one.liveness) ||
+  one.timeLimit <= other.timeLimit - minSaving;
+
+/** How often a shorter schedule is tried. Unlike the removal of a fault, its outcome supports no claim. */
+const maxShortenings = 2;
+
+/** Returns a smaller failing schedule, or the final result if none was found. */
+async function reduce<Run>(
+  failing: Failing<Run>,
+  runTrial: RunTrial<Run>,
+): Promise<Failing<Run> | ShrunkSchedule<Run>> {
+  const { schedule, failedAt, run } = failing;
+  const suspects = nearestFirst(schedule.faults, failedAt).toReversed();
+  const passes = new Map<ScriptedFault, number>();
+  const recurrence = { failures: 0, runs: 0 };
+  const isNeeded = (fault: ScriptedFault): boolean => isSignificant(recurrence, passes.get(fault) ?? 0);
+  const conclude = (isFinished: boolean): ShrunkSchedule<Run> => {
+    const faults = schedule.faults.map((fault) => ({
+      passesWithout: passes.get(fault) ?? 0,
+      isNeeded: isNeeded(fault),
+    }));
+    return { schedule, run, recurrence, faults, isFinished };
+  };
+  const shorter = shortenIdleTime(cutAfter(schedule, failedAt));
+  for (let round = 0; ; round++) {
+    const open = suspects.filter((fault) => !isNeeded(fault));
+    const removals = [...(round === 0 ? groupsOf(suspects) : []), ...open.map((fault) => [fault])];
+    const steps = removals.map((faults): Step => [withoutFaults(schedule, faults), { kind: 'remove', faults }]);
+    if (round < maxShortenings && isSmaller(shorter, schedule)) steps.unshift([shorter, { kind: 'shorten' }]);
+    if (steps.length === 0) return conclude(true);
+    if (open.length > 0) steps.push([schedule, { kind: 'repeat' }]);
+    for (const [candidate, purpose] of steps) {
+      const trial = await runTrial(candidate, purpose);
+      if (trial.kind === 'skipped') return conclude(false);
+      if (trial.kind === 'inconclusive') continue;
+      if (purpose.kind === 'repeat') {
+        recurrence.runs++;
+        if (trial.kind === 'recurred') recurrence.failures++;
+      } else if (trial.kind === 'recurred') return { ...trial, schedule: candidate };
+      else if (purpose.kind === 'remove' && purpose.faults.length === 1)
+        for (const fault of purpose.faults) passes.set(fault, (passes.get(fault) ?? 0) + 1);
+    }
+  }
+}
+
+type Step = readonly [FaultSchedule, Purpose];
+
+/** Splits the faults into halves, quarters and so on, and returns the groups with more than one fault. */
+function groupsOf(faults: readonly ScriptedFault[]): readonly (readonly ScriptedFault[])[] {
+  const groups: (readonly ScriptedFault[])[] = [];
+  for (let size = Math.floor(faults.length / 2); size > 1; size = Math.floor(size / 2))
+    for (let from = 0; from < faults.length - 1; from += size) groups.push(faults.slice(from, from + size));
+  return groups;
+}
+
+/** Stricter than the usual 0.05, because the test is repeated after every round of runs. */
+const significanceLevel = 0.02;
+
+/**
+ * Whether `passes` runs without a failure are unlikely at the measured recurrence. If the fault made no difference,
+ * every run would be equally likely to fail, and this is the probability that all failures are in runs with the fault.
+ */
+function isSignificant({ failures, runs }: Recurrence, passes: number): boolean {
+  let probability = 1;
+  for (let index = 0; index < failures; index++) probability *= (runs - index) / (runs + passes - index);
+  return probability <= significanceLevel;
+}

@@ -1,0 +1,56 @@
+import { expect, it } from 'vitest';
+import { instant } from '../../core/time.ts';
+import type { RunPlan, Test } from '../../run/plan/plan.ts';
+import { fakeTest } from '../../run/testing/fake-test.ts';
+import { call, heal, inject, kill, scriptOf } from '../../run/testing/scripts.ts';
+import { shrinkSimulation } from './shrink-simulation.ts';
+import type { RunTrial } from './trial.ts';
+
+const ms = 1e6;
+
+const recorded = scriptOf({
+  actions: [call(2000 * ms, 'write', 1), inject(3000 * ms, 1, kill('n1')), heal(4000 * ms, 1), call(9000 * ms, 'read')],
+  end: { at: instant(9100 * ms) },
+});
+
+/** Shrinks a run that fails whenever it has a call, and returns the plans of all trials. */
+async function shrink(kind: 'protocol' | 'service'): Promise<readonly RunPlan[]> {
+  const test = fakeTest();
+  const plans: RunPlan[] = [];
+  const runner: RunTrial = async ({ plan }) => {
+    plans.push(plan);
+    const script = plan.script ?? recorded;
+    const calls = script.actions.flatMap(({ type }) => (type === 'call' ? ['effect' as const] : []));
+    const failed = {
+      script,
+      flatScript: null,
+      trace: '',
+      visibleAt: null,
+      calls,
+      unconfirmed: [],
+      elections: [],
+      roles: [],
+      anomaly: undefined,
+    };
+    return { steps: 1, failed: calls.length === 0 ? null : failed };
+  };
+  await shrinkSimulation({
+    test: { ...test, system: { ...test.system, kind } as Test['system'] },
+    failure: { kind: 'violation', model: 'linearizable' },
+    from: null,
+    runners: [runner],
+    timeUsed: () => 0,
+  });
+  return plans;
+}
+
+it.each([
+  ['protocol', true],
+  ['service', false],
+] as const)('whether a %s is tried with fewer nodes or less time to start is %s', async (kind, isTried) => {
+  const plans = await shrink(kind);
+  expect({
+    fewerNodes: plans.some(({ nodes }) => nodes.length < fakeTest().plan.nodes.length),
+    earlierStart: plans.some(({ script }) => (script?.actions[0]?.at ?? Infinity) < 2000 * ms),
+  }).toEqual({ fewerNodes: isTried, earlierStart: isTried });
+});

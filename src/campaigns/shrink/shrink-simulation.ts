@@ -1,0 +1,302 @@
+/**
+ * Shrinks a simulated failure. The run is recorded as a script, which the passes then reduce. Removing one fault from
+ * a long run usually changes all later roles, so a long run may not shrink far. In that case, the search looks for the
+ * same failure in short runs with the same options, and shrinks those too.
+ */
+import { UsageError } from '../../core/errors.ts';
+import { inSeconds, milliseconds, nanoseconds } from '../../core/time.ts';
+import { longestTimeout } from '../../run/plan/options.ts';
+import { type RunPlan, type Test, claimsOf, ownClaims } from '../../run/plan/plan.ts';
+import { markFailed } from '../../run/script/recorded-failure.ts';
+import { callsIn, faultsIn } from '../../run/script/script.ts';
+import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
+import { type Candidate, filterDraws, withScript } from './edits.ts';
+import type { Failure } from './failure.ts';
+import {
+  coarsePasses,
+  finePasses,
+  finalPasses,
+  type Pass,
+  removeIncidentalCauses,
+  removeSingleCauses,
+} from './passes.ts';
+import { programPasses } from './program-passes.ts';
+import { type Problem, Search, Trials, candidatePlan, withoutRepeats } from './search.ts';
+import type { FailedTrial, RunTrial, TrialRequest } from './trial.ts';
+
+export interface ShrinkOptions {
+  readonly test: Test;
+  readonly failure: Failure;
+  /** The name of the run in the results folder. */
+  readonly from: string | null;
+  /** One runner for each trial that may run at the same time. */
+  readonly runners: readonly RunTrial[];
+  /** Returns the fraction of the time limit that has been used. At 1, the smallest run so far is the result. */
+  readonly timeUsed: () => number;
+  /** Called for each run that is the smallest so far, with its size and a function that returns its plan. */
+  readonly onProgress?: ((size: RunSize, getPlan: () => RunPlan) => void) | undefined;
+}
+
+const firstPassesOf: { readonly [Kind in Test['system']['kind']]: readonly Pass[] } = {
+  protocol: coarsePasses,
+  program: [...programPasses, ...coarsePasses],
+  service: programPasses,
+};
+
+/** A result of this size is small enough to stop looking for other runs. */
+const goal = { faults: 3, operations: 10 };
+/** A run with more faults is reduced finely only if no shorter run is found. */
+const maxFineFaults = 16;
+/**
+ * The search for shorter runs has two rounds, before and after the original run is reduced finely. Each ends after a
+ * number of simulated steps, or at a fraction of the time limit.
+ */
+const searchRounds = [
+  { steps: 150_000, time: 0.25 },
+  { steps: 450_000, time: 0.7 },
+] as const;
+/** The rest of the time limit is reserved for testing which faults are needed. */
+const reduceTime = 0.85;
+
+/** Returns the plan of the shrunk run, or null if the run does not have the failure when it is repeated. */
+export async function shrinkSimulation(options: ShrinkOptions): Promise<RunPlan | null> {
+  const { test, failure, runners, timeUsed, onProgress } = options;
+  const { plan } = test;
+  let smallest = Infinity;
+  const onChange = ({ problem, best, verified, result }: Search): void => {
+    if (cost(best) > smallest) return;
+    smallest = cost(best);
+    const known = { from: options.from, before, isComplete: false };
+    onProgress?.(measure(best), () => describePlan(problem, verified, result, known, false));
+  };
+  const { kind } = test.system;
+  const trials = new Trials(kind === 'service' ? withoutRepeats(runners) : runners, timeUsed);
+  const timeout =
+    (kind === 'program' && milliseconds(longestTimeout(test.system.options, plan.systemOptions))) || undefined;
+  // The first recording is not subject to the time limit, so that there is always a result.
+  const original = await trials.findFirst([{ plan, failure }]);
+  if (original === null) return null;
+  const readyAt = kind === 'service' ? original.failed.script.actions[0]?.at : undefined;
+  const allows = kind === 'service' ? keepsCluster(plan, readyAt) : claimsChecker(test);
+  const problem: Problem = { plan, failure, timeout, readyAt, allows, trials, onChange };
+  const replayed = await startSearch(problem, original.failed);
+  const others = new OtherRuns(problem);
+  // A stall may rest on too few failed calls to count in a script. Another run then has to show it.
+  const first = replayed ?? (await others.find(Infinity, searchRounds[1].time));
+  if (first === null) return null;
+  const before = plan.shrunk?.before ?? measure(replayed?.best ?? { ...plan, script: original.failed.script });
+  onChange(first);
+  const best = await findSmallest(first, kind === 'service' ? null : others, firstPassesOf[kind]);
+  await best.apply(removeIncidentalCauses);
+  await reduceFinely(best);
+  await runPasses(best, finalPasses);
+  const isComplete = !trials.isOver;
+  trials.timeLimit = 1;
+  const areNeeded = await removeSingleCauses(best);
+  trials.timeLimit = Infinity;
+  await restoreAnomaly(best, original.failed.anomaly);
+  return await toPlan(best, { from: options.from, before, isComplete: isComplete && areNeeded }, areNeeded);
+}
+
+/**
+ * Brings back the final reads if the run needs them to show its original anomaly. Without them, a lost write looks like
+ * a stale read.
+ */
+async function restoreAnomaly(search: Search, anomaly: string | undefined): Promise<void> {
+  if (search.result.anomaly === anomaly || search.best.script.ending.kind !== 'stop') return;
+  const candidate = withScript(search.best, { ending: { kind: 'recover' } });
+  await search.tryInOrder([candidate], (failed) => failed.anomaly === anomaly);
+}
+
+/** Replays a recording. Prefers the flat script, because all its calls and faults can be removed. */
+async function startSearch(problem: Problem, { script, flatScript }: FailedTrial): Promise<Search | null> {
+  const { plan, failure, trials } = problem;
+  const candidates = [...(flatScript === null ? [] : [flatScript]), script].map((one): Candidate => ({
+    nodes: plan.nodes,
+    concurrency: plan.concurrency,
+    script: one,
+  }));
+  const found = await trials.findFirst(
+    candidates.map((candidate) => ({ plan: candidatePlan({ plan, failure }, candidate), failure, candidate })),
+  );
+  return found && new Search(problem, found.request.candidate, found);
+}
+
+/** Reduces the original run and, while the result is large, other runs with the same failure. A store has no time for `others`. */
+async function findSmallest(first: Search, others: OtherRuns | null, firstPasses: readonly Pass[]): Promise<Search> {
+  const { trials } = first.problem;
+  let best = first;
+  const reduce = async (search: Search): Promise<void> => {
+    trials.timeLimit = reduceTime;
+    await runPasses(search, firstPasses);
+    if (measure(search.best).faults <= maxFineFaults) await reduceFinely(search);
+    if (cost(search.best) < cost(best.best)) best = search;
+  };
+  await reduce(first);
+  for (const { steps, time } of searchRounds) {
+    const maxSteps = trials.steps + steps;
+    while (!isSmall(best.best)) {
+      const search = (await others?.find(maxSteps, time)) ?? null;
+      if (search === null) break;
+      await reduce(search);
+    }
+    trials.timeLimit = reduceTime;
+    await reduceFinely(best);
+  }
+  return best;
+}
+
+function isSmall(candidate: Candidate): boolean {
+  const { faults, operations } = measure(candidate);
+  return faults <= goal.faults && operations <= goal.operations;
+}
+
+/** The limit on steps is checked between batches, so that the result does not depend on the number of cores. */
+const seedsPerBatch = 16;
+const maxSeeds = 2_000;
+
+/** Searches short runs with new seeds for the same failure. */
+class OtherRuns {
+  readonly #problem: Problem;
+  #seed = 1;
+
+  constructor(problem: Problem) {
+    this.#problem = problem;
+  }
+
+  /** Returns null once all trials have taken `maxSteps`, or at the fraction `timeLimit` of the time. */
+  async find(maxSteps: number, timeLimit: number): Promise<Search | null> {
+    const problem = this.#problem;
+    const { plan, trials } = problem;
+    // With fixed faults, another seed gives no shorter run.
+    if (plan.script !== undefined || plan.schedule !== undefined) return null;
+    trials.timeLimit = timeLimit;
+    while (trials.steps < maxSteps && this.#seed <= maxSeeds && !trials.isOver) {
+      const batch = Array.from({ length: seedsPerBatch }, (_, index) => shortRun(problem, this.#seed + index));
+      const found = await trials.findFirst(batch);
+      this.#seed = found === null ? this.#seed + seedsPerBatch : found.request.plan.seed + 1;
+      const search = found && (await startSearch(problem, found.failed));
+      if (search !== null) return search;
+    }
+    return null;
+  }
+}
+
+/** Returns a trial that is like the original run, but has only a few faults. */
+function shortRun({ plan, failure }: Problem, seed: number): TrialRequest {
+  const pace = plan.strikes ?? plan.nemesisInterval;
+  const shorter =
+    plan.shifts === undefined
+      ? { timeLimit: nanoseconds(Math.min(plan.timeLimit, 5 * pace)) }
+      : { shifts: Math.min(plan.shifts, 6) };
+  return { plan: { ...plan, ...shorter, seed, liveness: plan.liveness && failure.kind === 'stall' }, failure };
+}
+
+async function runPasses(search: Search, passes: readonly Pass[]): Promise<void> {
+  for (const pass of passes) await search.apply(pass);
+}
+
+/** Repeats the fine passes while they make the run smaller. */
+async function reduceFinely(search: Search): Promise<void> {
+  for (let before = Infinity; cost(search.best) < before;) {
+    before = cost(search.best);
+    await runPasses(search, finePasses);
+  }
+}
+
+/** Returns a predicate that tests whether the system makes the same claims with a candidate's nodes. */
+function claimsChecker(test: Test): Problem['allows'] {
+  const claimsWith = (nodes: Candidate['nodes']): ReturnType<typeof claimsOf> =>
+    claimsOf({ ...test, plan: { ...test.plan, nodes } });
+  const original = claimsWith(test.plan.nodes).map(({ model }) => model);
+  return ({ nodes, script: { ending } }) => {
+    if (nodes.length === test.plan.nodes.length) return true;
+    try {
+      // The system validates its options when it is asked for its claims, which `--claim` would skip.
+      ownClaims({ ...test, plan: { ...test.plan, nodes } });
+      const claims = claimsWith(nodes);
+      const isLive =
+        ending.kind !== 'liveness' ||
+        ending.required.every(({ f }) => claims.some((claim) => claim.live(ending.healthy, nodes).includes(f)));
+      return isLive && claims.map(({ model }) => model).join() === original.join();
+    } catch (error) {
+      // The system rejects its options with this many nodes, for example a quorum size.
+      if (error instanceof UsageError) return false;
+      throw error;
+    }
+  };
+}
+
+/**
+ * Returns a predicate that accepts a candidate only if it leaves a store all its nodes and its time to get ready. The
+ * claims of a store say nothing about a smaller cluster, or about one that is still forming.
+ */
+const keepsCluster =
+  (plan: RunPlan, readyAt = 0): Problem['allows'] =>
+  ({ nodes, script }) =>
+    nodes.length === plan.nodes.length && (script.actions[0] ?? script.end).at >= readyAt;
+
+/** Drops the draws that the failure does not need, and returns the final plan. */
+async function toPlan(
+  { problem, best, verified, result }: Search,
+  known: Pick<Shrinkage, 'from' | 'before' | 'isComplete'>,
+  areNeeded: boolean,
+): Promise<RunPlan> {
+  const { plan, failure, trials } = problem;
+  const end = result.visibleAt ?? best.script.end.at;
+  const lean = [
+    filterDraws(best, () => false),
+    filterDraws(best, (name, at) => at <= end && !name.includes(' ')),
+    filterDraws(best, (_, at) => at <= end),
+    best,
+  ];
+  const found = await trials.findFirst(
+    lean.map((candidate) => ({ plan: candidatePlan({ plan, failure }, candidate), failure, candidate })),
+    ({ unconfirmed, anomaly }) => unconfirmed.length <= result.unconfirmed.length && anomaly === result.anomaly,
+  );
+  return describePlan(problem, found?.request.candidate ?? verified, found?.failed ?? result, known, areNeeded);
+}
+
+/** Returns the plan of a candidate as a shrunk run. */
+function describePlan(
+  { plan, failure }: Problem,
+  candidate: Candidate,
+  { trace, roles }: FailedTrial,
+  known: Pick<Shrinkage, 'from' | 'before' | 'isComplete'>,
+  areNeeded: boolean,
+): RunPlan {
+  const failed = markFailed(candidate.script, plan, roles);
+  const script = failure.kind === 'violation' ? { ...failed, needsSuccess: true as const } : failed;
+  const nemeses = [...new Set(faultsIn(script).map(({ nemesis }) => nemesis))];
+  const shrunk: Shrinkage = {
+    ...known,
+    trace,
+    ...(script.seed === plan.seed ? {} : { seed: script.seed }),
+    after: measure(candidate),
+    neededFaults: areNeeded ? faultsIn(script).map((_, index) => index + 1) : [],
+    neededDisturbances: areNeeded ? script.disturbances : [],
+  };
+  return {
+    ...candidatePlan({ plan, failure }, { ...candidate, script }),
+    nemeses: nemeses.length === 0 ? ['none'] : nemeses,
+    shrunk,
+  };
+}
+
+function measure({ nodes, script }: Candidate): RunSize {
+  const calls = callsIn(script);
+  return {
+    faults: faultsIn(script).length + (script.ending.kind === 'liveness' ? script.ending.faults.length : 0),
+    disturbances: script.disturbances.length,
+    operations: calls.length,
+    clients: new Set(calls.map(({ client }) => client)).size,
+    nodes: nodes.length,
+    seconds: inSeconds(nanoseconds(script.end.at)),
+  };
+}
+
+/** How hard a run is to read. A fault takes more thought than an operation, and most disturbances go away easily. */
+function cost(candidate: Candidate): number {
+  const { faults, disturbances, operations, nodes } = measure(candidate);
+  return 3 * faults + 3 * Math.sqrt(disturbances) + operations + nodes;
+}

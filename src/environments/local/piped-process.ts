@@ -1,0 +1,115 @@
+/** Runs a node program on real time, as a child process in a process group of its own. */
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import type { Now } from '../../core/time.ts';
+import {
+  type ProgramEnd,
+  type ProgramLaunch,
+  type ProgramOutput,
+  type ProgramProcess,
+  maxOutputBytes,
+} from '../program-process.ts';
+
+/** How long to wait for the rest of the output after an exit. A process that has left the group can keep a pipe open. */
+const drainTimeoutMs = 500;
+
+export class PipedProcess implements ProgramProcess {
+  /** Resolves when the program has exited and its process group has been killed. */
+  readonly exited: Promise<void>;
+  readonly #child: ChildProcessWithoutNullStreams;
+  readonly #onOutput: () => void;
+  #output = { stdout: '', stderr: '' };
+  #end: ProgramEnd | null = null;
+  #hasNotified = false;
+  #hasExited = false;
+  #rate = { sinceMs: 0, length: 0 };
+
+  /** `onOutput` is called when the next `step` has something to return. */
+  constructor({ path, args, directory }: ProgramLaunch, onOutput: () => void) {
+    this.#onOutput = onOutput;
+    const child = spawn(path, args, { cwd: directory, detached: true });
+    this.#child = child;
+    // Writing to a program that has exited fails, and the exit is reported.
+    child.stdin.on('error', () => {});
+    for (const stream of ['stdout', 'stderr'] as const)
+      child[stream].setEncoding('utf8').on('data', (text: string) => this.#read(stream, text));
+    this.exited = new Promise((resolve) => {
+      child.on('error', (error: NodeJS.ErrnoException) => {
+        this.#finish({ kind: 'exec', code: error.code ?? error.message });
+        resolve();
+      });
+      child.once('exit', (code, signal) => {
+        this.#signal('SIGKILL');
+        this.#hasExited = true;
+        const finish = (): void => this.#finish({ kind: 'exit', code, signal });
+        child.once('close', finish);
+        setTimeout(finish, drainTimeoutMs).unref();
+        resolve();
+      });
+    });
+  }
+
+  /** Undefined if the program could not be started. */
+  get pid(): number | undefined {
+    return this.#child.pid;
+  }
+
+  step(_now: Now, input: string): ProgramOutput {
+    if (input !== '') this.#write(input);
+    const { stdout, stderr } = this.#output;
+    this.#output = { stdout: '', stderr: '' };
+    this.#hasNotified = false;
+    return { stdout, stderr, next: null, end: this.#end };
+  }
+
+  setPaused(isPaused: boolean): void {
+    this.#signal(isPaused ? 'SIGSTOP' : 'SIGCONT');
+  }
+
+  stop(): void {
+    this.#signal('SIGKILL');
+    for (const stream of this.#child.stdio) stream?.destroy();
+  }
+
+  /** The lines of one turn of the event loop share a system call. */
+  #write(input: string): void {
+    const { stdin } = this.#child;
+    if (stdin.writableLength > maxOutputBytes) return this.#finish({ kind: 'unread' });
+    if (stdin.writableCorked === 0) {
+      stdin.cork();
+      process.nextTick(() => stdin.uncork());
+    }
+    stdin.write(input);
+  }
+
+  #read(stream: 'stdout' | 'stderr', text: string): void {
+    const nowMs = performance.now();
+    if (nowMs - this.#rate.sinceMs >= 1000) this.#rate = { sinceMs: nowMs, length: 0 };
+    this.#rate.length += text.length;
+    if (this.#rate.length > maxOutputBytes) return this.#finish({ kind: 'flood' });
+    this.#output[stream] += text;
+    this.#notify();
+  }
+
+  #finish(end: ProgramEnd): void {
+    if (this.#end !== null) return;
+    this.#end = end;
+    this.stop();
+    this.#notify();
+  }
+
+  #notify(): void {
+    if (this.#hasNotified) return;
+    this.#hasNotified = true;
+    this.#onOutput();
+  }
+
+  #signal(signal: NodeJS.Signals): void {
+    // After the exit, the number may belong to another process.
+    if (this.pid === undefined || this.#hasExited) return;
+    try {
+      process.kill(-this.pid, signal);
+    } catch {
+      // The group has no process left.
+    }
+  }
+}

@@ -1,0 +1,74 @@
+/** The ways in which a node program can fail, and their messages. */
+import type { NodeId } from '../core/ids.ts';
+import { type ProgramEnd, maxOutputBytes } from './program-process.ts';
+
+/**
+ * Ends a node. The first line of the message is a sentence, and any further lines quote the program's standard error.
+ *
+ * - `protocol`: the program violated Maelstrom's protocol or exceeded a limit.
+ * - `exit`: the program ended, or could not be started.
+ * - `unsupported`: the simulation cannot run the program, which is not the program's fault.
+ */
+export class ProgramError extends Error {
+  override readonly name: string = 'ProgramError';
+  readonly kind: 'protocol' | 'exit' | 'unsupported';
+
+  constructor(kind: ProgramError['kind'], message: string) {
+    super(message);
+    this.kind = kind;
+  }
+}
+
+const maxQuoteLength = 300;
+const quotedErrorLines = 12;
+
+/** Shortens a line of a program's output, and removes control characters. */
+export function quoteLine(line: string): string {
+  const text = line
+    .slice(0, maxQuoteLength)
+    .replace(/\p{Cc}/gu, ' ')
+    .trimEnd();
+  return line.length > maxQuoteLength ? `${text}…` : text;
+}
+
+/** Quotes the end of a program's standard error on further lines. Empty if there is none. */
+export function quoteErrors(stderr: string): string {
+  const lines = stderr.split('\n').filter((line) => line.trim() !== '');
+  const trace = lines.findLastIndex((line) => /^(?:panic: |fatal error: |Exception in thread )/.test(line));
+  // Go and Java print the cause first, and then a stack trace that may be long.
+  const shown = trace < 0 ? lines.slice(-quotedErrorLines) : lines.slice(trace, trace + quotedErrorLines);
+  return shown.length === 0
+    ? ''
+    : `\nIts standard error ends with:${shown.map((line) => `\n  ${quoteLine(line)}`).join('')}`;
+}
+
+export function explainEnd(node: NodeId, end: ProgramEnd, stderr: string): ProgramError {
+  const mebibytes = maxOutputBytes / 2 ** 20;
+  switch (end.kind) {
+    case 'unsupported':
+      return new ProgramError(
+        'unsupported',
+        `The simulation cannot run the program on ${node}, because ${end.reason}. Test it on real time with --env local.`,
+      );
+    case 'exec':
+      return new ProgramError(
+        'exit',
+        `${node} could not be started (${end.code}). Check that the program runs in a shell.`,
+      );
+    case 'flood':
+      return new ProgramError(
+        'protocol',
+        `${node} wrote more than ${mebibytes} MiB within a second and was stopped; look for a loop that prints without waiting.`,
+      );
+    case 'unread':
+      return new ProgramError(
+        'protocol',
+        `${node} left more than ${mebibytes} MiB of its standard input unread and was stopped; it is blocked or cannot keep up.`,
+      );
+    case 'exit':
+      break;
+  }
+  const how = end.signal === null ? `exited with code ${end.code}` : `was ended by ${end.signal}`;
+  const advice = end.code === 0 ? '; a node must keep reading standard input until it is stopped' : '';
+  return new ProgramError('exit', `${node} ${how}${advice}.${quoteErrors(stderr)}`);
+}

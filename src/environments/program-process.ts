@@ -1,0 +1,63 @@
+/** The interface between a node and the operating-system processes that run its program. */
+import type { Instant, Now } from '../core/time.ts';
+
+/** Describes one incarnation of a node program. */
+export interface ProgramLaunch {
+  /** The absolute path of the executable. */
+  readonly path: string;
+  readonly args: readonly string[];
+  /** The working directory. It is empty at first, and keeps its files when the node restarts. */
+  readonly directory: string;
+  /** Further environment variables. Only a supervised program gets them. */
+  readonly variables?: { readonly [name: string]: string };
+  /** The keys of `runtimeVariables` whose variables a supervised program inherits. Default: all. */
+  readonly runtimes?: readonly string[] | undefined;
+  /**
+   * Whether reading a virtual clock takes no time. The program's timers then do not depend on how often its runtime
+   * reads the clock, for example to collect garbage.
+   */
+  readonly hasFreeClock?: boolean;
+  /** Called when the supervisor fails a call that works on Linux. `call` completes "The simulation refused ...". */
+  readonly onRefusal?: (call: string) => void;
+}
+
+/** A running program with all its child processes. Either the supervisor runs it on virtual time, or it runs freely. */
+export interface ProgramProcess {
+  /**
+   * Writes `input` to the program's standard input, and returns its output since the previous call. On virtual time, the
+   * call sets the program's clocks and blocks until all its threads are waiting.
+   */
+  step(now: Now, input: string): ProgramOutput;
+  /** Stops or continues the processes. Absent on virtual time, where they run only during a step. */
+  setPaused?(isPaused: boolean): void;
+  /** Kills the program and its child processes. May be called more than once. */
+  stop(): void;
+}
+
+export interface ProgramOutput {
+  /** Decoded as UTF-8. May end in the middle of a line. */
+  readonly stdout: string;
+  readonly stderr: string;
+  /** The time on the monotonic clock at which `step` must be called again, or null if only input can wake the program. */
+  readonly next: Instant | null;
+  /** Null while the program is running. */
+  readonly end: ProgramEnd | null;
+}
+
+export type ProgramEnd =
+  /** The main process has ended, with an exit code or by a signal such as `SIGSEGV`. */
+  | { readonly kind: 'exit'; readonly code: number | null; readonly signal: string | null }
+  /** The program could not be executed. `code` is an error name such as `ENOENT`. */
+  | { readonly kind: 'exec'; readonly code: string }
+  /** The program wrote more than `maxOutputBytes` without waiting, and was stopped. */
+  | { readonly kind: 'flood' }
+  /** The program left more than `maxOutputBytes` of its input unread, and was stopped. */
+  | { readonly kind: 'unread' }
+  /**
+   * The supervisor cannot run the program, which is not the program's fault. `reason` completes the sentence "The
+   * simulation cannot run the program on n0, because ...".
+   */
+  | { readonly kind: 'unsupported'; readonly reason: string };
+
+/** The most output that a program may write within one second, on standard output and standard error together. */
+export const maxOutputBytes: number = 64 * 2 ** 20;

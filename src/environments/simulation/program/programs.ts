@@ -1,0 +1,126 @@
+/** Runs the nodes of a simulated cluster as node programs, and provides the services that they may use. */
+import type { NodeId } from '../../../core/ids.ts';
+import type { Random } from '../../../core/random.ts';
+import { fromNetwork, isClient } from '../../../protocol/maelstrom/envelope.ts';
+import { OpenRequests } from '../../../protocol/maelstrom/open-requests.ts';
+import { Services } from '../../../protocol/maelstrom/services.ts';
+import type { Protocol, ProtocolTypes } from '../../../protocol/protocol.ts';
+import type { ProgramSystem } from '../../../protocol/system.ts';
+import { type MessageCounters, type RequestBody, decodeFrame, encodeFrame, withField } from '../../../protocol/wire.ts';
+import { ProgramLog } from './program-log.ts';
+import { ProgramNode } from './program-node.ts';
+import type { ProgramLaunch, ProgramProcess } from '../../program-process.ts';
+import type { NodeState } from '../runtime/node.ts';
+import type { ProgramLine } from '../../environment.ts';
+import { ScratchFolder } from '../server/scratch-folder.ts';
+
+/** Starts the processes of programs, either supervised or on real time. */
+export interface ProgramLauncher {
+  /** `wake` lets the node read the program's output. `seeds` apply only on virtual time. */
+  start(
+    launch: ProgramLaunch,
+    seeds: { readonly random: number; readonly pid: number },
+    wake: () => void,
+  ): ProgramProcess;
+  /** Resolves when all stopped processes have exited. */
+  close?(): Promise<void>;
+}
+
+export interface ProgramsOptions {
+  readonly system: ProgramSystem;
+  readonly launcher: ProgramLauncher;
+  /** The folder that receives the nodes' files at the end. Null if nothing is saved. */
+  readonly directory: string | null;
+  /** The random stream of the services. */
+  readonly random: Random;
+  readonly wake: (node: NodeId) => void;
+  /** Sends a frame from a service to a node or a client. */
+  readonly send: (from: NodeId, to: NodeId, frame: string) => void;
+  readonly onRefusal: (node: NodeId, call: string) => void;
+  readonly onLine: ((line: Omit<ProgramLine, 'at'>) => void) | undefined;
+}
+
+export class Programs {
+  readonly protocol: Protocol<ProtocolTypes>;
+  readonly counters: MessageCounters = { serverMessages: 0, clientMessages: 0 };
+  readonly #options: ProgramsOptions;
+  readonly #services: Services;
+  readonly #requests: OpenRequests;
+  /** The parent of the nodes' working directories. */
+  readonly scratch: ScratchFolder = new ScratchFolder();
+  /** The latest incarnation of each node. */
+  readonly #machines = new Map<NodeId, ProgramNode>();
+  readonly #processes = new Map<NodeId, ProgramProcess>();
+  readonly #logs = new Map<NodeId, ProgramLog>();
+  readonly #ready = new Set<NodeId>();
+
+  constructor(options: ProgramsOptions) {
+    const { system, launcher, random, wake, onLine } = options;
+    this.#options = options;
+    this.#services = new Services(random);
+    this.#requests = new OpenRequests(system.api);
+    this.protocol = {
+      name: system.name,
+      start: (now, context, _records, effects) => {
+        const { self, nodes, life } = context;
+        const directory = this.scratch.subfolder(self);
+        const seeds = { random: context.random.below(2 ** 32), pid: 100 * (life % 100) + nodes.indexOf(self) };
+        const onRefusal = (call: string): void => options.onRefusal(self, call);
+        const process = launcher.start({ ...system.command, directory, onRefusal }, seeds, () => wake(self));
+        this.#processes.set(self, process);
+        const stderr = new ProgramLog(this.#logs.get(self));
+        this.#logs.set(self, stderr);
+        const machine = new ProgramNode(now, context, effects, {
+          process,
+          stderr,
+          requests: this.#requests,
+          counters: this.counters,
+          onLine: onLine && ((stream, text) => onLine({ node: self, stream, text })),
+          hasTopology: system.api.hasTopology === true,
+          onReady: () => void this.#ready.add(self),
+        });
+        this.#machines.set(self, machine);
+        return machine;
+      },
+    };
+  }
+
+  /** The number of nodes that have answered their setup requests. */
+  get readyCount(): number {
+    return this.#ready.size;
+  }
+
+  /** Explains the first node that has ignored all requests. Returns nothing if some node has answered. */
+  warnings(): readonly string[] {
+    const reasons = [...this.#machines.values()].flatMap((machine) => machine.explainIgnoredRequests() ?? []);
+    return this.#requests.hasAnswer ? [] : reasons.slice(0, 1);
+  }
+
+  /** Makes the node's processes follow its state. */
+  follow(node: NodeId, state: NodeState): void {
+    const process = this.#processes.get(node);
+    if (state !== 'down') return process?.setPaused?.(state === 'paused');
+    process?.stop();
+    this.#processes.delete(node);
+  }
+
+  /** Handles a frame that has arrived at a service. */
+  serve(service: NodeId, frame: string): void {
+    const received = decodeFrame(frame);
+    const { src, body } = fromNetwork(received.src, service, received.body as RequestBody);
+    const response = this.#services.handle(service, src, body as RequestBody);
+    const id = body['msg_id'] as number | undefined;
+    const reply = (id === undefined ? response : withField(response, { in_reply_to: id })) as RequestBody;
+    this.counters[isClient(src) ? 'clientMessages' : 'serverMessages']++;
+    // A node may forward a client's request to a service, which then answers the client.
+    if (isClient(src) && this.#requests.answer(src, reply) !== true) return;
+    this.#options.send(service, src as NodeId, encodeFrame(service, src, reply));
+  }
+
+  /** Must be called after all nodes are down. */
+  async close(): Promise<void> {
+    await this.#options.launcher.close?.();
+    const folders = [...this.#processes.keys()].map((node) => [node, this.scratch.subfolder(node)] as const);
+    this.scratch.remove(this.#options.directory, folders);
+  }
+}

@@ -1,0 +1,123 @@
+/**
+ * Crashes in the middle of a broadcast (`ProtocolSystem.interruptsBroadcasts`). A real node sends a step's messages one
+ * by one, and its kernel may still hold some when it dies. So a crash drops or delays some of the node's messages that
+ * are in flight. A script records them as lost or delayed messages, and its crashes interrupt nothing.
+ */
+import type { Transmission } from '../../../core/choices.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import type { Random } from '../../../core/random.ts';
+import { type Cancel, type Duration, type Instant, nanoseconds, seconds } from '../../../core/time.ts';
+import type { Transit } from './message-observer.ts';
+import type { Timeline } from './timeline.ts';
+
+/** A message between nodes that takes a normal delay. */
+export interface Delivery {
+  readonly from: NodeId;
+  readonly to: NodeId;
+  readonly transit: Transit | undefined;
+  readonly arrive: () => void;
+}
+
+interface Flight {
+  readonly delivery: Delivery;
+  readonly sentAt: Instant;
+  readonly revise: Transmission['revise'];
+  cancel: Cancel;
+}
+
+/**
+ * Each crash draws the fates of its messages from one of these lists. A `held` message arrives just after the sender
+ * has restarted or was presumed dead, when recovery is in progress. A random delay would rarely end in that period.
+ */
+const fateLists = [
+  ['lost'],
+  ['arrives', 'lost', 'lost'],
+  ['lost', 'held'],
+  ['arrives', 'lost', 'delayed', 'held'],
+] as const;
+
+type Fate = (typeof fateLists)[number][number];
+
+const maxDelay = seconds(1);
+/** How long a message is held if its sender neither restarts nor is presumed dead. */
+const maxHold = seconds(3);
+/** A held message arrives within this many normal delays of the restart or the suspicion. */
+const recoveryDelays = 4;
+
+export class Interruptions {
+  readonly #timeline: Timeline;
+  readonly #random: Random;
+  /** The longest normal delay. */
+  readonly #normal: number;
+  readonly #inFlight = new Set<Flight>();
+  readonly #held = new Set<Flight>();
+
+  constructor(timeline: Timeline, random: Random, normal: Duration) {
+    this.#timeline = timeline;
+    this.#random = random;
+    this.#normal = normal;
+  }
+
+  /** Delivers the message after `delay`, unless its sender crashes first. */
+  carry(delivery: Delivery, delay: number, revise: Transmission['revise']): void {
+    const flight: Flight = { delivery, sentAt: this.#timeline.now(), revise, cancel: () => {} };
+    this.#inFlight.add(flight);
+    this.#schedule(flight, delay);
+  }
+
+  crashed(node: NodeId): void {
+    const fates = this.#random.pick<readonly Fate[]>(fateLists);
+    for (const flight of this.#inFlight) {
+      if (flight.delivery.from !== node) continue;
+      this.#inFlight.delete(flight);
+      const fate = this.#random.pick(fates);
+      if (fate === 'lost') this.#drop(flight);
+      if (fate === 'delayed') this.#delay(flight, maxDelay * 0.01 ** this.#random.unit());
+      if (fate !== 'held') continue;
+      this.#held.add(flight);
+      this.#delay(flight, maxHold);
+    }
+  }
+
+  restarted(node: NodeId): void {
+    this.#release(({ from }) => from === node);
+  }
+
+  /** Must be called when `observer` presumes an incarnation of `suspect` dead. */
+  suspected(observer: NodeId, suspect: NodeId): void {
+    this.#release(({ from, to }) => from === suspect && to === observer);
+  }
+
+  #release(isDue: (delivery: Delivery) => boolean): void {
+    for (const flight of this.#held) {
+      if (!isDue(flight.delivery)) continue;
+      this.#held.delete(flight);
+      this.#delay(flight, recoveryDelays * this.#normal * this.#random.unit());
+    }
+  }
+
+  #drop({ cancel, delivery, revise }: Flight): void {
+    cancel();
+    delivery.transit?.dropped('lost');
+    revise?.(null);
+  }
+
+  /** Makes the message arrive `wait` from now, but later than any normal message, as a script requires of a delay. */
+  #delay(flight: Flight, wait: number): void {
+    const elapsed = this.#timeline.now() - flight.sentAt;
+    const delay = Math.max(this.#normal + 1, elapsed + Math.ceil(wait));
+    flight.cancel();
+    flight.delivery.transit?.delayed();
+    flight.revise?.(delay);
+    this.#schedule(flight, delay - elapsed);
+  }
+
+  #schedule(flight: Flight, wait: number): void {
+    const arrive = (): void => {
+      this.#inFlight.delete(flight);
+      this.#held.delete(flight);
+      flight.delivery.arrive();
+    };
+    flight.cancel = this.#timeline.after(nanoseconds(wait), arrive, true);
+  }
+}

@@ -1,0 +1,87 @@
+/**
+ * Runs a timeline at the pace of the real clock, so that processes on real time can use the simulated network and its
+ * faults. Events keep their scheduled times and their order.
+ */
+import { formatCount } from '../../../core/format.ts';
+import {
+  type Duration,
+  type Instant,
+  inSeconds,
+  instant,
+  microseconds,
+  milliseconds,
+  seconds,
+} from '../../../core/time.ts';
+import type { Timeline } from './timeline.ts';
+
+/** Node's timers have a resolution of 1 ms, so events may run this much too early. The error averages out. */
+const lead = microseconds(500);
+/**
+ * The timeline stands still while it is further behind than this. Otherwise, after a stall of the harness, timeouts
+ * would expire before the programs had received their requests.
+ */
+const maxLag = milliseconds(100);
+/** A run gets a warning if its timeline stood still for at least this long, and for this fraction of its length. */
+const notableStall = { duration: seconds(2), fraction: 0.1 };
+
+export class RealTime {
+  readonly #timeline: Timeline;
+  #originMs = performance.now();
+  /** The total time for which the timeline stood still, in nanoseconds. */
+  #stalled = 0;
+  #wake: (() => void) | null = null;
+
+  constructor(timeline: Timeline) {
+    this.#timeline = timeline;
+  }
+
+  /** Schedules an event for the present moment. Must be used for everything that comes from outside the timeline. */
+  post(fire: () => void): void {
+    this.#timeline.after((this.#now() - this.#timeline.now()) as Duration, fire);
+    this.#wake?.();
+  }
+
+  async runUntil(isDone: () => boolean): Promise<void> {
+    while (!isDone()) {
+      const until = instant(this.#now() + lead);
+      while (!isDone() && this.#timeline.advance(until));
+      if (!isDone()) await this.#wait();
+    }
+  }
+
+  fellBehind(): boolean {
+    return this.#stalled >= Math.max(notableStall.duration, notableStall.fraction * this.#timeline.now());
+  }
+
+  /** The clocks of the processes keep running while the timeline stands still, which can distort a run's figures. */
+  warnings(): readonly string[] {
+    if (!this.fellBehind()) return [];
+    const lag = formatCount(Math.round(inSeconds(this.#stalled as Duration)));
+    return [
+      `The harness fell ${lag} s behind the real clock, so the nodes saw longer delays than the history shows. Latencies and message counts may be distorted. Use a less busy machine, a lower --rate, or --env sim.`,
+    ];
+  }
+
+  #now(): Instant {
+    const now = Math.floor((performance.now() - this.#originMs) * 1e6);
+    const excess = Math.max(0, now - this.#timeline.nextAt - maxLag);
+    this.#originMs += excess / 1e6;
+    this.#stalled += excess;
+    return instant(now - excess);
+  }
+
+  /** Waits until the next event is due or one is posted. It always lets Node read the pipes first. */
+  async #wait(): Promise<void> {
+    const delayMs = (this.#timeline.nextAt - this.#now()) / 1e6;
+    if (delayMs > lead / 1e6)
+      await new Promise<void>((resolve) => {
+        const timer = setTimeout(resolve, Math.round(Math.min(delayMs, 100)));
+        this.#wake = () => {
+          clearTimeout(timer);
+          resolve();
+        };
+      });
+    this.#wake = null;
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+}

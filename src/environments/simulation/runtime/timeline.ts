@@ -1,0 +1,127 @@
+/**
+ * Virtual time: a heap of events, ordered by time and then by the order in which they were scheduled, so that the same
+ * seed gives the same run, byte for byte. Every step of a machine is added to a running hash, so two runs with the same
+ * hash took the same steps. The idea is FoundationDB's (Zhou et al. 2021, section 4).
+ */
+import { createHash } from 'node:crypto';
+import { Heap } from '../../../core/heap.ts';
+import type { Cancel, Duration, Instant } from '../../../core/time.ts';
+import type { Encoded } from '../../../protocol/encoding.ts';
+
+interface Entry {
+  fire: (() => void) | null;
+  readonly isCounted: boolean;
+}
+
+/** An action that is due once `order` events have run at its instant. */
+interface Placed extends Entry {
+  readonly order: number;
+}
+
+/** The hash is updated in chunks of this many characters, which is cheaper than one call per event. */
+const pieceLength = 1 << 16;
+
+/** Called before each step. */
+export type StepObserver = (at: Instant, who: string, kind: string, input: string) => void;
+
+export class Timeline {
+  readonly #observe: StepObserver | null;
+  readonly #isHashed: boolean;
+  readonly #heap = new Heap<Entry>();
+  readonly #placed = new Heap<Placed>();
+  readonly #hash = createHash('sha256');
+  #piece = '';
+  #now = 0;
+  #events = 0;
+  #order = 0;
+
+  /** Without `isHashed`, `hash` is empty. That saves time in runs that are not compared. */
+  constructor(observe: StepObserver | null = null, isHashed = true) {
+    this.#observe = observe;
+    this.#isHashed = isHashed;
+  }
+
+  now(): Instant {
+    return this.#now as Instant;
+  }
+
+  /** The number of steps taken so far. */
+  get events(): number {
+    return this.#events;
+  }
+
+  /** The number of counted events that have started at the current instant. It tells simultaneous events apart. */
+  get order(): number {
+    return this.#order;
+  }
+
+  /**
+   * Schedules an event. The timers and inspections of the control node are not counted in `order`, because they differ
+   * between a run and its script.
+   */
+  after(delay: Duration, fire: () => void, isCounted = true): Cancel {
+    const entry: Entry = { fire, isCounted };
+    this.#heap.push(this.#now + Math.max(0, delay), entry);
+    return () => {
+      entry.fire = null;
+    };
+  }
+
+  /** Runs `fire` at the instant, as soon as `order` counted events have run at it, or after its last event. */
+  place(at: Instant, order: number, fire: () => void, isCounted = false): Cancel {
+    const entry: Placed = { fire, isCounted, order };
+    this.#placed.push(Math.max(at, this.#now), entry);
+    return () => {
+      entry.fire = null;
+    };
+  }
+
+  /** Records a step before it is taken: the machine that takes it, the kind of input, and the input. */
+  trace(who: string, kind: string, input: Encoded): void {
+    this.#events++;
+    this.#observe?.(this.#now as Instant, who, kind, input.toString());
+    if (!this.#isHashed) return;
+    this.#piece += `${this.#now} ${who} ${kind} ${input.toString()}\n`;
+    if (this.#piece.length >= pieceLength) this.#feed();
+  }
+
+  /** The time of the next event, even if it was canceled. Infinity if there is none. */
+  get nextAt(): number {
+    return Math.min(this.#heap.nextAt, this.#placed.nextAt);
+  }
+
+  /** Runs the next event. Returns false if none is due by `until`. */
+  advance(until: number = Infinity): boolean {
+    while (this.#heap.size > 0 || this.#placed.size > 0) {
+      const queue = this.#placed.size > 0 && this.#isPlacedDue() ? this.#placed : this.#heap;
+      const at = queue.nextAt;
+      if (at > until) return false;
+      const entry = queue.pop();
+      if (entry === undefined || entry.fire === null) continue;
+      if (at !== this.#now) this.#order = 0;
+      this.#now = at;
+      if (entry.isCounted) this.#order++;
+      entry.fire();
+      return true;
+    }
+    return false;
+  }
+
+  #isPlacedDue(): boolean {
+    const at = this.#placed.nextAt;
+    if (at !== this.#heap.nextAt) return at < this.#heap.nextAt;
+    return (this.#placed.next?.order ?? 0) <= (at === this.#now ? this.#order : 0);
+  }
+
+  /** The hash of all steps so far, as 16 hexadecimal digits. */
+  hash(): string {
+    if (!this.#isHashed) return '';
+    this.#feed();
+    return this.#hash.copy().digest('hex').slice(0, 16);
+  }
+
+  #feed(): void {
+    this.#hash.update(this.#piece);
+    this.#piece = '';
+  }
+}

@@ -1,0 +1,176 @@
+/**
+ * The inside of the supervised process in which a store's definition runs. It holds the same connections as the control
+ * node of a real cluster, and exchanges lines of JSON with `StoreClients`.
+ */
+import { createInterface } from 'node:readline';
+import { isUsageError, messageOf } from '../../../core/errors.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import type { SystemOptions } from '../../../protocol/protocol.ts';
+import type { ServiceLaunch, ServiceNode } from '../../../protocol/service.ts';
+import { type ServiceSystem, portsOf } from '../../../protocol/system.ts';
+import type { ClientId, RequestBody, ResponseBody } from '../../../protocol/wire.ts';
+import type { Address } from '../../real/node/address.ts';
+import { realClock } from '../../real/node/clock.ts';
+import type { ClientConnection, Deployment } from '../../environment.ts';
+import { RealWorld } from '../../real/real-world.ts';
+import { serviceChannels } from '../../real/service-channel.ts';
+import { locateNodes } from '../../real/service-start.ts';
+
+export interface HostSettings {
+  readonly system: string;
+  readonly source: Deployment['source'];
+  readonly options: SystemOptions;
+  /** The IP address of each node. */
+  readonly addresses: { readonly [node: NodeId]: string };
+  /** The working directory and the environment of harness, which the definition may read. */
+  readonly directory: string;
+  readonly variables: NodeJS.ProcessEnv;
+}
+
+export type HostRequest =
+  /** Must come first. */
+  | { readonly kind: 'load'; readonly settings: HostSettings }
+  | { readonly kind: 'launch'; readonly node: NodeId; readonly life: number }
+  | {
+      readonly kind: 'request';
+      readonly client: ClientId;
+      readonly attempt: number;
+      readonly node: NodeId;
+      readonly body: RequestBody;
+    }
+  | { readonly kind: 'close'; readonly client: ClientId };
+
+/** The response to `load` or `launch`. */
+export type HostAnswer =
+  | { readonly kind: 'loaded' }
+  | { readonly kind: 'launched'; readonly launch: ServiceLaunch }
+  | { readonly kind: 'failed'; readonly error: string };
+
+export type HostOutcome = { readonly client: ClientId; readonly attempt: number } & (
+  | { readonly kind: 'reply'; readonly body: ResponseBody }
+  | { readonly kind: 'undeliverable'; readonly when: 'before' | 'after'; readonly why: string }
+);
+
+export type HostMessage =
+  | HostAnswer
+  | HostOutcome
+  /** The client has thrown an error that the user must fix. */
+  | { readonly kind: 'mistake'; readonly error: string }
+  | { readonly kind: 'operations'; readonly operations: readonly string[] };
+
+/** Precedes each message, because the definition may print to standard output too. */
+export const messageMarker = '\u001E';
+
+/** The path of a node's folder, as its programs see it. */
+const nodeFolder = '/dev/shm/node';
+
+/**
+ * A garbage collection can delay a client by a timer tick. If the heap's size started it, a run would depend on the
+ * environment variables and paths of harness, so it starts after a fixed number of requests.
+ */
+const requestsPerCollection = 256;
+
+const emit = (message: HostMessage): void => void process.stdout.write(`${messageMarker}${JSON.stringify(message)}\n`);
+
+/** Serves the requests on standard input. */
+export function serveClients(load: (settings: HostSettings) => Promise<ServiceSystem>): void {
+  let host: ClientHost | undefined;
+  let requests = 0;
+  const start = async (settings: HostSettings): Promise<void> => {
+    process.chdir(settings.directory);
+    Object.assign(process.env, settings.variables);
+    host = new ClientHost(await load(settings), settings);
+    emit({ kind: 'loaded' });
+  };
+  createInterface({ input: process.stdin }).on('line', (line) => {
+    const request = JSON.parse(line) as HostRequest;
+    requests += 1;
+    if (requests % requestsPerCollection === 0) globalThis.gc?.();
+    if (request.kind !== 'load') host?.handle(request);
+    else start(request.settings).catch((error: unknown) => emit({ kind: 'failed', error: messageOf(error) }));
+  });
+}
+
+class ClientHost {
+  readonly #system: ServiceSystem;
+  readonly #settings: HostSettings;
+  readonly #nodes: readonly NodeId[];
+  readonly #world: RealWorld;
+  readonly #connections = new Map<ClientId, ClientConnection>();
+  #operations: readonly string[];
+
+  constructor(system: ServiceSystem, settings: HostSettings) {
+    this.#system = system;
+    this.#settings = settings;
+    this.#operations = system.operations;
+    this.#nodes = Object.keys(settings.addresses) as NodeId[];
+    const addressOf = (node: NodeId): Address => ({
+      kind: 'tcp',
+      host: this.#ip(node),
+      port: portsOf(system, node).clients,
+    });
+    const described = this.#nodes.map((node) => this.#describe(node));
+    const locations = locateNodes(described, addressOf);
+    const channels = serviceChannels(
+      system,
+      addressOf,
+      () => ({ options: settings.options, run: 'sim', log: '/dev/stderr', ...locations }),
+      (error) => emit({ kind: 'mistake', error: error.message }),
+      this.#nodes,
+    );
+    this.#world = new RealWorld(realClock(Date.now()), channels);
+  }
+
+  handle(request: Exclude<HostRequest, { kind: 'load' }>): void {
+    if (request.kind === 'launch') return emit(this.#launch(request.node, request.life));
+    if (request.kind === 'request')
+      return this.#connection(request.client).request(request.attempt, request.node, request.body);
+    this.#connections.get(request.client)?.close();
+    this.#connections.delete(request.client);
+  }
+
+  #launch(self: NodeId, life: number): HostAnswer {
+    try {
+      const launch = this.#system.launch({
+        self,
+        life,
+        nodes: this.#nodes,
+        joins: false,
+        options: this.#settings.options,
+        directory: nodeFolder,
+        addressOf: (node) => this.#ip(node),
+        clientOf: (node) => this.#describe(node).client,
+        peerOf: (node) => this.#describe(node).peer,
+      });
+      return { kind: 'launched', launch };
+    } catch (error) {
+      const cause = isUsageError(error) ? '' : `The definition of ${this.#system.name} failed for ${self}: `;
+      return { kind: 'failed', error: `${cause}${messageOf(error)}` };
+    }
+  }
+
+  #connection(client: ClientId): ClientConnection {
+    const connection =
+      this.#connections.get(client) ??
+      this.#world.connect(client, {
+        reply: (attempt, body) => {
+          const { operations } = this.#system;
+          if (operations.join() !== this.#operations.join()) emit({ kind: 'operations', operations });
+          this.#operations = operations;
+          emit({ kind: 'reply', client, attempt, body });
+        },
+        undeliverable: (attempt, when, why) => emit({ kind: 'undeliverable', client, attempt, when, why }),
+      });
+    this.#connections.set(client, connection);
+    return connection;
+  }
+
+  #describe(name: NodeId): ServiceNode {
+    const { clients, peers } = portsOf(this.#system, name);
+    return { name, client: `${this.#ip(name)}:${clients}`, peer: `${this.#ip(name)}:${peers[0] ?? clients + 1}` };
+  }
+
+  #ip(node: NodeId): string {
+    return this.#settings.addresses[node] ?? '';
+  }
+}

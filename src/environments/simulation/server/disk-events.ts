@@ -1,0 +1,164 @@
+/** The events with which a supervisor reports a server's use of its disk. `supervisor/disk.h` has the wire format. */
+import type { ResponseEvent } from '../../supervisor/supervisor-channel.ts';
+
+/** Bytes that a change has destroyed. The gaps between extents were holes. */
+export interface Extent {
+  readonly offset: number;
+  readonly bytes: Buffer;
+}
+
+export interface Write {
+  readonly kind: 'write';
+  readonly offset: number;
+  readonly length: number;
+  readonly digest: number;
+  readonly oldSize: number;
+  readonly destroyed: readonly Extent[];
+}
+
+export interface Resize {
+  readonly kind: 'resize';
+  readonly size: number;
+  readonly oldSize: number;
+  readonly destroyed: readonly Extent[];
+}
+
+/** `replace` removes the target of the rename that follows. */
+export interface Removal {
+  readonly kind: 'remove' | 'replace';
+  readonly path: string;
+  /** The file's type and permissions. */
+  readonly mode: number;
+  readonly oldSize: number;
+  readonly hasOtherName: boolean;
+  /** The contents of a file or the target of a symbolic link, unless it has another name. */
+  readonly destroyed: readonly Extent[];
+}
+
+/** Paths are relative to the folder, start with `./`, and hold the bytes of the name in latin1. */
+export type NameChange =
+  | Removal
+  | { readonly kind: 'create' | 'link'; readonly path: string }
+  | { readonly kind: 'rename'; readonly from: string; readonly path: string };
+
+/** The inode is that of the real file, or 0 if the file has no name. */
+export type FileEvent = { readonly inode: bigint } & (
+  | Write
+  | Resize
+  | NameChange
+  /** A descriptor that was open for writing has been closed. */
+  | { readonly kind: 'close' }
+  /** The file has been mapped, shared and writable. */
+  | { readonly kind: 'map'; readonly path: string }
+  /** The previous change cannot be undone. */
+  | { readonly kind: 'flush' }
+);
+
+/** The thread waits for an answer. A sync of the inode 0 covers all files. */
+export interface DiskRequest {
+  readonly kind: 'write-request' | 'sync-request';
+  readonly thread: number;
+  readonly inode: bigint;
+}
+
+/** The server has synced a file in its own `/tmp` or `/dev/shm`. */
+export interface OutsideUse {
+  readonly kind: 'outside';
+  /** Absolute, in UTF-8. */
+  readonly path: string;
+}
+
+/** The number and the times of a file have changed. */
+export interface InodeUpdate {
+  readonly kind: 'inode';
+  readonly inode: bigint;
+  /** The inode number that the server sees, or 0 if it has not seen the file yet. */
+  readonly number: number;
+  /** The supervisor's `Inode` without its first field, which is the real inode. */
+  readonly status: Buffer;
+}
+
+const kinds = [
+  'write-request',
+  'sync-request',
+  'write',
+  'resize',
+  'create',
+  'link',
+  'remove',
+  'replace',
+  'rename',
+  'close',
+  'map',
+  'flush',
+  'outside',
+  'inode',
+] as const;
+
+const headerBytes = 40;
+const extentHeaderBytes = 16;
+
+export function decodeDiskEvent({ number, bytes }: ResponseEvent): FileEvent | DiskRequest | OutsideUse | InodeUpdate {
+  const kind = kinds[number];
+  if (kind === undefined) throw new Error(`unknown disk event ${number}`);
+  const inode = bytes.readBigUInt64LE(0);
+  if (kind === 'inode')
+    return { kind, inode, number: Number(bytes.readBigUInt64LE(8)), status: Buffer.from(bytes.subarray(8)) };
+  const [oldSize, offset, length] = [bytes.readDoubleLE(8), bytes.readDoubleLE(16), bytes.readDoubleLE(24)];
+  const value = bytes.readUInt32LE(32);
+  const pathEnd = headerBytes + bytes.readUInt32LE(36);
+  const path = bytes.toString('latin1', headerBytes, pathEnd);
+  const destroyed = decodeExtents(bytes, pathEnd);
+  switch (kind) {
+    case 'write-request':
+    case 'sync-request':
+      return { kind, inode, thread: value };
+    case 'write':
+      return { kind, inode, offset, length, digest: value, oldSize, destroyed };
+    case 'resize':
+      return { kind, inode, size: offset, oldSize, destroyed };
+    case 'remove':
+    case 'replace':
+      return { kind, inode, path, mode: value, oldSize, hasOtherName: length > 0, destroyed };
+    case 'rename':
+      return { kind, inode, from: path.slice(0, value), path: path.slice(value) };
+    case 'outside':
+      return { kind, path: bytes.toString('utf8', headerBytes, pathEnd) };
+    case 'create':
+    case 'link':
+    case 'close':
+    case 'map':
+    case 'flush':
+      break;
+  }
+  return { kind, inode, path };
+}
+
+function decodeExtents(bytes: Buffer, start: number): readonly Extent[] {
+  const extents: Extent[] = [];
+  while (start < bytes.length) {
+    const end = start + extentHeaderBytes + bytes.readDoubleLE(start + 8);
+    const copy = Buffer.from(bytes.subarray(start + extentHeaderBytes, end));
+    extents.push({ offset: bytes.readDoubleLE(start), bytes: copy });
+    start = end;
+  }
+  return extents;
+}
+
+/** Returns the data of the event that passes the numbers and times of the files to a new incarnation. */
+export function encodeInodes(files: Iterable<{ readonly inode: bigint; readonly status: Buffer | null }>): Buffer {
+  const parts = [...files].flatMap(({ inode, status }) =>
+    status === null ? [] : [Buffer.from(BigUint64Array.of(inode).buffer), status],
+  );
+  return Buffer.concat(parts);
+}
+
+/** Describes an event without the details that depend on the real file system. */
+export function describeFileEvent(event: FileEvent): string {
+  if (event.kind === 'write') return `write ${event.offset} ${event.length} ${event.digest}`;
+  if (event.kind === 'resize') return `resize ${event.size}`;
+  return 'path' in event ? `${event.kind} ${event.path}` : event.kind;
+}
+
+/** Converts a path of an event to the form that users see. */
+export const displayPath = (path: string): string => Buffer.from(path.slice('./'.length), 'latin1').toString();

@@ -1,0 +1,293 @@
+/** Undoes unsynced changes in a real folder, within the limits that `unsynced-changes.ts` describes. */
+import {
+  chmodSync,
+  closeSync,
+  constants,
+  ftruncateSync,
+  linkSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  readSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
+import { pluralize } from '../../../core/format.ts';
+import type { Random } from '../../../core/random.ts';
+import { type Removal, type Resize, type Write, displayPath } from './disk-events.ts';
+import type { JournalEntry, TrackedFile, UnsyncedChanges } from './unsynced-changes.ts';
+
+interface PowerLoss {
+  /** The number of written bytes that were lost. */
+  readonly bytes: number;
+  /** The number of lost changes to names and sizes. */
+  readonly metadataChanges: number;
+  /** The number of writes of which only a part survived. */
+  readonly tornWrites: number;
+  /** The affected files, sorted. */
+  readonly paths: readonly string[];
+}
+
+export type NodePowerLoss = PowerLoss & { readonly node: string };
+
+const sectorBytes = 512;
+const blockBytes = 4096;
+const maxNamedFiles = 3;
+
+/** Cuts the power. With `tearing`, each file keeps only a part of its last unsynced write, or none of it. */
+export function losePower(folder: string, changes: UnsyncedChanges, random: Random, tearing: boolean): PowerLoss {
+  // Most often nothing has been written back, and that also exposes the most bugs.
+  const style = tearing ? 'tear' : random.chance(0.5) ? 'all' : 'some';
+  if (style !== 'all') changes.commit(tearing ? changes.journal.length : random.below(changes.journal.length + 1));
+  const rollback = new Rollback(folder, changes.files, changes.journal[0]?.position ?? Infinity);
+  for (const entry of changes.journal.toReversed()) rollback.undoEntry(entry);
+  for (const [inode, path] of listFiles(folder)) {
+    const file = changes.files.get(inode);
+    if (file !== undefined)
+      rollback.undoData(file, path, (writes, unitAt) => drawSurvivors(writes, unitAt, style, random));
+  }
+  changes.clear();
+  return rollback.result();
+}
+
+/** Returns the evidence of power losses: `n1 lost 600 unsynced bytes (1 torn write) in wal/0.log`. */
+export function describePowerLosses(losses: readonly NodePowerLoss[]): string {
+  const texts = losses.filter(({ paths }) => paths.length > 0).map(describe);
+  return texts.length === 0 ? 'the disk kept all completed writes' : texts.join('; ');
+}
+
+function describe({ node, bytes, metadataChanges, tornWrites, paths }: NodePowerLoss): string {
+  const torn = tornWrites === 0 ? '' : ` (${pluralize(tornWrites, 'torn write')})`;
+  const amounts = [
+    ...(bytes === 0 ? [] : [`${pluralize(bytes, 'unsynced byte')}${torn}`]),
+    ...(metadataChanges === 0 ? [] : [pluralize(metadataChanges, 'metadata change')]),
+  ];
+  const others = paths.length > maxNamedFiles ? ` and ${pluralize(paths.length - maxNamedFiles, 'other file')}` : '';
+  return `${node} lost ${amounts.join(' and ')} in ${paths.slice(0, maxNamedFiles).join(', ')}${others}`;
+}
+
+/** The writes before `count` survive, and so does the part of the next one before the offset `end`. */
+interface Survivors {
+  readonly count: number;
+  readonly end: number;
+  /** Returns the number of writes that have reached the overwritten unit at an offset. Null if the order was kept. */
+  readonly reached: ((offset: number) => number) | null;
+}
+
+/** Returns the size of the aligned unit that contains an offset, and that reaches the disk entirely or not at all. */
+type UnitAt = (offset: number) => number;
+
+type DrawSurvivors = (writes: readonly Write[], unitAt: UnitAt) => Survivors;
+
+const roundDown = (offset: number, unit: number): number => offset - (offset % unit);
+
+function drawSurvivors(
+  writes: readonly Write[],
+  unitAt: UnitAt,
+  style: 'all' | 'some' | 'tear',
+  random: Random,
+): Survivors {
+  if (style === 'all') return { count: 0, end: 0, reached: null };
+  const count = style === 'tear' ? writes.length - 1 : random.below(writes.length + 1);
+  const { offset = 0, length = 0, oldSize = 0 } = writes[count] ?? {};
+  const cuts: number[] = [];
+  for (let cut = roundDown(offset, sectorBytes) + sectorBytes; cut < offset + length; cut += sectorBytes)
+    if (cut % blockBytes === 0 || (cut <= oldSize && unitAt(cut) === sectorBytes)) cuts.push(cut);
+  const kept = style === 'tear' && cuts.length > 0 ? 1 + random.below(cuts.length) : random.below(cuts.length + 1);
+  const end = cuts[kept - 1] ?? 0;
+  if (random.chance(0.5)) return { count, end, reached: null };
+  const units = new Map<number, number>();
+  const reached = (unit: number): number => {
+    const drawn = units.get(unit) ?? random.below(2 * (count + 1));
+    units.set(unit, drawn);
+    return drawn;
+  };
+  return { count, end, reached };
+}
+
+/** Returns the units of a file whose unsynced writes these are. Only a block with durable data can be torn. */
+function findUnits(descriptor: number, writes: readonly Write[]): UnitAt {
+  const writesByBlock = new Map<number, Write[]>();
+  for (const write of writes)
+    for (let start = roundDown(write.offset, blockBytes); start < write.offset + write.length; start += blockBytes) {
+      const own = writesByBlock.get(start) ?? [];
+      own.push(write);
+      writesByBlock.set(start, own);
+    }
+  const hasData = new Set<number>();
+  for (const [start, own] of writesByBlock) {
+    const block = Buffer.alloc(blockBytes);
+    readSync(descriptor, block, 0, blockBytes, start);
+    for (const write of own.toReversed()) {
+      const [from, to] = [Math.max(start, write.offset), Math.min(start + blockBytes, write.offset + write.length)];
+      readDestroyed(write, from, to).copy(block, from - start);
+    }
+    if (block.some((byte) => byte !== 0)) hasData.add(start);
+  }
+  return (offset) => (hasData.has(roundDown(offset, blockBytes)) ? sectorBytes : blockBytes);
+}
+
+class Rollback {
+  readonly #folder: string;
+  readonly #files: Map<bigint, TrackedFile>;
+  /** The position of the first lost entry of the journal. */
+  readonly #limit: number;
+  /** The lost changes of size, latest first. They are undone together with the writes. */
+  readonly #resizes = new Map<TrackedFile, { readonly position: number; readonly change: Resize }[]>();
+  readonly #paths = new Set<string>();
+  #bytes = 0;
+  #metadataChanges = 0;
+  #tornWrites = 0;
+
+  constructor(folder: string, files: Map<bigint, TrackedFile>, limit: number) {
+    this.#folder = folder;
+    this.#files = files;
+    this.#limit = limit;
+  }
+
+  result(): PowerLoss {
+    const paths = [...this.#paths].map(displayPath).toSorted();
+    return { bytes: this.#bytes, metadataChanges: this.#metadataChanges, tornWrites: this.#tornWrites, paths };
+  }
+
+  undoEntry({ change, file, position, oldStatuses }: JournalEntry): void {
+    for (const [changed, status] of oldStatuses) changed.status = status;
+    if (change.kind === 'close') return;
+    if (change.kind !== 'replace') this.#metadataChanges++;
+    if (change.kind === 'resize') {
+      const resizes = this.#resizes.get(file) ?? [];
+      resizes.push({ position, change });
+      this.#resizes.set(file, resizes);
+      return;
+    }
+    this.#paths.add(change.path);
+    const path = realPath(this.#folder, change.path);
+    if (change.kind === 'rename') {
+      // A socket or a pipe that has been removed is not restored.
+      if (lstatSync(path, { throwIfNoEntry: false })) renameSync(path, realPath(this.#folder, change.from));
+    } else if ('mode' in change) this.#restore(change, file, path);
+    else rmSync(path, { force: true, recursive: true });
+    if (change.kind !== 'create') return;
+    for (const write of file.writes) this.#bytes += write.change.length;
+    if (this.#files.get(file.inode) === file) this.#files.delete(file.inode);
+  }
+
+  /** Must be called after the journal has been undone. */
+  undoData(file: TrackedFile, path: string, draw: DrawSurvivors): void {
+    const resizes = this.#resizes.get(file) ?? [];
+    if (resizes.length + file.writes.length === 0) return;
+    const limit = this.#limit;
+    const later = [...resizes, ...file.writes.filter(({ position }) => position > limit)];
+    const earlier = file.writes.filter(({ position }) => position < limit).map(({ change }) => change);
+    const before = this.#bytes;
+    withFile(realPath(this.#folder, path), (descriptor) => {
+      for (const { change } of later.toSorted((one, other) => other.position - one.position)) {
+        if (change.kind === 'write') this.#bytes += undoFrom(descriptor, change, 0);
+        else restoreContents(descriptor, change);
+      }
+      if (earlier.length > 0) this.#undoWrites(descriptor, earlier, draw);
+    });
+    if (this.#bytes > before || resizes.length > 0) this.#paths.add(path);
+  }
+
+  #undoWrites(descriptor: number, writes: readonly Write[], draw: DrawSurvivors): void {
+    const unitAt = findUnits(descriptor, writes);
+    const { count, end, reached } = draw(writes, unitAt);
+    const durableSize = writes[0]?.oldSize ?? 0;
+    for (const [index, write] of [...writes.entries()].toReversed()) {
+      const writeEnd = write.offset + write.length;
+      const keptEnd = index < count ? writeEnd : index === count ? Math.max(end, write.offset) : write.offset;
+      let lost = keptEnd < writeEnd ? undoFrom(descriptor, write, keptEnd) : 0;
+      for (let start = write.offset; start < keptEnd;) {
+        const unit = roundDown(start, unitAt(start));
+        const unitEnd = unit + unitAt(start);
+        if (reached === null || unitEnd > durableSize) break;
+        const stop = Math.min(keptEnd, unitEnd);
+        if (index >= reached(unit)) {
+          restoreRange(descriptor, write, start, stop);
+          lost += stop - start;
+        }
+        start = stop;
+      }
+      this.#bytes += lost;
+      if (lost > 0 && lost < write.length) this.#tornWrites++;
+    }
+  }
+
+  #restore(removal: Removal, file: TrackedFile, path: Buffer): void {
+    // A socket or a pipe may have taken the name, and their creation is not tracked.
+    rmSync(path, { force: true });
+    if (removal.hasOtherName) {
+      const other = listFiles(this.#folder).get(file.inode);
+      if (other !== undefined) linkSync(realPath(this.#folder, other), path);
+      return;
+    }
+    const type = removal.mode & constants.S_IFMT;
+    if (type === constants.S_IFLNK) symlinkSync(removal.destroyed[0]?.bytes ?? '', path);
+    else if (type === constants.S_IFDIR) mkdirSync(path);
+    else if (type === constants.S_IFREG) {
+      writeFileSync(path, '', { flag: 'wx' });
+      withFile(path, (descriptor) => restoreContents(descriptor, removal));
+    } else return;
+    if (type !== constants.S_IFLNK) chmodSync(path, removal.mode & ~constants.S_IFMT);
+    file.inode = lstatSync(path, { bigint: true }).ino;
+    this.#files.set(file.inode, file);
+  }
+}
+
+const realPath = (folder: string, path: string): Buffer =>
+  Buffer.concat([Buffer.from(`${folder}/`), Buffer.from(path, 'latin1')]);
+
+/** Returns a path for the inode of everything but directories, in the order of the paths. */
+function listFiles(folder: string, directory = '.', found = new Map<bigint, string>()): ReadonlyMap<bigint, string> {
+  for (const name of readdirSync(realPath(folder, directory), 'latin1').toSorted()) {
+    const path = `${directory}/${name}`;
+    const status = lstatSync(realPath(folder, path), { bigint: true });
+    if (status.isDirectory()) listFiles(folder, path, found);
+    else if (!found.has(status.ino)) found.set(status.ino, path);
+  }
+  return found;
+}
+
+/** Opens a file for reading and writing, whatever its permissions. */
+function withFile(path: Buffer, use: (descriptor: number) => void): void {
+  const { mode } = lstatSync(path);
+  chmodSync(path, mode | constants.S_IRUSR | constants.S_IWUSR);
+  const descriptor = openSync(path, constants.O_RDWR | constants.O_NOFOLLOW);
+  try {
+    use(descriptor);
+  } finally {
+    closeSync(descriptor);
+    chmodSync(path, mode);
+  }
+}
+
+function restoreContents(descriptor: number, { oldSize, destroyed }: Resize | Removal): void {
+  ftruncateSync(descriptor, oldSize);
+  for (const { offset, bytes } of destroyed) writeSync(descriptor, bytes, 0, bytes.length, offset);
+}
+
+/** Undoes a file's last write from an offset on. Returns the number of lost bytes. */
+function undoFrom(descriptor: number, write: Write, offset: number): number {
+  const [start, end] = [Math.max(offset, write.offset), write.offset + write.length];
+  if (start < write.oldSize) restoreRange(descriptor, write, start, Math.min(end, write.oldSize));
+  if (end > write.oldSize) ftruncateSync(descriptor, Math.max(write.oldSize, start > write.offset ? start : 0));
+  return end - start;
+}
+
+function restoreRange(descriptor: number, write: Write, start: number, end: number): void {
+  writeSync(descriptor, readDestroyed(write, start, end), 0, end - start, start);
+}
+
+/** Returns what a part of a write's range held before it. Holes and the space after the end are zeros. */
+function readDestroyed({ destroyed }: Write, start: number, end: number): Buffer {
+  const old = Buffer.alloc(end - start);
+  for (const { offset, bytes } of destroyed)
+    if (offset < end && offset + bytes.length > start)
+      bytes.copy(old, Math.max(0, offset - start), Math.max(0, start - offset));
+  return old;
+}

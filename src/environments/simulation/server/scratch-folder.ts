@@ -1,0 +1,54 @@
+/** A temporary folder for the files of supervised programs. It is removed even if harness is killed. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { mkdirSync, rmSync, statfsSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { inTemporary, noSpace } from '../../../core/machine-error.ts';
+import { copyData } from '../../real/copy-data.ts';
+import { makeTemporary } from '../../real/temporary-folder.ts';
+
+/** With less free space, a write of a program may have failed. */
+const minFreeBytes = 2 ** 16;
+
+export class ScratchFolder {
+  readonly #path = makeTemporary(tmpdir(), 'harness-programs-');
+  readonly #remover = startRemover(this.#path);
+
+  /** Returns the path of a subfolder, which is created if necessary. */
+  subfolder(name: string): string {
+    const path = join(this.#path, name);
+    mkdirSync(path, { recursive: true });
+    return path;
+  }
+
+  /**
+   * Throws a MachineError if the disk is full. Call it after every step, because a program may react to the failed call
+   * in any way, and must not be blamed for that.
+   */
+  requireSpace(): void {
+    const { blocks, bfree, bavail, bsize, files, ffree } = statfsSync(this.#path);
+    const free = (process.getuid?.() === 0 ? bfree : bavail) * bsize;
+    // A file system without a limit reports a total of 0.
+    if ((blocks > 0 && free < minFreeBytes) || (files > 0 && ffree === 0)) throw noSpace(inTemporary(tmpdir()));
+  }
+
+  /** Removes the folder. If the run has a `directory`, the files of the nodes are copied there first. */
+  remove(directory: string | null = null, nodes: readonly (readonly [node: string, folder: string])[] = []): void {
+    try {
+      if (directory !== null) for (const [node, folder] of nodes) copyData(folder, join(directory, node, 'data'));
+    } finally {
+      rmSync(this.#path, { recursive: true, force: true, maxRetries: 3 });
+      this.#remover.stdin?.end();
+    }
+  }
+}
+
+/** Starts a shell that removes the folder when its input ends, which also happens if the harness is killed. */
+function startRemover(folder: string): ChildProcess {
+  // A program may still create files until its supervisor notices that the harness is gone.
+  const script = 'read line; for attempt in 1 2 3 4 5; do rm -rf -- "$0" && break; sleep 1; done';
+  const shell = spawn('/bin/sh', ['-c', script, folder], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
+  // Without the shell, the folder is still removed at the end of the run.
+  for (const emitter of [shell, shell.stdin]) emitter?.on('error', () => {});
+  return shell;
+}

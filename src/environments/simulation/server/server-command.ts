@@ -1,0 +1,81 @@
+/** Turns the command of a store's definition into the launch of a supervised program. */
+import { closeSync, existsSync, openSync, readSync, realpathSync, statSync } from 'node:fs';
+import { basename, delimiter, isAbsolute, resolve } from 'node:path';
+import type { ServiceLaunch } from '../../../protocol/service.ts';
+import type { ProgramLaunch } from '../../program-process.ts';
+import { runtimeVariables } from '../../supervisor/supervised-environment.ts';
+
+/** The supervisor's link to the user's home. Servers copy HOME to their heap, so its real path would change the run. */
+const homeLink = '/dev/shm/home';
+
+/**
+ * A shell looks up the program. Local processes start in the working directory of harness, but a server that sees that
+ * path may not repeat from another one. It therefore starts in its own folder, unless its command needs the other.
+ */
+export function toProgramLaunch({ command, environment = {} }: ServiceLaunch, directory: string): ProgramLaunch {
+  const words = splitWords([...command, ...Object.values(environment)].join(' '));
+  const start = words.some((word) => isRelativePath(word)) ? process.cwd() : '.';
+  const args = ['-c', 'cd "$0" && unset OLDPWD && exec "$@"', start, ...command.map(String)];
+  const runtimes = findRuntimes(splitWords(command.join(' ')), process.env['PATH'] ?? '');
+  const variables = { HOME: homeLink, PYTHONUNBUFFERED: '1', ...environment };
+  return { path: '/bin/sh', args, directory, variables, runtimes };
+}
+
+/**
+ * Returns the runtimes that the words of a command name, or undefined if it runs a script, which may start any. Each
+ * further variable changes the heap of a server, and with it the run, so a server inherits only those that it may need.
+ */
+export function findRuntimes(words: readonly string[], searchPath: string): readonly string[] | undefined {
+  const runtimes = new Set<string>();
+  for (const word of new Set(words)) {
+    const name = basename(word).replace(/[\d.]+$/, '');
+    const paths = word.includes('/') ? [word] : searchPath.split(delimiter).map((folder) => resolve(folder, word));
+    const path = paths.find((one) => existsSync(one));
+    if (path === undefined) continue;
+    if (runtimeVariables.has(name)) runtimes.add(name);
+    // The scripts that follow a runtime are its arguments.
+    else if (runtimes.size === 0 && isScript(path)) return undefined;
+  }
+  return [...runtimes];
+}
+
+function isScript(path: string): boolean {
+  const start = Buffer.alloc(2);
+  try {
+    if (!statSync(path).isFile()) return false;
+    const file = openSync(path, 'r');
+    readSync(file, start);
+    closeSync(file);
+  } catch {
+    return false;
+  }
+  return start.toString() === '#!';
+}
+
+/**
+ * Returns the absolute paths of the executables, followed by those that the arguments name, such as scripts. `executed`
+ * has real paths. Each is replaced by the link through which a command found it, such as redis-server.
+ */
+export function listBinaries(
+  executed: Iterable<string>,
+  args: Iterable<string>,
+  searchPath: string,
+): readonly string[] {
+  const words = [...new Set([...args].flatMap((text) => [text, ...splitWords(text)]))];
+  const programs = words
+    .filter((word) => /^[\w.+-]+$/.test(word))
+    .flatMap((word) => searchPath.split(delimiter).map((folder) => resolve(folder, word)))
+    .filter((path) => existsSync(path));
+  const links = new Map(programs.toReversed().map((path) => [realpathSync(path), path]));
+  const named = words.filter((word) => /[./]/.test(word) && existsSync(word)).map((word) => resolve(word));
+  return [...Array.from(executed, (path) => links.get(path) ?? path), ...named];
+}
+
+const splitWords = (text: string): readonly string[] => text.split(/[\s'"=:,]+/);
+
+/** Whether the word names a file in the working directory, perhaps without its extension or as a Python module. */
+function isRelativePath(word: string): boolean {
+  if (word === '' || isAbsolute(word)) return false;
+  const stems = [word, word.replaceAll('.', '/')].filter((stem) => !isAbsolute(stem));
+  return stems.some((stem) => ['', '.py', '.js', '.class'].some((extension) => existsSync(stem + extension)));
+}

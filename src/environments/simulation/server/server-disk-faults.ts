@@ -1,0 +1,169 @@
+/**
+ * Disk faults of servers. A server whose write or sync has failed may exit, which is no finding. It is restarted a
+ * second later, as a process supervisor would do. Other servers keep running but disable their storage for good. So a
+ * server that survives a failure is restarted after the fault has been healed, once it has had time to write again.
+ *
+ * Some servers rarely write, or never sync. If the server makes no call in time, a probe confirms the fault instead, and
+ * the evidence says so.
+ */
+import type { NodeId } from '../../../core/ids.ts';
+import { type Cancel, type Duration, milliseconds, nanoseconds, seconds } from '../../../core/time.ts';
+import { describePowerLosses } from './power-loss.ts';
+import { type DiskCall, syncTime } from './server-disk.ts';
+import {
+  type DiskProblem,
+  type Done,
+  type Fault,
+  type FaultId,
+  failure,
+  formatElapsed,
+  success,
+} from '../../faults.ts';
+import type { NodeFaults } from '../node-faults.ts';
+import { type FaultHandler, type SimulatedParts, collectResults, endedEarly, getNode } from '../parts.ts';
+import type { Servers } from './servers.ts';
+
+type DiskFault = Extract<Fault, { kind: 'disk' }>;
+
+const restartDelay = seconds(1);
+
+const errorNames = { write: 'ENOSPC', sync: 'EIO' } as const;
+
+export class ServerDiskFaults implements FaultHandler<DiskFault> {
+  readonly #parts: SimulatedParts;
+  readonly #servers: Servers;
+  readonly #nodes: NodeFaults;
+  /** How long to wait for a call of the server. */
+  readonly #callTimeout: Duration;
+  /** The functions that undo each active fault. */
+  readonly #cancels = new Map<FaultId, readonly Cancel[]>();
+  /** The latest fault that has failed a call of each node. */
+  readonly #causes = new Map<NodeId, FaultId>();
+
+  constructor(parts: SimulatedParts, servers: Servers, nodes: NodeFaults) {
+    this.#parts = parts;
+    this.#servers = servers;
+    this.#nodes = nodes;
+    this.#callTimeout = parts.quickChecks === true ? milliseconds(200) : seconds(1);
+  }
+
+  inject(id: FaultId, { nodes, trouble }: DiskFault, done: Done<string>): void {
+    const one = collectResults(nodes.length, done);
+    const cancels = nodes.map((node) => {
+      if (trouble.type === 'slow') return this.#slowDown(node, trouble.sync, one);
+      if (trouble.type === 'torn') return this.#tear(id, node, one);
+      return this.#fail(id, node, trouble.type === 'full' ? 'write' : 'sync', one);
+    });
+    this.#cancels.set(id, cancels);
+  }
+
+  heal(id: FaultId, { nodes, trouble }: DiskFault, done: Done<string>): void {
+    const confirmed = collectResults(nodes.length, (lasted) => {
+      for (const cancel of this.#cancels.get(id) ?? []) cancel();
+      this.#cancels.delete(id);
+      const one = collectResults(nodes.length, (healed) => done(endedEarly(lasted) ?? healed));
+      for (const node of nodes) this.#confirmHealed(id, node, trouble, one);
+    });
+    for (const node of nodes) {
+      if (trouble.type === 'full') this.#confirmFailing(node, 'write', '', confirmed);
+      else confirmed(success(''));
+    }
+  }
+
+  /** Must be called when a server has exited. Returns true if a fault explains that, and then restarts it later. */
+  excuseExit(node: NodeId): boolean {
+    const id = this.#causes.get(node);
+    if (id === undefined || !this.#servers.disk(node).hasFailed) return false;
+    this.#nodes.keepDown(id, node);
+    this.#parts.timeline.after(restartDelay, () => this.#nodes.release(id, [node], () => {}));
+    return true;
+  }
+
+  #slowDown(node: NodeId, sync: Duration, done: Done<string>): Cancel {
+    const cancel = this.#servers.disk(node).slowDown(sync);
+    this.#timeSync(node, (took) =>
+      done((took >= sync ? success : failure)(`a sync on ${node} takes ${formatElapsed(took)}`)),
+    );
+    return cancel;
+  }
+
+  #tear(id: FaultId, node: NodeId, done: Done<string>): Cancel {
+    const { timeline } = this.#parts;
+    const disk = this.#servers.disk(node);
+    const cutPower = (when: string): void => {
+      cancel();
+      // A write is reported in the middle of the server's step.
+      timeline.after(nanoseconds(0), () => {
+        this.#nodes.kill(id, node);
+        done(success(`the power of ${node} was cut ${when}; ${describePowerLosses([disk.losePower(true)])}`));
+      });
+    };
+    const cancels = [
+      disk.watchWrites(() => cutPower('during a write')),
+      timeline.after(this.#callTimeout, () => cutPower(`after ${formatElapsed(this.#callTimeout)} without a write`)),
+    ];
+    const cancel = (): void => {
+      for (const one of cancels) one();
+    };
+    return cancel;
+  }
+
+  /** Fails all writes, or the next sync. */
+  #fail(id: FaultId, node: NodeId, call: DiskCall, done: Done<string>): Cancel {
+    let isWaiting = true;
+    const cancel = this.#servers.disk(node).fail(call, () => {
+      this.#causes.set(node, id);
+      if (call === 'sync') cancel();
+      if (isWaiting) done(success(`a ${call} of ${node} failed with ${errorNames[call]}`));
+      isWaiting = false;
+    });
+    this.#parts.timeline.after(this.#callTimeout, () => {
+      if (!isWaiting) return;
+      const silence = `, but the server attempted none within ${formatElapsed(this.#callTimeout)}`;
+      this.#confirmFailing(node, call, silence, (result) => {
+        if (isWaiting) done(result);
+        isWaiting = false;
+      });
+    });
+    return cancel;
+  }
+
+  #confirmFailing(node: NodeId, call: DiskCall, remark: string, done: Done<string>): void {
+    this.#servers.disk(node).probe(call, (hasFailed) => {
+      if (hasFailed) done(success(`a ${call} on ${node} fails with ${errorNames[call]}${remark}`));
+      else done(failure(`a ${call} on ${node} succeeded`));
+    });
+  }
+
+  #confirmHealed(id: FaultId, node: NodeId, trouble: DiskProblem, done: Done<string>): void {
+    const disk = this.#servers.disk(node);
+    if (trouble.type === 'slow') {
+      if (disk.slowness > 0) return done(success(`${node}'s disk is still slowed by another fault`));
+      return this.#timeSync(node, (took) =>
+        done((took <= syncTime[1] ? success : failure)(`a sync on ${node} takes ${formatElapsed(took)}`)),
+      );
+    }
+    if (trouble.type === 'torn') return this.#restart(id, node, 'restarted from disk', done);
+    const call = trouble.type === 'full' ? 'write' : 'sync';
+    disk.probe(call, (hasFailed) => {
+      if (hasFailed && !disk.isFailing(call)) return done(failure(`a ${call} on ${node} still fails`));
+      const words = hasFailed ? 'is still affected by another disk fault' : `can ${call} again`;
+      const restart = (): void => {
+        if (disk.hasFailed) this.#nodes.kill(id, node);
+        this.#restart(id, node, getNode(this.#parts, node).running ? words : `restarted, and ${words}`, done);
+      };
+      if (!disk.hasFailed || !getNode(this.#parts, node).running) restart();
+      else this.#parts.timeline.after(this.#callTimeout, restart);
+    });
+  }
+
+  #restart(id: FaultId, node: NodeId, words: string, done: Done<string>): void {
+    this.#nodes.release(id, [node], () => this.#nodes.confirmResponding([node], words, done));
+  }
+
+  #timeSync(node: NodeId, done: (took: number) => void): void {
+    const { timeline } = this.#parts;
+    const startedAt = timeline.now();
+    this.#servers.disk(node).probe('sync', () => done(timeline.now() - startedAt));
+  }
+}

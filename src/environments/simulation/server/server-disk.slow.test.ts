@@ -1,0 +1,221 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { constants } from 'node:os';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { milliseconds } from '../../../core/time.ts';
+import { useProbedDisks } from './testing/probed-disk.ts';
+
+const isSupported = process.platform === 'linux' && process.arch === 'x64';
+const { ENOSPC, EIO } = constants.errno;
+
+describe.runIf(isSupported)('the disk of a server', () => {
+  const create = useProbedDisks();
+
+  /** Returns all states in which power losses leave the folder. Long runs of a character are shown as `a*512`. */
+  function outcomes(script: string, seeds = 4, tearing = false): readonly string[] {
+    const states = Array.from({ length: seeds }, (_, seed) => {
+      const probed = create(seed);
+      expect(probed.run(script).filter((result) => result >= 0)).toHaveLength(script.split(',').length);
+      probed.losePower(tearing);
+      const files = Object.entries(probed.files()).map(([path, text]) => `${path}=${text}`);
+      return files.join(' ').replaceAll(/(.)\1{9,}/g, (run, letter: string) => `${letter}*${run.length}`);
+    });
+    return [...new Set(states)].toSorted();
+  }
+
+  it.each([
+    'open 0 f, write 0 a 2, fsync 0',
+    'open 0 f, writev 0 a 2, fdatasync 0',
+    'open 0 f, pwrite 0 a 2 0, sync',
+    'open 0 f, pwritev 0 a 2 0, syncfs 0',
+    'open 0 f s, write 0 a 2',
+    'open 0 f d, write 0 a 2',
+    'open 0 g, write 0 a 2, close 0, rename g f, opendir 1 f, fsync 1',
+    'open 0 f, ftruncate 0 2, pwrite 0 a 1 1, mmap 0, store a, msync',
+    'open 0 f, write 0 a 2, sleep 31',
+  ])('keeps the data after: %s', (script) => {
+    expect(outcomes(script)).toEqual(['f=aa']);
+  });
+
+  it.each([
+    'write 0 a 2',
+    'write 0 a 2, sync_file_range 0',
+    'write 0 a 2, opendir 1 ., fsync 1',
+    'write 0 a 2, sleep 25',
+    'dup2 0 2, write 0 a 2',
+  ])('may lose the data after: %s', (script) => {
+    expect(outcomes(`open 0 f, fsync 0, ${script}`, 12)).toEqual(['f=', 'f=aa']);
+  });
+
+  it('may lose data that was written with O_DIRECT or copied', () => {
+    expect(outcomes('open 0 f x, fsync 0, write 0 a 512', 12)).toEqual(['f=', 'f=a*512']);
+    expect(outcomes('open 0 f, open 1 g s, write 1 a 2, copy 0 1 9', 12)).toEqual(['f= g=aa', 'f=aa g=aa']);
+  });
+
+  it('keeps the old or the new contents of a file that is replaced by a rename', () => {
+    const script = 'open 0 f s, write 0 a 2, open 1 g, write 1 b 2, rename g f';
+    expect(outcomes(script, 30)).toEqual(['f=aa', 'f=aa g=', 'f=aa g=bb', 'f=bb']);
+  });
+
+  it('replaces a file atomically even if it is too large to be restored', () => {
+    const script = 'open 0 f, write 0 a 9000000, write 0 a 9000000, open 1 g, write 1 b 2, sync, rename g f';
+    expect(outcomes(script)).toEqual(['f=bb']);
+  });
+
+  it('may empty a file that is rewritten in place, until its close is committed', () => {
+    const script = 'open 0 f s, write 0 a 2, close 0, open 0 f t, write 0 b 2, close 0';
+    expect(outcomes(script, 30)).toEqual(['f=', 'f=aa', 'f=bb']);
+    expect(outcomes(`${script}, sleep 6`)).toEqual(['f=bb']);
+  });
+
+  it('cuts appended data only at a block', () => {
+    expect(outcomes('open 0 f a, write 0 a 9000', 12, true)).toEqual(['f=a*4096', 'f=a*8192']);
+    expect(outcomes('open 0 f s, write 0 a 4096, open 0 f a, write 0 b 4096', 8, true)).toEqual(['f=a*4096']);
+    expect(outcomes('open 0 f s, write 0 a 100, open 0 f a, write 0 b 5000', 8, true)).toEqual(['f=a*100b*3996']);
+  });
+
+  it('tears preallocated space in any block, and overwritten data in any sector', () => {
+    expect(outcomes('open 0 f, fallocate 0 12288, write 0 a 9000', 40, true)).toEqual([
+      'f=.*12288',
+      'f=.*4096a*4096.*4096',
+      'f=a*4096.*8192',
+      'f=a*8192.*4096',
+    ]);
+    expect(outcomes('open 0 f, write 0 b 1536, fsync 0, pwrite 0 a 1100 0', 40, true)).toEqual([
+      'f=a*1024b*512',
+      'f=a*512b*1024',
+      'f=b*1536',
+      'f=b*512a*512b*512',
+    ]);
+  });
+
+  it('never keeps an append that follows a lost change of a name', () => {
+    expect(outcomes('open 0 f, open 1 g, sync, unlink g, write 0 a 2', 30)).toEqual(['f=', 'f= g=', 'f=aa']);
+  });
+
+  /** Prints the name, the inode number, and the last digits of the seconds of the birth, mtime and ctime. */
+  const stat = (names: string): string => `stat -c '%n %i %W %Y %Z' ${names} | sed 's/ 17356896/ /g'`;
+
+  it('keeps inode numbers and times across a kill and a power loss', () => {
+    const probed = create(1);
+    const before = probed.runShell(`sleep 1; echo >a; sleep 1; echo >b; sleep 1; echo >>a; ${stat('a b')}; sync`);
+    expect(before).toBe('a 2 01 03 03\nb 3 02 02 02\n');
+    probed.kill();
+    expect(probed.runShell(`: >c; ${stat('c b a')}; sync`)).toBe('c 4 03 03 03\nb 3 02 02 02\na 2 01 03 03\n');
+    probed.losePower();
+    expect(probed.runShell(stat('a b'))).toBe(before);
+  });
+
+  it.each([
+    ['mv d/f d/g; mv d/g d/f', '00 01', '01 01'],
+    ['ln d/f g', '00 01', '00 00'],
+    ['mkdir d/e', '00 00', '01 01'],
+    ['rm d/other', '00 00', '01 01'],
+    ['chmod 600 d/f', '00 01', '00 00'],
+    [': >d/f', '01 01', '00 00'],
+    ['touch d/f', '01 01', '00 00'],
+    ['touch -a d/f', '00 01', '00 00'],
+    ['touch -c -d @1735689650 d/f', '50 01', '00 00'],
+  ])('sets the mtime and ctime of a file and its directory as Linux does after: %s', (command, file, directory) => {
+    const output = create(1).runShell(`mkdir d; : >d/f; : >d/other; sleep 1; ${command}; ${stat('d/f d')}`);
+    expect(output.replaceAll(/^(\S+) \d+ 00/gm, '$1')).toBe(`d/f ${file}\nd ${directory}\n`);
+  });
+
+  it('undoes the times together with the changes that a power loss undoes', () => {
+    const states = Array.from({ length: 12 }, (_, seed) => {
+      const probed = create(seed);
+      probed.run('sleep 1, open 0 f, write 0 a 1, sync, sleep 1, ftruncate 0 0, sleep 1, unlink f');
+      probed.losePower();
+      return probed.runShell(`${stat('.')}; test -e f && ${stat('f')} && cat f`).replaceAll('\n', ', ');
+    });
+    expect([...new Set(states)].toSorted()).toEqual([
+      '. 2 00 01 01, f 3 01 01 01, a',
+      '. 2 00 01 01, f 3 01 02 02, ',
+      '. 2 00 03 03, ',
+    ]);
+  });
+
+  it('loses nothing at a kill, but at a later power loss, and reports it', () => {
+    const probed = create(1);
+    probed.run('mkdir d, open 0 d/f, write 0 a 5000');
+    probed.kill();
+    probed.run('sleep 1');
+    expect(probed.files()).toEqual({ d: '/', 'd/f': 'a'.repeat(5000) });
+    expect(probed.losePower(true)).toMatchObject({ metadataChanges: 0, tornWrites: 1, paths: ['d/f'] });
+  });
+
+  it('warns that it keeps the writes to a mapped file', () => {
+    const probed = create(1);
+    probed.run('open 0 f, ftruncate 0 1, mmap 0, store a');
+    probed.losePower();
+    expect([probed.files(), [...probed.disk.warnings().values()]]).toEqual([
+      { f: 'a' },
+      ['Power losses kept all writes to memory-mapped files, such as f, because the simulation cannot track them.'],
+    ]);
+  });
+
+  it('fails writes and syncs while a fault lasts', () => {
+    const probed = create(1);
+    probed.run('open 0 f, open 1 g d');
+    const heal = [probed.disk.fail('write', () => {}), probed.disk.fail('sync', () => {})];
+    expect(probed.run('write 0 a 1, fallocate 0 9, fsync 0')).toEqual([-ENOSPC, -ENOSPC, -EIO]);
+    heal[0]?.();
+    expect(probed.run('write 0 b 1, write 1 b 1')).toEqual([1, -EIO]);
+    heal[1]?.();
+    expect([probed.run('fsync 0'), probed.files()]).toEqual([[0], { f: 'b', g: 'b' }]);
+  });
+
+  it('finishes a sync quickly if it has nothing to write', () => {
+    const probed = create(1);
+    probed.run('open 0 f, fsync 0');
+    const start = probed.timeline.now();
+    probed.run(Array(20).fill('fsync 0').join(', '));
+    expect(probed.timeline.now() - start).toBeLessThan(milliseconds(10));
+  });
+
+  it('warns of files outside the folder, and stops a server that writes a file of the machine', () => {
+    const [own, shared] = [mkdtempSync('/tmp/outside-'), mkdtempSync('/var/tmp/outside-')];
+    onTestFinished(() => [own, shared].forEach((folder) => rmSync(folder, { recursive: true })));
+    const probed = create(1);
+    probed.run(`open 0 f, write 0 a 1, fsync 0, open 1 /dev/null, write 1 a 1, open 2 ${own}/f, write 2 a 1`);
+    expect(probed.disk.warnings().size).toBe(0);
+    probed.run('fsync 2');
+    expect([...probed.disk.warnings().values()]).toEqual([expect.stringContaining(`n1 synced "${own}/f"`)]);
+    probed.run(`open 3 ${shared}/f, write 3 a 1`);
+    expect(probed.end).toMatchObject({ kind: 'unsupported', reason: expect.stringContaining(`${shared}/f`) as string });
+  });
+
+  it('delays syncs while it is slow', () => {
+    const probed = create(1);
+    probed.disk.slowDown(milliseconds(100));
+    probed.run('open 0 f, fsync 0, fsync 0');
+    expect(Math.floor(probed.timeline.now() / milliseconds(10))).toBe(20);
+  });
+
+  it('shows inode numbers, times, free space and directories that do not depend on the machine', () => {
+    const script = `: >b; stat -c %i b; rm b; sleep 60; echo >c; mkdir a; stat -c '%n %i %Y %s %b' c a .; ls -f; stat -f -c %a .
+      cd a; long=$(printf %0200d 0); for i in $(seq 1000 1400); do : >$long$i; done; ls -f | sort -c && ls | wc -l; cd ..; rm -r a; ls`;
+    expect(create(1).runShell(script).split('\n')).toEqual([
+      '2',
+      'c 3 1735689660 1 8',
+      'a 4 1735689660 4096 8',
+      '. 5 1735689660 4096 8',
+      '.',
+      '..',
+      'a',
+      'c',
+      '16777216',
+      '401',
+      'c',
+      '',
+    ]);
+  });
+
+  it('includes the written bytes in the hash of the run', () => {
+    const [first, again, other] = ['a', 'a', 'b'].map((letter) => {
+      const probed = create(1);
+      probed.run(`open 0 f, write 0 ${letter} 9`);
+      return probed.timeline.hash();
+    });
+    expect([again === first, other === first]).toEqual([true, false]);
+  });
+});

@@ -1,0 +1,212 @@
+/**
+ * The disk of a supervised server: a real folder that outlives the server's incarnations. It decides how long writes and
+ * syncs take, and whether they fail. A write takes effect when its time has passed.
+ */
+import { constants } from 'node:os';
+import type { Random } from '../../../core/random.ts';
+import { type Cancel, type Duration, microseconds, milliseconds, nanoseconds } from '../../../core/time.ts';
+import { type RequestEvent, type ResponseEvent, eventKinds } from '../../supervisor/supervisor-channel.ts';
+import type { Timeline } from '../runtime/timeline.ts';
+import {
+  type DiskRequest,
+  type OutsideUse,
+  decodeDiskEvent,
+  describeFileEvent,
+  displayPath,
+  encodeInodes,
+} from './disk-events.ts';
+import { type NodePowerLoss, losePower } from './power-loss.ts';
+import { UnsyncedChanges } from './unsynced-changes.ts';
+
+export interface ServerDiskOptions {
+  readonly node: string;
+  /** The real path of the folder. */
+  readonly folder: string;
+  readonly timeline: Timeline;
+  /** Draws all durations and losses. */
+  readonly random: Random;
+  /** Queues an event for the current incarnation, and wakes it. */
+  readonly send: (event: RequestEvent) => void;
+  /** Called when a write has left unsynced data, and when a sync has started. */
+  readonly onActivity: (kind: 'write' | 'sync') => void;
+}
+
+export type DiskCall = 'write' | 'sync';
+
+type Range = readonly [min: Duration, max: Duration];
+
+/** The supervisor times these writes itself, which saves a round trip. */
+const quickWriteTime: Range = [microseconds(20), microseconds(60)];
+const slowWriteTime: Range = [microseconds(100), milliseconds(2)];
+export const syncTime: Range = [microseconds(200), milliseconds(4)];
+/** A sync that has nothing to write is faster. PostgreSQL syncs a thousand such files after a crash. */
+const cleanSyncTime: Range = [microseconds(20), microseconds(200)];
+/** Each disk picks one of these as the greatest number of quick writes between two slow ones. */
+const quickRuns = [1000, 100, 100, 6, 0];
+
+const errors = { write: constants.errno.ENOSPC, sync: constants.errno.EIO } as const;
+
+export class ServerDisk {
+  readonly #options: ServerDiskOptions;
+  readonly #changes = new UnsyncedChanges();
+  readonly #maxQuickWrites: number;
+  readonly #quickWriteTime: Duration;
+  /** The timers of the current incarnation's requests. */
+  readonly #pending = new Set<Cancel>();
+  readonly #delays = new Set<{ readonly sync: Duration }>();
+  /** The callbacks of the faults that make a call fail. */
+  readonly #failures = { write: new Set<() => void>(), sync: new Set<() => void>() };
+  readonly #writeWatchers = new Set<() => void>();
+  /** The first file that has had a shared, writable mapping. */
+  #mappedPath: string | null = null;
+  /** The first warning of each kind. */
+  readonly #warnings = new Map<string, string>();
+  #hasFailed = false;
+  #maxInodeNumber = 0;
+
+  constructor(options: ServerDiskOptions) {
+    this.#options = options;
+    this.#maxQuickWrites = options.random.pick(quickRuns);
+    this.#quickWriteTime = this.#draw(quickWriteTime);
+  }
+
+  /** Whether a call of the latest incarnation has failed because of a fault. */
+  get hasFailed(): boolean {
+    return this.#hasFailed;
+  }
+
+  /** The time that faults add to each sync. */
+  get slowness(): number {
+    return Math.max(0, ...[...this.#delays].map(({ sync }) => sync));
+  }
+
+  /** Returns the events that make the supervisor of a new incarnation track the folder. */
+  attach(): readonly RequestEvent[] {
+    this.#hasFailed = false;
+    const data = encodeInodes(this.#changes.files.values());
+    return [this.#grantWrites(0, 0), { kind: eventKinds.inodes, number: this.#maxInodeNumber, data }];
+  }
+
+  /** Handles an event of the kind `disk`. */
+  handle(encoded: ResponseEvent): void {
+    const { node, timeline, onActivity } = this.#options;
+    const event = decodeDiskEvent(encoded);
+    if ('thread' in event) return this.#serve(event);
+    if (event.kind === 'outside') return this.#warnOutside(event);
+    if (event.kind === 'inode') {
+      this.#maxInodeNumber = Math.max(this.#maxInodeNumber, event.number);
+      return this.#changes.updateStatus(event);
+    }
+    if (event.kind !== 'close') timeline.trace(node, 'file', describeFileEvent(event));
+    if (event.kind === 'map') this.#mappedPath ??= event.path;
+    if (!this.#changes.record(event, timeline.now())) return;
+    for (const watcher of this.#writeWatchers) watcher();
+    onActivity('write');
+  }
+
+  /** Must be called after the incarnation's processes have ended. Its unsynced data stays unsynced. */
+  detach(): void {
+    for (const cancel of this.#pending) cancel();
+    this.#pending.clear();
+  }
+
+  /** Makes everything durable that has been written so far. */
+  flush(): void {
+    this.#changes.flush();
+  }
+
+  /** Returns what the user should know about the limits of the tracking, in whole sentences and by kind. */
+  warnings(): ReadonlyMap<string, string> {
+    return this.#warnings;
+  }
+
+  /** Discards unsynced changes. The server must be down. With `tearing`, the last write of each file is torn or lost. */
+  losePower(tearing: boolean): NodePowerLoss {
+    const { node, folder, timeline, random } = this.#options;
+    this.#changes.age(timeline.now());
+    const loss = losePower(folder, this.#changes, random, tearing);
+    timeline.trace(node, 'power', JSON.stringify(loss));
+    if (this.#mappedPath !== null)
+      this.#warn(
+        'mapped',
+        `Power losses kept all writes to memory-mapped files, such as ${displayPath(this.#mappedPath)}, because the simulation cannot track them.`,
+      );
+    return { node, ...loss };
+  }
+
+  /** Adds to the time of the syncs that start from now on. */
+  slowDown(sync: Duration): Cancel {
+    const delay = { sync };
+    this.#delays.add(delay);
+    return () => void this.#delays.delete(delay);
+  }
+
+  /** Makes writes fail with ENOSPC, or syncs with EIO. Calls `onFailure` whenever a call of the server has failed. */
+  fail(call: DiskCall, onFailure: () => void): Cancel {
+    this.#failures[call].add(onFailure);
+    if (call === 'write') this.#options.send(this.#grantWrites(0, 0));
+    return () => void this.#failures[call].delete(onFailure);
+  }
+
+  isFailing(call: DiskCall): boolean {
+    return this.#failures[call].size > 0;
+  }
+
+  /** Calls `watcher` during the server's step, whenever a write has left unsynced data. */
+  watchWrites(watcher: () => void): Cancel {
+    this.#writeWatchers.add(watcher);
+    return () => void this.#writeWatchers.delete(watcher);
+  }
+
+  /** Performs a call that concerns no file, with the duration and the outcome of a call of the server. */
+  probe(call: DiskCall, done: (hasFailed: boolean) => void): void {
+    this.#perform(call, false, done);
+  }
+
+  #warn(kind: string, text: string): void {
+    if (!this.#warnings.has(kind)) this.#warnings.set(kind, text);
+  }
+
+  #warnOutside({ path }: OutsideUse): void {
+    const file = `${JSON.stringify(path)}, which is outside me.folder`;
+    this.#warn(
+      'outside',
+      `${this.#options.node} synced ${file}. Power losses and disk faults do not affect that file.`,
+    );
+  }
+
+  #perform(call: DiskCall, isClean: boolean, done: (hasFailed: boolean) => void): Cancel {
+    const time =
+      call === 'write' ? this.#draw(slowWriteTime) : this.#draw(isClean ? cleanSyncTime : syncTime) + this.slowness;
+    return this.#options.timeline.after(nanoseconds(time), () => done(this.isFailing(call)));
+  }
+
+  #serve({ kind, thread, inode }: DiskRequest): void {
+    const { send, onActivity } = this.#options;
+    const call = kind === 'write-request' ? 'write' : 'sync';
+    const finishSync = call === 'sync' ? this.#changes.startSync(inode) : null;
+    const cancel = this.#perform(call, this.#changes.isClean(inode), (hasFailed) => {
+      this.#pending.delete(cancel);
+      const error = hasFailed ? errors[call] : 0;
+      send(call === 'write' ? this.#grantWrites(thread, error) : answer(thread, `${error}`));
+      if (!hasFailed) return finishSync?.();
+      this.#hasFailed = true;
+      for (const onFailure of this.#failures[call]) onFailure();
+    });
+    this.#pending.add(cancel);
+    if (call === 'sync') onActivity('sync');
+  }
+
+  /** Returns an answer that also sets the number of writes that need no request. */
+  #grantWrites(thread: number, error: number): RequestEvent {
+    const needsRequests = this.isFailing('write') || this.#maxQuickWrites === 0;
+    const count = needsRequests ? 0 : this.#options.random.below(this.#maxQuickWrites + 1);
+    return answer(thread, `${error} ${count} ${this.#quickWriteTime}`);
+  }
+
+  #draw([min, max]: Range): Duration {
+    return nanoseconds(min + this.#options.random.below(max - min + 1));
+  }
+}
+
+const answer = (thread: number, data: string): RequestEvent => ({ kind: eventKinds.disk, number: thread, data });

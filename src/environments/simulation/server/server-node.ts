@@ -1,0 +1,112 @@
+/**
+ * Presents one incarnation of a supervised server as a state machine. It has no messages: the events of its sockets and
+ * its disk are queued, and its one timer delivers them and lets the server run.
+ */
+import { StringDecoder } from 'node:string_decoder';
+import type { NodeId } from '../../../core/ids.ts';
+import type { Inspection } from '../../../core/inspection.ts';
+import { type Instant, type Now, instant, nanoseconds } from '../../../core/time.ts';
+import type { Effects, Input, Machine, NodeContext, ProtocolTypes } from '../../../protocol/protocol.ts';
+import { type ProgramLog, maxLogLength } from '../program/program-log.ts';
+import { maxClockOffset, wakeTimer } from '../program/program-node.ts';
+import type { ProgramEnd } from '../../program-process.ts';
+import type { Supervisor } from '../../supervisor/supervised-process.ts';
+import { type RequestEvent, eventKinds, standardStreams } from '../../supervisor/supervisor-channel.ts';
+import type { Timeline } from '../runtime/timeline.ts';
+import type { ServerDisk } from './server-disk.ts';
+import type { Sockets, StreamHost, Streams } from './streams.ts';
+
+export interface ServerNodeOptions {
+  readonly supervisor: Supervisor;
+  readonly host: StreamHost;
+  readonly streams: Streams;
+  readonly disk: ServerDisk;
+  readonly log: ProgramLog;
+  readonly timeline: Timeline;
+  /** Fires the machine's `wakeTimer` now, or when the node resumes. */
+  readonly wake: () => void;
+  /** Returns the role that the server has last reported. */
+  readonly inspect: () => Inspection;
+  readonly onExecuted: (path: string) => void;
+  /** Returns the error with which the node crashes. `output` is the end of the server's output. */
+  readonly explainEnd: (end: ProgramEnd, output: string) => Error;
+}
+
+export class ServerNode implements Machine<ProtocolTypes> {
+  readonly #self: NodeId;
+  readonly #options: ServerNodeOptions;
+  readonly #sockets: Sockets;
+  readonly #clockOffset: number;
+  readonly #decoder = new StringDecoder();
+  #outputLength = 0;
+  #inbox: RequestEvent[] = [];
+  #isWaking = false;
+  #isStopped = false;
+  #wakeAt: Instant | null = null;
+
+  /** The server starts in a step of its own, at the same instant. */
+  constructor({ self, random }: NodeContext, options: ServerNodeOptions) {
+    this.#self = self;
+    this.#options = options;
+    this.#clockOffset = random.below(maxClockOffset);
+    this.#sockets = options.streams.attach(options.host, (event) => this.send(event));
+    this.wake();
+  }
+
+  /** Queues an event for the supervisor. All events of one instant share a step. */
+  send(event: RequestEvent): void {
+    this.#inbox.push(event);
+    this.wake();
+  }
+
+  /** Schedules a step at the current instant. */
+  wake(): void {
+    if (this.#isWaking) return;
+    this.#isWaking = true;
+    this.#options.timeline.after(nanoseconds(0), () => this.#isStopped || this.#options.wake());
+  }
+
+  step(now: Now, _input: Input<ProtocolTypes>, effects: Effects<ProtocolTypes>): void {
+    const { supervisor, disk, log, onExecuted, explainEnd } = this.#options;
+    const inbox = this.#inbox;
+    this.#inbox = [];
+    this.#isWaking = false;
+    const clocks = { wall: instant(now.wall + this.#clockOffset), monotonic: now.monotonic };
+    const { events, next, end } = supervisor.step(clocks, inbox);
+    for (const event of events) {
+      if (event.kind === eventKinds.disk) disk.handle(event);
+      else if (event.kind === eventKinds.executed) onExecuted(event.bytes.toString());
+      else if (event.number > standardStreams.stderr) this.#sockets.handle(event);
+      else this.#readOutput(this.#decoder.write(event.bytes), effects);
+    }
+    if (end !== null) throw explainEnd(end, log.tail);
+    if (next === this.#wakeAt && next !== null && next > now.monotonic) return;
+    this.#wakeAt = next;
+    if (next === null) effects.clearTimer(wakeTimer);
+    else effects.setTimer(wakeTimer, nanoseconds(Math.max(1, next - now.monotonic)));
+  }
+
+  inspect(): Inspection {
+    return this.#options.inspect();
+  }
+
+  /** Only a client can read a server's state. */
+  peek(): null {
+    return null;
+  }
+
+  /** Kills the server's processes. */
+  stop(): void {
+    this.#isStopped = true;
+    this.#options.supervisor.stop();
+    this.#sockets.close();
+    this.#options.disk.detach();
+  }
+
+  #readOutput(text: string, effects: Effects<ProtocolTypes>): void {
+    this.#outputLength += text.length;
+    // The comparison of two runs keeps all their steps in memory.
+    this.#options.timeline.trace(this.#self, 'output', this.#outputLength > maxLogLength ? `${text.length}` : text);
+    this.#options.log.add(text, effects.log && ((line) => effects.log?.(line)));
+  }
+}

@@ -1,0 +1,332 @@
+/** Runs the nodes of a simulated cluster as the supervised servers of a store, together with its clients. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { chosenStream } from '../../../core/choices.ts';
+import { HarnessError, messageOf } from '../../../core/errors.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import type { Inspection } from '../../../core/inspection.ts';
+import { type Json, sameJson } from '../../../core/json.ts';
+import type { Random } from '../../../core/random.ts';
+import { inSeconds, milliseconds } from '../../../core/time.ts';
+import type { NodeContext, Protocol, ProtocolTypes } from '../../../protocol/protocol.ts';
+import { type ServiceSystem, portsOf } from '../../../protocol/system.ts';
+import { ProgramError, explainEnd } from '../../program-error.ts';
+import { ProgramLog } from '../program/program-log.ts';
+import { wakeTimer } from '../program/program-node.ts';
+import { type ProgramEnd, maxOutputBytes } from '../../program-process.ts';
+import { supervise } from '../../supervisor/supervised-process.ts';
+import { eventKinds } from '../../supervisor/supervisor-channel.ts';
+import { ServerDisk } from './server-disk.ts';
+import { ServerNode } from './server-node.ts';
+import { type StreamHost, Streams } from './streams.ts';
+import type { MessageObserver } from '../runtime/message-observer.ts';
+import type { SimulatedNetwork } from '../runtime/network.ts';
+import type { NodeState, SimulatedNode } from '../runtime/node.ts';
+import type { Timeline } from '../runtime/timeline.ts';
+import type { Deployment, Executable, StoreVersion, World } from '../../environment.ts';
+import { type Done, type Result, failure, success } from '../../faults.ts';
+import { Control } from '../../real/control.ts';
+import { withOutput } from '../../real/node-log.ts';
+import { explainStartFailure, queryVersion, startService, startTimeoutOf } from '../../real/service-start.ts';
+import type { NodeStep, StepWatcher } from '../node-step.ts';
+import { ScratchFolder } from './scratch-folder.ts';
+import { listBinaries, toProgramLaunch } from './server-command.ts';
+import { StatusPoller } from './status-poller.ts';
+import { StoreClients } from './store-clients.ts';
+
+export interface ServersOptions {
+  readonly system: ServiceSystem;
+  readonly deployment: Deployment;
+  readonly timeline: Timeline;
+  readonly network: SimulatedNetwork;
+  readonly messages: MessageObserver | undefined;
+  readonly random: Random;
+  /** The clock of the control node. */
+  readonly clock: Omit<World, 'connect'>;
+  readonly node: (id: NodeId) => SimulatedNode;
+  /** They see the steps `write`, `sync`, `reply`, `message` and `status`. */
+  readonly watchers: readonly StepWatcher[];
+  readonly logClient: ((line: string) => void) | undefined;
+  readonly onRefusal: (node: string, call: string) => void;
+  /** Called with a whole sentence if the clients can no longer run. */
+  readonly onFailure: (text: string) => void;
+}
+
+interface Server {
+  readonly host: StreamHost;
+  readonly folder: string;
+  readonly disk: ServerDisk;
+  /** The output of the latest incarnation. */
+  log: ProgramLog;
+  /** Null while the node is down. */
+  machine: ServerNode | null;
+  /** The role that the current incarnation has last reported. */
+  role: Inspection;
+  /** Why the last incarnation has ended on its own. */
+  exit: string | null;
+  /** Whether that was an exit with code 0, as that of a server that daemonizes. */
+  hasExitedCleanly: boolean;
+}
+
+const clientHost: StreamHost = { name: 'clients', address: '10.0.0.254', isNode: false };
+const unknownRole: Inspection = { role: 'up' };
+/** The other files of a node are taken for configuration, which changes with the size of the cluster. */
+const scriptName = /\.(?:py|[cm]?[jt]s|sh|rb|pl|lua|java)$/;
+const readinessInterval = milliseconds(200);
+
+/** The threads of an incarnation are preempted at one in this many system calls. 0 stands for never. */
+const preemptionPeriods = [0, 0, 200, 20];
+
+export class Servers {
+  readonly protocol: Protocol<ProtocolTypes>;
+  readonly world: World;
+  /** The real paths of the executables that the servers have started. */
+  readonly #executed = new Set<string>();
+  /** The arguments of all commands. */
+  readonly #arguments = new Set<string>();
+  /** The scripts among the files of the nodes, by path. */
+  readonly #scripts = new Map<string, Executable>();
+  readonly #options: ServersOptions;
+  readonly scratch: ScratchFolder = new ScratchFolder();
+  readonly #servers: ReadonlyMap<NodeId, Server>;
+  readonly #streams: Streams;
+  readonly #clients: StoreClients;
+  readonly #control: Control;
+  readonly #poller: StatusPoller;
+
+  constructor(options: ServersOptions) {
+    const { system, deployment, timeline, network, messages, random, clock } = options;
+    this.#options = options;
+    this.#servers = new Map(deployment.nodes.map((node, index) => [node, this.#createServer(node, index)]));
+    this.#streams = new Streams({
+      hosts: [clientHost, ...[...this.#servers.values()].map(({ host }) => host)],
+      timeline,
+      network,
+      messages,
+      onData: (stage, from, to) => this.#onData(stage, from, to),
+    });
+    this.#clients = new StoreClients({
+      host: clientHost,
+      streams: this.#streams,
+      timeline,
+      messages,
+      seed: random.fork('store clients').below(2 ** 32),
+      directory: this.scratch.subfolder('.clients'),
+      log: options.logClient,
+      onOperations: (operations) => system.setOperations?.(operations),
+      onRefusal: (call) => options.onRefusal(clientHost.name, call),
+      onFailure: options.onFailure,
+    });
+    this.world = { ...clock, connect: (client, receiver) => this.#clients.connect(client, receiver) };
+    this.#control = new Control(this.world);
+    this.#poller = new StatusPoller(timeline, this.#control, (node) => this.#onStatus(node));
+    this.protocol = { name: system.name, start: (_now, context) => this.#startIncarnation(context) };
+  }
+
+  /**
+   * Starts the nodes in the store's order, runs its setup, and returns its version. The event loop must run meanwhile,
+   * and must let promises settle after each event.
+   */
+  async start(signal: AbortSignal): Promise<StoreVersion> {
+    const { system, deployment } = this.#options;
+    const { nodes, options, source } = deployment;
+    const addresses = Object.fromEntries([...this.#servers].map(([node, { host }]) => [node, host.address]));
+    this.#clients.load({ system: system.name, source, options, addresses });
+    const startNode = (node: NodeId): Promise<void> => this.#startNode(node);
+    const first = system.startFirst ?? [];
+    await startService({ system, nodes, first, world: this.world, control: this.#control, startNode }, signal);
+    const version = await queryVersion(system, this.#control, nodes, signal);
+    // A store must tolerate the loss of its own writes, but not that of its installation.
+    for (const { disk } of this.#servers.values()) disk.flush();
+    this.#poller.start();
+    return version;
+  }
+
+  /** Makes the node's processes follow its state. */
+  follow(node: NodeId, state: NodeState): void {
+    const server = this.#server(node);
+    if (state === 'down') {
+      server.machine?.stop();
+      server.machine = null;
+      server.role = unknownRole;
+    }
+    this.#poller.follow(node, state === 'running' && server.machine !== null);
+  }
+
+  resetConnections(one: NodeId, other: NodeId): void {
+    this.#streams.resetBetween(this.#server(one).host, this.#server(other).host);
+  }
+
+  disk(node: NodeId): ServerDisk {
+    return this.#server(node).disk;
+  }
+
+  /** Returns the result of the last poll. */
+  status(node: NodeId): Result<Inspection> {
+    return this.#poller.status(node);
+  }
+
+  peek(node: NodeId, key: string, done: Done<Json | undefined>): void {
+    this.#control.peek(node, key).then(
+      (value) => done(success(value)),
+      (error: unknown) => done(failure(messageOf(error))),
+    );
+  }
+
+  executables(): readonly Executable[] {
+    return [...listBinaries(this.#executed, this.#arguments, process.env['PATH'] ?? ''), ...this.#scripts.values()];
+  }
+
+  warnings(): readonly string[] {
+    // The warnings of one kind differ only in their example, so that of the first node suffices.
+    const all = [...this.#servers.values()].toReversed().flatMap(({ disk }) => [...disk.warnings()]);
+    return [...new Map(all).values()];
+  }
+
+  /** Must be called after all nodes are down. */
+  close(): void {
+    this.#clients.stop();
+    const folders = [...this.#servers].map(([node, { folder }]) => [node, folder] as const);
+    this.scratch.remove(this.#options.deployment.directory, folders);
+  }
+
+  #server(node: NodeId): Server {
+    return this.#servers.get(node) as Server;
+  }
+
+  #createServer(node: NodeId, index: number): Server {
+    const { timeline, random, deployment } = this.#options;
+    const folder = this.scratch.subfolder(`node-${index}`);
+    const disk = new ServerDisk({
+      node,
+      folder,
+      timeline,
+      random: chosenStream(deployment.choices, `${node} files`, random.fork(`files ${node}`)),
+      send: (event) => this.#server(node).machine?.send(event),
+      onActivity: (kind) => this.#announce(node, kind),
+    });
+    const host = { name: node, address: `10.0.0.${index + 1}`, isNode: true };
+    return {
+      host,
+      folder,
+      disk,
+      log: new ProgramLog(),
+      machine: null,
+      role: unknownRole,
+      exit: null,
+      hasExitedCleanly: false,
+    };
+  }
+
+  async #startNode(node: NodeId): Promise<void> {
+    const { system, timeline } = this.#options;
+    const server = this.#server(node);
+    const within = startTimeoutOf(system);
+    const deadline = timeline.now() + within;
+    // A mistake in the definition must reach the user as such, and not as a crash of the node.
+    this.#clients.launch(node, 1);
+    this.#options.node(node).start();
+    let why: string | null = '';
+    while (why !== null && server.exit === null && timeline.now() < deadline) {
+      await new Promise<void>((resume) => void timeline.after(readinessInterval, resume));
+      why = await this.#control.ready(node).then(() => null, messageOf);
+      if (this.#clients.mistake !== null) throw this.#clients.mistake;
+    }
+    if (why === null && server.exit === null) return;
+    const silence = `${node} did not start: it did not respond within ${inSeconds(within)} s (${why})`;
+    const listeners = this.#streams.listeners(server.host).join(', ');
+    const listening = listeners === '' ? 'It listens on no port.' : `It listens on ${listeners}.`;
+    const error = new HarnessError(
+      server.exit === null
+        ? `${withOutput(silence, server.log.tail)}\n${listening}`
+        : `${server.exit}${server.hasExitedCleanly ? '\nA server must stay in the foreground.' : ''}`,
+    );
+    throw explainStartFailure(
+      error,
+      { kind: 'tcp', host: server.host.address, port: portsOf(system, node).clients },
+      system,
+    );
+  }
+
+  #startIncarnation(context: NodeContext): ServerNode {
+    const { self, nodes, life, random } = context;
+    const server = this.#server(self);
+    const { host, folder, disk } = server;
+    const launch = this.#clients.launch(self, life);
+    for (const [path, text] of life === 1 ? Object.entries(launch.files ?? {}) : []) {
+      mkdirSync(dirname(join(folder, path)), { recursive: true });
+      writeFileSync(join(folder, path), text);
+      if (scriptName.test(path)) this.#scripts.set(path, { path, text });
+    }
+    for (const argument of launch.command.map(String)) this.#arguments.add(argument);
+    const seeds = { random: random.below(2 ** 32), pid: 100 * (life % 100) + nodes.indexOf(self) };
+    const preemption = preemptionPeriods[seeds.random % preemptionPeriods.length] ?? 0;
+    const network = { kind: eventKinds.network, number: preemption, data: `${host.address} ${self}` };
+    const onRefusal = (call: string): void => this.#options.onRefusal(self, call);
+    server.log = new ProgramLog(server.log);
+    server.machine = new ServerNode(context, {
+      supervisor: supervise({ ...toProgramLaunch(launch, folder), onRefusal }, seeds, [network, ...disk.attach()]),
+      host,
+      disk,
+      log: server.log,
+      streams: this.#streams,
+      timeline: this.#options.timeline,
+      wake: () => this.#options.node(self).fire(wakeTimer),
+      inspect: () => server.role,
+      onExecuted: (path) => void this.#executed.add(path),
+      explainEnd: (end, output) => {
+        const error = explainServerEnd(self, end, output);
+        server.exit = error.message;
+        server.hasExitedCleanly = end.kind === 'exit' && end.code === 0;
+        return error;
+      },
+    });
+    this.#poller.follow(self, true);
+    for (const watcher of this.#options.watchers) watcher.onStart?.(self);
+    return server.machine;
+  }
+
+  #onStatus(node: NodeId): void {
+    const [server, status] = [this.#server(node), this.status(node)];
+    const before = server.role;
+    server.role = status.ok && status.value.role !== 'node' ? status.value : unknownRole;
+    if (sameJson(before as Json, server.role as Json)) return;
+    // The role is logged after each step.
+    server.machine?.wake();
+    this.#announce(node, 'status', before);
+  }
+
+  #onData(stage: 'sent' | 'delivered', from: StreamHost, to: StreamHost): void {
+    if (!from.isNode || from === to) return;
+    const sender = from.name as NodeId;
+    if (stage === 'sent' && !to.isNode) this.#announce(sender, 'reply');
+    if (stage === 'delivered' && to.isNode)
+      this.#announce(to.name as NodeId, 'message', undefined, {
+        kind: 'message',
+        from: sender,
+        message: { type: 'message' },
+      });
+  }
+
+  #announce(node: NodeId, name: string, before?: Inspection, input?: NodeStep['input']): void {
+    const after = this.#server(node).role;
+    const step = {
+      node,
+      name,
+      input: input ?? { kind: 'timer', timer: name },
+      before: before ?? after,
+      after,
+    } as const;
+    for (const watcher of this.#options.watchers) watcher.onStep(step);
+  }
+}
+
+function explainServerEnd(node: NodeId, end: ProgramEnd, output: string): ProgramError {
+  if (end.kind === 'exit') {
+    const how = end.signal === null ? `exited with code ${end.code}` : `was ended by ${end.signal}`;
+    return new ProgramError('exit', withOutput(`${node} ${how}`, output));
+  }
+  // A server that logs too much exceeds a limit of the simulation, and violates no protocol.
+  const reason = `it wrote more than ${maxOutputBytes / 2 ** 20} MiB of output within a second`;
+  return explainEnd(node, end.kind === 'flood' ? { kind: 'unsupported', reason } : end, output);
+}

@@ -1,0 +1,71 @@
+/**
+ * Polls the status of simulated servers. A request changes the course of a run, and a script contains no inspections.
+ * The polls therefore follow a schedule of their own, and an inspection returns the last result.
+ */
+import { messageOf } from '../../../core/errors.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import { type Inspection, hasLeadership, isLeading } from '../../../core/inspection.ts';
+import { milliseconds } from '../../../core/time.ts';
+import type { Timeline } from '../runtime/timeline.ts';
+import { type Result, failure, success } from '../../faults.ts';
+import type { Control } from '../../real/control.ts';
+
+/** Polls cost as much CPU time as operations, so they are frequent only while a change of leader is likely. */
+const periods = { settled: milliseconds(500), unsettled: milliseconds(200) };
+const tickInterval = milliseconds(100);
+
+interface Polled {
+  result: Result<Inspection>;
+  /** When the last poll started. Infinity while it is in progress. */
+  polledAt: number;
+}
+
+export class StatusPoller {
+  readonly #timeline: Timeline;
+  readonly #control: Control;
+  readonly #onResult: (node: NodeId) => void;
+  /** The nodes that are running. */
+  readonly #nodes = new Map<NodeId, Polled>();
+  #hasLeaders = false;
+
+  constructor(timeline: Timeline, control: Control, onResult: (node: NodeId) => void) {
+    this.#timeline = timeline;
+    this.#control = control;
+    this.#onResult = onResult;
+  }
+
+  start(): void {
+    this.#tick();
+  }
+
+  /** Must be called whenever a node starts, stops, pauses or resumes. Discards its last result. */
+  follow(node: NodeId, isRunning: boolean): void {
+    if (!isRunning) this.#nodes.delete(node);
+    else if (!this.#nodes.has(node)) this.#nodes.set(node, { result: noResponse(node), polledAt: -Infinity });
+  }
+
+  status(node: NodeId): Result<Inspection> {
+    return this.#nodes.get(node)?.result ?? noResponse(node);
+  }
+
+  #tick(): void {
+    const now = this.#timeline.now();
+    const results = [...this.#nodes.values()].map(({ result }) => result);
+    const leaders = results.filter((result) => result.ok && isLeading(result.value)).length;
+    const isSettled = this.#hasLeaders ? leaders === 1 : results.every(({ ok }) => ok);
+    for (const [node, polled] of this.#nodes)
+      if (now - polled.polledAt >= (isSettled ? periods.settled : periods.unsettled)) void this.#poll(node, polled);
+    this.#timeline.after(tickInterval, () => this.#tick());
+  }
+
+  async #poll(node: NodeId, polled: Polled): Promise<void> {
+    const startedAt = this.#timeline.now();
+    polled.polledAt = Infinity;
+    polled.result = await this.#control.inspect(node).then(success, (error: unknown) => failure(messageOf(error)));
+    polled.polledAt = startedAt;
+    this.#hasLeaders ||= polled.result.ok && hasLeadership(polled.result.value);
+    if (this.#nodes.get(node) === polled) this.#onResult(node);
+  }
+}
+
+const noResponse = (node: NodeId): Result<Inspection> => failure(`${node} has not responded yet`);

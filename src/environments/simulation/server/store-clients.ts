@@ -1,0 +1,230 @@
+/**
+ * The clients of a simulated store. They run in one supervised Node process (`client-host.ts`), because a client library
+ * could escape fake timers and sockets inside harness. The commands of the nodes come from that process too, so that a
+ * definition that draws a password or reads the clock repeats, and agrees with its clients.
+ */
+import { join } from 'node:path';
+import { StringDecoder } from 'node:string_decoder';
+import { UnsupportedError, UsageError } from '../../../core/errors.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import { type Cancel, instant, nanoseconds, seconds } from '../../../core/time.ts';
+import type { ServiceLaunch } from '../../../protocol/service.ts';
+import { type ClientId, encodeFrame, withField } from '../../../protocol/wire.ts';
+import { quoteErrors } from '../../program-error.ts';
+import { ProgramLog } from '../program/program-log.ts';
+import type { ProgramEnd } from '../../program-process.ts';
+import { type Supervisor, supervise } from '../../supervisor/supervised-process.ts';
+import { type RequestEvent, eventKinds, standardStreams } from '../../supervisor/supervisor-channel.ts';
+import type { Sockets, StreamHost, Streams } from './streams.ts';
+import type { MessageObserver } from '../runtime/message-observer.ts';
+import type { Timeline } from '../runtime/timeline.ts';
+import type { ClientConnection, ClientReceiver } from '../../environment.ts';
+import { compiledPath } from '../../real/compiled-path.ts';
+import {
+  type HostAnswer,
+  type HostMessage,
+  type HostOutcome,
+  type HostRequest,
+  type HostSettings,
+  messageMarker,
+} from './client-host.ts';
+
+export interface StoreClientsOptions {
+  readonly host: StreamHost;
+  readonly streams: Streams;
+  readonly timeline: Timeline;
+  readonly messages: MessageObserver | undefined;
+  readonly seed: number;
+  /** An empty folder. */
+  readonly directory: string;
+  /** Receives the lines that the clients print. */
+  readonly log: ((line: string) => void) | undefined;
+  readonly onOperations: (operations: readonly string[]) => void;
+  readonly onRefusal: (call: string) => void;
+  /** Called if the process ends, with a whole sentence. */
+  readonly onFailure: (text: string) => void;
+}
+
+/** The bundle of `src/cli/store-client.ts`. */
+const clientProgram = (): string =>
+  join(compiledPath(new URL('./client-host.js', import.meta.url)), '../../../../../program/store-client.js');
+
+/**
+ * Without background work, the timers of the process depend only on its clients. The process is too short-lived for the
+ * optimizing compiler to pay off. Its heap is large enough that only `serveClients` starts a garbage collection.
+ */
+const nodeFlags = [
+  '--single-threaded',
+  '--no-memory-reducer',
+  '--no-opt',
+  '--expose-gc',
+  '--min-semi-space-size=128',
+  '--max-semi-space-size=128',
+  '--initial-old-space-size=512',
+];
+
+/** The time that loading the definition, or calling it, may take on the clock of the process. */
+const maxAnswerTime = seconds(60);
+
+const isProxyVariable = (name: string): boolean => /_proxy$/i.test(name);
+
+export class StoreClients {
+  readonly #options: StoreClientsOptions;
+  readonly #supervisor: Supervisor;
+  readonly #sockets: Sockets;
+  readonly #receivers = new Map<ClientId, { readonly receiver: ClientReceiver; node: string }>();
+  readonly #decoders = [new StringDecoder(), new StringDecoder()] as const;
+  readonly #log = new ProgramLog();
+  #inbox: RequestEvent[] = [];
+  #partial = '';
+  #answer: HostAnswer | null = null;
+  #mistake: UsageError | null = null;
+  /** Why the process has ended, or null while it runs. */
+  #failure: string | null = null;
+  /** The monotonic clock of the process when the timeline shows 0. */
+  #origin = 0;
+  /** The time of the next step on that clock. */
+  #next: number | null = null;
+  #cancelStep: Cancel = () => {};
+
+  constructor(options: StoreClientsOptions) {
+    const { host, streams, seed, directory, onRefusal } = options;
+    this.#options = options;
+    this.#sockets = streams.attach(host, (event) => this.#send(event));
+    const launch = {
+      path: process.execPath,
+      args: [...nodeFlags, clientProgram()],
+      directory,
+      hasFreeClock: true,
+      onRefusal,
+    };
+    const network = { kind: eventKinds.network, number: 0, data: `${host.address} ${host.name}` };
+    this.#supervisor = supervise(launch, { random: seed, pid: 0 }, [network]);
+  }
+
+  /** The first error of a client that the user must fix, or null. */
+  get mistake(): UsageError | null {
+    return this.#mistake;
+  }
+
+  /** Loads the store's definition. It takes no time in the run, so that the run does not depend on the files involved. */
+  load(settings: Omit<HostSettings, 'directory' | 'variables'>): void {
+    const variables = Object.fromEntries(Object.entries(process.env).filter(([name]) => !isProxyVariable(name)));
+    this.#ask({ kind: 'load', settings: { ...settings, directory: process.cwd(), variables } });
+    this.#origin = maxAnswerTime;
+    this.#schedule();
+  }
+
+  /** Returns the command of an incarnation. */
+  launch(node: NodeId, life: number): ServiceLaunch {
+    return (this.#ask({ kind: 'launch', node, life }) as HostAnswer & { kind: 'launched' }).launch;
+  }
+
+  connect(client: ClientId, receiver: ClientReceiver): ClientConnection {
+    const entry = { receiver, node: '' };
+    this.#receivers.set(client, entry);
+    return {
+      request: (attempt, node, body) => {
+        entry.node = node;
+        this.#observe(client, client, node, withField(body, { msg_id: attempt }));
+        this.#write({ kind: 'request', client, attempt, node, body });
+      },
+      close: () => {
+        if (this.#receivers.get(client) !== entry) return;
+        this.#receivers.delete(client);
+        this.#write({ kind: 'close', client });
+      },
+    };
+  }
+
+  stop(): void {
+    this.#supervisor.stop();
+  }
+
+  /** Runs the process until it answers. If that takes time, its clock gets ahead of the timeline. */
+  #ask(request: HostRequest): HostAnswer {
+    const deadline = this.#origin + maxAnswerTime;
+    this.#answer = null;
+    this.#write(request);
+    this.#step();
+    while (this.#answer === null && this.#next !== null && this.#next - this.#options.timeline.now() < deadline) {
+      this.#origin = Math.max(this.#origin, this.#next - this.#options.timeline.now());
+      this.#step();
+    }
+    const answer = this.#answer as HostAnswer | null;
+    if (answer?.kind === 'failed') throw new UsageError(answer.error);
+    if (answer !== null) return answer;
+    throw new UnsupportedError(
+      this.#failure ?? "The store's definition did not finish loading. In simulation, it cannot use the real network.",
+    );
+  }
+
+  #write(request: HostRequest): void {
+    this.#send({ kind: eventKinds.data, number: standardStreams.stdin, data: `${JSON.stringify(request)}\n` });
+  }
+
+  #send(event: RequestEvent): void {
+    if (this.#inbox.push(event) === 1) this.#schedule();
+  }
+
+  #schedule(): void {
+    const { timeline } = this.#options;
+    this.#cancelStep();
+    const due = this.#inbox.length > 0 ? 0 : this.#next === null ? null : this.#next - this.#origin - timeline.now();
+    if (due !== null) this.#cancelStep = timeline.after(nanoseconds(due), () => this.#step());
+  }
+
+  #step(): void {
+    const now = this.#options.timeline.now();
+    const inbox = this.#inbox;
+    this.#inbox = [];
+    const { events, next, end } = this.#supervisor.step({ monotonic: instant(now + this.#origin), wall: now }, inbox);
+    this.#next = next;
+    for (const event of events) {
+      if (event.kind === eventKinds.executed) continue;
+      if (event.number > standardStreams.stderr) this.#sockets.handle(event);
+      else if (event.number === standardStreams.stdout) this.#readLines(this.#decoders[0].write(event.bytes));
+      else this.#log.add(this.#decoders[1].write(event.bytes), this.#options.log);
+    }
+    if (end === null) return this.#schedule();
+    if (this.#failure === null) this.#options.onFailure((this.#failure = explainClientEnd(end, this.#log.tail)));
+  }
+
+  #readLines(text: string): void {
+    const lines = (this.#partial + text).split('\n');
+    this.#partial = lines.pop() ?? '';
+    for (const line of lines) {
+      const marker = line.lastIndexOf(`${messageMarker}{"kind":`);
+      if (marker !== 0) this.#log.add(`${marker < 0 ? line : line.slice(0, marker)}\n`, this.#options.log);
+      if (marker >= 0) this.#handle(JSON.parse(line.slice(marker + 1)) as HostMessage);
+    }
+  }
+
+  #handle(message: HostMessage): void {
+    if (message.kind === 'mistake') this.#mistake ??= new UsageError(message.error);
+    else if (message.kind === 'operations') this.#options.onOperations(message.operations);
+    else if ('client' in message) this.#options.timeline.after(nanoseconds(0), () => this.#deliver(message));
+    else this.#answer = message;
+  }
+
+  #deliver(outcome: HostOutcome): void {
+    const { client, attempt } = outcome;
+    const entry = this.#receivers.get(client);
+    if (entry === undefined) return;
+    this.#options.timeline.trace(client, outcome.kind, JSON.stringify(outcome));
+    if (outcome.kind === 'undeliverable') return entry.receiver.undeliverable(attempt, outcome.when, outcome.why);
+    const from = (outcome.body['answered_by'] as string | undefined) ?? entry.node;
+    this.#observe(client, from, client, withField(outcome.body, { in_reply_to: attempt }));
+    entry.receiver.reply(attempt, outcome.body);
+  }
+
+  /** Reports a request or a reply of a workload's client. Its segments are opaque, so they are not reported. */
+  #observe(client: ClientId, from: string, to: string, body: { readonly type: string }): void {
+    if (client !== 'harness') this.#options.messages?.sent(from, to, encodeFrame(from, to, body)).handled();
+  }
+}
+
+function explainClientEnd(end: ProgramEnd, stderr: string): string {
+  const reason = end.kind === 'unsupported' ? end.reason : 'their process ended';
+  return `The simulation cannot run the store's clients, because ${reason}. Test the store on real time with --env local.${quoteErrors(stderr)}`;
+}

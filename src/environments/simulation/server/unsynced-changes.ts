@@ -1,0 +1,173 @@
+/**
+ * The changes to a server's folder that a power loss can undo. The model is ext4 with its default options (see Pillai et
+ * al., "All File Systems Are Not Created Equal", OSDI 2014, section 2.2, and `mpage_map_and_submit_extent` in Linux). In case of doubt it loses less.
+ *
+ * - Changes to names and explicit changes to sizes go through a journal. A prefix of the journal survives. Any sync
+ *   commits the earlier entries, and so do 5 s. The writes and the changes to times after a lost entry are lost too.
+ * - A write is durable after a sync of its file that started later, or after 30 s. Files are independent of each other.
+ * - A file's earlier writes are durable before these entries: a change of its size, a rename that makes it replace
+ *   another file, and its close after a truncation to nothing (`auto_da_alloc`).
+ * - Of the other writes, appended data survives as a prefix that ends at a write or at a block of 4,096 bytes, because a
+ *   new block becomes part of the file only after it has been written. For the same reason, a block of a hole or of
+ *   preallocated space is never torn. Any block of zeros counts as such, since real file systems differ in their holes.
+ * - Each overwritten sector of 512 bytes survives in any state that it has had since it was last durable.
+ * - Writes to a file with a shared, writable mapping are never lost, so its name and size are durable at once. Changes
+ *   to permissions are never lost either.
+ */
+import { type Instant, seconds } from '../../../core/time.ts';
+import type { FileEvent, InodeUpdate, NameChange, Resize, Write } from './disk-events.ts';
+
+interface Stamp {
+  /** Increases with each change. */
+  readonly position: number;
+  readonly at: Instant;
+}
+
+export interface TrackedFile {
+  /** The real inode, which changes when a power loss restores the file. */
+  inode: bigint;
+  readonly writes: (Stamp & { readonly change: Write })[];
+  isMapped: boolean;
+  /** Whether it has been truncated to nothing since it was last closed. */
+  wasEmptied: boolean;
+  /** Its number and times. Null if the supervisor has not reported them. */
+  status: Buffer | null;
+}
+
+export interface JournalEntry extends Stamp {
+  readonly change: NameChange | Resize | { readonly kind: 'close' };
+  readonly file: TrackedFile;
+  /** Whether the file's earlier writes are durable before this entry. */
+  readonly followsWrites: boolean;
+  /** The previous status of the files whose status has changed between this entry and the next. */
+  readonly oldStatuses: Map<TrackedFile, Buffer | null>;
+}
+
+const commitInterval = seconds(5);
+const writebackAge = seconds(30);
+/** If the changes take more memory, they are all written back, as a kernel does when too many pages are dirty. */
+const maxBytes = 64 * 2 ** 20;
+/** The estimated memory of a change, without the bytes that it has destroyed. */
+const changeBytes = 256;
+
+export class UnsyncedChanges {
+  /** The files that have a name, by inode. */
+  readonly files: Map<bigint, TrackedFile> = new Map();
+  readonly journal: JournalEntry[] = [];
+  #position = 0;
+  #bytes = 0;
+
+  /** Records an event. Returns true if it is a write that a power loss can undo. */
+  record(event: FileEvent, at: Instant): boolean {
+    // A rename may be the second half of a replacement, which is atomic.
+    if (event.kind === 'flush' || (this.#bytes > maxBytes && event.kind !== 'rename')) this.flush();
+    if (event.kind === 'flush' || event.inode === 0n) return false;
+    const stamp = { position: ++this.#position, at };
+    if (event.kind === 'close') {
+      const file = this.files.get(event.inode);
+      if (file?.wasEmptied !== true) return false;
+      file.wasEmptied = false;
+      this.#append({ ...stamp, change: event, file, followsWrites: true });
+      return false;
+    }
+    if (event.kind === 'create') this.files.delete(event.inode);
+    const file = this.#find(event.inode);
+    if (event.kind === 'map') {
+      file.isMapped = true;
+      this.#writeBack(file, Infinity);
+    } else if (event.kind !== 'write') {
+      const isGone = 'hasOtherName' in event && !event.hasOtherName;
+      const replaces = event.kind === 'rename' && this.journal.at(-1)?.change.kind === 'replace';
+      if (isGone) this.files.delete(event.inode);
+      if (event.kind === 'resize' && event.size === 0) file.wasEmptied = true;
+      this.#append({ ...stamp, change: event, file, followsWrites: isGone || replaces || event.kind === 'resize' });
+    } else if (!file.isMapped) {
+      file.writes.push({ ...stamp, change: event });
+      this.#bytes += memoryOf(event);
+      return true;
+    }
+    if (file.isMapped && (event.kind === 'map' || event.kind === 'resize')) this.commit(this.journal.length);
+    return false;
+  }
+
+  updateStatus({ inode, status }: InodeUpdate): void {
+    const [file, oldStatuses] = [this.#find(inode), this.journal.at(-1)?.oldStatuses];
+    if (oldStatuses?.has(file) === false) oldStatuses.set(file, file.status);
+    file.status = status;
+  }
+
+  /** Whether a sync of this file is known to have nothing to write. */
+  isClean(inode: bigint): boolean {
+    const file = this.files.get(inode);
+    if (inode === 0n || this.journal.length > 0) return false;
+    return file === undefined || (!file.isMapped && file.writes.length === 0);
+  }
+
+  /** Starts a sync of a file, or of all files if the inode is 0. Returns the function that completes it. */
+  startSync(inode: bigint): () => void {
+    const position = this.#position;
+    const files = inode === 0n ? [...this.files.values()] : [this.files.get(inode)];
+    return () => {
+      this.#commitWhile((entry) => entry.position <= position);
+      for (const file of files) if (file !== undefined) this.#writeBack(file, position);
+    };
+  }
+
+  flush(): void {
+    this.startSync(0n)();
+  }
+
+  /** Makes the changes durable that the kernel would have written back by now. */
+  age(now: Instant): void {
+    this.#commitWhile(({ at }) => now - at >= commitInterval);
+    for (const file of new Set([...this.files.values(), ...this.journal.map((entry) => entry.file)]))
+      this.#writeBack(file, file.writes.findLast(({ at }) => now - at >= writebackAge)?.position ?? 0);
+  }
+
+  /** Commits the first `count` entries of the journal. A replacement is committed together with its rename. */
+  commit(count: number): void {
+    const end = this.journal[count - 1]?.change.kind === 'replace' ? count + 1 : count;
+    for (const { change, file, position, followsWrites } of this.journal.splice(0, end)) {
+      this.#bytes -= memoryOf(change);
+      if (followsWrites) this.#writeBack(file, position);
+    }
+  }
+
+  /** Forgets all changes. No process may be using the folder. */
+  clear(): void {
+    for (const [inode, { status }] of this.files) this.files.set(inode, { ...unchangedFile(inode), status });
+    this.journal.length = 0;
+    this.#bytes = 0;
+  }
+
+  #find(inode: bigint): TrackedFile {
+    const file = this.files.get(inode) ?? unchangedFile(inode);
+    this.files.set(inode, file);
+    return file;
+  }
+
+  #append(entry: Omit<JournalEntry, 'oldStatuses'>): void {
+    this.journal.push({ ...entry, oldStatuses: new Map() });
+    this.#bytes += memoryOf(entry.change);
+  }
+
+  #commitWhile(isDurable: (entry: JournalEntry) => boolean): void {
+    this.commit(this.journal.findLastIndex(isDurable) + 1);
+  }
+
+  #writeBack({ writes }: TrackedFile, position: number): void {
+    const count = writes.findLastIndex((write) => write.position <= position) + 1;
+    for (const { change } of writes.splice(0, count)) this.#bytes -= memoryOf(change);
+  }
+}
+
+const unchangedFile = (inode: bigint): TrackedFile => ({
+  inode,
+  writes: [],
+  isMapped: false,
+  wasEmptied: false,
+  status: null,
+});
+
+const memoryOf = (change: JournalEntry['change'] | Write): number =>
+  'destroyed' in change ? change.destroyed.reduce((sum, { bytes }) => sum + bytes.length, changeBytes) : changeBytes;

@@ -1,0 +1,63 @@
+/** The environment variables of a supervised program, chosen so that a seed repeats from another shell and folder. */
+import { isAbsolute } from 'node:path';
+import type { ProgramLaunch } from '../program-process.ts';
+
+/** The variables that any executable may need to find its files. */
+const generalVariables = 'HOME|LD_LIBRARY_PATH|NIX_LD(?:_LIBRARY_PATH)?|DOTNET_ROOT';
+const versionManagerVariables = '(?:ASDF|MISE)_(?:DATA_DIR|[A-Z]+_VERSION)';
+
+/** The variables that tell a runtime or its version manager where its files are, by the name of its program. */
+export const runtimeVariables: ReadonlyMap<string, string> = new Map([
+  ['ruby', 'GEM_(?:HOME|PATH)|RUBY(?:LIB|OPT)|BUNDLE_(?:GEMFILE|PATH)|RBENV_(?:ROOT|VERSION)'],
+  ['python', 'PYTHON(?:HOME|PATH|UNBUFFERED|USERBASE)|VIRTUAL_ENV|CONDA_PREFIX|PYENV_(?:ROOT|VERSION)'],
+  ['node', 'NODE_PATH|VOLTA_HOME'],
+  ['deno', 'DENO_DIR'],
+  ['perl', 'PERL5LIB'],
+  ['lua', 'LUA_C?PATH'],
+  ['erl', 'ERL_LIBS'],
+  ['java', 'JAVA_(?:HOME|OPTS)|CLASSPATH'],
+  ['cargo', 'RUST_(?:BACKTRACE|LOG)|(?:CARGO|RUSTUP)_HOME'],
+  ['go', 'GO(?:PATH|ROOT)'],
+]);
+
+const fixed = {
+  LANG: 'C.UTF-8',
+  TZ: 'UTC',
+  // Otherwise the first run would compile modules, and later runs would load them.
+  PYTHONDONTWRITEBYTECODE: '1',
+};
+
+const pathUnitBytes = 2048;
+const totalUnitBytes = 8192;
+
+/**
+ * Returns the variables as `NAME=value`. They are padded to a fixed size together with the arguments, because the size
+ * determines the addresses on the stack, which some runtimes mix into their random seeds.
+ */
+export function supervisedEnvironment(
+  { path, args, variables: added, runtimes = [...runtimeVariables.keys()] }: ProgramLaunch,
+  own: NodeJS.ProcessEnv,
+): readonly string[] {
+  const specific = runtimes.flatMap((name) => [runtimeVariables.get(name), versionManagerVariables]);
+  const inherited = new RegExp(`^(?:${[generalVariables, ...specific].join('|')})$`);
+  const variables = Object.entries({
+    ...Object.fromEntries(Object.entries(own).filter(([name]) => inherited.test(name))),
+    ...fixed,
+    PATH: padSearchPath(own['PATH'] ?? '/usr/bin:/bin'),
+    ...added,
+  })
+    .map(([name, value]) => `${name}=${value}`)
+    .toSorted();
+  // Each string also takes a terminator and a pointer.
+  const size = [path, ...args, ...variables].reduce((sum, text) => sum + Buffer.byteLength(text) + 9, 0);
+  return [...variables, `HARNESS_PADDING=${'.'.repeat(totalUnitBytes - (size % totalUnitBytes))}`];
+}
+
+/**
+ * PATH often differs between shells, and runtimes copy it to the heap. A last folder that does not exist gives it a fixed
+ * length. Relative folders are dropped, because the program has another working directory.
+ */
+function padSearchPath(path: string): string {
+  const kept = [...path.split(':').filter((folder) => isAbsolute(folder)), '/nonexistent'].join(':');
+  return kept + '/'.repeat(pathUnitBytes - (Buffer.byteLength(kept) % pathUnitBytes));
+}

@@ -1,0 +1,98 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync, readdirSync } from 'node:fs';
+import { pathToFileURL } from 'node:url';
+import { Worker } from 'node:worker_threads';
+import { describe, expect, it } from 'vitest';
+import { instant } from '../../core/time.ts';
+import { describeNetwork } from './testing/network-suite.ts';
+import { describeServers } from './testing/server-suite.ts';
+import { describeProcesses, describeTime, useSupervisor } from './testing/supervisor-suite.ts';
+
+const isSupported = process.platform === 'linux' && process.arch === 'x64';
+
+/** Counts the live processes whose command line is `sleep SECONDS`. */
+const countSleepers = (seconds: string): number =>
+  readdirSync('/proc').filter((pid) => {
+    try {
+      return readFileSync(`/proc/${pid}/cmdline`, 'utf8') === `sleep\0${seconds}\0`;
+    } catch {
+      return false;
+    }
+  }).length;
+
+describe.runIf(isSupported)('the supervisor with sanitizers', () => {
+  const runner = useSupervisor(['-O0', '-Werror', '-fsanitize=address,undefined', '-fno-sanitize-recover=all']);
+  const { probe, start, run } = runner;
+  describeTime(runner);
+  describeProcesses(runner);
+  describeServers(runner);
+  describeNetwork(runner);
+
+  it('stops an endless writer', () => {
+    expect(run(['/usr/bin/yes']).end).toEqual({ kind: 'flood' });
+  });
+
+  it('stops a program that leaves too much input unread', () => {
+    const program = start(['/bin/sleep', '100']);
+    const steps = [65 * 2 ** 20, 1].map((length) =>
+      program.step({ monotonic: instant(0), wall: instant(0) }, 'a'.repeat(length)),
+    );
+    expect(steps.map(({ end }) => end)).toEqual([null, { kind: 'unread' }]);
+  });
+
+  it('names a call that blocks in the kernel', () => {
+    expect(run([probe(), 'deadlock']).end).toEqual({
+      kind: 'unsupported',
+      reason: 'its thread "probe" blocks in system call 73, which the supervisor does not emulate',
+    });
+  });
+
+  it('repeats a Node program with timers, a thread pool and random numbers', () => {
+    const script = `setTimeout(() => require('crypto').randomBytes(4, (_, bytes) =>
+      console.log(Date.now(), process.hrtime.bigint(), Math.random(), bytes, process.memoryUsage())), 60000)`;
+    const [first, again, other] = [1, 1, 2].map((random) => run([process.execPath, '-e', script], { random }));
+    expect(first?.stdout).toMatch(/^17356896600\d\d /);
+    expect(again).toEqual(first);
+    expect(other).not.toEqual(first);
+  });
+
+  it('leaves no process or descriptor behind after stop', () => {
+    const seconds = `1${process.pid}`;
+    const descriptors = readdirSync('/proc/self/fd').length;
+    const program = start(['/bin/sh', '-c', `setsid sleep ${seconds} & sleep ${seconds}`]);
+    program.step({ monotonic: instant(0), wall: instant(0) }, '');
+    expect(countSleepers(seconds)).toBe(2);
+    program.stop();
+    program.stop();
+    expect([countSleepers(seconds), readdirSync('/proc/self/fd').length]).toEqual([0, descriptors]);
+  });
+});
+
+describe.runIf(isSupported)('a supervised program', () => {
+  const compiled = pathToFileURL('dist/src/environments/supervisor/supervised-process.js');
+  const script = (seconds: string): string => `import('${compiled.href}').then(({ startSupervised }) => {
+    const launch = { path: '/bin/sh', args: ['-c', 'sleep ${seconds}'], directory: '/usr' };
+    startSupervised(launch, { random: 1, pid: 0 }).step({ monotonic: 0, wall: 0 }, '');
+    console.log('started');
+    setInterval(() => {}, 1000);
+  })`;
+
+  it('ends when its worker thread is terminated', async () => {
+    const seconds = `2${process.pid}`;
+    const worker = new Worker(script(seconds), { eval: true, stdout: true });
+    await once(worker.stdout, 'data');
+    expect(countSleepers(seconds)).toBe(1);
+    await worker.terminate();
+    await expect.poll(() => countSleepers(seconds)).toBe(0);
+  });
+
+  it('ends when harness is killed', async () => {
+    const seconds = `3${process.pid}`;
+    const harness = spawn(process.execPath, ['-e', script(seconds)]);
+    await once(harness.stdout, 'data');
+    expect(countSleepers(seconds)).toBe(1);
+    harness.kill('SIGKILL');
+    await expect.poll(() => countSleepers(seconds)).toBe(0);
+  });
+});

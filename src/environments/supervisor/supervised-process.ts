@@ -1,0 +1,186 @@
+/** Runs a program on virtual time, under the supervisor in `supervisor/`. */
+import { constants } from 'node:os';
+import { StringDecoder } from 'node:string_decoder';
+import { getSystemErrorName } from 'node:util';
+import { UnsupportedError } from '../../core/errors.ts';
+import { type Instant, type Now, instant } from '../../core/time.ts';
+import {
+  type ProgramEnd,
+  type ProgramLaunch,
+  type ProgramOutput,
+  type ProgramProcess,
+  maxOutputBytes,
+} from '../program-process.ts';
+import { supervisedEnvironment } from './supervised-environment.ts';
+import { buildSupervisor } from './supervisor-build.ts';
+import {
+  type Channel,
+  Launcher,
+  type RequestEvent,
+  type ResponseEvent,
+  eventKinds,
+  standardStreams,
+} from './supervisor-channel.ts';
+
+interface Seeds {
+  /** A 32-bit seed for the program's random bytes and for the schedule of its threads. */
+  readonly random: number;
+  /** A number from 0 to 9999. Different numbers give different process ids. */
+  readonly pid: number;
+}
+
+interface Limits {
+  /** The CPU time that a thread may use between two system calls. The program may use twice that without waiting. */
+  readonly cpuLimitMs: number;
+  /** The resident memory of each process. */
+  readonly memoryLimitMib: number;
+}
+
+const defaultLimits: Limits = { cpuLimitMs: 5000, memoryLimitMib: 2048 };
+
+/** The launcher of this thread. It exits when the thread ends. */
+let launcher: Launcher | undefined;
+
+const ownLauncher = (): Launcher => (launcher ??= new Launcher(buildSupervisor()));
+
+/** Throws an UnsupportedError that names the cause if programs cannot run on virtual time on this machine. */
+export function requireSupervisor(): void {
+  ownLauncher();
+}
+
+/** Returns the pid of this thread's launcher, which reaps the supervisors, or null if it has not been started. */
+export const launcherPid = (): number | null => launcher?.pid ?? null;
+
+/** Describes whether programs can run on virtual time on this machine. */
+export function describeSupervisor(): string {
+  try {
+    const { limitation } = ownLauncher();
+    const caveat = limitation === null ? '' : `, but a seed may not repeat, because ${limitation}`;
+    return `Programs (--bin) can run on virtual time${caveat}.`;
+  } catch (error) {
+    if (error instanceof UnsupportedError) return error.message;
+    throw error;
+  }
+}
+
+/** Prepares a node program to run on virtual time. It starts in the first step. */
+export const startSupervised = (launch: ProgramLaunch, seeds: Seeds): ProgramProcess =>
+  new SupervisedProcess(ownLauncher(), launch, { ...seeds, ...defaultLimits });
+
+/** Prepares a server or its clients to run on virtual time. The `settings` are sent before the program starts. */
+export const supervise = (launch: ProgramLaunch, seeds: Seeds, settings: readonly RequestEvent[]): Supervisor =>
+  new Supervisor(ownLauncher(), launch, { ...seeds, ...defaultLimits }, settings);
+
+export interface SupervisorStep {
+  readonly events: readonly ResponseEvent[];
+  /** The time on the monotonic clock at which the next step is due, or null if only an event can wake the program. */
+  readonly next: Instant | null;
+  /** Null while the program is running. */
+  readonly end: ProgramEnd | null;
+}
+
+/** One supervisor with its program. */
+export class Supervisor {
+  readonly #onRefusal: ProgramLaunch['onRefusal'];
+  #channel: Channel | null;
+  /** The events that start the program, until the first step has sent them. */
+  #startEvents: readonly RequestEvent[] | null;
+  #end: ProgramEnd | null = null;
+
+  constructor(from: Launcher, launch: ProgramLaunch, numbers: Seeds & Limits, settings: readonly RequestEvent[] = []) {
+    const { random, pid, cpuLimitMs, memoryLimitMib } = numbers;
+    // In nanoseconds. By default, no two readings are equal even in microseconds.
+    const clockReadTime = launch.hasFreeClock === true ? 0 : 1000;
+    this.#onRefusal = launch.onRefusal;
+    this.#startEvents = [
+      ...[launch.path, ...launch.args].map((text) => event(eventKinds.argument, text)),
+      ...supervisedEnvironment(launch, process.env).map((text) => event(eventKinds.variable, text)),
+      event(eventKinds.directory, launch.directory),
+      ...settings,
+      event(
+        eventKinds.start,
+        `${random >>> 0} ${pid} ${cpuLimitMs} ${memoryLimitMib} ${maxOutputBytes} ${clockReadTime}`,
+      ),
+    ];
+    this.#channel = from.launch();
+    if (this.#channel === null) this.#end = { kind: 'unsupported', reason: 'its supervisor could not be started' };
+  }
+
+  /** Sets the program's clocks, delivers the events, and blocks until all its threads are waiting. */
+  step({ monotonic, wall }: Now, input: readonly RequestEvent[]): SupervisorStep {
+    if (this.#channel === null) return { events: [], next: null, end: this.#end };
+    const sent = this.#startEvents === null ? input : [...this.#startEvents, ...input];
+    this.#startEvents = null;
+    const response = this.#channel.exchange({ monotonic, wall, events: sent });
+    if (response === null) this.#end = { kind: 'unsupported', reason: 'its supervisor ended unexpectedly' };
+    let events = response?.events ?? [];
+    if (events.some(isRefusal)) {
+      for (const { bytes } of events.filter(isRefusal)) this.#onRefusal?.(bytes.toString());
+      events = events.filter((one) => !isRefusal(one));
+    }
+    const last = events.at(-1);
+    if (last !== undefined && last.kind >= eventKinds.exit && last.kind <= eventKinds.unsupported) {
+      this.#end = decodeEnd(last);
+      // Closing the channel may overwrite the bytes.
+      events = events.slice(0, -1).map(({ kind, number, bytes }) => ({ kind, number, bytes: Buffer.from(bytes) }));
+    }
+    if (this.#end !== null) this.stop();
+    return { events, next: response === null || response.next < 0 ? null : instant(response.next), end: this.#end };
+  }
+
+  /** Kills the program and its child processes. May be called more than once. */
+  stop(): void {
+    this.#channel?.close();
+    this.#channel = null;
+    this.#end ??= { kind: 'exit', code: null, signal: 'SIGKILL' };
+  }
+}
+
+/** A supervised program that uses only its standard streams. */
+export class SupervisedProcess implements ProgramProcess {
+  readonly #stdout = new StringDecoder();
+  readonly #stderr = new StringDecoder();
+  readonly #supervisor: Supervisor;
+
+  constructor(from: Launcher, launch: ProgramLaunch, numbers: Seeds & Limits, settings?: readonly RequestEvent[]) {
+    this.#supervisor = new Supervisor(from, launch, numbers, settings);
+  }
+
+  step(now: Now, input: string): ProgramOutput {
+    const sent = input === '' ? [] : [{ kind: eventKinds.data, number: standardStreams.stdin, data: input }];
+    const { events, next, end } = this.#supervisor.step(now, sent);
+    let stdout = '';
+    let stderr = '';
+    for (const { kind, number, bytes } of events) {
+      if (kind !== eventKinds.data) continue;
+      if (number === standardStreams.stdout) stdout += this.#stdout.write(bytes);
+      else stderr += this.#stderr.write(bytes);
+    }
+    return { stdout, stderr, next, end };
+  }
+
+  stop(): void {
+    this.#supervisor.stop();
+  }
+}
+
+const event = (kind: number, data: string): RequestEvent => ({ kind, number: 0, data });
+
+const isRefusal = ({ kind }: ResponseEvent): boolean => kind === eventKinds.refused;
+
+function decodeEnd({ kind, number, bytes }: ResponseEvent): ProgramEnd {
+  switch (kind) {
+    case eventKinds.exit:
+      return { kind: 'exit', code: number, signal: null };
+    case eventKinds.signal: {
+      const name = Object.entries(constants.signals).find(([, value]) => value === number)?.[0];
+      return { kind: 'exit', code: null, signal: name ?? `signal ${number}` };
+    }
+    case eventKinds.execError:
+      return { kind: 'exec', code: getSystemErrorName(-number) };
+    case eventKinds.flood:
+      return { kind: number === standardStreams.stdin ? 'unread' : 'flood' };
+    default:
+      return { kind: 'unsupported', reason: bytes.toString() };
+  }
+}

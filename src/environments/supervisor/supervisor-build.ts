@@ -1,0 +1,119 @@
+/** Compiles the supervisor on first use, and caches the executable by the content of its sources. */
+import { spawnSync } from 'node:child_process';
+import { createHash, randomUUID } from 'node:crypto';
+import {
+  accessSync,
+  closeSync,
+  constants,
+  fsyncSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { isAbsolute, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { UnsupportedError } from '../../core/errors.ts';
+
+/** The C sources. They are not copied to `dist`, so the compiled module finds them in `src` too. */
+const sourceFolder = fileURLToPath(new URL('./native', import.meta.url)).replace(
+  /\/dist(\/src\/environments\/supervisor\/native)$/,
+  '$1',
+);
+
+/** Warnings are errors only in tests, because a future compiler may add new ones. */
+const baseFlags = ['-std=gnu11', '-O2', '-D_GNU_SOURCE', '-Wall', '-Wextra'];
+
+/** Returns the error for a machine on which the supervisor does not work. `cause` follows the word "because". */
+export const unavailable = (cause: string, fix?: string): UnsupportedError =>
+  new UnsupportedError(
+    `Programs cannot run on virtual time here, because ${cause}. ${fix === undefined ? 'Use' : `${fix}, or use`} --env local to run them on real time.`,
+  );
+
+/** Returns the path of the executable. Several threads and processes may call this at once. */
+export function buildSupervisor(extraFlags: readonly string[] = []): string {
+  if (process.platform !== 'linux' || process.arch !== 'x64')
+    throw unavailable(`that needs Linux on x86-64, and this is ${process.platform} on ${process.arch}`);
+  const flags = [...baseFlags, ...extraFlags];
+  const names = readdirSync(sourceFolder).filter((name) => /\.[ch]$/.test(name));
+  const hash = createHash('sha256').update(flags.join(' '));
+  for (const name of names.toSorted()) hash.update(`\0${name}\0`).update(readFileSync(join(sourceFolder, name)));
+  const name = `supervisor-${hash.digest('hex').slice(0, 16)}`;
+
+  const folders = cacheFolders();
+  for (const folder of folders) {
+    if (!isOwnFolder(folder)) continue;
+    const path = join(folder, name);
+    const isCached = (statSync(path, { throwIfNoEntry: false })?.size ?? 0) > 0;
+    if (!isCached && isAllowed(folder, constants.W_OK))
+      compile([...flags, ...names.filter((source) => source.endsWith('.c'))], path);
+    if (isAllowed(path, constants.X_OK)) return path;
+  }
+  throw unavailable(
+    `harness cannot keep an executable in ${folders.join(' or ')}`,
+    'Set XDG_CACHE_HOME to a folder of your own that has free space and allows executables',
+  );
+}
+
+function cacheFolders(): readonly string[] {
+  const { XDG_CACHE_HOME: cache = '', HOME: home = '' } = process.env;
+  const preferred = [cache, join(home, '.cache')].find((folder) => isAbsolute(folder));
+  const fallback = join(tmpdir(), `harness-cache-${process.getuid?.()}`);
+  return preferred === undefined ? [fallback] : [join(preferred, 'harness'), fallback];
+}
+
+/** Creates the folder if necessary, and checks that no other user can put an executable into it. */
+function isOwnFolder(folder: string): boolean {
+  try {
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    const { uid, mode } = statSync(folder);
+    return uid === process.getuid?.() && (mode & 0o002) === 0;
+  } catch {
+    return false;
+  }
+}
+
+function isAllowed(path: string, mode: number): boolean {
+  try {
+    accessSync(path, mode);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * Compiles to a unique name, and then syncs and renames the file, so that a partly written executable is never visible.
+ * Creates nothing if the disk is full.
+ */
+function compile(args: readonly string[], path: string): void {
+  const partial = `${path}.${randomUUID()}`;
+  try {
+    const { error, status, stderr } = spawnSync('cc', [...args, '-o', partial], {
+      cwd: sourceFolder,
+      encoding: 'utf8',
+      env: { ...process.env, LC_ALL: 'C' },
+    });
+    if (error !== undefined)
+      throw unavailable('that needs a C compiler, and `cc` could not be started', 'Install gcc or clang');
+    if (status !== 0) {
+      if (/No space left on device|Disk quota exceeded/.test(stderr)) return;
+      const lines = stderr.trim().split('\n');
+      const problem = lines.find((line) => line.includes('error')) ?? lines[0];
+      throw unavailable(
+        `\`cc\` could not compile the supervisor (${problem})`,
+        'Install gcc and the C library headers',
+      );
+    }
+    const file = openSync(partial, 'r');
+    fsyncSync(file);
+    closeSync(file);
+    renameSync(partial, path);
+  } finally {
+    rmSync(partial, { force: true });
+  }
+}

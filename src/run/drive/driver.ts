@@ -1,0 +1,558 @@
+/**
+ * Drives a cluster through the phases of a run: setup, the main phase, an optional liveness phase, healing, recovery,
+ * the final reads, the comparison of replicas, and the end mark.
+ *
+ * The driver uses only callbacks and the cluster's clock, so the same code drives simulations and real processes. Every
+ * wait has a deadline; a missed deadline adds a note to the history.
+ */
+import { type HistoryEvent, operationsIn } from 'knossos-ts';
+import type { Choices } from '../../core/choices.ts';
+import { Interruption } from '../../core/errors.ts';
+import { isLeading } from '../../core/inspection.ts';
+import { type Cancel, type Duration, type Instant, inSeconds, plus, seconds, since } from '../../core/time.ts';
+import type { Cluster, World } from '../../environments/environment.ts';
+import { type Faults, type Done, formatElapsed } from '../../environments/faults.ts';
+import { checkGroupTargets } from '../schedule/named-targets.ts';
+import { findKeptKeys } from '../judge/replicas.ts';
+import { ViolationWatch } from '../judge/violation-watch.ts';
+import { byzantineNodes, honestNodes } from '../plan/byzantine.ts';
+import { type Test, canPeek, keepsKeys } from '../plan/plan.ts';
+import { mainPhaseLength } from '../plan/scheduled-faults.ts';
+import type { Journal, JournalEntry } from '../results/journal.ts';
+import { type Mark, markEvent } from '../results/marks.ts';
+import { checkFailovers } from '../script/recorded-failure.ts';
+import type { ScriptRecorder } from '../script/recorder.ts';
+import { ConvergenceCheck } from './convergence.ts';
+import { FaultInjector, createSchedule } from './fault-injector.ts';
+import { FinalPhase } from './final-phase.ts';
+import { GroupWatch } from './group-watch.ts';
+import { LeaderWatch, MajorityWatch } from './leader-watch.ts';
+import { Liveness } from './liveness.ts';
+import { MainExtension } from './main-extension.ts';
+import { type Operations, createOperations } from './operations.ts';
+import {
+  shouldInspect,
+  finalLimit,
+  healLimit,
+  quiesceLimit,
+  setupLimit,
+  tick,
+  tickInterval,
+  checkStepBudget,
+  type Progress,
+  type Phase,
+  StallDetector,
+} from './phases.ts';
+import { agreementLimit, serviceRequirement, recoversWithin, settlesWithin } from './recovery.ts';
+import { ScriptPlayer } from './script-player.ts';
+import { TermWatch, groupAdvice } from './term-watch.ts';
+
+export interface DriveOptions {
+  readonly test: Test;
+  readonly cluster: Cluster;
+  readonly journal: Journal;
+  /** The same object as in the cluster's deployment. */
+  readonly choices?: Choices | undefined;
+  readonly recorder?: ScriptRecorder | undefined;
+  /** Aborting heals the faults and ends the run early. */
+  readonly signal: AbortSignal;
+  /** Called about every 100 ms of cluster time. */
+  readonly onProgress?: ((progress: Progress) => void) | undefined;
+}
+
+/**
+ * Drives a cluster through one run, and resolves when the end mark is in the journal. An error in the harness itself
+ * ends the run and rejects the promise.
+ */
+export async function drive(options: DriveOptions): Promise<void> {
+  const failures: unknown[] = [];
+  let driver: Driver | undefined;
+  await options.cluster.run((finish) => {
+    const safe = guard((error) => {
+      failures.push(error);
+      options.journal.flush();
+      finish();
+    });
+    safe(() => {
+      driver = new Driver(options, safe, finish);
+      driver.start();
+    })();
+  });
+  if (failures.length > 0) throw failures[0];
+  driver?.close();
+}
+
+/** The state machine of one run. `drive` starts it, and closes it after the cluster has stopped. */
+class Driver {
+  readonly #test: Test;
+  readonly #cluster: Cluster;
+  readonly #world: World;
+  readonly #journal: Journal;
+  readonly #signal: AbortSignal;
+  readonly #onProgress: (progress: Progress) => void;
+  readonly #events: EventRecorder;
+  readonly #groups = new GroupWatch((mark) => this.#mark(mark));
+  readonly #terms: TermWatch;
+  readonly #watch: LeaderWatch;
+  readonly #operations: Operations;
+  readonly #injector: FaultInjector;
+  readonly #extension: MainExtension;
+  readonly #faults: Faults;
+  readonly #recorder: ScriptRecorder | undefined;
+  /** Null unless the run follows a script. */
+  readonly #player: ScriptPlayer | null;
+  #liveness: Liveness | null = null;
+  readonly #finish: () => void;
+  #phase: Phase = 'setup';
+  #deadline: Instant;
+  readonly #stalls: StallDetector;
+  readonly #violations: ViolationWatch;
+  #ticks = 0;
+  #interrupted = false;
+  #mustRecover = false;
+  /** The claimed time for reaching `System.atRest`. Null until it applies. */
+  #settlesWithin: Duration | null = null;
+  #hasStalled = false;
+  #final: FinalPhase | null = null;
+  /** Timers must be canceled, or they keep a real process alive. */
+  #cancelLimit: Cancel = () => {};
+  #cancelTick: Cancel = () => {};
+  #convergence: ConvergenceCheck | null = null;
+  /**
+   * Counts down from 2: once when the operations of the main phase have completed, and once when its faults have ended.
+   * The heal phase ends at 0.
+   */
+  #pending = 0;
+
+  constructor(options: DriveOptions, safe: Guard, finish: () => void) {
+    const { test, cluster, journal, choices, recorder, signal, onProgress } = options;
+    const [faults, world] = [guardedFaults(cluster, safe), guardedWorld(cluster, safe)];
+    this.#faults = faults;
+    this.#test = test;
+    this.#cluster = cluster;
+    this.#world = world;
+    this.#journal = journal;
+    this.#recorder = recorder;
+    this.#signal = signal;
+    this.#onProgress = onProgress ?? (() => {});
+    this.#finish = finish;
+    this.#stalls = new StallDetector(world.now(), tick);
+    this.#violations = new ViolationWatch(test, () => journal.events);
+    this.#deadline = plus(world.now(), setupLimit);
+    this.#events = new EventRecorder(cluster, (mark) => this.#mark(mark));
+    this.#terms = new TermWatch(test.system.kind, honestNodes(test));
+    this.#watch = this.#makeWatch();
+    this.#player = this.#makePlayer(safe);
+    this.#operations = this.#makeOperations(choices);
+    const [schedule, clients] = [createSchedule(test, cluster.nodes), this.#operations];
+    const finished = (): void => this.#endMainAfter(seconds(0));
+    this.#injector = new FaultInjector({
+      schedule,
+      world,
+      faults,
+      clients,
+      finished,
+      mark: (mark) => this.#mark(mark),
+    });
+    this.#extension = new MainExtension(test, this.#injector);
+  }
+
+  start(): void {
+    this.#player?.start();
+    this.#tick();
+  }
+
+  /**
+   * Writes the last findings and the end mark. Call it after the cluster has stopped, when all node exits are known.
+   */
+  close(): void {
+    // A simulation may have been cut off before its next tick.
+    if (this.#phase !== 'end') this.#interrupted ||= this.#events.reportInterruption(this.#signal);
+    this.#events.report();
+    for (const warning of this.#terms.warnings) this.#mark({ mark: 'warning', warning });
+    const counters = this.#cluster.counters?.() ?? this.#watch.counters;
+    if (counters !== null) this.#mark({ mark: 'counters', counters });
+    const lag = this.#cluster.fellBehind?.() === true ? { fellBehind: true } : {};
+    const roles = this.#cluster.roleChanges?.() ?? [];
+    if (this.#recorder !== undefined) this.#recorder.roles = roles;
+    const failover = checkFailovers(this.#test.plan.script, roles);
+    const ending = { interrupted: this.#interrupted, trace: this.#cluster.trace(), ...lag, ...failover };
+    this.#mark({ mark: 'phase', phase: 'end', ...ending });
+    this.#journal.flush();
+    if (this.#journal.failure !== null)
+      this.#mark({ mark: 'note', text: `The saved history is incomplete. ${this.#journal.failure}` });
+  }
+
+  #makeWatch(): LeaderWatch {
+    const { nodes } = this.#cluster;
+    // A majority is not enough for progress if some of its nodes are Byzantine.
+    const areAllHonest = byzantineNodes(this.#test).length === 0;
+    const majority = new MajorityWatch({
+      nodes,
+      servers: nodes.filter((node) => this.#test.system.servesClients?.(node) !== false),
+      groups: this.#groups,
+      operationTimeout: this.#test.plan.operationTimeout,
+      active: () => (this.#phase === 'main' && areAllHonest ? this.#injector.active : []),
+      mark: (mark) => this.#mark(mark),
+    });
+    return new LeaderWatch(
+      nodes,
+      this.#faults,
+      (leader) => this.#mark({ mark: 'leader', ...leader }),
+      (node, inspection) => {
+        this.#groups.inspected(node, inspection);
+        this.#terms.inspected(this.#world.now(), node, inspection);
+        majority.inspected(this.#world.now(), node, inspection !== null && isLeading(inspection));
+      },
+    );
+  }
+
+  #makePlayer(safe: Guard): ScriptPlayer | null {
+    const { script } = this.#test.plan;
+    if (script === undefined) return null;
+    return new ScriptPlayer(script, this.#cluster.sequencer, {
+      poll: safe(() => this.#operations.poll()),
+      order: safe((order) => this.#injector.order(order)),
+      startMain: safe(() => void (this.#phase === 'setup' && this.#main())),
+      endMain: safe(() => this.#startLiveness()),
+    });
+  }
+
+  #makeOperations(choices: Choices | undefined): Operations {
+    const hooks: Parameters<typeof createOperations>[2] = {
+      world: this.#world,
+      choices,
+      append: (entry) => this.#violations.note(this.#append(entry), this.#world.now()),
+      finding: (text) => this.#addFinding('client', '', this.#world.now(), text),
+      ended: (operation) => {
+        this.#injector.ended(operation);
+        this.#liveness?.ended(operation);
+        this.#final?.ended(operation);
+      },
+    };
+    return createOperations(this.#test, this.#cluster.nodes, hooks, this.#player ?? undefined);
+  }
+
+  #append(entry: JournalEntry): HistoryEvent {
+    this.#recorder?.event(entry, this.#cluster.sequencer?.order ?? 0);
+    return this.#journal.append(entry);
+  }
+
+  #mark(mark: Mark): Instant {
+    const now = this.#world.now();
+    this.#hasStalled ||= mark.mark === 'finding' && mark.kind === 'liveness';
+    this.#terms.marked(mark);
+    this.#append(markEvent(now, mark));
+    return now;
+  }
+
+  #enter(phase: Exclude<Phase, 'setup' | 'end'>, limit: Duration, more: { readonly violated?: true } = {}): void {
+    this.#phase = phase;
+    this.#deadline = plus(this.#world.now(), limit);
+    this.#mark({ mark: 'phase', phase, ...more });
+  }
+
+  #tick(): void {
+    this.#extendDeadlines();
+    this.#operations.sweep();
+    if (shouldInspect(this.#phase, this.#ticks++)) this.#watch.poll();
+    this.#interrupted ||= this.#events.reportInterruption(this.#signal);
+    this.#events.report();
+    this.#journal.flush();
+    this.#report();
+    // End early if the history cannot be saved, except in simulation: those runs are short and must stay deterministic.
+    if (this.#events.environmentFailed || (this.#journal.failure !== null && this.#test.plan.environment !== 'sim')) {
+      this.#interrupted = true;
+      this.#end();
+    } else if (this.#test.system.kind === 'program' && this.#cluster.findings().length > 0) this.#end();
+    else this.#advance();
+    if (this.#phase !== 'end') this.#cancelTick = this.#world.after(tickInterval(this.#phase), () => this.#tick());
+  }
+
+  /** Extends the deadlines by the time for which the harness was stalled. The main phase is not extended. */
+  #extendDeadlines(): void {
+    const stall = this.#stalls.measure(this.#world.now());
+    if (stall === 0 || this.#phase === 'main') return;
+    this.#deadline = plus(this.#deadline, stall);
+    this.#convergence?.extend(stall);
+    this.#liveness?.extend(stall);
+  }
+
+  #addFinding(kind: string, node: string, at: Instant, text: string): void {
+    this.#mark({ mark: 'finding', kind, node, at, text });
+  }
+
+  #report(): void {
+    const active = this.#injector.active.map(({ nemesis, targets }) => `${nemesis} ${targets}`);
+    const left = this.#phase === 'main' ? Math.max(0, inSeconds(since(this.#world.now(), this.#deadline))) : 0;
+    this.#onProgress({ phase: this.#phase, counts: this.#operations.counts, active, left });
+  }
+
+  #advance(): void {
+    const excess = checkStepBudget(this.#test.plan, this.#phase, this.#operations.counts, this.#cluster);
+    if (excess !== null) return this.#giveUp(excess);
+    const late = this.#world.now() >= this.#deadline;
+    switch (this.#phase) {
+      case 'setup':
+        if (this.#interrupted) return this.#end();
+        if (this.#isReady(late, 'The cluster was not ready when the run started')) this.#main();
+        return;
+      case 'main':
+        if (this.#interrupted) return this.#heal();
+        if (this.#violations.isViolated(this.#world.now())) return this.#heal(true);
+        if (!late || this.#player !== null) return;
+        if (!this.#extension.continues(this.#world.now(), this.#journal.events)) this.#startLiveness();
+        return;
+      case 'liveness':
+        return this.#checkLiveness();
+      case 'heal':
+        if (late) this.#giveUp('The faults were not healed in time');
+        return;
+      case 'quiesce':
+        if (this.#interrupted) return this.#end();
+        if (this.#isReady(late, 'The cluster did not recover in time', this.#mustRecover)) this.#startFinalReads();
+        return;
+      case 'final':
+        if (this.#interrupted || late) this.#stopFinal(late);
+        return;
+      case 'converge':
+        if (this.#interrupted) return this.#end();
+        if (late && this.#convergence?.isCatchingUp !== true) this.#stopConvergence();
+        return;
+      case 'end':
+    }
+  }
+
+  #isReady(late: boolean, message: string, isFinding = false): boolean {
+    const state = this.#watch.atRest(this.#test);
+    if (state.ready || !late) return state.ready;
+    const { unsettled } = state;
+    const mayHaveShards =
+      this.#phase === 'setup' && this.#test.system.kind === 'service' && this.#watch.hasUngroupedLeaders;
+    const advice = mayHaveShards ? ` ${groupAdvice}` : '';
+    if (unsettled?.ring !== undefined && this.#phase === 'quiesce')
+      this.#mark({ mark: 'broken-ring', summary: unsettled.summary, nodes: unsettled.ring });
+    if (unsettled !== undefined && this.#settlesWithin !== null) {
+      const text = `The cluster did not stabilize within ${formatElapsed(this.#settlesWithin)} of healing: ${state.why}.`;
+      this.#addFinding('unsettled', '', this.#world.now(), text);
+    } else if (isFinding) this.#addFinding('liveness', '', this.#world.now(), `${message}: ${state.why}.`);
+    // The roles of a program are inferred, and may be wrong.
+    else if (this.#test.system.kind !== 'program')
+      this.#mark({ mark: 'note', text: `${message}: ${state.why}.${advice}` });
+    return true;
+  }
+
+  #main(): void {
+    // A cluster that is not ready may not have named all of its groups.
+    if (this.#watch.ready().ready)
+      checkGroupTargets(
+        this.#test.selections.flatMap(({ variants }) => variants),
+        this.#groups.names,
+      );
+    const length = mainPhaseLength(this.#test.plan, this.#world.now());
+    this.#enter('main', length);
+    this.#pending = 2;
+    this.#operations.start(() => this.#settled());
+    this.#injector.start();
+    if (this.#player === null) this.#endMainAfter(length);
+  }
+
+  #endMainAfter(time: Duration): void {
+    this.#cancelLimit();
+    this.#deadline = Math.min(this.#deadline, plus(this.#world.now(), time)) as Instant;
+    this.#cancelLimit = this.#world.after(time, () => this.#advance());
+  }
+
+  /**
+   * Enters the liveness phase, if the run has one. Clients keep running, because the phase waits for their operations
+   * to succeed.
+   */
+  #startLiveness(): void {
+    const [test, faults, injector, world] = [this.#test, this.#faults, this.#injector, this.#world];
+    const { nodes } = this.#cluster;
+    this.#liveness = Liveness.create({ test, nodes, faults, injector, world, mark: (mark) => this.#mark(mark) });
+    if (this.#liveness === null) return this.#heal();
+    this.#recorder?.liveness(this.#liveness.plan);
+    this.#enter('liveness', seconds(0));
+    this.#liveness.start();
+  }
+
+  #checkLiveness(): void {
+    const state = this.#liveness?.state(this.#interrupted);
+    if (state === 'done') this.#heal();
+    if (state === 'stuck') this.#giveUp('The faults were not healed in time');
+  }
+
+  /** Enters the heal phase. `violated` is set if a violation ended the main phase early. */
+  #heal(violated?: true): void {
+    this.#enter('heal', healLimit, violated === undefined ? {} : { violated });
+    const stop = (): void => (this.#player ?? this.#operations).stop();
+    if (this.#liveness !== null) return this.#liveness.heal(() => (stop(), this.#settled()));
+    stop();
+    this.#injector.stop(() => this.#settled());
+  }
+
+  /** Called twice: when the operations of the main phase have completed, and when its faults have ended. */
+  #settled(): void {
+    if (--this.#pending > 0 || this.#phase !== 'heal') return;
+    if (this.#test.plan.script?.ending.kind === 'stop') this.#end();
+    else this.#quiesce();
+  }
+
+  #quiesce(): void {
+    const within = recoversWithin(this.#test, this.#cluster);
+    this.#mustRecover = within !== null && this.#injector.isHealed;
+    this.#settlesWithin = this.#injector.isHealed ? settlesWithin(this.#test, this.#cluster) : null;
+    this.#enter('quiesce', Math.max(within ?? quiesceLimit, this.#settlesWithin ?? 0) as Duration);
+    this.#watch.reset();
+  }
+
+  #startFinalReads(): void {
+    // The final reads of a stalled cluster take long, and would add nothing to a shrunk run.
+    if (this.#hasStalled && this.#player !== null && this.#test.plan.stopsEarly === true) return this.#end();
+    const [test, cluster, world, operations] = [this.#test, this.#cluster, this.#world, this.#operations];
+    const requirement = serviceRequirement(test, cluster, this.#injector);
+    this.#final = new FinalPhase({ test, cluster, world, operations, requirement, done: () => this.#converge() });
+    this.#enter('final', this.#final.limit);
+    this.#final.start();
+  }
+
+  #converge(): void {
+    if (this.#interrupted || !canPeek(this.#test.system)) return this.#end();
+    const [test, world, faults, { keys }] = [this.#test, this.#world, this.#faults, this.#operations];
+    this.#enter('converge', agreementLimit(test, keys.length));
+    const [nodes, mustAgree] = [honestNodes(test), this.#mustRecover];
+    const kept = keepsKeys(test) ? findKeptKeys(operationsIn(this.#journal.events)) : [];
+    const [mark, done] = [(entry: Mark) => this.#mark(entry), () => this.#end()];
+    this.#convergence = new ConvergenceCheck({ test, nodes, keys, kept, world, faults, mustAgree, mark, done });
+  }
+
+  #stopConvergence(): void {
+    const text = this.#convergence?.abstention ?? null;
+    if (text !== null) this.#mark({ mark: 'note', text });
+    this.#fail('divergence', this.#convergence?.divergence ?? null);
+  }
+
+  #stopFinal(late: boolean): void {
+    const violation = late ? (this.#final?.describeViolation() ?? null) : null;
+    if (violation !== null) return this.#fail('liveness', violation);
+    // A timeout during retries needs no note, because the coverage check reports the reads that never succeeded.
+    if (late && this.#final?.isRetrying !== true)
+      this.#mark({ mark: 'note', text: 'The final reads did not finish in time.' });
+    this.#deadline = plus(this.#world.now(), finalLimit);
+    this.#final?.stop();
+  }
+
+  /** Records a finding, unless `text` is null, and ends the run. */
+  #fail(kind: string, text: string | null): void {
+    if (text !== null) this.#addFinding(kind, '', this.#world.now(), text);
+    this.#end();
+  }
+
+  #giveUp(message: string): void {
+    this.#mark({ mark: 'note', text: `${message}.` });
+    this.#end();
+  }
+
+  #end(): void {
+    if (this.#phase === 'end') return;
+    this.#phase = 'end';
+    this.#cancelLimit();
+    this.#cancelTick();
+    this.#final?.close();
+    this.#convergence?.stop();
+    this.#operations.close();
+    this.#injector.close();
+    this.#report();
+    this.#finish();
+  }
+}
+
+/** One false suspicion decides the verdict. The others only help to explain a failure. */
+const maxFalseSuspicions = 10_000;
+
+/** Records events from outside the driver: findings, false suspicions, environment failures and interruptions. */
+class EventRecorder {
+  readonly #cluster: Cluster;
+  readonly #mark: (mark: Mark) => void;
+  #findings = 0;
+  #failures = 0;
+  #suspicions = 0;
+  #refusals = 0;
+
+  constructor(cluster: Cluster, mark: (mark: Mark) => void) {
+    this.#cluster = cluster;
+    this.#mark = mark;
+  }
+
+  /** Whether the environment has failed. From then on, errors cannot be attributed to the system. */
+  get environmentFailed(): boolean {
+    return this.#failures > 0;
+  }
+
+  /** Returns whether the run was interrupted, and records the reason unless it was Ctrl-C. */
+  reportInterruption({ aborted, reason }: AbortSignal): boolean {
+    if (aborted && reason instanceof Interruption) this.#mark({ mark: 'note', text: reason.message });
+    return aborted;
+  }
+
+  /** Records the refusals, findings, false suspicions and environment failures since the last call. */
+  report(): void {
+    const refusals = (this.#cluster.refusals?.() ?? []).slice(this.#refusals);
+    for (const refusal of refusals) this.#mark({ mark: 'refusal', ...refusal });
+    this.#refusals += refusals.length;
+    for (const { kind, node, at, text } of this.#cluster.findings().slice(this.#findings))
+      this.#mark({ mark: 'finding', kind, node, at, text });
+    this.#findings = this.#cluster.findings().length;
+    const suspicions = (this.#cluster.falseSuspicions?.() ?? []).slice(this.#suspicions, maxFalseSuspicions);
+    for (const suspicion of suspicions) this.#mark({ mark: 'false-suspicion', ...suspicion });
+    this.#suspicions += suspicions.length;
+    const failures = (this.#cluster.failures?.() ?? []).slice(this.#failures);
+    if (failures.length > 0) this.#mark({ mark: 'note', text: `The environment failed: ${failures.join(' ')}` });
+    this.#failures += failures.length;
+  }
+}
+
+/**
+ * Wraps a callback that the harness passes to the cluster (a timer, a reply, a response of the environment). The first
+ * error is passed to `failed`, which ends the run. No wrapped callback runs after that.
+ */
+export type Guard = <Args extends readonly unknown[]>(callback: (...args: Args) => void) => (...args: Args) => void;
+
+export function guard(failed: (error: unknown) => void): Guard {
+  let broken = false;
+  return (callback) =>
+    (...args) => {
+      if (broken) return;
+      try {
+        callback(...args);
+      } catch (error) {
+        broken = true;
+        failed(error);
+      }
+    };
+}
+
+const guardedWorld = ({ world }: Cluster, safe: Guard): World => ({
+  now: () => world.now(),
+  after: (delay: Duration, fire, isCounted) => world.after(delay, safe(fire), isCounted),
+  connect: (client, receiver) =>
+    world.connect(client, {
+      reply: safe((attempt, body) => receiver.reply(attempt, body)),
+      undeliverable: safe((attempt, when, why) => receiver.undeliverable(attempt, when, why)),
+    }),
+});
+
+const guardedFaults = ({ faults }: Cluster, safe: Guard): Faults => {
+  const answer = <T>(done: Done<T>): Done<T> => safe(done);
+  return {
+    kinds: faults.kinds,
+    inject: (id, fault, done) => faults.inject(id, fault, answer(done)),
+    heal: (id, done) => faults.heal(id, answer(done)),
+    inspect: (node, done) => faults.inspect(node, answer(done)),
+    peek: (node, key, done) => faults.peek(node, key, answer(done)),
+    awaitInput: (random, done) => faults.awaitInput?.(random, safe(done)),
+    watchTriggers: (favoured, done) => faults.watchTriggers?.(favoured, safe(done)),
+    countSteps: (countdown) => faults.countSteps?.(countdown),
+  };
+};

@@ -1,0 +1,235 @@
+/**
+ * Injects the faults of a run. The schedule decides which faults to inject and when, the environment applies them, and
+ * the journal records them.
+ */
+import { effectsOf } from 'knossos-ts';
+import type { NodeId } from '../../core/ids.ts';
+import { seeded } from '../../core/random.ts';
+import { since, type Cancel, type Instant, nanoseconds } from '../../core/time.ts';
+import type { World } from '../../environments/environment.ts';
+import type { Result, FaultKind, Faults } from '../../environments/faults.ts';
+import type { ChurnOptions } from '../schedule/churn/scheduler.ts';
+import type { FaultChange, FaultRecord, ScheduleEffects } from '../schedule/fault-record.ts';
+import { RoundSchedule } from '../schedule/real/round-schedule.ts';
+import {
+  type FaultSchedule,
+  Schedule,
+  type SchedulePlan,
+  type ScheduleInput,
+  type ShortFaultOptions,
+} from '../schedule/schedule.ts';
+import type { CompletedOperation, FaultOrder } from '../schedule/scheduler.ts';
+import { isReadOnly } from '../../protocol/key-value.ts';
+import { strictestAssumptions } from '../judge/assumptions.ts';
+import { boundedClocks } from '../plan/clocks.ts';
+import { activePattern, realPace } from '../plan/fault-pattern.ts';
+import { type Test, canFollowBroadcasts, claimsOf, faultNemesisNames, primaryTargets } from '../plan/plan.ts';
+import { injectedFaults } from '../plan/scheduled-faults.ts';
+import type { Mark } from '../results/marks.ts';
+import type { EndedOperation } from './operations.ts';
+
+export interface FaultInjectorOptions extends Pick<ScheduleEffects, 'finished'> {
+  readonly clients: Pick<ScheduleEffects, 'pauseClients' | 'sendRequest'>;
+  readonly schedule: FaultSchedule;
+  readonly world: World;
+  readonly faults: Faults;
+  readonly mark: (mark: Mark) => void;
+}
+
+export class FaultInjector {
+  readonly #options: FaultInjectorOptions;
+  readonly #effects: ScheduleEffects;
+  readonly #active = new Map<number, FaultRecord>();
+  readonly #unhealed: FaultKind[] = [];
+  #cancelWake: Cancel = () => {};
+  #closed = false;
+  #isDone = false;
+  #done: () => void = () => {};
+
+  constructor(options: FaultInjectorOptions) {
+    this.#options = options;
+    const { faults, clients } = options;
+    this.#effects = {
+      start: (id, fault) => faults.inject(id, fault, (result) => this.#step({ kind: 'started', id, result })),
+      end: (id) => faults.heal(id, (result) => this.#step({ kind: 'ended', id, result })),
+      inspect: (round, node) =>
+        faults.inspect(node, (result) => this.#step({ kind: 'inspected', round, node, result })),
+      awaitInput: (round, random) =>
+        faults.awaitInput?.(random, (nodes) => this.#step({ kind: 'nodeInput', round, nodes })),
+      watchTriggers: (favoured) =>
+        faults.watchTriggers?.(favoured, (trigger) => this.#step({ kind: 'triggered', trigger })),
+      countSteps: (countdown) => faults.countSteps?.(countdown),
+      pauseClients: (until) => clients.pauseClients(until),
+      sendRequest: (home, purpose, key) => clients.sendRequest(home, purpose, key),
+      finished: options.finished,
+      wakeAt: (at) => this.#wakeAt(at),
+      record: (change, record) => this.#record(change, record),
+      done: () => {
+        this.#cancelWake();
+        this.#isDone = true;
+        this.#done();
+      },
+    };
+  }
+
+  /** The active faults, in order of injection. */
+  get active(): readonly FaultRecord[] {
+    return [...this.#active.values()];
+  }
+
+  /** The number of faults that have ended but are not confirmed to be healed. */
+  get unhealed(): number {
+    return this.#unhealed.length;
+  }
+
+  /** Whether every fault has ended and is confirmed to be healed. */
+  get isHealed(): boolean {
+    return this.#active.size === 0 && this.#unhealed.length === 0;
+  }
+
+  /** Like `isHealed`, but ignores membership faults: the system may have failed to add a node back. */
+  get isHealedExceptMembership(): boolean {
+    return this.#active.size === 0 && this.#unhealed.every((kind) => kind === 'membership');
+  }
+
+  /** Whether a disk fault is still waiting for a node to write. */
+  get awaitsWrite(): boolean {
+    return this.active.some(({ fault, startedAt }) => fault.kind === 'disk' && startedAt === null);
+  }
+
+  start(): void {
+    this.#step({ kind: 'tick' });
+  }
+
+  /** Must be called whenever an operation completes. */
+  ended(operation: EndedOperation): void {
+    if (this.#options.schedule.observesOperations)
+      this.#step({ kind: 'completed', ...toCompletedOperation(operation) });
+  }
+
+  /** Injects or heals a fault of a script. */
+  order(order: FaultOrder): void {
+    this.#step({ kind: 'order', ...order });
+  }
+
+  /** Heals all faults. Calls `done` once every heal has been confirmed or has timed out. A later call replaces `done`. */
+  stop(done: () => void): void {
+    if (this.#isDone) return done();
+    this.#done = done;
+    this.#step({ kind: 'stop' });
+  }
+
+  close(): void {
+    this.#closed = true;
+    this.#cancelWake();
+  }
+
+  #step(input: ScheduleInput): void {
+    if (!this.#closed) this.#options.schedule.step(this.#options.world.now(), input, this.#effects);
+  }
+
+  #wakeAt(at: Instant): void {
+    this.#cancelWake();
+    this.#cancelWake = this.#options.world.after(since(this.#options.world.now(), at), () =>
+      this.#step({ kind: 'tick' }),
+    );
+  }
+
+  #record(change: FaultChange, record: FaultRecord): void {
+    const { id, nemesis, variant, targets, nodes, fault } = record;
+    this.#active.set(id, record);
+    if (change === 'begin') return this.#options.mark({ mark: 'begin', id, nemesis, variant, targets, nodes, fault });
+    const { kind } = fault;
+    if (change === 'end') return this.#options.mark({ mark: 'end', id, kind });
+    if (change === 'ended') this.#active.delete(id);
+    if (change === 'ended' && record.healed?.ok !== true) this.#unhealed.push(kind);
+    this.#options.mark({
+      mark: change,
+      id,
+      kind,
+      ...toMarkFields(change === 'begun' ? record.confirmation : record.healed),
+    });
+  }
+}
+
+function toCompletedOperation({ call, outcome, node }: EndedOperation): CompletedOperation {
+  const { f, key } = call;
+  const isDone =
+    outcome.type === 'ok' && !effectsOf({ f, key, input: call.value, type: 'ok', output: outcome.value }).refused;
+  if (isReadOnly(call)) return { f, key, node, result: isDone ? 'read-ok' : 'read-not-ok' };
+  return { f, key, node, result: isDone ? 'write-ok' : 'write-not-ok' };
+}
+
+const toMarkFields = (answer: Result<string> | null): { readonly held: boolean; readonly text: string } =>
+  answer === null
+    ? { held: false, text: 'The environment did not respond.' }
+    : { held: answer.ok, text: answer.ok ? answer.value : answer.error };
+
+/** Creates the fault schedule of a test. */
+export function createSchedule(test: Test, nodes: readonly NodeId[]): FaultSchedule {
+  const pattern = activePattern(test.plan);
+  if (pattern === 'long')
+    return new Schedule({
+      ...schedulePlan(test, nodes),
+      shortFaults: shortFaultOptions(test),
+      hasQuietPeriods: needsQuietPeriods(test),
+    });
+  return new RoundSchedule(schedulePlan(test, nodes), {
+    pattern,
+    pace: realPace(test),
+    timeLimit: test.plan.timeLimit,
+    isStore: test.system.kind === 'service',
+    hasByzantineQuorums: test.system.countByzantine !== undefined,
+  });
+}
+
+const schedulePlan = (test: Test, nodes: readonly NodeId[]): SchedulePlan => ({
+  selections: test.selections,
+  nodes,
+  interval: test.plan.nemesisInterval,
+  random: seeded(test.plan.seed).fork('nemesis'),
+  assumes: strictestAssumptions(claimsOf(test)),
+  clocks: boundedClocks(test),
+  stopsRemoved: test.system.kind === 'service',
+  awaitsLeader: primaryTargets(test),
+  script: (test.plan.schedule ?? test.plan.script) && ((start) => injectedFaults(test.plan, start)),
+  matchesRoles: test.plan.schedule?.matchesRoles,
+});
+
+/** Only several periodic nemeses need quiet periods. Short faults leave their own, and given faults have fixed times. */
+const needsQuietPeriods = (test: Test): boolean =>
+  faultNemesisNames(test).length > 1 && (test.plan.strikes ?? test.plan.schedule ?? test.plan.script) === undefined;
+
+/**
+ * The length of the fault-free period at the end of the main phase, as a multiple of `pace`. It gives operations a
+ * chance to succeed. The fault bursts of a store already wait for that after each burst.
+ */
+const quietFactors = { store: 1, other: 4 };
+
+function shortFaultOptions({ plan, system, workload, selections }: Test): ShortFaultOptions | undefined {
+  const { strikes: pace, shifts: transitions, timeLimit, workloadOptions } = plan;
+  if (pace === undefined) return undefined;
+  // With quorum churn, the fault-free period is at the start instead.
+  const churn = {
+    preset: plan.churnProfile,
+    functions: workload.functions(workloadOptions),
+    membership: churnMembership(system, plan.nodes),
+    hasByzantineQuorums: system.countByzantine !== undefined,
+  };
+  const isStore = system.kind === 'service';
+  if (transitions !== undefined) return { pace, isStore, within: timeLimit, churn: { transitions, ...churn } };
+  const quiet = quietFactors[isStore ? 'store' : 'other'] * pace;
+  const followsBroadcasts =
+    canFollowBroadcasts({ system, selections }) && seeded(plan.seed).fork('follows').chance(0.8);
+  return { pace, isStore, followsBroadcasts, within: nanoseconds(Math.max(timeLimit / 2, timeLimit - quiet)) };
+}
+
+function churnMembership(system: Test['system'], nodes: readonly NodeId[]): ChurnOptions['membership'] {
+  const membership = system.kind === 'protocol' ? system.membership : undefined;
+  return (
+    membership && {
+      members: (inspection) => membership.members(inspection),
+      fewest: membership.fewest ?? Math.ceil(nodes.length / 2),
+    }
+  );
+}

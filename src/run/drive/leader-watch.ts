@@ -1,0 +1,261 @@
+/**
+ * Inspects all nodes periodically to detect readiness, leader changes and periods with a stable majority, and to
+ * collect the nodes' counters.
+ */
+import type { NodeId } from '../../core/ids.ts';
+import { isLeading, splitByGroup, type Inspection } from '../../core/inspection.ts';
+import type { Duration, Instant } from '../../core/time.ts';
+import type { Faults } from '../../environments/faults.ts';
+import { largestConnectedGroup } from '../../nemesis/bounds.ts';
+import type { FaultRecord } from '../schedule/fault-record.ts';
+import type { Unsettled } from '../../protocol/system.ts';
+import { optionsWithByzantine } from '../plan/byzantine.ts';
+import type { Test } from '../plan/plan.ts';
+import type { Mark } from '../results/marks.ts';
+import type { GroupWatch } from './group-watch.ts';
+
+export interface Leader {
+  readonly node: NodeId;
+  readonly term: number | null;
+  readonly group?: string;
+}
+
+type Readiness =
+  | { readonly ready: true }
+  | { readonly ready: false; readonly why: string; readonly unsettled?: Unsettled };
+
+export class LeaderWatch {
+  readonly #nodes: readonly NodeId[];
+  readonly #faults: Faults;
+  readonly #onLeader: (leader: Leader) => void;
+  readonly #onInspected: (node: NodeId, inspection: Inspection | null) => void;
+  readonly #inFlight = new Set<NodeId>();
+  readonly #inspections = new Map<NodeId, Inspection>();
+  readonly #totals = new CounterTotals();
+  /** The last response of each node. Without terms, a deposed leader may keep claiming leadership for a long time. */
+  readonly #previous = new Map<NodeId, Inspection>();
+  /** The latest leader of each group. The key is undefined in a cluster without groups. */
+  readonly #leaders = new Map<string | undefined, Leader>();
+  #round = 0;
+
+  /**
+   * Calls `onLeader` for each leader with a higher term than any before, or, without terms, whenever another node
+   * becomes leader. Calls `onInspected` after every inspection, with null for a failed one. Each replication group
+   * has its own leaders and terms.
+   */
+  constructor(
+    nodes: readonly NodeId[],
+    faults: Faults,
+    onLeader: (leader: Leader) => void,
+    onInspected: (node: NodeId, inspection: Inspection | null) => void = () => {},
+  ) {
+    this.#onInspected = onInspected;
+    this.#nodes = nodes;
+    this.#faults = faults;
+    this.#onLeader = onLeader;
+  }
+
+  /** Inspects every node that has no inspection in progress. */
+  poll(): void {
+    for (const node of this.#nodes) {
+      if (this.#inFlight.has(node)) continue;
+      this.#inFlight.add(node);
+      const round = this.#round;
+      this.#faults.inspect(node, (answer) => {
+        this.#inFlight.delete(node);
+        if (round !== this.#round) return;
+        if (answer.ok) this.#observe(node, answer.value);
+        else this.#inspections.delete(node);
+        this.#onInspected(node, answer.ok ? answer.value : null);
+      });
+    }
+  }
+
+  /** The summed counters as of the last inspection. Null if no node reports counters. */
+  get counters(): Counters | null {
+    return this.#totals.sums;
+  }
+
+  /** Discards all responses so far, including those of inspections that are still in flight. */
+  reset(): void {
+    this.#round++;
+    this.#inspections.clear();
+  }
+
+  /**
+   * Reports whether the cluster is ready, or why not. Every node must have responded. With terms, all nodes must be in
+   * the same term, and that term must have a leader. Without terms, there must be at most one leader, and exactly one
+   * if the cluster has ever had one. With replication groups, this applies to each group, and each needs a leader.
+   */
+  ready(): Readiness {
+    const responded = this.#haveResponded(this.#nodes);
+    if (!responded.ready) return responded;
+    const inspections = new Map(this.#nodes.map((node) => [node, this.#inspections.get(node) as Inspection]));
+    const groups = splitByGroup(inspections);
+    for (const [name, members] of groups) {
+      const why = explainUnready(members, true);
+      if (why !== null) return { ready: false, why: `in group ${name}, ${why}` };
+    }
+    const why = groups.size > 0 ? null : explainUnready(inspections, this.#leaders.size > 0);
+    return why === null ? { ready: true } : { ready: false, why };
+  }
+
+  /**
+   * Like `ready`, but uses the system's own test if it has one. Byzantine nodes are left out. One of them may be the
+   * leader, so without such a test the honest nodes only have to respond.
+   */
+  atRest(test: Pick<Test, 'system' | 'plan'>): Readiness {
+    const options = optionsWithByzantine(test);
+    if (test.system.atRest === undefined && options.byzantine === undefined) return this.ready();
+    const honest = this.#nodes.filter((node) => options.byzantine?.includes(node) !== true);
+    const responded = this.#haveResponded(honest);
+    if (!responded.ready) return responded;
+    const inspections = new Map(honest.map((node) => [node, this.#inspections.get(node) as Inspection]));
+    const unsettled = test.system.atRest?.(inspections, options) ?? null;
+    return unsettled === null ? { ready: true } : { ready: false, why: unsettled.summary, unsettled };
+  }
+
+  /** Whether several nodes lead, and none names a group. Before the first fault, that suggests undeclared shards. */
+  get hasUngroupedLeaders(): boolean {
+    return [...this.#inspections.values()].filter((one) => one.groups === undefined && isLeading(one)).length > 1;
+  }
+
+  #haveResponded(nodes: readonly NodeId[]): Readiness {
+    const silent = nodes.filter((node) => !this.#inspections.has(node));
+    return silent.length === 0 ? { ready: true } : { ready: false, why: `${silent.join(', ')} did not respond` };
+  }
+
+  #observe(node: NodeId, inspection: Inspection): void {
+    const previous = this.#previous.get(node);
+    this.#previous.set(node, inspection);
+    this.#inspections.set(node, inspection);
+    this.#totals.observe(node, inspection);
+    if (inspection.groups === undefined && isLeading(inspection))
+      this.#observeLeader({ node, term: inspection.term ?? null }, previous !== undefined && isLeading(previous));
+    for (const { name: group, leads, term = null } of inspection.groups ?? []) {
+      const led = previous?.groups?.some((one) => one.name === group && one.leads) === true;
+      if (leads) this.#observeLeader({ node, term, group }, led);
+    }
+  }
+
+  /** `led` is whether the node also claimed leadership in its previous response. */
+  #observeLeader(leader: Leader, led: boolean): void {
+    const { node, term, group } = leader;
+    const known = this.#leaders.get(group);
+    const isNew = known === undefined || (term === null ? !led && known.node !== node : term > (known.term ?? -1));
+    if (!isNew) return;
+    this.#leaders.set(group, leader);
+    this.#onLeader(leader);
+  }
+}
+
+/** Explains why the nodes of one group do not agree on a leader and a term. Returns null if they do. */
+function explainUnready(members: ReadonlyMap<NodeId, Inspection>, needsLeader: boolean): string | null {
+  const terms = [...members.values()].flatMap(({ term }) => term ?? []);
+  if (terms.length === 0) {
+    const leaders = [...members].flatMap(([node, one]) => (isLeading(one) ? [node] : []));
+    if (leaders.length === 0 && needsLeader) return 'there is no leader';
+    return leaders.length < 2 ? null : `${leaders.join(' and ')} each claim to be the leader`;
+  }
+  const highest = Math.max(...terms);
+  const current = [...members].filter(([, { term }]) => term === highest);
+  if (current.some(([, one]) => isLeading(one)))
+    return current.length === terms.length ? null : `not all nodes have reached term ${highest}`;
+  if (current.some(([, { active }]) => active !== false)) return `term ${highest} has no leader`;
+  const roles = current.map(([node, { role }]) => `${node} is ${role}`);
+  return `the configuration of term ${highest} is not active (${roles.join(', ')})`;
+}
+
+export type Counters = { readonly [name: string]: number };
+
+/**
+ * Sums the counters that nodes report in their inspections. Counters reset to zero on restart, so increments between the
+ * last inspection and a restart are lost.
+ */
+export class CounterTotals {
+  readonly #last = new Map<NodeId, Counters>();
+  readonly #sums: { [name: string]: number } = {};
+
+  observe(node: NodeId, { counters }: Inspection): void {
+    if (counters === undefined) return;
+    const last = this.#last.get(node) ?? {};
+    this.#last.set(node, counters);
+    // A counter that has decreased means that the node has restarted.
+    const isSameIncarnation = Object.entries(last).every(([name, count]) => (counters[name] ?? 0) >= count);
+    for (const [name, count] of Object.entries(counters))
+      this.#sums[name] = (this.#sums[name] ?? 0) + count - (isSameIncarnation ? (last[name] ?? 0) : 0);
+  }
+
+  /** The totals over all nodes. Null if no node reports counters. */
+  get sums(): Counters | null {
+    return Object.keys(this.#sums).length === 0 ? null : { ...this.#sums };
+  }
+}
+
+export interface MajorityWatchOptions {
+  readonly nodes: readonly NodeId[];
+  /** The nodes that clients connect to. */
+  readonly servers: readonly NodeId[];
+  readonly groups: GroupWatch;
+  readonly operationTimeout: Duration;
+  /** Returns the faults that have been injected and not yet healed. */
+  readonly active: () => readonly FaultRecord[];
+  readonly mark: (mark: Mark) => void;
+}
+
+/**
+ * Allow one timeout for the operations that were in flight when the leader took over, and one for the operations that
+ * follow.
+ */
+const timeoutsToFindLeader = 2;
+
+/**
+ * Detects periods in which faults leave a connected majority with a leader. Clients should be served in such a period, so
+ * the coverage check then requires that some operation succeeds during faults. With replication groups, every group needs
+ * such a majority, because an operation may depend on any of them.
+ */
+export class MajorityWatch {
+  readonly #options: MajorityWatchOptions;
+  /**
+   * For each node that leads a majority: the start of the period, and the faults that have been active throughout it.
+   */
+  readonly #periods = new Map<NodeId, { readonly since: Instant; readonly faults: readonly number[] }>();
+
+  constructor(options: MajorityWatchOptions) {
+    this.#options = options;
+  }
+
+  /** Must be called after every inspection. `leads` is false for a node that did not respond. */
+  inspected(now: Instant, node: NodeId, leads: boolean): void {
+    const inEffect = leads ? this.#faultsWhileInMajority(node) : [];
+    const period = this.#periods.get(node);
+    const faults = period?.faults.filter((id) => inEffect.includes(id)) ?? [];
+    if (period === undefined || faults.length === 0) {
+      this.#periods.set(node, { since: now, faults: inEffect });
+    } else if (now - period.since < timeoutsToFindLeader * this.#options.operationTimeout) {
+      this.#periods.set(node, { since: period.since, faults });
+    } else {
+      this.#options.mark({ mark: 'led-majority', node, since: period.since });
+      this.#periods.set(node, { since: now, faults: inEffect });
+    }
+  }
+
+  /**
+   * Returns the IDs of the active, confirmed faults if the node is in a connected majority, and an empty list
+   * otherwise.
+   */
+  #faultsWhileInMajority(node: NodeId): readonly number[] {
+    const { nodes, servers, groups } = this.#options;
+    const active = this.#options.active();
+    const confirmed = active.filter(({ confirmation, endAt }) => confirmation?.ok === true && endAt === null);
+    if (confirmed.length === 0) return [];
+    const connected = largestConnectedGroup(
+      active.map(({ fault }) => fault),
+      nodes,
+    );
+    const hasMajority =
+      groups.names.length === 0 ? 2 * connected.length > nodes.length : groups.areLedWithin(connected);
+    const canServe = hasMajority && connected.includes(node) && servers.some((one) => connected.includes(one));
+    return canServe ? confirmed.map(({ id }) => id) : [];
+  }
+}

@@ -1,0 +1,111 @@
+/** Performs the actions of a script, in place of the nemesis and the generator. */
+import { invariant } from '../../core/errors.ts';
+import type { Cancel } from '../../core/time.ts';
+import type { Sequencer } from '../../environments/environment.ts';
+import type { Generator, GeneratorContext, GeneratorStep } from '../../generators/generator.ts';
+import type { FaultOrder } from '../schedule/scheduler.ts';
+import { openEnd } from '../schedule/scripted-scheduler.ts';
+import type { Action, CallAction, Position, Script } from '../script/script.ts';
+
+export interface PlayerTargets {
+  /** Asks the generator for calls. */
+  readonly poll: () => void;
+  readonly order: (order: FaultOrder) => void;
+  /** Called before every action. The first one starts the main phase, even if the cluster is not ready. */
+  readonly startMain: () => void;
+  readonly endMain: () => void;
+}
+
+type Entry = Action | (Position & { readonly type: 'end' });
+
+/** The player is also the generator of the main phase: it hands out the calls that are due. */
+export class ScriptPlayer implements Generator {
+  readonly #entries: readonly Entry[];
+  readonly #sequencer: Sequencer;
+  readonly #targets: PlayerTargets;
+  /** The calls that are due, by client, with their positions in the script. `next` is the first that is not invoked. */
+  readonly #due = new Map<number, { calls: { readonly index: number; readonly call: CallAction }[]; next: number }>();
+  readonly #end: Position;
+  #stopped = false;
+  #cancel: Cancel = () => {};
+
+  constructor({ actions, end }: Script, sequencer: Sequencer | undefined, targets: PlayerTargets) {
+    invariant(sequencer !== undefined, () => 'scripts run only in simulation');
+    const later = actions.findIndex(({ at }) => at > end.at);
+    const entries: readonly Entry[] = actions;
+    this.#entries = entries.toSpliced(later === -1 ? actions.length : later, 0, { ...end, type: 'end' });
+    this.#end = end;
+    this.#sequencer = sequencer;
+    this.#targets = targets;
+  }
+
+  start(): void {
+    this.#schedule(0);
+  }
+
+  /**
+   * Skips the remaining actions. The generator is done once the calls of the main phase that still wait for their
+   * clients have been invoked.
+   */
+  stop(): void {
+    for (const [client, { calls, next }] of this.#due) {
+      const left = calls.slice(next).filter(({ call }) => call.at <= this.#end.at);
+      if (left.length === 0) this.#due.delete(client);
+      else this.#due.set(client, { calls: left, next: 0 });
+    }
+    this.#stopped = true;
+    this.#cancel();
+    this.#targets.poll();
+  }
+
+  next({ free }: GeneratorContext): GeneratorStep {
+    const [first] = free
+      .flatMap((thread) => {
+        const queue = this.#due.get(thread.index);
+        const head = queue?.calls[queue.next];
+        return queue === undefined || head === undefined ? [] : [{ thread, queue, ...head }];
+      })
+      .toSorted((one, other) => one.index - other.index);
+    if (first !== undefined) {
+      const { thread, queue, call } = first;
+      if (++queue.next === queue.calls.length) this.#due.delete(thread.index);
+      return {
+        kind: 'call',
+        process: thread.process,
+        call: { f: call.f, key: call.key, value: call.value },
+        rest: this,
+      };
+    }
+    return this.#stopped && this.#due.size === 0 ? { kind: 'done' } : { kind: 'wait', until: openEnd, rest: this };
+  }
+
+  #schedule(index: number): void {
+    const entry = this.#entries[index];
+    if (entry === undefined || this.#stopped) return;
+    this.#cancel = this.#sequencer.place(entry.at, entry.order ?? 0, () => {
+      this.#perform(entry, index);
+      this.#schedule(index + 1);
+    });
+  }
+
+  #perform(entry: Entry, index: number): void {
+    const { poll, order, startMain, endMain } = this.#targets;
+    startMain();
+    switch (entry.type) {
+      case 'call': {
+        const queue = this.#due.get(entry.client) ?? { calls: [], next: 0 };
+        this.#due.set(entry.client, queue);
+        queue.calls.push({ index, call: entry });
+        return poll();
+      }
+      case 'inject': {
+        const { id, nemesis, variant, targets, nodes, fault } = entry;
+        return order({ id, inject: { nemesis, variant, targets, nodes, fault } });
+      }
+      case 'heal':
+        return order({ id: entry.id, inject: null });
+      case 'end':
+        return endMain();
+    }
+  }
+}

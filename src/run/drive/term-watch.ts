@@ -1,0 +1,120 @@
+/**
+ * Detects two leaders in one term, and terms that go back after a restart. Inspections are not proof, so these are only
+ * warnings. To avoid false positives, only stable states count:
+ *
+ * - A store may read its role and its term at different moments, so a leader must report the same term twice in a row.
+ * - A follower may report a term before it is durable, or an old term while it replays its log, so it must keep the
+ *   term for two seconds.
+ * - Terms below 1 usually mean that the node does not know its term yet.
+ */
+import type { NodeId } from '../../core/ids.ts';
+import { type Inspection, isLeading } from '../../core/inspection.ts';
+import { type Instant, seconds } from '../../core/time.ts';
+import type { Fault } from '../../environments/faults.ts';
+import type { System } from '../../protocol/system.ts';
+import type { TermWarning } from '../../report/run-report.ts';
+import { joinNames } from '../explain/incidents/circumstances.ts';
+import type { Mark } from '../results/marks.ts';
+
+const minFollowerTime = seconds(2);
+const maxWarnings = 50;
+
+export const groupAdvice = 'If each shard has its own leader, return its name as `group` from `status`.';
+
+/** The state of one node in one group. */
+interface Replica {
+  /** The state in the latest unbroken series of equal responses. */
+  current: { readonly term: number; readonly leads: boolean; readonly since: Instant; isStable: boolean } | null;
+  stableTerm: number;
+  /** Whether the node has restarted since it reported `stableTerm`. */
+  hasRestarted: boolean;
+}
+
+/** Undefined in a cluster without groups. */
+type Group = string | undefined;
+
+export class TermWatch {
+  readonly #isStore: boolean;
+  readonly #nodes = new Map<NodeId, { last: Inspection | null; readonly replicas: Map<Group, Replica> }>();
+  readonly #faults = new Map<number, Fault>();
+  /** The leaders of each term and group. */
+  readonly #leaders = new Map<string, readonly NodeId[]>();
+  readonly #warnings = new Map<string, TermWarning>();
+  /** The time of the last inspection before the first fault. */
+  #faultFreeUntil = -Infinity;
+
+  constructor(kind: System['kind'], honest: readonly NodeId[]) {
+    this.#isStore = kind === 'service';
+    // The roles of a program are inferred, and may be wrong.
+    if (kind !== 'program') for (const node of honest) this.#nodes.set(node, { last: null, replicas: new Map() });
+  }
+
+  get warnings(): readonly TermWarning[] {
+    return [...this.#warnings.values()].toSorted((one, other) => one.at - other.at);
+  }
+
+  /** Must be called with every mark, to learn of restarts. */
+  marked(mark: Mark): void {
+    if (mark.mark === 'begin') this.#faults.set(mark.id, mark.fault);
+    const fault = mark.mark === 'end' ? this.#faults.get(mark.id) : undefined;
+    // A removed node rejoins with an empty folder.
+    if (fault?.kind === 'membership') this.#nodes.get(fault.node)?.replicas.clear();
+    if (fault?.kind !== 'kill') return;
+    for (const node of fault.nodes) {
+      for (const replica of this.#nodes.get(node)?.replicas.values() ?? []) {
+        replica.current = null;
+        replica.hasRestarted = true;
+      }
+    }
+  }
+
+  /** Must be called after every inspection, with null if the node did not respond. */
+  inspected(now: Instant, node: NodeId, inspection: Inspection | null): void {
+    if (this.#faults.size === 0) this.#faultFreeUntil = now;
+    const state = this.#nodes.get(node);
+    // A simulated store returns the same response until its next poll.
+    if (state === undefined || state.last === inspection) return;
+    state.last = inspection;
+    const { replicas } = state;
+    if (inspection === null) return replicas.forEach((replica) => (replica.current = null));
+    const statuses = inspection.groups ?? [{ name: undefined, leads: isLeading(inspection), term: inspection.term }];
+    for (const { name, leads, term = 0 } of statuses) {
+      let replica = replicas.get(name);
+      if (replica === undefined) replicas.set(name, (replica = { current: null, stableTerm: 0, hasRestarted: false }));
+      const { current } = replica;
+      if (current?.term !== term || current.leads !== leads)
+        replica.current = { term, leads, since: now, isStable: false };
+      else if (!current.isStable && term > 0 && (leads || now - current.since >= minFollowerTime)) {
+        current.isStable = true;
+        if (leads) this.#addLeader(current.since, node, name, term);
+        // Some protocols need no durable term on a follower.
+        if (leads || this.#isStore || term >= replica.stableTerm)
+          this.#setTerm(current.since, node, name, term, replica);
+      }
+    }
+  }
+
+  #addLeader(since: Instant, node: NodeId, group: Group, term: number): void {
+    const key = `${term} ${group}`;
+    const nodes = [...new Set([...(this.#leaders.get(key) ?? []), node])];
+    this.#leaders.set(key, nodes);
+    if (nodes.length < 2) return;
+    const advice = this.#isStore && group === undefined && since <= this.#faultFreeUntil ? ` ${groupAdvice}` : '';
+    const text = `${joinNames(nodes)} each reported being the leader${group === undefined ? '' : ` of ${group}`} in term ${term}.${advice}`;
+    this.#warn(key, group, { kind: 'multiple-leaders', at: this.#warnings.get(key)?.at ?? since, nodes, term, text });
+  }
+
+  #setTerm(at: Instant, node: NodeId, group: Group, term: number, replica: Replica): void {
+    if (replica.hasRestarted && term < replica.stableTerm) {
+      const text = `The term of ${node}${group === undefined ? '' : ` in ${group}`} went back from ${replica.stableTerm} to ${term} after a restart.`;
+      this.#warn(`${node} ${at} ${group}`, group, { kind: 'term-regression', at, nodes: [node], term, text });
+    }
+    replica.stableTerm = term;
+    replica.hasRestarted = false;
+  }
+
+  #warn(key: string, group: Group, warning: TermWarning): void {
+    if (this.#warnings.size < maxWarnings)
+      this.#warnings.set(key, group === undefined ? warning : { ...warning, group });
+  }
+}

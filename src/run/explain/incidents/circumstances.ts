@@ -1,0 +1,126 @@
+/**
+ * Adds the circumstances of a failure to its sentence, such as `while n1 was cut off from n2 and n3`. The wording states
+ * only what happened at the same time, never a cause.
+ */
+import { type Operation, effectsOf } from 'knossos-ts';
+import { capitalize } from '../../../core/format.ts';
+import { formatElapsed } from '../../../environments/faults.ts';
+import type { LoggedFault } from '../../judge/fault-log.ts';
+
+/** The maximum number of faults in one clause. A longer clause would bury the main sentence. */
+const maxFaults = 2;
+
+/**
+ * Adds a clause about the first of `faults` that are still active at time `at`. Packet faults are often active for most
+ * of a run, so they are named only if there is no other fault, and at the end of the sentence.
+ */
+export function withCircumstances(sentence: string, faults: readonly LoggedFault[], at: number): string {
+  const active = faults.filter(({ endedAt }) => endedAt === null || endedAt > at);
+  const describe = (some: readonly LoggedFault[]): readonly string[] =>
+    some.flatMap((fault) => describeFault(fault, at) ?? []);
+  const clauses = describe(active.filter(({ begin }) => begin.fault.kind !== 'packets')).slice(0, maxFaults);
+  if (clauses.length > 0) return `${capitalize([...new Set(clauses)].join(' and '))}, ${decapitalize(sentence)}`;
+  const [packets] = describe(active);
+  return packets === undefined ? sentence : `${sentence.replace(/\.$/, '')}, ${packets}.`;
+}
+
+/** An operation that takes at least this many nanoseconds is slow enough to mention. */
+const minSlowLatency = 1e8;
+
+/**
+ * Adds when a slow operation returned, and whether one of `faults` ended while it was pending. The checker's sentence
+ * measures only up to the invocation.
+ */
+export function withLateReturn(sentence: string, offending: Operation, faults: readonly LoggedFault[]): string {
+  const { f, invokedAt, completedAt } = offending;
+  if (completedAt - invokedAt < minSlowLatency) return sentence;
+  const ended = faults.find(({ endedAt }) => endedAt !== null && endedAt > invokedAt && endedAt <= completedAt);
+  const { target } = effectsOf(offending);
+  const name = target === 'transaction' ? target : target === 'register' || target === 'any' ? f : `call to ${f}`;
+  // The sentence may describe other operations than the read that revealed the anomaly.
+  const needsProcess = target === 'transaction' || (target === 'any' && !sentence.includes(f));
+  const noun = needsProcess ? `${name} of process ${offending.process}` : name;
+  const latency = formatElapsed(completedAt - invokedAt);
+  if (ended === undefined) return `${sentence} The ${noun} returned ${latency} after it was invoked.`;
+  const { kind } = ended.begin.fault;
+  const fault = kind === 'kill' ? 'outage' : kind === 'partition' || kind === 'pause' ? kind : 'fault';
+  return `${sentence} The ${noun} returned ${latency} after it was invoked, once the ${fault} had ended.`;
+}
+
+/**
+ * Describes a fault that is active at time `at`, in nanoseconds since the start of the run. Returns null for a request
+ * to the system that has no lasting effect to describe.
+ */
+export function describeFault(fault: LoggedFault, at: number): string | null {
+  const { begin } = fault;
+  const nodes = joinNames(annotatedNodes(begin));
+  const isOne = begin.nodes.length === 1;
+  const was = isOne ? 'was' : 'were';
+  switch (begin.fault.kind) {
+    case 'partition':
+      return describePartition(begin.targets, at < fault.active.from && fault.proof.held);
+    case 'kill':
+      return `while ${nodes} ${was} ${begin.fault.power === true ? 'without power' : 'down after a kill'}`;
+    case 'pause':
+      return `while ${nodes} ${was} paused`;
+    case 'clock':
+      return `while the ${isOne ? 'clock' : 'clocks'} of ${nodes} ${was} wrong`;
+    case 'packets': {
+      const interference = { delay: 'delayed', loss: 'lost', duplicate: 'duplicated', reorder: 'reordered' } as const;
+      const { type } = begin.fault.weather;
+      return `while packets were ${type === 'hold' ? 'held back' : type === 'rate' ? 'slowed down' : interference[type]}`;
+    }
+    case 'disk':
+      return `while the ${isOne ? 'disk' : 'disks'} of ${nodes} ${was} failing`;
+    case 'membership':
+      break;
+  }
+  return begin.fault.hasty === true || begin.fault.leads === true
+    ? null
+    : `while ${nodes} was removed from the cluster`;
+}
+
+/**
+ * Describes a partition. `targets` is `n1 (primary) n2 | n3 n4 n5` for a symmetric partition, `n1 -/-> n2` or
+ * `n2 <-/- n1` for a one-way partition, and `n3 for good` in the liveness phase. `isStarting` means that the partition
+ * was requested but not yet confirmed.
+ */
+function describePartition(targets: string, isStarting: boolean): string {
+  const [, from = '', how, to = ''] = /^(.*?)(?: (\||-\/->|<-\/-) (.*)| for good)$/.exec(targets) ?? [];
+  const [one, other] = [parseNodeList(from), how === undefined ? ['the others'] : parseNodeList(to)];
+  if (one === null || other === null) return `during the partition ${targets}`;
+  const [left, right] = [joinNames(one), joinNames(other)];
+  if (how === '-/->') return `while ${left} could not reach ${right}`;
+  if (how === '<-/-') return `while ${right} could not reach ${left}`;
+  return `while ${left} ${one.length === 1 ? 'was' : 'were'}${isStarting ? ' being' : ''} cut off from ${right}`;
+}
+
+/**
+ * Returns the affected nodes. If `targets` lists exactly these nodes, their annotations such as `(primary)` are kept.
+ */
+function annotatedNodes({ targets, nodes }: LoggedFault['begin']): readonly string[] {
+  const words = parseNodeList(targets) ?? [];
+  const isSame = words.length === nodes.length && words.every((word, index) => word.split(' ')[0] === nodes[index]);
+  return isSame ? words : nodes;
+}
+
+/**
+ * Splits a list such as `n1 n2 (primary)` into nodes with their annotations. Returns null if the text is not such a
+ * list.
+ */
+const parseNodeList = (targets: string): readonly string[] | null =>
+  /^[\w.:-]+(?: \([^()]+\))?(?: [\w.:-]+(?: \([^()]+\))?)*$/.test(targets) && !/^ring | - /.test(targets)
+    ? (targets.match(/[\w.:-]+(?: \([^()]+\))?/g) ?? null)
+    : null;
+
+/** Joins names into `n1, n2 and n3`. */
+export const joinNames = (names: readonly string[]): string =>
+  names.length < 2 ? (names[0] ?? 'no node') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
+
+/** Lowercases the first letter if the sentence starts with an ordinary word rather than a name. */
+const decapitalize = (sentence: string): string =>
+  /^(?:Process|Processes|Replica|Replicas|Operation|Dependency|Only|Every|All|No|Nothing|The|A|An|With|Of|Two|Three) /.test(
+    sentence,
+  )
+    ? sentence.charAt(0).toLowerCase() + sentence.slice(1)
+    : sentence;

@@ -1,0 +1,109 @@
+/**
+ * Finds the context of a failure: faults that were active or had just ended, and deposed leaders that kept serving.
+ * None of these is known to be a cause.
+ */
+import type { Operation } from 'knossos-ts';
+import { affectedNodes } from '../../../environments/faults.ts';
+import type { Interval, Deposed, RoleChange } from '../../../report/incident.ts';
+import type { TermWarning } from '../../../report/run-report.ts';
+import type { LoggedFault } from '../../judge/fault-log.ts';
+
+/**
+ * How far to look back for a fault that has already ended, in nanoseconds, tried in this order. Elections and data
+ * transfers take time, and some stores replace or demote a primary only seconds after the fault.
+ */
+const lookbacks = [0, 2e9, 10e9];
+
+const overlap = (one: Interval, other: Interval): boolean => one.from <= other.to && other.from <= one.to;
+const faultInterval = ({ begunAt, endedAt }: LoggedFault): Interval => ({ from: begunAt, to: endedAt ?? Infinity });
+
+export const isActiveIn = (fault: LoggedFault, window: Interval): boolean => overlap(faultInterval(fault), window);
+
+/** Extends a window back to the start of every fault that is active when the window starts. */
+export function withActiveFaults(window: Interval, faults: readonly LoggedFault[]): Interval {
+  const since = faults.filter((fault) => isActiveIn(fault, { from: window.from, to: window.from }));
+  return { from: Math.min(window.from, ...since.map(({ begunAt }) => begunAt)), to: window.to };
+}
+
+/**
+ * Returns the faults that were active in the window or, if there are none, those that had just ended. Faults on the
+ * failed nodes come before others, and later faults before earlier ones.
+ */
+export function findNearbyFaults(
+  window: Interval,
+  nodes: readonly string[],
+  faults: readonly LoggedFault[],
+): readonly LoggedFault[] {
+  const near =
+    lookbacks
+      .map((after) => faults.filter((fault) => isActiveIn(fault, { from: window.from - after, to: window.to })))
+      .find((found) => found.length > 0) ?? [];
+  const rank = (fault: LoggedFault): number => Number(affectsAny(nodes, fault));
+  return near.toSorted((one, other) => rank(other) - rank(one) || other.begunAt - one.begunAt);
+}
+
+/** Whether the fault affects any of the nodes. */
+export const affectsAny = (nodes: readonly string[], { begin }: LoggedFault): boolean =>
+  affectedNodes(begin.fault).some((node) => nodes.includes(node));
+
+/** The roles that are recorded for a service node whose real role is unknown. Such a node may still be the leader. */
+const unknownRoles: ReadonlySet<string> = new Set(['', 'up']);
+
+/**
+ * Finds a node that served one of the operations as leader, although another node had taken over before the operation
+ * was invoked. `roles` must be sorted by time.
+ */
+export function findDeposed(served: readonly Operation[], roles: readonly RoleChange[]): Deposed | undefined {
+  /** For each node, when its leadership started and whether it currently reports being the leader. */
+  const tenures = new Map<string, { readonly since: RoleChange; readonly leads: boolean }>();
+  let latest: RoleChange | undefined;
+  let next = 0;
+  /** A node may serve as leader before an inspection sees it in that role. */
+  const willLead = (node: string): boolean => roles.slice(next).find((change) => change.node === node)?.leads === true;
+  const apply = (change: RoleChange): void => {
+    const since = tenures.get(change.node)?.since;
+    if (change.leads) {
+      const isNew = since === undefined || since.term !== change.term;
+      // Inspections may report the old leader after the new leader.
+      if (isNew && (change.term ?? 0) >= (latest?.term ?? 0)) latest = change;
+      tenures.set(change.node, { since: isNew ? change : since, leads: true });
+    } else if (since !== undefined && unknownRoles.has(change.role)) tenures.set(change.node, { since, leads: false });
+    else tenures.delete(change.node);
+  };
+  for (const { node, invokedAt } of served.toSorted((one, other) => one.invokedAt - other.invokedAt)) {
+    for (; (roles[next]?.at ?? Infinity) <= invokedAt; next++) apply(roles[next] as RoleChange);
+    if (node === undefined || latest === undefined || latest.node === node) continue;
+    const own = tenures.get(node);
+    const leads = own !== undefined && (own.leads || (own.since.term === null && willLead(node)));
+    if (leads && tenures.get(latest.node)?.leads === true) return { node, successor: latest.node, since: latest.at };
+  }
+  return undefined;
+}
+
+/** How long it may take until an inspection detects a new leader, in nanoseconds. */
+const detectionDelay = 1e9;
+
+/** Whether leadership moved from one node to another during the interval. */
+export function hasTakeover({ from, to }: Interval, roles: readonly RoleChange[]): boolean {
+  const leaders = roles.filter(({ leads }) => leads);
+  return leaders.some(
+    ({ at, node }, index) => at >= from && at <= to + detectionDelay && (leaders[index - 1]?.node ?? node) !== node,
+  );
+}
+
+const explanations: { readonly [kind in TermWarning['kind']]: string } = {
+  'multiple-leaders': "Leaders of the same term can overwrite each other's writes.",
+  'term-regression': 'A node that forgets its term can vote twice or follow a deposed leader.',
+};
+
+/** Offers the last warning that precedes a failure at time `at` as its cause, unless it concerns another group. */
+export function suggestWarning(
+  warnings: readonly TermWarning[],
+  at: number,
+  group: string | undefined,
+): string | undefined {
+  const last = warnings.findLast(
+    (one) => one.at <= at + detectionDelay && (group === undefined || one.group === group),
+  );
+  return last && `${last.text} ${explanations[last.kind]} Check that the term and the vote are durable.`;
+}

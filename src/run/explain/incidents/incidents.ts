@@ -1,0 +1,487 @@
+/**
+ * Turns the failures of a run into incidents. An incident states what failed, when, on which nodes, and during which
+ * faults.
+ */
+import {
+  type DataTypeName,
+  type Operation,
+  type Peek,
+  type Value,
+  impossibleOperations,
+  keyedOperations,
+  effectsOf,
+} from 'knossos-ts';
+import type { Violation } from '../../../protocol/system.ts';
+import type { FalseSuspicion, Incident, KeyLog, RoleChange, Interval, Deposed } from '../../../report/incident.ts';
+import { rolesByGroup, rolesInGroup } from '../../../report/incident.ts';
+import type { FindingReport, ModelReport, TermWarning } from '../../../report/run-report.ts';
+import type { Shrinkage } from '../../../report/shrinkage.ts';
+import { type MarkEvent, warningsIn } from '../../results/marks.ts';
+import type { ReadLogs } from '../../results/node-logs.ts';
+import { findSuspicionBefore } from '../../judge/false-suspicions.ts';
+import type { LoggedFault } from '../../judge/fault-log.ts';
+import { GroupHistory } from '../../judge/group-history.ts';
+import { valueId } from '../../judge/value-id.ts';
+import { type KeyHistory, findLostWrites, lostWrite, neverWritten } from './anomalies.ts';
+import { withCircumstances, withLateReturn } from './circumstances.ts';
+import {
+  withActiveFaults,
+  isActiveIn,
+  affectsAny,
+  findNearbyFaults,
+  findDeposed,
+  hasTakeover,
+  suggestWarning,
+} from './context.ts';
+import { lineClassifier } from './line-topics.ts';
+import { describeCause } from './needed-faults.ts';
+import { type ExcerptRequest, leadersFromHistory, readExcerpts, readRoles } from './run-logs.ts';
+import {
+  cycleSymptom,
+  crashSymptoms,
+  keySymptoms,
+  isDivergence,
+  replicaSymptom,
+  stallSymptoms,
+  type Symptom,
+  symptomTime,
+  withKnownOnset,
+} from './symptoms.ts';
+import { withoutTeardown } from './teardown.ts';
+
+export interface Failures {
+  /** The model reports, with the counterexamples of all violated keys. */
+  readonly models: readonly ModelReport[];
+  readonly findings: readonly FindingReport[];
+  /** Omits violations of unclaimed models, which would be mistaken for the failure of a run that has no incident. */
+  readonly onlyClaims?: boolean;
+  readonly faults: readonly LoggedFault[];
+  /** Default: none. */
+  readonly falseSuspicions?: readonly FalseSuspicion[];
+  /** The Byzantine nodes. Default: none. */
+  readonly byzantine?: readonly string[];
+  readonly operations: readonly Operation[];
+  readonly marks: readonly MarkEvent[];
+  readonly nodes: readonly string[];
+  /** The final value on each node for the key on which the replicas diverge. */
+  readonly peeks: readonly Peek[];
+  /** The sentence that describes `peeks`. */
+  readonly divergence?: string | undefined;
+  /** Set if the run is the result of shrinking. */
+  readonly shrunk?: Shrinkage | undefined;
+  readonly readLogs: ReadLogs;
+  /** The data type used to check individual keys, or undefined if the run was not checked key by key. */
+  readonly dataType: DataTypeName | undefined;
+  /** The system's hook that suggests a likely cause for a violation. */
+  readonly likelyCause?: (violation: Violation) => string | undefined;
+  /** The time limit per incident for finding further offending operations, in milliseconds. Defaults to 100. */
+  readonly searchTime?: number;
+}
+
+const limits = { incidents: 20, others: 50, keyLogs: 10, keyLogLines: 40, lostWrites: 20 } as const;
+
+export async function findIncidents(
+  failures: Failures,
+): Promise<{ readonly incidents: readonly Incident[]; readonly roles: readonly RoleChange[] }> {
+  const { marks, operations, dataType, searchTime = 100 } = failures;
+  const readLogs = withoutTeardown(failures.readLogs, marks);
+  const operationsOn = keyedOperations(operations);
+  const shards = new GroupHistory(marks);
+  const logged = shards.withGroups(await readRoles(readLogs));
+  const leaders = logged.some(({ leads }) => leads) ? logged : leadersFromHistory(marks);
+  const context = { ...failures, roles: logged, leaders, operationsOn, shards, warnings: warningsIn(marks) };
+  const roles = logged.length > 0 ? logged : leaders;
+  const groups = collectGroups(failures, context).filter(([first]) => first.promised || !failures.onlyClaims);
+  const episodes = buildEpisodes(groups, context, limits.incidents);
+  if (episodes.length === 0) return { incidents: [], roles };
+  const { shrunk, models } = failures;
+  const built = episodes.map((episode, index) => ({
+    incident: buildIncident(episode, context, index === 0 && episode.group[0].promised ? shrunk : undefined),
+    keys: episode.group[0].keys,
+    others: findOtherKeys(episode, models),
+  }));
+  const classifierFor = lineClassifier(operations);
+  // Every step of a shrunk run matters, so its excerpts cover all keys from the start of the run.
+  const toRequest = (window: Interval, keys: readonly Value[]): ExcerptRequest => ({
+    window: shrunk === undefined ? withLeadTime(window) : { from: 0, to: window.to },
+    keepsUnrelated: shrunk !== undefined,
+    classify: classifierFor(keys),
+  });
+  const excerpts = await readExcerpts(
+    readLogs,
+    built.map(({ incident, keys }) => toRequest(incident.window, keys)),
+  );
+  const keyLogs = await readKeyLogs(
+    readLogs,
+    built.flatMap(({ others }) => others),
+    toRequest,
+  );
+  const incidents = built.map(({ incident, others }, index): Incident => ({
+    ...incident,
+    log: excerpts[index]?.lines ?? [],
+    logLeftOut: excerpts[index]?.leftOut ?? 0,
+    ...(others.length === 0 ? {} : { keyLogs: others.flatMap((symptom) => keyLogs.get(symptom) ?? []) }),
+    evidence: withLaterViolations(incident.evidence, dataType, operationsOn, searchTime),
+  }));
+  return { incidents, roles };
+}
+
+/** Reads a short excerpt for each symptom of a single key. */
+async function readKeyLogs(
+  readLogs: ReadLogs,
+  symptoms: readonly Symptom[],
+  toRequest: (window: Interval, keys: readonly Value[]) => ExcerptRequest,
+): Promise<ReadonlyMap<Symptom, KeyLog>> {
+  const requests = symptoms.map(({ window, keys }) => toRequest(window, keys));
+  const excerpts = requests.length === 0 ? [] : await readExcerpts(readLogs, requests, limits.keyLogLines);
+  return new Map(
+    symptoms.map((symptom, index) => {
+      const { lines = [], leftOut = 0 } = excerpts[index] ?? {};
+      return [symptom, { key: symptom.keys[0] ?? null, window: symptom.window, log: lines, logLeftOut: leftOut }];
+    }),
+  );
+}
+
+/** Returns the symptoms on the other keys of an episode. A report stores only the first counterexamples of a model. */
+function findOtherKeys({ group, later }: Episode, models: readonly ModelReport[]): readonly Symptom[] {
+  const stored = new Set(models.flatMap(({ counterexamples }) => counterexamples.slice(0, limits.keyLogs)));
+  return [...group.slice(1), ...later].filter(
+    ({ evidence }) => evidence.kind === 'key' && stored.has(evidence.counterexample),
+  );
+}
+
+/**
+ * Extends a window to at least 100 ms. The log lines just before a failure matter even if the state was still correct
+ * then.
+ */
+const withLeadTime = ({ from, to }: Interval): Interval => ({ from: Math.min(from, to - 1e8), to });
+
+/** Adds the later operations on the same key that are also impossible. */
+function withLaterViolations(
+  evidence: Incident['evidence'],
+  model: DataTypeName | undefined,
+  operationsOn: (key: Value) => readonly Operation[],
+  milliseconds: number,
+): Incident['evidence'] {
+  if (evidence.kind !== 'key' || model === undefined) return evidence;
+  const all = operationsOn(evidence.counterexample.key);
+  const others = new Set(impossibleOperations(all, { model, most: limits.others, milliseconds }));
+  others.delete(evidence.impossible);
+  return { ...evidence, alsoImpossible: all.filter(({ id }) => others.has(id)) };
+}
+
+/**
+ * Returns the symptom groups in report order: violated claims, then findings, then violations of unclaimed models. Each
+ * category is sorted by time.
+ */
+function collectGroups(failures: Failures, { operationsOn, shards }: RunContext): readonly Group[] {
+  const { models, findings, faults, marks, nodes, operations } = failures;
+  const historyOf = keyHistories(marks, operationsOn);
+  const locate = (symptom: Symptom): Symptom => {
+    const { anomaly, at, evidence } = symptom;
+    if (evidence.kind === 'progress') return symptom;
+    const lost = anomaly === lostWrite && typeof at !== 'number' ? findLostWrites(at, historyOf(at.key)) : [];
+    const shard = 'operations' in evidence ? shards.groupServing([...lost, ...evidence.operations]) : undefined;
+    return { ...symptom, lost, shard, window: withActiveFaults(symptom.window, shards.faultsAround(shard, faults)) };
+  };
+  const violatedClaims = models.filter(({ claimed, judged, valid }) => claimed && judged && valid === false);
+  const violated =
+    violatedClaims.length > 0
+      ? violatedClaims
+      : models.filter(({ valid, impliedBy }) => valid === false && impliedBy === undefined);
+  const isClaimed = violatedClaims.length > 0;
+  const keyed = violated.flatMap((model) => keySymptoms(model, isClaimed, historyOf));
+  const whole = violated.flatMap((model) => cycleSymptom(model, isClaimed, operations, historyOf) ?? []);
+  const divergence = replicaSymptom(failures);
+  // Fall back to whole-history models only if no single key shows a violation.
+  const shown = (keyed.length > 0 ? keyed : whole.slice(0, isClaimed ? undefined : 1)).map(locate);
+  const others = divergence === null ? findings : findings.filter((finding) => !isDivergence(finding));
+  const failed = [
+    ...crashSymptoms(others, faults.at(-1)?.begunAt ?? 0),
+    ...stallSymptoms(others, marks, operations, nodes),
+  ];
+  const single = [
+    ...failed.toSorted((one, other) => symptomTime(one) - symptomTime(other)),
+    ...(divergence === null ? [] : [divergence]),
+  ].map((one): Group => [locate(one)]);
+  const rank = ([{ promised, models: own }]: Group): number => (promised ? Number(!isClaimed || own.length === 0) : 2);
+  return [...groupByOverlap(shown), ...single].toSorted((one, other) => rank(one) - rank(other));
+}
+
+/** Returns a function that looks up the operations and the final values of a key. */
+function keyHistories(
+  marks: readonly MarkEvent[],
+  operationsOn: (key: Value) => readonly Operation[],
+): (key: Value) => KeyHistory {
+  const finalFrom = marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final')?.index ?? Infinity;
+  const peeks = marks.flatMap(({ mark }) => (mark.mark === 'peek' ? [[mark.node, mark.values] as const] : []));
+  const lastPeeks = [...new Map(peeks).values()];
+  return (key) => {
+    const operations = operationsOn(key);
+    const name = typeof key === 'string' ? key : valueId(key);
+    const held = lastPeeks.flatMap((values) => (Object.hasOwn(values, name) ? [values[name] ?? null] : []));
+    const finalReads = operations.filter(({ type, called }) => type === 'ok' && called > finalFrom);
+    const finalValues = [...held, ...finalReads.map(({ output }) => output)];
+    return { operations, finalValues };
+  };
+}
+
+/** Symptoms that may share a cause, in the order in which they became visible. */
+export type Group = readonly [Symptom, ...Symptom[]];
+
+/**
+ * Groups symptoms by possible common cause, using as few groups as possible. The cause of a symptom lies within its
+ * window, so symptoms with overlapping windows may share a cause. This is the greedy algorithm for interval stabbing:
+ * all windows that contain the earliest end form one group. Symptoms in different shards stay apart.
+ */
+export function groupByOverlap(symptoms: readonly Symptom[]): readonly Group[] {
+  const groups: [Symptom, ...Symptom[]][] = [];
+  for (const symptom of symptoms.toSorted((one, other) => one.window.to - other.window.to)) {
+    const group = groups.find(([first]) => symptom.shard === first.shard && symptom.window.from <= first.window.to);
+    if (group === undefined) groups.push([symptom]);
+    else group.push(symptom);
+  }
+  return groups;
+}
+
+/** Returns the intersection of the group's windows: from the last correct state to the first incorrect state. */
+export function commonWindow([first, ...others]: Group): Symptom['window'] {
+  return { from: Math.max(first.window.from, ...others.map(({ window }) => window.from)), to: first.window.to };
+}
+
+export interface RunContext extends Pick<Failures, 'falseSuspicions' | 'byzantine'> {
+  readonly faults: readonly LoggedFault[];
+  readonly shards: GroupHistory;
+  readonly warnings: readonly TermWarning[];
+  /** Role changes from the node logs, sorted by time. */
+  readonly roles: readonly RoleChange[];
+  /** The same as `roles` if the logs name any leader. Otherwise, the leaders recorded in the history. */
+  readonly leaders: readonly RoleChange[];
+  readonly operationsOn: (key: Value) => readonly Operation[];
+  readonly likelyCause?: (violation: Violation) => string | undefined;
+}
+
+/** A group of symptoms, plus any later symptoms caused by the same deposed leader. */
+export interface Episode {
+  readonly group: Group;
+  readonly later: Symptom[];
+  readonly deposed: Deposed | undefined;
+}
+
+const maxKeys = 20;
+
+/** Returns at most `limit` episodes, in the order of their groups. */
+function buildEpisodes(groups: readonly Group[], context: RunContext, limit: number): readonly Episode[] {
+  const episodes: Episode[] = [];
+  for (const group of groups) {
+    const deposed = findDeposedLeader(group[0], commonWindow(group), context);
+    const known =
+      deposed && episodes.find((one) => one.deposed?.node === deposed.node && one.deposed.since === deposed.since);
+    if (known !== undefined) for (const one of group) known.later.push(one);
+    else if (episodes.length < limit) episodes.push({ group, later: [], deposed });
+    else break;
+  }
+  return episodes;
+}
+
+/** Builds the incident of an episode. `shrunk` is set if shrinking established what this incident needs. */
+function buildIncident(
+  { group, later, deposed }: Episode,
+  context: RunContext,
+  shrunk: Shrinkage | undefined,
+): Omit<Incident, 'log' | 'logLeftOut'> {
+  const needed = context.faults.filter(({ begin }) => shrunk?.neededFaults.includes(begin.id));
+  const first = withKnownOnset(group[0], [
+    ...needed.map(({ begunAt }) => begunAt),
+    ...(shrunk?.neededDisturbances ?? []).flatMap((one) => (one.kind === 'clock-offset' ? [] : [one.at])),
+  ]);
+  const { onset, count, shard } = first;
+  const keys = [...new Map([...group, ...later].flatMap((one) => one.keys).map((key) => [valueId(key), key])).values()];
+  const related = context.shards.faultsAround(shard, context.faults);
+  const { window, nearby } = findFaultsBefore(onset, commonWindow(group), first.nodes, deposed, related);
+  const faults = [...new Set([...needed, ...nearby])];
+  const from = Math.min(window.from, ...faults.map(({ begunAt }) => begunAt));
+  const leaders = [...rolesByGroup(rolesInGroup(context.leaders, shard)).values()];
+  const failover = deposed !== undefined || leaders.some((own) => hasTakeover({ from, to: window.to }, own));
+  const violation = toViolation(first, faults, failover);
+  const hints = [
+    violation && context.likelyCause?.(violation),
+    suggestWarning(context.warnings, window.to, shard),
+  ].filter((hint) => hint !== undefined);
+  const anomaly = nameGroup(group);
+  const cause = shrunk && describeCause(shrunk, context.faults);
+  const falseSuspicion = findSuspicionBefore(window, involvedNodes(first), context.falseSuspicions ?? []);
+  return {
+    sentence: describeSymptom(first, nearby),
+    ...(anomaly === undefined ? {} : { anomaly }),
+    ...(cause === undefined ? {} : { cause: cause + describeByzantine(context) }),
+    ...(count === undefined ? {} : { count }),
+    ...(hints.length === 0 ? {} : { likelyCause: hints.join(' ') }),
+    models: [...new Set(group.flatMap(({ models }) => models))],
+    promised: first.promised,
+    window,
+    onset,
+    quiet: findIdleIntervals(window, busyIntervals(first, faults, rolesInGroup(context.roles, shard))),
+    keys: keys.slice(0, maxKeys),
+    keyCount: keys.length,
+    nodes: deposed === undefined ? [...new Set(group.flatMap((one) => one.nodes))] : [deposed.node],
+    ...(shard === undefined ? {} : { group: shard }),
+    ...listLostWrites([...group, ...later]),
+    ...(deposed === undefined ? {} : { deposed }),
+    ...(falseSuspicion === undefined ? {} : { falseSuspicion }),
+    faults: faults.map((fault) => ({
+      id: fault.begin.id,
+      state: isActiveIn(fault, window) ? 'active' : 'ended',
+      ...(needed.includes(fault) ? { needed: true } : {}),
+    })),
+    evidence: first.evidence,
+  };
+}
+
+function listLostWrites(symptoms: readonly Symptom[]): Pick<Incident, 'lostWrites'> {
+  const unique = new Map(symptoms.flatMap(({ lost = [] }) => lost).map((write) => [write.id, write]));
+  const operations = [...unique.values()]
+    .toSorted((one, other) => one.returned - other.returned)
+    .slice(0, limits.lostWrites);
+  return unique.size === 0 ? {} : { lostWrites: { count: unique.size, operations } };
+}
+
+/** Shrinking keeps the Byzantine nodes, so a cause that lists only faults would be misleading. */
+const describeByzantine = ({ byzantine = [] }: RunContext): string =>
+  byzantine.length === 0
+    ? ''
+    : ` ${byzantine.join(' and ')} ${byzantine.length === 1 ? 'was' : 'were'} Byzantine throughout.`;
+
+/**
+ * Returns the anomaly of the first symptom. A lost write on any other key is named too, because a write that was lost
+ * and then overwritten shows only as a stale read.
+ */
+function nameGroup([{ anomaly }, ...others]: Group): string | undefined {
+  if (anomaly === lostWrite || !others.some((other) => other.anomaly === lostWrite)) return anomaly;
+  return anomaly === undefined ? lostWrite : `${anomaly} and ${lostWrite}`;
+}
+
+function describeSymptom(symptom: Symptom, faults: readonly LoggedFault[]): string {
+  const { sentence, evidence, at } = symptom;
+  // A liveness error already states which nodes were healthy.
+  if (evidence.kind === 'progress') return sentence;
+  const own = faults.filter((fault) => affectsAny(involvedNodes(symptom), fault));
+  const placed = withCircumstances(sentence, own, symptomTime(symptom));
+  return typeof at === 'number' ? placed : withLateReturn(placed, at, own);
+}
+
+function findDeposedLeader(
+  symptom: Symptom,
+  window: Interval,
+  { roles, operationsOn }: RunContext,
+): Deposed | undefined {
+  const { evidence, keys } = symptom;
+  if (!('operations' in evidence)) return undefined;
+  const nodes = new Set(involvedNodes(symptom));
+  const served = [...evidence.operations, ...keys.flatMap((key) => operationsOn(key))].filter(
+    ({ type, node = '', completedAt }) =>
+      type === 'ok' && nodes.has(node) && completedAt >= window.from && completedAt <= window.to,
+  );
+  // If the cluster has shards and the key's shard is unknown, so is its leader.
+  return findDeposed(served, rolesByGroup(roles).get(symptom.shard) ?? []);
+}
+
+/**
+ * Returns the window of an incident and the faults that led up to its onset. A deposed leader may keep serving for a
+ * long time before a violation appears, so the window extends back to the fault during which it was replaced.
+ */
+function findFaultsBefore(
+  onset: number,
+  window: Interval,
+  nodes: readonly string[],
+  deposed: Deposed | undefined,
+  all: readonly LoggedFault[],
+): { readonly window: Interval; readonly nearby: readonly LoggedFault[] } {
+  const faults = all.filter(({ begunAt }) => begunAt <= onset);
+  const [first] = deposed === undefined ? [] : findNearbyFaults(pointInTime(deposed.since), [deposed.node], faults);
+  if (deposed === undefined || first === undefined || !affectsAny([deposed.node], first))
+    return { window, nearby: findNearbyFaults(window, nodes, faults) };
+  const whole = { from: Math.min(window.from, first.begunAt), to: window.to };
+  return { window: whole, nearby: [...new Set([first, ...findNearbyFaults(whole, [deposed.node], faults)])] };
+}
+
+/**
+ * Summarizes a symptom for the system's `likelyCause` hook. Returns undefined unless the evidence consists of
+ * operations.
+ */
+function toViolation(
+  { models: [model], evidence, anomaly, at }: Symptom,
+  faults: readonly LoggedFault[],
+  failover: boolean,
+): Violation | undefined {
+  if (model === undefined || !('operations' in evidence)) return undefined;
+  return {
+    model,
+    functions: [...new Set(evidence.operations.map(({ f }) => f))],
+    faults: [...new Set(faults.flatMap(nemesesOf))],
+    failover,
+    ...(anomaly === neverWritten && typeof at !== 'number' ? { garbageRead: valuesRead(at) } : {}),
+  };
+}
+
+/** A torn write is caused by a power loss. */
+const nemesesOf = ({ begin: { nemesis, fault } }: LoggedFault): readonly string[] =>
+  fault.kind === 'disk' && fault.trouble.type === 'torn' ? [nemesis, 'power'] : [nemesis];
+
+const valuesRead = (operation: Operation): readonly Value[] => effectsOf(operation).reads.map(({ value }) => value);
+
+const pointInTime = (time: number): Interval => ({ from: time, to: time });
+
+/**
+ * Returns the nodes involved in a symptom. The incident's sentence omits faults on other nodes, since they may be
+ * unrelated.
+ */
+const involvedNodes = ({ nodes, evidence }: Symptom): readonly string[] => [
+  ...nodes,
+  ...('operations' in evidence ? evidence.operations.flatMap(({ node }) => node ?? []) : []),
+];
+
+/**
+ * Returns the intervals that a drawing must show: the operations in the evidence, the start and end of each fault, and
+ * role changes.
+ */
+function busyIntervals(
+  { evidence, at, onset }: Symptom,
+  faults: readonly LoggedFault[],
+  roles: readonly RoleChange[],
+): readonly Interval[] {
+  const operations = 'operations' in evidence ? evidence.operations : [];
+  return [
+    ...operations.map(({ invokedAt, completedAt, type }) => ({
+      from: invokedAt,
+      to: type === 'info' ? invokedAt : completedAt,
+    })),
+    ...faults.flatMap(({ begunAt, endedAt }) => [begunAt, ...(endedAt === null ? [] : [endedAt])].map(pointInTime)),
+    ...roles.map((change) => pointInTime(change.at)),
+    pointInTime(onset),
+    pointInTime(typeof at === 'number' ? at : at.completedAt),
+  ];
+}
+
+/** The minimum length of an idle interval, as a fraction of the window. */
+const minIdleFraction = 0.15;
+/** The fraction of an idle interval that stays visible at each end. */
+const idleMargin = 0.1;
+
+/**
+ * Returns the idle intervals of a window, which drawings can skip. `busy` lists the intervals that must stay visible; a
+ * point in time has `from === to`.
+ */
+export function findIdleIntervals(window: Interval, busy: readonly Interval[]): readonly Interval[] {
+  const quiet: Interval[] = [];
+  let since = window.from;
+  const end = { from: window.to, to: window.to };
+  for (const { from, to } of [...busy, end].toSorted((one, other) => one.from - other.from)) {
+    const until = Math.min(from, window.to);
+    const length = until - since;
+    if (length > minIdleFraction * (window.to - window.from))
+      quiet.push({ from: since + idleMargin * length, to: until - idleMargin * length });
+    since = Math.max(since, Math.min(to, window.to));
+  }
+  return quiet;
+}

@@ -1,0 +1,163 @@
+/** States which faults and disturbances the failure of a shrunk run needs. No other run has a known cause. */
+import { pluralize } from '../../../core/format.ts';
+import {
+  type ClockSkew,
+  type DiskProblem,
+  type Fault,
+  type Link,
+  type PacketInterference,
+  formatElapsed,
+} from '../../../environments/faults.ts';
+import type { Disturbance, Shrinkage } from '../../../report/shrinkage.ts';
+import type { LoggedFault } from '../../judge/fault-log.ts';
+import { joinNames } from './circumstances.ts';
+
+/** A needed fault or disturbance, described as `a ${noun} ${detail}`. The noun forms its plural with an `s`. */
+interface Need {
+  readonly noun: string;
+  readonly detail: string;
+}
+
+/** With more different needs than this, the sentence only counts them by kind. */
+const maxDetailed = 4;
+/** With more links than this, the sentence only counts them. */
+const maxLinks = 3;
+
+/**
+ * Returns a sentence such as `The failure needs a partition that cuts n1 off from n2 and n3, and a kill of n2.` Returns
+ * undefined if shrinking established nothing. `faults` are all faults of the shrunk run.
+ */
+export function describeCause(shrunk: Shrinkage, faults: readonly LoggedFault[]): string | undefined {
+  const needed = faults.filter(({ begin }) => shrunk.neededFaults.includes(begin.id));
+  const disturbances = shrunk.neededDisturbances;
+  const untestedFaults = faults.length - needed.length;
+  const untestedDisturbances = shrunk.after.disturbances - disturbances.length;
+  const untested = [
+    ...(untestedFaults > 0 ? [pluralize(untestedFaults, needed.length > 0 ? 'other fault' : 'fault')] : []),
+    ...(untestedDisturbances > 0 ? [pluralize(untestedDisturbances, 'network or clock event')] : []),
+  ];
+  const caveat = untested.length === 0 ? '' : ` Shrinking did not test ${joinNames(untested)}.`;
+  const needs = [...needed.map(({ begin }) => faultNeed(begin.fault)), ...disturbances.map(disturbanceNeed)];
+  if (faults.length > 0) return needs.length === 0 ? undefined : `The failure needs ${listNeeds(needs)}.${caveat}`;
+  if (needs.length === 0) return `The failure needs no fault.${caveat}`;
+  const offsets = disturbances.filter((one) => one.kind === 'clock-offset');
+  const list =
+    offsets.length === needs.length && needs.length <= maxDetailed
+      ? `${offsets.length === 1 ? 'a clock offset' : 'clock offsets'}: ${joinNames(offsets.map(describeOffset))}`
+      : listNeeds(needs);
+  return `The failure needs no fault, ${caveat === '' ? 'only' : 'but it needs'} ${list}.${caveat}`;
+}
+
+function listNeeds(needs: readonly Need[]): string {
+  const detailed = countNeeds(needs);
+  if (detailed.length > maxDetailed) return joinNames(countNeeds(needs.map(({ noun }) => ({ noun, detail: '' }))));
+  // The details contain lists of their own, so a comma sets off the last need.
+  return detailed.length === 1 ? detailed.join('') : `${detailed.slice(0, -1).join(', ')}, and ${detailed.at(-1)}`;
+}
+
+/** Merges equal needs: `a kill of n1`, `2 kills of n2`. */
+function countNeeds(needs: readonly Need[]): readonly string[] {
+  const counts = new Map<string, readonly [Need, number]>();
+  for (const need of needs) {
+    const name = `${need.noun} ${need.detail}`;
+    counts.set(name, [need, (counts.get(name)?.[1] ?? 0) + 1]);
+  }
+  return [...counts.values()].map(([{ noun, detail }, count]) =>
+    (count === 1
+      ? `a ${noun} ${detail}`
+      : `${pluralize(count, noun)} ${detail.replace(/^that cuts/, 'that cut')}`
+    ).trim(),
+  );
+}
+
+function faultNeed(fault: Fault): Need {
+  switch (fault.kind) {
+    case 'partition':
+      return partitionNeed(fault.cut);
+    case 'kill':
+      return fault.power === true
+        ? { noun: 'power failure', detail: `on ${joinNames(fault.nodes)}` }
+        : { noun: 'kill', detail: `of ${joinNames(fault.nodes)}` };
+    case 'pause':
+      return { noun: 'pause', detail: `of ${joinNames(fault.nodes)}` };
+    case 'clock':
+      return { noun: 'clock fault', detail: `on ${joinNames(fault.nodes)} (${describeSkew(fault.skew)})` };
+    case 'packets':
+      return { noun: 'packet fault', detail: `(${packetEffects[fault.weather.type]} ${describeLinks(fault.links)})` };
+    case 'disk':
+      return { noun: diskProblems[fault.trouble.type], detail: `on ${joinNames(fault.nodes)}` };
+    case 'membership':
+      break;
+  }
+  return fault.leads === true
+    ? { noun: 'leadership transfer', detail: `to ${fault.node}` }
+    : { noun: 'membership change', detail: `(${fault.adds === true ? 'adding' : 'removing'} ${fault.node})` };
+}
+
+const packetEffects: { readonly [type in PacketInterference['type']]: string } = {
+  delay: 'delay',
+  loss: 'loss',
+  duplicate: 'duplication',
+  reorder: 'reordering',
+  hold: 'packets held back',
+  rate: 'limited bandwidth',
+};
+
+const diskProblems: { readonly [type in DiskProblem['type']]: string } = {
+  torn: 'torn write',
+  slow: 'slow disk',
+  'sync-error': 'disk write error',
+  full: 'full disk',
+};
+
+function describeSkew(skew: ClockSkew): string {
+  if (skew.type === 'drift')
+    return `running ${Number((Math.abs(skew.rate) * 100).toPrecision(3))}% ${skew.rate < 0 ? 'slow' : 'fast'}`;
+  const by = formatElapsed(Math.abs(skew.by));
+  if (skew.type === 'bump') return `a jump of ${by} ${skew.by < 0 ? 'back' : 'ahead'}`;
+  return `jumps of ${by} ${skew.type === 'strobe' ? 'back and forth' : 'back'}`;
+}
+
+const targetsOf = (links: readonly Link[], node: string): readonly string[] =>
+  [...new Set(links.flatMap(([from, to]) => (from === node ? [to] : [])))].toSorted();
+
+/** Returns the sources and targets of the links, if there is a link from every source to every target. */
+function findSides(links: readonly Link[]): readonly [readonly string[], readonly string[]] | null {
+  const sources = [...new Set(links.map(([from]) => from))].toSorted();
+  const targets = [...new Set(links.map(([, to]) => to))].toSorted();
+  return sources.every((node) => targetsOf(links, node).length === targets.length) ? [sources, targets] : null;
+}
+
+function partitionNeed(cut: readonly Link[]): Need {
+  const isSymmetric = cut.every(([from, to]) => targetsOf(cut, to).includes(from));
+  if (!isSymmetric) return { noun: 'partition', detail: `that cuts the traffic ${describeLinks(cut)}` };
+  const far = targetsOf(cut, cut[0]?.[0] ?? '');
+  const outward = cut.filter(([from]) => !far.includes(from));
+  const sides = 2 * outward.length === cut.length ? findSides(outward) : null;
+  if (sides !== null && sides[1].length === far.length) {
+    const [few = [], many = []] = sides.toSorted((one, other) => one.length - other.length);
+    return { noun: 'partition', detail: `that cuts ${joinNames(few)} off from ${joinNames(many)}` };
+  }
+  const pairs = cut.flatMap(([from, to]) => (from < to ? [`${from}–${to}`] : [])).toSorted();
+  const links = pairs.length > maxLinks ? pluralize(pairs.length, 'link') : `the links ${joinNames(pairs)}`;
+  return { noun: 'partition', detail: `that cuts ${links}` };
+}
+
+function describeLinks(links: readonly Link[]): string {
+  const sides = findSides(links);
+  if (sides !== null) return `from ${joinNames(sides[0])} to ${joinNames(sides[1])}`;
+  return links.length > maxLinks
+    ? `on ${pluralize(links.length, 'one-way link')}`
+    : joinNames(links.map(([from, to]) => `from ${from} to ${to}`));
+}
+
+const describeOffset = ({ node, by }: Extract<Disturbance, { kind: 'clock-offset' }>): string =>
+  `${node}'s wall clock is ${formatElapsed(Math.abs(by))} ${by < 0 ? 'behind' : 'ahead'}`;
+
+function disturbanceNeed(disturbance: Disturbance): Need {
+  if (disturbance.kind === 'clock-offset') return { noun: 'clock offset', detail: `(${describeOffset(disturbance)})` };
+  const { kind, type, from, to } = disturbance;
+  const delay =
+    disturbance.kind === 'lost' ? '' : `, ${kind === 'delayed' ? 'by' : 'after'} ${formatElapsed(disturbance.delay)}`;
+  return { noun: `${kind} message`, detail: `(${type} from ${from} to ${to}${delay})` };
+}

@@ -1,0 +1,53 @@
+/** Finds when a stall started. The harness detects a stall only at a deadline, often long after the first symptom. */
+import type { Operation } from 'knossos-ts';
+import type { Interval } from '../../../report/incident.ts';
+import { valueId } from '../../judge/value-id.ts';
+
+export interface Stall {
+  /** Names the stalled operations: `write`, or `read on key k1`. */
+  readonly name: string;
+  /** When the stalled operations last succeeded, in nanoseconds. */
+  readonly lastSuccess: number;
+  /** When the first of the stalled operations was overdue: it had taken longer than a typical success. */
+  readonly onset: number;
+}
+
+/**
+ * Returns the earliest stall among the operations of one function, or of one function on one key. `phase` is the period
+ * in which the harness waited for progress. Returns null if every kind of operation succeeded in that period.
+ */
+export function findStall(all: readonly Operation[], phase: Interval): Stall | null {
+  const operations = all.filter(({ invokedAt }) => invokedAt <= phase.to);
+  const latencies = Float64Array.from(
+    operations.filter(({ type }) => type === 'ok'),
+    ({ invokedAt, completedAt }) => completedAt - invokedAt,
+  ).toSorted();
+  const typical = latencies[latencies.length >> 1] ?? 0;
+  // Workloads retire keys, so a key counts as stalled only if it was tried in the phase.
+  const tried = groupBy(operations, ({ f, key }) => `${f} ${valueId(key)}`).filter(
+    (group) => (group.at(-1)?.invokedAt ?? 0) >= phase.from,
+  );
+  const byFunction = groupBy(operations, ({ f }) => f);
+  const stalls = [...byFunction, ...tried].flatMap((group, index): Stall[] => {
+    const successes = group.filter(({ type, completedAt }) => type === 'ok' && completedAt <= phase.to);
+    const lastSuccess = successes.reduce((last, { completedAt }) => Math.max(last, completedAt), -Infinity);
+    const lastInvoked = successes.at(-1)?.invokedAt ?? -Infinity;
+    const first = group.find(({ invokedAt }) => invokedAt > lastInvoked);
+    if (first === undefined || lastSuccess >= phase.from) return [];
+    const onset = Math.min(phase.to, Math.max(lastSuccess, first.invokedAt + typical));
+    const { f, key } = first;
+    const name = index < byFunction.length ? f : `${f} on key ${typeof key === 'string' ? key : valueId(key)}`;
+    return [{ name, lastSuccess: successes.length === 0 ? first.invokedAt : lastSuccess, onset }];
+  });
+  return stalls.reduce<Stall | null>((best, one) => (best === null || one.onset < best.onset ? one : best), null);
+}
+
+function groupBy(operations: readonly Operation[], name: (operation: Operation) => string): readonly Operation[][] {
+  const groups = new Map<string, Operation[]>();
+  for (const operation of operations) {
+    const group = groups.get(name(operation));
+    if (group === undefined) groups.set(name(operation), [operation]);
+    else group.push(operation);
+  }
+  return [...groups.values()];
+}

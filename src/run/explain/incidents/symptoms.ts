@@ -1,0 +1,331 @@
+/**
+ * Extracts symptoms from the results of a run. A symptom is a failure as seen on one key, on one node or in one model.
+ * Symptoms with a common cause are later grouped into an incident.
+ */
+import { type Operation, type Counterexample, type Value, type Peek, effectsOf } from 'knossos-ts';
+import { groupBy } from '../../../core/group-by.ts';
+import { type Incident, keyEvidence } from '../../../report/incident.ts';
+import type { ModelReport, Refutation, FindingReport } from '../../../report/run-report.ts';
+import type { MarkEvent } from '../../results/marks.ts';
+import { type Repeats, failedNodes, findSourceLocation, firstLine, groupFindings } from '../../judge/findings.ts';
+import { valueId } from '../../judge/value-id.ts';
+import { type KeyHistory, nameKeyAnomaly, nameTransactionAnomaly } from './anomalies.ts';
+import { explainCycle } from './cycle-reasons.ts';
+import { findStall } from './stalls.ts';
+
+export interface Symptom extends Pick<
+  Incident,
+  'models' | 'promised' | 'window' | 'keys' | 'nodes' | 'evidence' | 'sentence' | 'count'
+> {
+  readonly anomaly: string | undefined;
+  /** See `Incident.lostWrites`. Default: none. */
+  readonly lost?: readonly Operation[];
+  /** See `Incident.group`. */
+  readonly shard?: string | undefined;
+  /** See `Incident.onset`. */
+  readonly onset: number;
+  /** For a stall, the operations that no longer succeed, such as `write` or `read on key k1`. */
+  readonly stalled?: string | undefined;
+  /** The operation that revealed the failure, or the time of the failure in nanoseconds. */
+  readonly at: Operation | number;
+}
+
+export const symptomTime = ({ at }: Pick<Symptom, 'at'>): number => (typeof at === 'number' ? at : at.completedAt);
+
+/**
+ * Returns one symptom per counterexample of a model that is checked key by key. Each window starts at the last time the
+ * state was known to be correct, so the state became wrong within it. `promised` is true if the model was claimed and enforced.
+ */
+export function keySymptoms(
+  { model, counterexamples }: ModelReport,
+  promised: boolean,
+  historyOf: (key: Value) => KeyHistory,
+): readonly Symptom[] {
+  return counterexamples.flatMap((counterexample): Symptom[] => {
+    const { key, impossible, operations, sentence } = counterexample;
+    const at = operations.find(({ id }) => id === impossible);
+    if (at === undefined) return [];
+    const history = historyOf(key);
+    return [
+      {
+        sentence,
+        anomaly: nameKeyAnomaly(at, history),
+        onset: at.invokedAt,
+        models: [model],
+        promised,
+        window: { from: lastCorrectTime(counterexample, at, history.operations), to: at.completedAt },
+        keys: [key],
+        nodes: at.node === undefined ? [] : [at.node],
+        evidence: keyEvidence(counterexample),
+        at,
+      },
+    ];
+  });
+}
+
+/**
+ * Returns the last time the state was known to be correct, in nanoseconds. If later operations still see the newer
+ * values, only the responding node was stale, and the result is the time of that node's previous response. Otherwise
+ * the newer values were lost, and the result is the last time an operation wrote or read them.
+ */
+function lastCorrectTime({ operations }: Counterexample, offending: Operation, all: readonly Operation[]): number {
+  const seen = new Set(effectsOf(offending).elementsRead.map(keyedValueId));
+  const earlier = operations.filter(({ type, returned }) => type === 'ok' && returned < offending.called);
+  const newer = new Set(earlier.flatMap(valueIds).filter((value) => !seen.has(value)));
+  const hasNewerValue = (operation: Operation): boolean => valueIds(operation).some((value) => newer.has(value));
+  const done = all.filter(({ type }) => type === 'ok');
+  const isNodeStale =
+    offending.node !== undefined && done.some((one) => one.called > offending.returned && hasNewerValue(one));
+  const before = done.filter(({ returned }) => returned < offending.called);
+  const witnesses = isNodeStale ? before.filter(({ node }) => node === offending.node) : before.filter(hasNewerValue);
+  const last = witnesses.reduce((latest, { completedAt }) => Math.max(latest, completedAt), -Infinity);
+  return last === -Infinity ? Math.min(...operations.map(({ invokedAt }) => invokedAt)) : last;
+}
+
+const valueIds = (operation: Operation): readonly string[] =>
+  [...effectsOf(operation).writes, ...effectsOf(operation).elementsRead].map(keyedValueId);
+
+const keyedValueId = ({ value }: { readonly value: Value }): string => valueId(value);
+
+/**
+ * Returns the symptom of a model that is checked over the whole history, or null if its refutation has no operations.
+ */
+export function cycleSymptom(
+  { model, refutation }: ModelReport,
+  promised: boolean,
+  all: readonly Operation[],
+  historyOf: (key: Value) => KeyHistory,
+): Symptom | null {
+  const at = refutation === undefined ? undefined : findOffendingOperation(refutation);
+  if (refutation === undefined || at === undefined) return null;
+  const { operations, verified, sentence, anomaly, name } = refutation;
+  const names = new Set(effectsOf(at).keys.map(valueId));
+  const from = name === undefined ? lastSuccess(at, names, all) : earliestCause(refutation, all);
+  return {
+    sentence,
+    anomaly:
+      name ??
+      (anomaly === undefined ? nameKeyAnomaly(at, historyOf(at.key)) : nameTransactionAnomaly(anomaly, refutation)),
+    onset: at.invokedAt,
+    models: [model],
+    promised,
+    window: { from, to: at.completedAt },
+    keys: findCycleKeys(at, operations).filter((key) => key !== null),
+    nodes: at.node === undefined ? [] : [at.node],
+    evidence: {
+      kind: 'cycle',
+      operations,
+      impossible: at.id,
+      alsoImpossible: [],
+      reasons: explainCycle(refutation),
+      verified,
+    },
+    at,
+  };
+}
+
+/**
+ * Returns when the violation of a workload's own property may have started. Other successful operations do not show that
+ * the state was still correct, so a wrong final read on its own may stem from any time of the run.
+ */
+const earliestCause = ({ operations, needsFinalPhase }: Refutation, all: readonly Operation[]): number =>
+  (needsFinalPhase === true && operations.length === 1 ? all : operations)[0]?.invokedAt ?? 0;
+
+/** Returns the keys that several operations of a cycle share, starting with those of the offending operation. */
+function findCycleKeys(offending: Operation, operations: readonly Operation[]): readonly Value[] {
+  const uses = [offending, ...operations.filter(({ id }) => id !== offending.id)].flatMap((one) =>
+    effectsOf(one).keys.map((key) => ({ key, id: one.id })),
+  );
+  const shared = [...groupBy(uses, ({ key }) => valueId(key)).values()].flatMap(([first, ...others]) =>
+    others.some(({ id }) => id !== first.id) ? [first.key] : [],
+  );
+  return shared.length > 0 ? shared : effectsOf(offending).keys;
+}
+
+/**
+ * Returns the offending operation. If the checker did not name one, picks the operation that completed last, since the
+ * contradiction depends on its result.
+ */
+const findOffendingOperation = ({ impossible, operations }: Refutation): Operation | undefined =>
+  operations.find(({ id }) => id === impossible) ??
+  operations.filter(({ type }) => type === 'ok').toSorted((one, other) => other.returned - one.returned)[0];
+
+/**
+ * Returns when the last successful operation on any of `keys` completed before `offending` was invoked, in nanoseconds.
+ */
+function lastSuccess(offending: Operation, keys: ReadonlySet<string>, all: readonly Operation[]): number {
+  let latest: number | null = null;
+  for (const operation of all) {
+    if (operation.called >= offending.called) break;
+    const { type, returned, completedAt } = operation;
+    if (type === 'ok' && returned < offending.called && effectsOf(operation).keys.some((key) => keys.has(valueId(key))))
+      latest = Math.max(latest ?? 0, completedAt);
+  }
+  return latest ?? offending.invokedAt;
+}
+
+interface DivergenceInput {
+  readonly models: readonly ModelReport[];
+  /** The sentence that describes the final values of the replicas, if they are wrong. */
+  readonly divergence?: string | undefined;
+  readonly findings: readonly FindingReport[];
+  /** The last value that each node reported for the divergent key. Empty if the replicas agree. */
+  readonly peeks: readonly Peek[];
+  readonly operations: readonly Operation[];
+}
+
+const divergedReplicas = 'diverged replicas';
+
+export const isDivergence = ({ kind }: FindingReport): boolean => kind === 'divergence';
+
+/** Returns the symptom of divergent replicas, whether or not a claim forbids them. Returns null if they agree. */
+export function replicaSymptom({ models, divergence, findings, peeks, operations }: DivergenceInput): Symptom | null {
+  const model = models.find((one) => one.model === 'eventual' && one.valid === false);
+  const finding = findings.find(isDivergence);
+  const sentence = finding?.text ?? divergence;
+  const [first] = peeks;
+  if (sentence === undefined || first === undefined) return null;
+  const { key } = first;
+  const name = valueId(key);
+  let last: Operation | undefined;
+  for (const one of operations)
+    if (one.type === 'ok' && one.returned > (last?.returned ?? -Infinity))
+      if (effectsOf(one).writes.some((written) => valueId(written.key) === name)) last = one;
+  const to = Math.max(...peeks.map(({ time }) => time));
+  const lost = peeks.every(({ value }) => value === null) ? (last ?? null) : null;
+  const ifAgreed = lost === null ? 'final value never written' : 'lost key';
+  return {
+    sentence,
+    anomaly: new Set(peeks.map(({ value }) => valueId(value))).size > 1 ? divergedReplicas : ifAgreed,
+    onset: last?.completedAt ?? to,
+    models: model === undefined ? [] : [model.model],
+    promised: model?.judged === true || finding !== undefined,
+    window: { from: last?.completedAt ?? to, to },
+    keys: [key],
+    nodes: dissentingNodes(peeks),
+    evidence: {
+      kind: 'replicas',
+      key,
+      held: peeks.map(({ replica, value, time }) => ({ node: replica, value, at: time })),
+      lost,
+    },
+    at: to,
+  };
+}
+
+/** Returns the nodes that disagree with the most common value, or all nodes if there is a tie. */
+function dissentingNodes(peeks: readonly Peek[]): readonly string[] {
+  const groups = new Map<string, string[]>();
+  for (const { replica, value } of peeks) {
+    const group = groups.get(valueId(value));
+    if (group === undefined) groups.set(valueId(value), [replica]);
+    else group.push(replica);
+  }
+  const [largest = [], second = []] = [...groups.values()].toSorted((one, other) => other.length - one.length);
+  const few = peeks.map(({ replica }) => replica).filter((node) => !largest.includes(node));
+  return largest.length === second.length ? peeks.map(({ replica }) => replica) : few;
+}
+
+/** How long before a crash its window starts, in nanoseconds. */
+const leadTime = 1e9;
+
+const findingNames: ReadonlyMap<string, string> = new Map([
+  ['exit', 'unexpected exit'],
+  ['protocol', 'protocol violation'],
+  ['storm', 'message storm'],
+  ['runaway', 'endless loop or allocation'],
+  ['client', 'client failure'],
+  ['divergence', divergedReplicas],
+  ['unsettled', 'no stabilization'],
+]);
+
+/**
+ * Returns one symptom for all repeats of a crash or an unexpected exit. A cluster that did not stabilize is
+ * shown from `lastFaultAt`, the start of the last fault, because nothing happens just before its deadline.
+ */
+export const crashSymptoms = (findings: readonly FindingReport[], lastFaultAt: number): readonly Symptom[] =>
+  groupFindings(findings.filter((finding) => !isStall(finding))).map((repeats) => crashSymptom(repeats, lastFaultAt));
+
+function crashSymptom(repeats: Repeats, lastFaultAt: number): Symptom {
+  const [first] = repeats;
+  const { kind, at, text } = first;
+  return {
+    sentence: describeFinding(first),
+    anomaly: findingNames.get(kind) ?? 'crash',
+    ...(repeats.length === 1 ? {} : { count: repeats.length }),
+    onset: at,
+    models: [],
+    promised: true,
+    window: { from: kind === 'unsettled' ? lastFaultAt : Math.max(0, at - leadTime), to: at },
+    keys: [],
+    nodes: failedNodes(repeats),
+    evidence: { kind: 'crash', text, line: findSourceLocation(text) },
+    at,
+  };
+}
+
+const isStall = ({ kind }: FindingReport): boolean => kind === 'liveness';
+
+/** Returns one symptom per stall. A stall may miss several deadlines, each of which is a finding. */
+export function stallSymptoms(
+  findings: readonly FindingReport[],
+  marks: readonly MarkEvent[],
+  operations: readonly Operation[],
+  nodes: readonly string[],
+): readonly Symptom[] {
+  const stalls = new Map<number, Pick<Symptom, 'window' | 'stalled'> & { readonly texts: string[] }>();
+  for (const { at, text } of findings.filter(isStall)) {
+    const phase = { from: phaseStartBefore(marks, at), to: at };
+    const { lastSuccess: from = phase.from, onset = at, name } = findStall(operations, phase) ?? {};
+    const known = stalls.get(onset);
+    if (known === undefined) stalls.set(onset, { window: { from, to: at }, stalled: name, texts: [text] });
+    else known.texts.push(text);
+  }
+  return Array.from(stalls, ([onset, { window, stalled, texts }]) => ({
+    sentence: texts.map(firstLine).join(' '),
+    anomaly: 'stalled',
+    stalled,
+    onset,
+    models: [],
+    promised: true,
+    window,
+    keys: [],
+    nodes: [...new Set(texts.flatMap((text) => stalledNodes(text, nodes)))],
+    evidence: { kind: 'progress', text: texts.join(' ') },
+    at: window.to,
+  }));
+}
+
+/**
+ * A stall cannot have started before a fault that it needs. If the estimated onset is that early, the stall is dated by
+ * its detection, and its sentence states the last success. `causes` are the times of the needed faults and disturbances.
+ */
+export function withKnownOnset(symptom: Symptom, causes: readonly number[]): Symptom {
+  const { stalled, onset, window, sentence } = symptom;
+  if (stalled === undefined || causes.every((at) => at <= onset)) return symptom;
+  const since = `${(window.from / 1e9).toFixed(2)} s`;
+  return { ...symptom, onset: window.to, sentence: `${sentence} No ${stalled} has succeeded since ${since}.` };
+}
+
+/** Returns the nodes that a liveness error names, except those that it only lists as healthy or quotes in an error. */
+function stalledNodes(text: string, all: readonly string[]): readonly string[] {
+  const words = new Set(
+    firstLine(text)
+      .replace(/^With only .*? healthy/, '')
+      .replace(/ Last error: .*/, '')
+      .split(/[^\w.:-]+|[.,:]+(?=\s|$)/),
+  );
+  return all.filter((node) => words.has(node));
+}
+
+const verbs: { readonly [kind: string]: string } = { crash: 'crashed', exit: 'exited', client: 'The client failed' };
+
+function describeFinding({ kind, node, text }: FindingReport): string {
+  if (kind === 'unsettled' || (node !== '' && text.startsWith(`${node} `))) return firstLine(text);
+  const verb = verbs[kind] ?? 'failed';
+  return `${node === '' ? verb : `${node} ${verb}`}: ${firstLine(text)}`;
+}
+
+/** Returns the start time of the last phase that started before `time`. */
+const phaseStartBefore = (marks: readonly MarkEvent[], time: number): number =>
+  marks.findLast(({ at, mark }) => mark.mark === 'phase' && at < time)?.at ?? 0;

@@ -1,0 +1,132 @@
+/** Determines which period, keys, operations and faults of a failed run its message trace is about. */
+import { type Operation, type Value, effectsOf } from 'knossos-ts';
+import type { Incident, Interval } from '../../../report/incident.ts';
+import type { TracedMessage } from '../../../report/message-trace.ts';
+import type { RunReport } from '../../../report/run-report.ts';
+import type { Disturbance } from '../../../report/shrinkage.ts';
+import type { LoggedFault } from '../../judge/fault-log.ts';
+
+export interface Focus {
+  readonly incident: Incident;
+  readonly isShrunk: boolean;
+  /** Set if the nodes are the servers of a store. */
+  readonly isStore?: boolean;
+  /** Set if shrinking ended before it had tested which disturbances are needed. */
+  readonly hasUntestedCauses?: boolean;
+  readonly window: Interval;
+  readonly keys: readonly string[];
+  /** When the first operation that matters was invoked. In a shrunk run, every operation matters. */
+  readonly firstInvocation: number;
+  /** The operations that prove the failure, sorted by invocation. */
+  readonly evidence: readonly Operation[];
+  /** The faults that the shrunk run needs, or else those of the incident. */
+  readonly faults: readonly LoggedFault[];
+  readonly disturbances: readonly Disturbance[];
+}
+
+/** How long before the first relevant event the window starts, in nanoseconds. */
+const leadTime = 2e8;
+
+/** The number of writes that serve as evidence of diverged replicas. */
+const maxDivergedWrites = 4;
+
+export function findFocus(
+  incident: Incident,
+  { shrunk }: Pick<RunReport, 'shrunk'>,
+  operations: readonly Operation[],
+  allFaults: readonly LoggedFault[],
+): Focus {
+  const ids = new Set([
+    ...incident.faults.map(({ id }) => id),
+    ...(shrunk?.neededFaults ?? []),
+    incident.falseSuspicion?.fault,
+  ]);
+  const faults = allFaults.filter(({ begin, begunAt }) => ids.has(begin.id) && begunAt <= incident.window.to);
+  const disturbances = shrunk?.neededDisturbances ?? [];
+  const to = findEnd(incident, faults, disturbances, allFaults);
+  const evidence = findEvidence(incident, operations).filter(({ invokedAt }) => invokedAt <= to);
+  const start = [...evidence.map(({ invokedAt }) => invokedAt), ...faults.map(({ begunAt }) => begunAt)].reduce(
+    (earliest, at) => Math.min(earliest, at),
+    Math.min(incident.window.from, incident.falseSuspicion?.at ?? Infinity),
+  );
+  return {
+    incident,
+    isShrunk: shrunk !== undefined,
+    hasUntestedCauses: shrunk?.isComplete === false && shrunk.after.disturbances > disturbances.length,
+    window: { from: shrunk === undefined ? Math.max(0, start - leadTime) : 0, to },
+    keys: findKeys(incident).filter((key) => typeof key === 'string'),
+    firstInvocation: ((shrunk === undefined ? evidence[0] : undefined) ?? operations[0])?.invokedAt ?? 0,
+    evidence,
+    faults,
+    disturbances,
+  };
+}
+
+/** A stall is detected long after its onset. Its trace ends before the first later fault, which did not start it. */
+function findEnd(
+  { evidence, window, onset = window.to }: Incident,
+  own: readonly LoggedFault[],
+  disturbances: readonly Disturbance[],
+  all: readonly LoggedFault[],
+): number {
+  if (evidence.kind !== 'progress' || disturbances.some(({ kind }) => kind !== 'clock-offset')) return window.to;
+  const last = Math.max(onset, ...own.map(({ begunAt }) => begunAt));
+  return all.reduce((end, { begunAt }) => (begunAt > last ? Math.min(end, begunAt - 1) : end), window.to);
+}
+
+/**
+ * Adapts a focus to messages that were captured for another window, such as by an earlier analysis. Returns null if
+ * they do not cover the onset of the incident.
+ */
+export function fitFocus(focus: Focus, captured: Interval): Focus | null {
+  const { window, onset = window.to } = focus.incident;
+  if (captured.from > onset || captured.to < Math.min(onset, focus.window.to)) return null;
+  const to = Math.min(captured.to, window.to);
+  return {
+    ...focus,
+    window: { from: Math.max(focus.window.from, captured.from), to },
+    faults: focus.faults.filter(({ begunAt }) => begunAt <= to),
+  };
+}
+
+/** Returns the key of the counterexample, or all keys of a cycle. */
+const findKeys = ({ evidence, keys }: Incident): readonly Value[] =>
+  evidence.kind === 'cycle' ? keys : keys.slice(0, 1);
+
+/**
+ * Returns the operations of the counterexample, together with any failed write whose value they observed. For diverged
+ * replicas, returns the last writes of the values that the replicas hold, and the last write of the key.
+ */
+function findEvidence({ evidence }: Incident, operations: readonly Operation[]): readonly Operation[] {
+  if (evidence.kind === 'replicas') {
+    const writes = operations.filter((one) => effectsOf(one).attempts.some(({ key }) => key === evidence.key));
+    const sources = evidence.held.map(({ value }) =>
+      writes.findLast((one) => effectsOf(one).attempts.some((written) => written.value === value)),
+    );
+    const chosen = new Set([...sources, writes.findLast((one) => one.type === 'ok' && !effectsOf(one).refused)]);
+    return writes.filter((one) => chosen.has(one)).slice(-maxDivergedWrites);
+  }
+  if (!('operations' in evidence)) return [];
+  const seen = evidence.operations
+    .filter(({ id }) => id === evidence.impossible)
+    .flatMap((one) => effectsOf(one).elementsRead);
+  const writesSeenValue = (one: Operation): boolean =>
+    effectsOf(one).attempts.some((written) =>
+      seen.some(({ key, value }) => key === written.key && value === written.value),
+    );
+  const source = evidence.operations.some(writesSeenValue)
+    ? undefined
+    : operations.findLast((one) => one.type === 'fail' && writesSeenValue(one));
+  return [...evidence.operations, ...(source === undefined ? [] : [source])].toSorted(
+    (one, other) => one.id - other.id,
+  );
+}
+
+/** Returns the first key of the focus that occurs in a message body as a JSON string, or in the data of a segment. */
+export const findKeyIn = (
+  { body, segment }: Pick<TracedMessage, 'body' | 'segment'>,
+  { keys }: Pick<Focus, 'keys'>,
+): string | undefined =>
+  segment === undefined
+    ? keys.find((key) => body.includes(JSON.stringify(key)))
+    : keys.find((key) => key === segment.key);

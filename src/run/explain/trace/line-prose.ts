@@ -1,0 +1,34 @@
+/** Turns log lines into predicates in the past tense. It relies on English grammar only, and on no protocol. */
+import { joinNames } from '../incidents/circumstances.ts';
+import { shorten } from './story-event.ts';
+
+const maxLength = 160;
+
+/** The name of a component, as in `config: voted for n1`. */
+export const componentPrefix: RegExp = /^([a-z]+): /;
+
+const pastTense =
+  /^(?:(?!un|expected )[a-z]+[a-df-z]ed|became|began|caught|chose|forgot|found|kept|lost|read|sent|took|won|wrote) /;
+const progressive = /^(?![a-z]*thing |during |incoming |missing |outgoing |pending |string |warning )[a-z]{3,}ing /;
+
+/** Whether the line announces an action, as in `preparing t1`. */
+export const isProgressive = (line: string): boolean => progressive.test(line);
+
+/**
+ * Returns a line such as `stored k1 = 7; copies on n1 n2` as `stored k1 = 7 (copies on n1 and n2)`. A line that does not
+ * start with a verb is quoted.
+ */
+export function toPredicate(line: string, isPlural: boolean): string {
+  const text = shorten(line, maxLength);
+  const [clause = '', ...details] = joinNodeLists(text.replace(componentPrefix, '').replace(/\.$/, '')).split('; ');
+  if (!pastTense.test(clause) && !isProgressive(clause)) return quoteLines([line]);
+  const auxiliary = pastTense.test(clause) ? '' : isPlural ? 'were ' : 'was ';
+  const notes = [...(componentPrefix.exec(text)?.slice(1) ?? []), ...details];
+  return `${auxiliary}${clause}${notes.length === 0 ? '' : ` (${notes.join('; ')})`}`;
+}
+
+export const quoteLines = (lines: readonly string[]): string =>
+  `logged ${joinNames(lines.map((line) => `“${shorten(line, maxLength)}”`))}`;
+
+const joinNodeLists = (text: string): string =>
+  text.replaceAll(/\bn\d+(?: n\d+)+(?!\w|\.\d)/g, (nodes) => joinNames(nodes.split(' ')));

@@ -1,0 +1,114 @@
+/** Selects a bounded number of messages from those in the window of a failure. */
+import type { ObservedMessage } from '../../../environments/environment.ts';
+import { type Body, decodeFrame } from '../../../protocol/wire.ts';
+import { type MessageTrace, type TracedMessage, isDisturbed, segmentShape } from '../../../report/message-trace.ts';
+import type { RoleChange } from '../../../report/incident.ts';
+import { type Focus, findKeyIn } from './focus.ts';
+import { formatSegment, toSegment } from './segments.ts';
+import { shorten } from './story-event.ts';
+
+/** A trace without its story. */
+export type CapturedMessages = Pick<MessageTrace, 'window' | 'messages' | 'leftOut'>;
+
+const defaultMaxMessages = 3_000;
+const maxBodyLength = 600;
+
+interface Candidate {
+  readonly message: Omit<TracedMessage, 'id'>;
+  /** 0: a needed disturbance. 1: concerns a key of the failure. 2: any other message. */
+  readonly tier: 0 | 1 | 2;
+  /** Periodic messages, such as heartbeats, share a signature. */
+  readonly signature: string;
+  /** Nanoseconds to the nearest operation, fault or role change that matters. */
+  readonly distance: number;
+}
+
+/**
+ * Collects messages in bounded memory. If there are too many, it first drops those that do not concern the failure's
+ * keys. Within each tier it drops frequent messages before rare ones, and distant messages before close ones.
+ */
+export class MessageSample {
+  readonly #focus: Focus;
+  readonly #maxMessages: number;
+  /** The times of the events that matter, sorted. */
+  readonly #moments: readonly number[];
+  readonly #counts = new Map<string, number>();
+  #kept: Candidate[] = [];
+  #total = 0;
+
+  constructor(focus: Focus, roles: readonly RoleChange[], maxMessages: number = defaultMaxMessages) {
+    this.#focus = focus;
+    this.#maxMessages = maxMessages;
+    this.#moments = [
+      focus.incident.window.from,
+      focus.window.to,
+      ...focus.evidence.flatMap(({ invokedAt, completedAt }) => [invokedAt, completedAt]),
+      ...focus.faults.flatMap(({ begunAt, endedAt }) => [begunAt, endedAt ?? begunAt]),
+      ...roles.filter(({ leads }) => leads).map(({ at }) => at),
+    ]
+      .filter((at) => Number.isFinite(at))
+      .toSorted((one, other) => one - other);
+  }
+
+  add({ frame, ...observed }: ObservedMessage): void {
+    const { window, disturbances, isStore, keys } = this.#focus;
+    const { sentAt, receivedAt } = observed;
+    if (sentAt > window.to || (receivedAt ?? sentAt) < window.from) return;
+    const content = unwrap(decodeFrame(frame).body);
+    const { type } = content;
+    // The harness's own requests, such as inspections, are not part of the protocol.
+    if (type.startsWith('harness/')) return;
+    const segment = isStore === true ? toSegment(content, keys) : null;
+    const whole = segment === null ? { body: JSON.stringify(content) } : { body: formatSegment(segment), segment };
+    const body = shorten(whole.body, maxBodyLength);
+    const isPending = receivedAt !== null && receivedAt > window.to;
+    const message = {
+      ...observed,
+      type,
+      ...whole,
+      body,
+      ...(isPending ? ({ receivedAt: null, fate: observed.fate === 'stalled' ? 'stalled' : 'pending' } as const) : {}),
+    };
+    const signature = `${type} ${message.fate} ${segment === null ? whole.body.includes('[{') : segmentShape(segment)}`;
+    this.#counts.set(signature, (this.#counts.get(signature) ?? 0) + 1);
+    const isNeeded = disturbances.some((one) => isDisturbed(message, one));
+    const tier = isNeeded ? 0 : findKeyIn(whole, this.#focus) === undefined ? 2 : 1;
+    const distance = Math.min(this.#distanceOf(sentAt), this.#distanceOf(receivedAt ?? sentAt));
+    this.#total++;
+    if (this.#kept.push({ message, tier, signature, distance }) >= 4 * this.#maxMessages) this.#prune();
+  }
+
+  result(): CapturedMessages {
+    this.#prune();
+    const messages = this.#kept
+      .map(({ message }) => message)
+      .toSorted((one, other) => one.sentAt - other.sentAt || (one.receivedAt ?? 0) - (other.receivedAt ?? 0))
+      .map((message, id) => ({ id, ...message }));
+    return { window: this.#focus.window, messages, leftOut: this.#total - messages.length };
+  }
+
+  #prune(): void {
+    if (this.#kept.length <= this.#maxMessages) return;
+    const cost = ({ signature, distance }: Candidate): number => (this.#counts.get(signature) ?? 1) * distance ** 2;
+    this.#kept = this.#kept
+      .map((candidate) => ({ candidate, cost: cost(candidate) }))
+      .toSorted((one, other) => one.candidate.tier - other.candidate.tier || one.cost - other.cost)
+      .slice(0, this.#maxMessages)
+      .map(({ candidate }) => candidate);
+  }
+
+  #distanceOf(at: number): number {
+    const moments = this.#moments;
+    let [low, high] = [0, moments.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((moments[middle] as number) < at) low = middle + 1;
+      else high = middle;
+    }
+    return Math.min(at - (moments[low - 1] ?? -Infinity), (moments[low] ?? Infinity) - at);
+  }
+}
+
+/** Returns the inner message if the body is addressed to a child machine. */
+const unwrap = (body: Body): Body =>
+  body.type === 'harness/scoped' && 'message' in body ? (body.message as Body) : body;

@@ -1,0 +1,73 @@
+/** Recognizes the log lines that add nothing to a story, by their form rather than by their meaning. */
+import { type Topic, wordsOf } from '../incidents/line-topics.ts';
+import { componentPrefix, isProgressive } from './line-prose.ts';
+
+export interface NodeLine {
+  readonly at: number;
+  readonly text: string;
+  readonly topic: Topic;
+  /** The term of the node when it logged the line. */
+  readonly term: number | null;
+}
+
+/** A line can repeat only the lines of this many nanoseconds before it. */
+const repeatWindow = 1e9;
+
+/** `lines` must be sorted by time. Until `startUpEnd`, nothing has gone wrong and no operation has succeeded. */
+export function findRoutineLines<T extends NodeLine>(lines: readonly T[], startUpEnd: number): ReadonlySet<T> {
+  const keyedOpenings = new Set(lines.filter(({ topic }) => topic !== 'general').map(({ text }) => opening(text)));
+  const mentions = new Map<string, T>();
+  const decisions = new Map<string, T>();
+  // An announcement is left out if a later line has the same object.
+  const lastMentions = new Map(lines.map((line) => [object(head(line.text)), line]));
+  const isRoutine = (line: T): boolean => {
+    const { at, text, topic } = line;
+    // The story tells the response to a client as the result of its operation.
+    if (/^replied to |\w_ok\b/.test(text)) return true;
+    if (topic === 'general')
+      return at < startUpEnd || (!listsNodes(text) && (namesOnlyTerm(line) || keyedOpenings.has(opening(text))));
+    const earlier = mentions.get(object(text));
+    if (earlier === undefined || at - earlier.at > repeatWindow)
+      mentions.set(object(text), line).set(object(mainClause(text)), line);
+    else if (!earlier.text.startsWith(opening(text))) return true;
+    // Of the lines that differ only after their parentheses, the first is the decision and the others follow it.
+    const first = decisions.get(head(text)) ?? line;
+    decisions.set(head(text), first);
+    const isFollowedUp = isProgressive(text) && (lastMentions.get(object(head(text))) ?? line).text !== text;
+    return isFollowedUp || first.text !== text;
+  };
+  return new Set(lines.filter(isRoutine));
+}
+
+/**
+ * Whether the line only repeats a message, as the libraries for Maelstrom's protocol do for everything that a node sends
+ * or receives. The diagram already shows the message.
+ */
+export const repeatsMessage = (text: string): boolean =>
+  (/\bsrc\b/.test(text) && /\bdest\b/.test(text)) || /^(?:Received|Sent|Sending)\b[^{]*\{.*"type"/.test(text);
+
+const mainClause = (text: string): string => text.split('; ', 1)[0] ?? '';
+
+/** Returns the main clause up to its first closing parenthesis, or else the whole line. */
+const head = (text: string): string => /^[^;)]*\)/.exec(text)?.[0] ?? text;
+
+/** Returns the first two words, such as `committed entry`. A line with such an opening but no key is bookkeeping. */
+const opening = (text: string): string => text.split(' ', 2).join(' ');
+
+/** Returns the text from its first word with a digit. It is the same as one write is appended, committed and applied. */
+const object = (text: string): string => text.replace(/^(?:[^\d ]+ )+/, '');
+
+const listsNodes = (text: string): boolean => /\bn\d+ n\d+\b/.test(mainClause(text));
+
+/**
+ * Whether the only number in the line is the node's current or next term, as in the steps of an election. A component
+ * has terms of its own, so any single number counts for it.
+ */
+function namesOnlyTerm({ text, term }: NodeLine): boolean {
+  const words = wordsOf(text.replaceAll(/\([^()]*\)|\b[\d.]+ m?s\b/g, ''));
+  const [number, ...others] = new Set(words.filter((word) => /^\d+$/.test(word)).map(Number));
+  if (number === undefined || others.length > 0) return false;
+  // In a line such as `truncated the log at entry 2`, the number may equal the term by chance.
+  if (!/\b(?:term|epoch|view|ballot) \d/.test(text)) return false;
+  return componentPrefix.test(text) || (term !== null && (number === term || number === term + 1));
+}

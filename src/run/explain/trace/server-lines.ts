@@ -1,0 +1,25 @@
+/** Chooses among the log lines of a store's servers, most of which are banners, settings and routine progress. */
+import { groupBy } from '../../../core/group-by.ts';
+import { type StoryEvent, lineScores } from './story-event.ts';
+
+const damage = /truncat|corrupt|repair|discard|flushing|\btorn|fatal|panic|no space|i\/o error|input\/output error/i;
+const replication = /leader|master|primary|elect|vote|quorum|failover|resync|recover|restor|keys loaded/i;
+
+/** Returns the part of a line's score that its words determine. */
+export function scoreServerLine(text: string): number {
+  if (damage.test(text)) return lineScores.damage;
+  return replication.test(text) ? lineScores.replication : -lineScores.replication;
+}
+
+const maxQuotations = { perNode: 2, total: 5 };
+
+const isQuotation = ({ action, result }: StoryEvent): boolean => (action ?? result) === undefined;
+const byScore = (one: StoryEvent, other: StoryEvent): number => other.score - one.score;
+
+/** Keeps the best few of the events that only quote lines, so that they do not fill the story. */
+export function limitQuotations(events: readonly StoryEvent[]): readonly StoryEvent[] {
+  const byNode = groupBy(events.filter(isQuotation).toSorted(byScore), ({ actors }) => actors?.[0]);
+  const best = [...byNode.values()].flatMap((own) => own.slice(0, maxQuotations.perNode));
+  const kept = new Set(best.toSorted(byScore).slice(0, maxQuotations.total));
+  return events.filter((event) => !isQuotation(event) || kept.has(event));
+}

@@ -1,0 +1,504 @@
+/**
+ * Checks that a run actually exercised the system, because a pass that tested nothing is misleading. If any coverage
+ * item is not met, the run is inconclusive. Only the functions that the workload generates are required.
+ */
+import { type HistoryEvent, type Operation, type Value, operationsByKey, effectsOf } from 'knossos-ts';
+import { formatCount } from '../../core/format.ts';
+import { noKey, processId } from '../../core/ids.ts';
+import { inSeconds } from '../../core/time.ts';
+import { homeOf } from '../../generators/interpreter.ts';
+import { codes } from '../../protocol/outcomes.ts';
+import type { CoverageItem } from '../../report/run-report.ts';
+import type { RunPlan } from '../plan/plan.ts';
+import { type FaultCoverageInput, checkFaultCoverage } from './fault-coverage.ts';
+import { overlapsAnyFault } from './fault-log.ts';
+import { GroupHistory } from './group-history.ts';
+import { joinNames } from '../explain/incidents/circumstances.ts';
+import { recoveryTime } from './outage-coverage.ts';
+
+export interface CoverageInput extends FaultCoverageInput {
+  /** The history, which has the errors of `operations`. */
+  readonly events: readonly HistoryEvent[];
+  readonly clients: Pick<RunPlan, 'nodes' | 'concurrency'>;
+  /** The nodes that clients connect to. Default: all nodes. */
+  readonly servers?: readonly string[];
+  /** The functions that the workload generates. */
+  readonly functions: readonly string[];
+  /** Whether the workload checks a property of its own. That check decides whether the results tested enough. */
+  readonly hasProperty?: boolean;
+  /** See `Workload.mayFailOften`. */
+  readonly mayFailOften?: boolean;
+  /** Set if Maelstrom recorded the history, which shows neither its deadlines nor the node of an operation. */
+  readonly imported?: { readonly hasFinalPhase: boolean } | undefined;
+  /** Whether the history has its end mark. */
+  readonly ended: boolean;
+  readonly interrupted: boolean;
+  /** One sentence for each deadline that the run missed. */
+  readonly missedDeadlines: readonly string[];
+  /** The history index at which the final reads started. */
+  readonly finalFrom: number;
+  /** When quorum churn ended, in nanoseconds. Undefined if the run had no quorum churn. */
+  readonly churnEnd?: number | undefined;
+}
+
+/**
+ * The minimum fraction of operations that must succeed while no fault is active. A store that rejects most operations
+ * has barely been tested, even if all its responses are correct.
+ */
+const minOkFraction = 0.5;
+
+/** If calls may fail often, this many successes of all functions together replace `minOkFraction`. */
+const minOkCount = 20;
+
+type OperationsInput = Pick<
+  CoverageInput,
+  | 'events'
+  | 'operations'
+  | 'faults'
+  | 'functions'
+  | 'hasProperty'
+  | 'mayFailOften'
+  | 'finalFrom'
+  | 'schedule'
+  | 'isStore'
+>;
+
+/** Checks that each function succeeded often enough, and with results that test something. */
+export function checkOperationCoverage(input: OperationsInput): readonly CoverageItem[] {
+  const { functions } = input;
+  const tallyFor = tallyOperations(input);
+  const hasEnough =
+    input.mayFailOften === true && functions.reduce((sum, f) => sum + tallyFor(f).okInMainPhase, 0) >= minOkCount;
+  return [
+    ...functions.map((f) => succeededOutsideFaults(f, tallyFor(f), hasEnough, input)),
+    ...(input.hasProperty === true ? [] : checkResults(input, tallyFor)),
+  ];
+}
+
+export function checkCoverage(input: CoverageInput): readonly CoverageItem[] {
+  const { operations, finalFrom } = input;
+  const results = checkOperationCoverage(input);
+  if (input.imported !== undefined)
+    return input.imported.hasFinalPhase ? [...results, importedFinalReadsServed(operations, finalFrom)] : results;
+  return [
+    // These come first, because the first unmet item should explain why a run ended early.
+    phasesOnTime(input),
+    runCompleted(input),
+    ...results,
+    finalReadsServed(input),
+    ...checkFaultCoverage(input),
+    ...(input.churnEnd === undefined ? [] : [wroteDuringChurn(input, input.churnEnd)]),
+  ];
+}
+
+/** Requires that a Byzantine node misbehaved, according to the summed counters. Empty if all nodes are honest. */
+export function checkByzantineCoverage(
+  byzantine: readonly string[],
+  { withheld = 0, altered = 0, contradicted = 0 }: { readonly [name: string]: number } = {},
+): readonly CoverageItem[] {
+  if (byzantine.length === 0) return [];
+  const met = withheld + altered + contradicted > 0;
+  const text = met
+    ? `Messages of ${byzantine.join(', ')}: ${formatCount(withheld)} withheld, ${formatCount(altered)} altered, ${formatCount(contradicted)} contradicted.`
+    : 'No Byzantine node withheld, altered or contradicted a message. Run longer, or try another seed.';
+  return [{ name: 'Byzantine behavior', met, text }];
+}
+
+/** Requires the results without which a consistency model would hold trivially. */
+function checkResults(input: OperationsInput, tallyFor: (f: string) => FunctionTally): readonly CoverageItem[] {
+  const { functions, operations } = input;
+  return [
+    ...(functions.includes('cas') ? [casSwapped(tallyFor('cas'))] : []),
+    ...(functions.includes('insert') ? [insertsConflicted(tallyFor('insert'))] : []),
+    ...(functions.includes('txn') ? [transactionsCommitted(operations)] : []),
+    ...(functions.every((f) => f === 'txn') ? [readsFoundValues(operations)] : []),
+    ...(functions.some((f) => ['read', 'elements', 'dequeue'].includes(f)) ? [readsObservedWrites(input)] : []),
+    ...(functions.includes('count') ? [incrementsObserved(tallyFor('count'))] : []),
+    ...(functions.includes('acquire') ? [locksChanged(tallyFor('acquire'), tallyFor('release'))] : []),
+  ];
+}
+
+function runCompleted({ ended, interrupted, missedDeadlines: shortcomings }: CoverageInput): CoverageItem {
+  const name = 'whole run';
+  if (!ended) return { name, met: false, text: 'The run was cut short: its history has no end mark. Run it again.' };
+  if (interrupted && shortcomings.length > 0)
+    return { name, met: false, text: 'The run was stopped before its time limit.' };
+  if (interrupted) return { name, met: false, text: 'The run was interrupted before its time limit. Run it again.' };
+  return { name, met: true, text: 'The run completed.' };
+}
+
+function phasesOnTime({ missedDeadlines: shortcomings }: CoverageInput): CoverageItem {
+  const name = 'every phase';
+  if (shortcomings.length > 0) return { name, met: false, text: shortcomings.join(' ') };
+  return { name, met: true, text: 'Setup, recovery and final reads finished in time.' };
+}
+
+function succeededOutsideFaults(
+  f: string,
+  tally: FunctionTally,
+  hasEnough: boolean,
+  { schedule, faults, mayFailOften, isStore }: OperationsInput,
+): CoverageItem {
+  const { outside, okOutside: ok, ok: total } = tally;
+  const name = `${f} ok`;
+  // An echo needs no other node, so only a fault excuses a missing reply.
+  const required = f === 'echo' && faults.length === 0 ? outside : minOkFraction * outside;
+  if (ok > 0 && (hasEnough || ok >= required))
+    return { name, met: true, text: `${f} succeeded ${times(ok)} while no fault was active.` };
+  if (tally.invoked === 0) return { name, met: false, text: `${f} was never invoked. Run longer, or raise --rate.` };
+  if (ok > 0) {
+    const ratio = `${formatCount(ok)} of ${formatCount(outside)}`;
+    const redirect =
+      isStore === true && tally.refusedOutside > ok
+        ? ' If only the leader accepts it, throw Redirect instead of Refused on the other nodes.'
+        : '';
+    return {
+      name,
+      met: false,
+      text: `${f} succeeded only ${ratio} times while no fault was active. ${mayFailOften === true ? 'Run longer, or check' : 'Check'} the node logs.${redirect}`,
+    };
+  }
+  const moreTime =
+    schedule === undefined
+      ? 'Leave more time between faults (--nemesis-interval).'
+      : 'Leave a gap without faults in the schedule, or raise --time-limit.';
+  const advice = total > 0 ? moreTime : 'Check the node logs.';
+  const found = total > 0 ? `${f} succeeded ${times(total)}, but only during faults.` : `${f} never succeeded.`;
+  return { name, met: false, text: `${found} ${advice}` };
+}
+
+/**
+ * Requires a successful write during quorum churn. Otherwise, the operations before the first quorum change and after
+ * the last one could satisfy all other coverage items.
+ */
+export function wroteDuringChurn(
+  { operations, faults: [first] }: Pick<CoverageInput, 'operations' | 'faults'>,
+  until: number,
+): CoverageItem {
+  const name = 'writes during shifts';
+  const from = first?.active.from ?? until;
+  let ok = 0;
+  for (const operation of operations) {
+    const { type, completedAt } = operation;
+    if (type === 'ok' && completedAt > from && completedAt < until && !effectsOf(operation).readOnly) ok++;
+  }
+  if (ok > 0) return { name, met: true, text: `Writes succeeded ${times(ok)} during quorum churn.` };
+  return {
+    name,
+    met: false,
+    text: 'No write succeeded during quorum churn. Raise --quorum-churn, or check the node logs.',
+  };
+}
+
+function casSwapped({ accepted: swapped }: FunctionTally): CoverageItem {
+  const name = 'cas swapped';
+  if (swapped > 0) return { name, met: true, text: `cas swapped ${times(swapped)}.` };
+  return { name, met: false, text: 'No cas swapped a value, so cas was not tested. Run longer, or use fewer keys.' };
+}
+
+/**
+ * Requires both a successful and a rejected insert. With only one kind, an insert is indistinguishable from a write or
+ * a read.
+ */
+function insertsConflicted({ ok, accepted: added }: FunctionTally): CoverageItem {
+  const name = 'inserts met';
+  const refused = ok - added;
+  if (added > 0 && refused > 0)
+    return {
+      name,
+      met: true,
+      text: `insert added a key ${times(added)} and found an existing value ${times(refused)}.`,
+    };
+  const never = added === 0 ? 'No insert added a key' : 'No insert found an existing value';
+  return { name, met: false, text: `${never}, so insert was not fully tested. Run longer, or use fewer keys.` };
+}
+
+/**
+ * Requires two committed transactions that write the same key. Otherwise, conflicts between transactions were not
+ * tested.
+ */
+function transactionsCommitted(operations: readonly Operation[]): CoverageItem {
+  const name = 'transactions committed';
+  const written = new Set<string>();
+  let [committed, refused, overwrites] = [0, 0, 0];
+  for (const operation of operations) {
+    if (operation.f !== 'txn' || operation.type !== 'ok') continue;
+    const keys = effectsOf(operation).writes.map(({ key }) => pairId(key, null));
+    if (keys.length > 0) committed++;
+    if (effectsOf(operation).refused) refused++;
+    if (keys.some((key) => written.has(key))) overwrites++;
+    for (const key of keys) written.add(key);
+  }
+  if (overwrites > 0)
+    return {
+      name,
+      met: true,
+      text: `Write transactions committed ${times(committed)} and were rejected ${times(refused)}.`,
+    };
+  const text =
+    committed === 0
+      ? 'No write transaction committed, so transactions were not tested. Run longer.'
+      : 'No two committed transactions wrote the same key, so conflicts were not tested. Run longer.';
+  return { name, met: false, text };
+}
+
+function readsOtherWrite(operation: Operation): boolean {
+  const own = new Set(effectsOf(operation).writes.map(({ key, value }) => pairId(key, value)));
+  return effectsOf(operation).elementsRead.some(({ key, value }) => value !== null && !own.has(pairId(key, value)));
+}
+
+/** Requires a transaction that read a write of another one. Otherwise, the weak isolation levels hold trivially. */
+function readsFoundValues(operations: readonly Operation[]): CoverageItem {
+  const name = 'reads observed writes';
+  if (operations.some(readsOtherWrite))
+    return { name, met: true, text: "A transaction read another transaction's write." };
+  const text =
+    "No transaction read another transaction's write, so isolation was not tested. Check that writes are stored.";
+  return { name, met: false, text };
+}
+
+function readsObservedWrites({ functions, operations }: OperationsInput): CoverageItem {
+  const name = 'reads observed writes';
+  let observed = 0;
+  // A transaction spans several keys. Other workloads can be scanned one key at a time.
+  const parts = functions.includes('txn') ? [operations] : operationsByKey(operations);
+  for (const part of parts) observed += countObservedWrites(part);
+  if (observed > 0) return { name, met: true, text: `Reads saw another process's write ${times(observed)}.` };
+  if (functions.every((f) => f === 'read'))
+    return { name, met: false, text: 'Nothing was written. Check that the client has a function named "write".' };
+  return { name, met: false, text: "No read saw another process's write. Run longer, or use fewer keys." };
+}
+
+/** Marks a key-value pair that more than one process wrote. */
+const multipleWriters = -1;
+
+/** Counts the operations that observed another process's write. */
+function countObservedWrites(operations: readonly Operation[]): number {
+  const writers = new Map<string, number>();
+  for (const operation of operations) {
+    for (const { key, value } of effectsOf(operation).writes) {
+      const id = pairId(key, value);
+      const { process } = operation;
+      writers.set(id, (writers.get(id) ?? process) === process ? process : multipleWriters);
+    }
+  }
+  let observed = 0;
+  for (const operation of operations) {
+    const effects = effectsOf(operation);
+    // The value that a cas found does not show that reads work, and null may be the initial value.
+    if (effects.target === 'register') continue;
+    const isObserved = effects.elementsRead.some(
+      ({ key, value }) =>
+        value !== null && (writers.get(pairId(key, value)) ?? operation.process) !== operation.process,
+    );
+    if (isObserved) observed++;
+  }
+  return observed;
+}
+
+function incrementsObserved({ aboveZero: grown }: FunctionTally): CoverageItem {
+  const name = 'counts grew';
+  if (grown > 0) return { name, met: true, text: `Reads saw increments ${times(grown)}.` };
+  return { name, met: false, text: 'No read saw an increment. Run longer, or use fewer keys.' };
+}
+
+/** Also requires a refused acquire. Otherwise, no two clients ever contended for a lock. */
+function locksChanged(acquire: FunctionTally, release: FunctionTally): CoverageItem {
+  const name = 'locks changed owners';
+  const [acquired, refused, released] = [acquire.accepted, acquire.ok - acquire.accepted, release.accepted];
+  if (acquired > 0 && refused > 0 && released > 0) {
+    const text = `Locks were acquired ${times(acquired)}, refused ${times(refused)} and released ${times(released)}.`;
+    return { name, met: true, text };
+  }
+  const never = acquired === 0 ? 'lock was acquired' : released === 0 ? 'lock was released' : 'acquire was refused';
+  return { name, met: false, text: `No ${never}, so locks were not fully tested. Run longer, or use fewer keys.` };
+}
+
+/** Returns a map key for a key-value pair, with a fast path for string keys and numeric values. */
+const pairId = (key: Value, value: Value): string =>
+  typeof key === 'string' && typeof value === 'number'
+    ? `${value} ${key}`
+    : JSON.stringify([key, value], (_, part: unknown) => (typeof part === 'bigint' ? `${part}n` : part));
+
+const times = (count: number): string => (count === 1 ? 'once' : `${formatCount(count)} times`);
+
+export interface FunctionTally {
+  readonly invoked: number;
+  readonly ok: number;
+  readonly okInMainPhase: number;
+  /** Successful operations that were not rejected because of the current value. */
+  readonly accepted: number;
+  /** Successful operations with a result other than 0. */
+  readonly aboveZero: number;
+  /** Operations that overlap no fault (`outside`), and how many of them succeeded (`okOutside`). */
+  readonly outside: number;
+  readonly okOutside: number;
+  /** Operations that overlap no fault and for which the client threw `Refused`. */
+  readonly refusedOutside: number;
+}
+
+/** Whether a store's client threw `Refused` for another reason than a failed connection. A redirect has another code. */
+const threwRefused = (completion: HistoryEvent | undefined): boolean =>
+  completion?.error?.code === codes.abort && !/fetch failed|ECONNREFUSED/.test(completion.error.text);
+
+const emptyTally = (): { -readonly [name in keyof FunctionTally]: number } => ({
+  invoked: 0,
+  ok: 0,
+  okInMainPhase: 0,
+  accepted: 0,
+  aboveZero: 0,
+  outside: 0,
+  okOutside: 0,
+  refusedOutside: 0,
+});
+
+/**
+ * Counts the operations of each function in a single pass. `finalFrom` is the history index at which the final reads
+ * started.
+ */
+function tallyOperations({ operations, events, faults, finalFrom }: OperationsInput): (f: string) => FunctionTally {
+  const overlapsFault = overlapsAnyFault(faults);
+  const functions = new Map<string, ReturnType<typeof emptyTally>>();
+  for (const operation of operations) {
+    const { f, type, called, output } = operation;
+    let tally = functions.get(f);
+    if (tally === undefined) functions.set(f, (tally = emptyTally()));
+    tally.invoked++;
+    const isOk = type === 'ok';
+    // Failed final reads do not count, because they are retried while the cluster recovers.
+    if (called > finalFrom && !isOk) continue;
+    const isOutside = !overlapsFault(operation);
+    if (isOutside) tally.outside++;
+    if (isOutside && type === 'fail' && threwRefused(events.at(operation.returned))) tally.refusedOutside++;
+    if (!isOk) continue;
+    tally.ok++;
+    if (called < finalFrom) tally.okInMainPhase++;
+    if (isOutside) tally.okOutside++;
+    if (!effectsOf(operation).refused) tally.accepted++;
+    if (output !== 0) tally.aboveZero++;
+  }
+  return (f) => functions.get(f) ?? emptyTally();
+}
+
+type Clients = Pick<RunPlan, 'nodes' | 'concurrency'>;
+
+/**
+ * Whether a retry is guaranteed to have the same home node. After an indeterminate outcome, a client moves to another
+ * node unless the clients are spread evenly over the nodes. Plain reads are never indeterminate.
+ */
+const isPinned = ({ nodes, concurrency }: Clients, f: string): boolean =>
+  concurrency % nodes.length === 0 || ['read', 'elements', 'count'].includes(f);
+
+/**
+ * Returns an id that is the same for all attempts of a planned final read. A transaction is identified by `input`,
+ * which holds its keys.
+ */
+export function finalReadId(
+  clients: Clients,
+  { home, f, key, input }: { readonly home: string; readonly f: string; readonly key: Value; readonly input: Value },
+): string {
+  return JSON.stringify([isPinned(clients, f) ? home : null, f, key === null || key === noKey ? input : key]);
+}
+
+type FinalReadsInput = Pick<CoverageInput, 'operations' | 'finalFrom' | 'clients' | 'servers' | 'mayFailOften'>;
+
+/** Counts the planned final reads, and those that succeeded in some attempt. `nodes` kept failing the others. */
+function tallyFinalReads({ operations, finalFrom, clients, servers = clients.nodes }: FinalReadsInput): {
+  readonly planned: number;
+  readonly ok: number;
+  readonly nodes: string;
+} {
+  const homeOfOperation = ({ process }: Operation): string => homeOf(processId(process), clients.nodes);
+  /** Maps each planned read to its first failed attempt, or to null once an attempt has succeeded. */
+  const reads = new Map<string, Operation | null>();
+  for (const operation of operations) {
+    if (operation.called <= finalFrom) continue;
+    const id = finalReadId(clients, { ...operation, home: homeOfOperation(operation) });
+    if (operation.type === 'ok') reads.set(id, null);
+    else if (!reads.has(id)) reads.set(id, operation);
+  }
+  const failed = [...reads.values()].filter((read) => read !== null);
+  // A client whose home serves no clients connects to one of the servers instead.
+  const contacted = failed.flatMap((read) =>
+    servers.includes(homeOfOperation(read)) ? homeOfOperation(read) : (read.node ?? servers),
+  );
+  const nodes = [...new Set(contacted)].toSorted().join(', ');
+  return { planned: reads.size, ok: reads.size - failed.length, nodes };
+}
+
+/**
+ * Returns a final read that failed although its node had been serving others for `recoveryTime`, and no node had served
+ * its key in that time. A follower refuses all reads, so that does not explain it.
+ */
+function findStarvedRead({ operations, finalFrom, clients }: FinalReadsInput): Operation | undefined {
+  const servingSince = new Map<string, number>();
+  /** When each key was first tried. Infinity once it has been served. */
+  const waitingSince = new Map<string, number>();
+  return operations.find((operation) => {
+    const { called, type, process, invokedAt } = operation;
+    if (called <= finalFrom) return false;
+    const home = homeOf(processId(process), clients.nodes);
+    const key = finalReadId(clients, { ...operation, home: '' });
+    if (type === 'ok' && !servingSince.has(home)) servingSince.set(home, invokedAt);
+    const since = type === 'ok' ? Infinity : (waitingSince.get(key) ?? invokedAt);
+    waitingSince.set(key, since);
+    return invokedAt - Math.max(since, servingSince.get(home) ?? Infinity) >= recoveryTime;
+  });
+}
+
+/** Requires every planned final read to succeed. If calls may fail often, one node that serves its reads is enough. */
+function finalReadsServed(input: FinalReadsInput): CoverageItem {
+  const name = 'served after healing';
+  const { planned, ok, nodes } = tallyFinalReads(input);
+  if (planned === 0) return { name, met: false, text: 'The run ended before the final reads. Run it again.' };
+  const count = `${formatCount(ok)} of ${formatCount(planned)} final reads succeeded after all faults had healed.`;
+  const starved = input.mayFailOften === true ? findStarvedRead(input) : undefined;
+  if (starved !== undefined) {
+    const node = homeOf(processId(starved.process), input.clients.nodes);
+    const text = `After all faults had healed, ${node} served some final reads but kept failing others for ${inSeconds(recoveryTime)} s. Check the node logs.`;
+    return { name, met: false, text };
+  }
+  if (ok === planned || (ok > 0 && input.mayFailOften === true)) return { name, met: true, text: count };
+  return { name, met: false, text: `Only ${count} The others kept failing on ${nodes}. Check the node logs.` };
+}
+
+/** Returns a remark if some final reads never succeeded, but the coverage check did not require them. */
+export function finalReadRemarks(input: FinalReadsInput): readonly string[] {
+  if (input.mayFailOften !== true) return [];
+  const { planned, ok, nodes } = tallyFinalReads(input);
+  if (ok === 0 || ok === planned) return [];
+  return [
+    `${formatCount(planned - ok)} of ${formatCount(planned)} final reads kept failing on ${nodes}, although no fault was active.`,
+  ];
+}
+
+/**
+ * Returns a remark if the workload's keys missed a replication group. That is known only if every operation can be
+ * attributed to a group, which a router prevents.
+ */
+export function idleGroupRemarks(
+  { operations, marks }: Pick<CoverageInput, 'operations' | 'marks'>,
+  servers: readonly string[],
+): readonly string[] {
+  const history = new GroupHistory(marks);
+  const groups = history.report(servers, []);
+  if (groups.length < 2) return [];
+  const used = new Set(operations.filter(({ type }) => type === 'ok').map((one) => history.groupServing([one])));
+  const idle = groups.map(({ name }) => name).filter((name) => !used.has(name));
+  if (idle.length === 0 || used.size === 0 || used.has(undefined)) return [];
+  return [
+    `No operation succeeded in the ${idle.length === 1 ? 'group' : 'groups'} ${joinNames(idle)}. To test every group, use more keys, such as --set keys=20.`,
+  ];
+}
+
+/** Checks that each process that took part in Maelstrom's final phase got a result. */
+function importedFinalReadsServed(operations: readonly Operation[], finalFrom: number): CoverageItem {
+  const name = 'served after healing';
+  const served = new Map<number, boolean>();
+  for (const { called, process, type } of operations)
+    if (called > finalFrom) served.set(process, served.get(process) === true || type === 'ok');
+  if (served.size === 0) return { name, met: false, text: 'The history ends before the final reads.' };
+  const ok = [...served.values()].filter(Boolean).length;
+  const text = `The final reads succeeded for ${formatCount(ok)} of ${formatCount(served.size)} clients.`;
+  return { name, met: ok === served.size, text };
+}

@@ -1,0 +1,517 @@
+/** Analyzes the plan and history of a run and builds its report. Used by the `test` and `analyze` commands. */
+import { type HistoryEvent, type Operation, operationsIn } from 'knossos-ts';
+import { capitalize, formatCount } from '../../core/format.ts';
+import { inSeconds, nanoseconds } from '../../core/time.ts';
+import { isNamedTarget } from '../schedule/named-targets.ts';
+import { anyConsistencyModels } from '../../protocol/system.ts';
+import type { Incident } from '../../report/incident.ts';
+import type { MessageCounters } from '../../protocol/wire.ts';
+import type { Counts, FindingReport, FunctionReport, RunPlanSummary, RunReport } from '../../report/run-report.ts';
+import { storedOptions } from '../../core/aliases.ts';
+import { byzantineNodes, honestNodes, optionsWithByzantine } from '../plan/byzantine.ts';
+import { bugDefaults, repeatCommand, replayCommand } from '../plan/command.ts';
+import { activePattern, realPace } from '../plan/fault-pattern.ts';
+import {
+  type RunPlan,
+  type Test,
+  claimsOf,
+  claimsNothing,
+  faultNemesisNames,
+  keepsKeys,
+  primaryTargets,
+  randomPrimaryRemarks,
+} from '../plan/plan.ts';
+import { type MarkEvent, type MarkOf, mainPhaseStart, marksOf, warningsIn } from '../results/marks.ts';
+import type { ReadLogs } from '../results/node-logs.ts';
+import { type RunConditions, excuseFindings } from './assumptions.ts';
+import { checkAvailability, okFraction } from './availability-target.ts';
+import { readClocks, withClockOffsets } from './clock-error.ts';
+import { findBoundaryModels, hasTraceableReads, keyType, reportDataType } from './consistency.ts';
+import { checkByzantineCoverage, checkCoverage, finalReadRemarks, idleGroupRemarks } from './coverage.ts';
+import { describeSuspicion, findFalseSuspicions } from './false-suspicions.ts';
+import { failoverRemark, type FaultCoverageInput, unreachedRemarks, unservedRemarks } from './fault-coverage.ts';
+import { type LoggedFault, faultLog, withinAnyFault } from './fault-log.ts';
+import { faultReports } from './fault-reports.ts';
+import { GroupHistory } from './group-history.ts';
+import { findIncidents } from '../explain/incidents/incidents.ts';
+import { countMessages } from './message-counts.ts';
+import { type CheckLimits, modelReports, unclaimedFunctions } from './model-reports.ts';
+import { operationErrors } from './operation-errors.ts';
+import { checkOutages } from './outage-coverage.ts';
+import { type OutcomeInput, judge, memoryItem } from './outcome.ts';
+import { checkProperty, checkSettlement } from './property.ts';
+import { excuseAfterRefusals } from './refusals.ts';
+import { checkConvergence, checkReplicaCoverage, stalenessReport } from './replicas.ts';
+import { checkFixCoverage, checkScriptCoverage, scriptRemarks } from './script-coverage.ts';
+import { findDecider } from './transactions.ts';
+
+export interface Recording {
+  readonly test: Test;
+  /** The run's name, such as `raft-register-partition/20261120T134502.123Z`. */
+  readonly name: string;
+  /** The start time in ISO 8601 format. */
+  readonly startedAt: string;
+  readonly versions: RunReport['versions'];
+  /** How the user invoked the harness, such as `./bin/harness`. Used in the command that repeats the run. */
+  readonly program: string;
+  readonly customResultsFolder?: string | undefined;
+  /** The duration of the setup in seconds. */
+  readonly setup: number;
+  /** The messages that the hosts of a protocol system counted. A node program has its counts in the history. */
+  readonly messages?: MessageCounters | undefined;
+  readonly events: readonly HistoryEvent[];
+  /** Whether the last line of the history was incomplete and ignored. */
+  readonly torn: boolean;
+  /** Set if Maelstrom recorded the history. The plan then describes only the workload and the claim. */
+  readonly imported?: { readonly hasFinalPhase: boolean };
+}
+
+/** The minimum checking time per operation, in milliseconds. This raises the time limit for long runs. */
+const timePerOperation = 0.02;
+
+/** The maximum number of counterexamples stored per model. Further ones usually show the same problem on other keys. */
+const maxCounterexamples = 10;
+
+/**
+ * Checks a recorded run and returns its report.
+ *
+ * @throws HistoryError if the history is malformed.
+ */
+export async function analyze(
+  recording: Recording,
+  given: CheckLimits,
+  readLogs: ReadLogs = async () => {},
+): Promise<RunReport> {
+  const { test, events } = recording;
+  const { plan } = test;
+  const checkStart = performance.now();
+  const operations = operationsIn(events);
+  const limits = { ...given, milliseconds: Math.max(given.milliseconds, operations.length * timePerOperation) };
+  const marks = marksOf(events);
+  const faults = faultLog(marks);
+  const clocks = readClocks(test, faults, events.at(-1)?.time ?? 0);
+  const falseSuspicions = findFalseSuspicions(marks, faults);
+  const conditions = { nodes: plan.nodes, faults, falseSuspicions, clockError: clocks?.error };
+  const end = marks.findLast(({ mark }) => isEnd(mark))?.mark as MarkOf<'phase'> | undefined;
+  const isComplete = end !== undefined && end.interrupted !== true && findMemoryStop(marks) === undefined;
+  const finalFrom = marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final')?.index ?? Infinity;
+  const { replicas, ...eventual } = checkEventual(test, operations, marks, { isComplete, finalFrom });
+  const judgedFrom = isComplete ? finite(finalFrom) : null;
+  const { property, ...figures } = checkProperty(test.workload, operations, judgedFrom, end?.fellBehind === true);
+  // A script that stops after its last call gives the replicas no time to converge.
+  const checked = (await modelReports({ test, events, ...conditions, limits, property, ...eventual })).filter(
+    ({ model }) => model !== 'eventual' || plan.script?.ending.kind !== 'stop',
+  );
+  const { findings: recorded, excused } = extractFindings(test, marks, conditions);
+  // A finding may end the run, and with it the calls in progress.
+  const failed = isComplete && recorded.length === 0 ? checkAvailability(operations, plan.availability) : recorded;
+  const { models, findings, refusedCalls, notes: refusals } = excuseAfterRefusals(marks, checked, failed);
+  const injected = { nemeses: faultNemesisNames(test), operations, faults, marks, schedule: plan.schedule };
+  const compared = checkReplicaCoverage(replicas, models, plan.nodes.length);
+  const coverage = [...findCoverage(recording, injected, end, finalFrom, { models, findings }), ...compared];
+  const remarks = collectNotes(recording, injected, finalFrom);
+  const shrunk = findShrinkage(plan, end?.trace?.hash);
+  const found = { ...conditions, models, operations, marks, shrunk, readLogs, peeks: replicas?.divergent ?? [] };
+  const { incidents, roles } = await findIncidents({
+    ...found,
+    findings: recorded.length === 0 ? [] : findings,
+    onlyClaims: findings.some(({ kind }) => kind === 'availability'),
+    divergence: replicas?.found.refutation?.sentence,
+    byzantine: byzantineNodes(test),
+    likelyCause: (violation) => test.system.likelyCause?.(violation, optionsWithByzantine(test), plan.nodes),
+    dataType: keyType(test.workload),
+  });
+  const notes = [...refusals, ...assumptionNotes(test, conditions, incidents, excused), ...remarks];
+  const subject = describeTest(test, operations, replicas !== null);
+  return {
+    schema: 1,
+    ...identifyRun(recording),
+    ...describeRepeat(recording),
+    outcome: judge({ ...subject, models, anomaly: findAnomaly(incidents), findings, coverage, notes, refusedCalls }),
+    incidents: incidents.map((incident) => withClockOffsets(incident, clocks)),
+    roles,
+    ...describeCluster(test, conditions, marks),
+    ...(shrunk === undefined ? {} : { shrunk }),
+    models: models.map((model) => ({ ...model, counterexamples: model.counterexamples.slice(0, maxCounterexamples) })),
+    ...reportDataType(test.workload),
+    ...(limits.onlyClaims === true ? {} : measureConsistency(recording, models, operations, limits)),
+    ...(replicas === null ? {} : { convergence: replicas.report }),
+    ...readCounters(recording, marks, operations),
+    ...figures,
+    ...countOperations(operations, faults),
+    operationErrors: operationErrors(events, plan.nodes),
+    coverage,
+    faults: faultReports(faults, operations, plan.nodes),
+    findings,
+    durations: measureDurations(recording, checkStart),
+    leaderChanges: countLeaderChanges(marks),
+    trace: end?.trace ?? null,
+    files: [],
+  };
+}
+
+/** Returns the name of the first anomaly that violates a claim. */
+export const findAnomaly = (incidents: readonly Incident[]): string | undefined =>
+  incidents.find((one) => one.promised && one.models.length > 0)?.anomaly;
+
+/** Checks convergence from the nodes' final values if they were read, and otherwise from the final reads. */
+function checkEventual(
+  test: Test,
+  operations: readonly Operation[],
+  marks: readonly MarkEvent[],
+  { isComplete, finalFrom }: { readonly isComplete: boolean; readonly finalFrom: number },
+): { readonly replicas: ReturnType<typeof checkConvergence> } & ReturnType<typeof checkSettlement> {
+  const { workload } = test;
+  const onlyCompare = !hasTraceableReads(keyType(workload) ?? '');
+  // If the cluster missed a deadline that no claim sets, an absent key may still be in transit.
+  const options = { isComplete, onlyCompare, keepsKeys: keepsKeys(test) && missedDeadlines(marks).length === 0 };
+  const replicas = checkConvergence(operations, marks, honestNodes(test), options);
+  // If no node held a value, as when all abstain, their agreement shows nothing.
+  const isVacuous =
+    onlyCompare &&
+    (replicas?.found.valid === true || (test.system.kind === 'service' && replicas?.report.keys === 0)) &&
+    marks.every(({ mark }) => mark.mark !== 'peek' || Object.values(mark.values).every((value) => value === null));
+  if (replicas !== null && !isVacuous) return { replicas, eventual: replicas.found };
+  return { replicas: null, ...checkSettlement(workload, operations, isComplete, finalFrom) };
+}
+
+const finite = (index: number): number | null => (index === Infinity ? null : index);
+
+function findCoverage(
+  { test, imported, events }: Recording,
+  injected: FaultCoverageInput,
+  end: MarkOf<'phase'> | undefined,
+  finalFrom: number,
+  { models, findings }: Pick<RunReport, 'models' | 'findings'>,
+): RunReport['coverage'] {
+  const { plan, system, workload } = test;
+  const { operations, faults, marks } = injected;
+  const ended = end !== undefined;
+  const interrupted = end?.interrupted === true;
+  // The run of a program ends at its first finding, and any run at an endless loop. That explains what was not tested.
+  if (system.kind === 'program' && marks.some(({ mark }) => mark.mark === 'finding' && mark.node !== '')) return [];
+  if (marks.some(({ mark }) => mark.mark === 'finding' && mark.kind === 'runaway')) return [];
+  const outOfMemory = findMemoryStop(marks);
+  if (outOfMemory !== undefined) return [{ name: memoryItem, met: false, text: outOfMemory }];
+  if (plan.script !== undefined) {
+    const hasFailed = findings.length > 0 || models.some(({ judged, valid }) => judged && valid === false);
+    const fix = hasFailed || !ended || interrupted ? [] : checkFixCoverage(plan.script, plan, end.hadFailover);
+    return [...checkScriptCoverage(plan.script, operations, faults, end), ...fix];
+  }
+  const common = checkCoverage({
+    ...injected,
+    primaryTargets: system.kind === 'service' && system.leadership === undefined ? primaryTargets(test) : [],
+    namedTargets: namedTargets(test),
+    events,
+    clients: plan,
+    servers: servingNodes(test),
+    isStore: system.kind === 'service',
+    mayFailOften: workload.mayFailOften === true,
+    imported,
+    functions: workload.functions(plan.workloadOptions),
+    hasProperty: workload.property !== undefined,
+    ended,
+    interrupted,
+    missedDeadlines: missedDeadlines(marks),
+    finalFrom,
+    churnEnd: plan.shifts === undefined ? undefined : (mainPhase(marks)?.to ?? Infinity),
+  });
+  const main = imported === undefined ? mainPhase(marks) : null;
+  // A protocol may need all its nodes, and the liveness phase checks its claimed availability.
+  const keepsMajority = plan.shifts !== undefined && system.kind !== 'protocol';
+  const failover = system.failoverWithin ?? 0;
+  const outages = main === null ? [] : [checkOutages({ operations, faults, main, keepsMajority, failover })];
+  return [...common, ...outages, ...checkByzantineCoverage(byzantineNodes(test), findCounters(marks)?.counters)];
+}
+
+/** Returns the requested variants that name a fixed role, a node or a group. A schedule or script has its own targets. */
+function namedTargets({ plan, system, selections }: Test): readonly string[] {
+  if (plan.schedule !== undefined || plan.script !== undefined) return [];
+  const roles = system.roleOf === undefined ? [] : (system.roles ?? []);
+  return selections
+    .flatMap(({ nemesis, variants }) =>
+      variants.flatMap(({ name }) => (isNamedTarget(nemesis, name, roles) ? `${nemesis.name}:${name}` : [])),
+    )
+    .filter((name) => plan.nemeses.includes(name));
+}
+
+const servingNodes = ({ plan, system }: Test): readonly string[] =>
+  plan.nodes.filter((node) => system.servesClients?.(node) !== false);
+
+const findCounters = (marks: readonly MarkEvent[]): MarkOf<'counters'> | undefined =>
+  marks.findLast(({ mark }) => mark.mark === 'counters')?.mark as MarkOf<'counters'> | undefined;
+
+const measureDurations = ({ setup, events }: Recording, checkStart: number): RunReport['durations'] => ({
+  setup,
+  run: inSeconds(nanoseconds((events.at(-1)?.time ?? 0) - (events[0]?.time ?? 0))),
+  check: (performance.now() - checkStart) / 1000,
+});
+
+/** The causes that shrinking established hold only for a run that takes the same steps. */
+const findShrinkage = ({ shrunk }: RunPlan, hash: string | undefined): RunPlan['shrunk'] =>
+  shrunk?.trace === undefined || shrunk.trace === hash ? shrunk : undefined;
+
+const identifyRun = ({
+  test,
+  name,
+  startedAt,
+  versions,
+}: Recording): Pick<RunReport, 'name' | 'startedAt' | 'versions' | 'plan'> => ({
+  name,
+  startedAt,
+  versions,
+  plan: summarizePlan(test.plan, bugDefaults(test)),
+});
+
+function describeRepeat({
+  test,
+  name,
+  program,
+  customResultsFolder,
+}: Recording): Pick<RunReport, 'command' | 'planCommand'> {
+  const command = repeatCommand(test, program, customResultsFolder);
+  if (test.plan.script === undefined) return { command };
+  return { command: replayCommand(name, program, customResultsFolder), planCommand: command };
+}
+
+function readCounters(
+  { test: { system, plan }, messages: hosted }: Recording,
+  marks: readonly MarkEvent[],
+  operations: readonly Operation[],
+): Pick<RunReport, 'counters' | 'figures' | 'messages' | 'availability'> {
+  const last = findCounters(marks);
+  const messages = countMessages(hosted ?? last?.counters ?? {}, operations.length);
+  const required = plan.availability ?? null;
+  return {
+    ...(last === undefined ? {} : { counters: last.counters, figures: system.figures?.(last.counters) ?? [] }),
+    ...(messages === undefined ? {} : { messages }),
+    ...((messages === undefined || hosted !== undefined) && required === null
+      ? {}
+      : { availability: { okFraction: okFraction(operations), required } }),
+  };
+}
+
+/** Computing Delta-atomicity gets its own time limit: one sixth of the limit for checking the models. */
+const deltaDivisor = 6;
+
+/** Computes the measurements that do not depend on the claims. */
+function measureConsistency(
+  { test }: Recording,
+  models: RunReport['models'],
+  operations: readonly Operation[],
+  { milliseconds, bytes }: CheckLimits,
+): Pick<RunReport, 'consistency' | 'staleness'> {
+  if (test.workload.decides.length === 0 && test.workload.property !== undefined) return {};
+  const isOfRegisters = test.workload.decides.some(({ dataModel }) => hasTraceableReads(dataModel));
+  const isLinearizable = models.some(({ model, valid }) => model === 'linearizable' && valid === true);
+  const budget = { isLinearizable, milliseconds: milliseconds / deltaDivisor, bytes };
+  const staleness = isOfRegisters ? stalenessReport(operations, budget) : undefined;
+  return { consistency: findBoundaryModels(models), ...(staleness === undefined ? {} : { staleness }) };
+}
+
+/** Returns the remarks on a run. They do not affect the verdict. */
+function collectNotes({ test, torn }: Recording, injected: FaultCoverageInput, finalFrom: number): readonly string[] {
+  const { operations, marks, faults } = injected;
+  const { system, workload, plan } = test;
+  const pattern = activePattern(plan);
+  const timing = pattern === 'long' ? undefined : { pattern, pace: realPace(test) };
+  const failover = system.hasFixedLeader === true ? null : failoverRemark(faults, marks, plan.nodes, timing);
+  const missing = findMissingVariants(plan, faults).filter((name) => !namedTargets(test).includes(name));
+  // Inferred from the history, because a user's protocol may be leaderless without declaring it.
+  const isLeaderless = system.kind === 'protocol' && faults.length > 0 && countLeaderChanges(marks) === null;
+  const early = marks.find(({ mark }) => mark.mark === 'phase' && mark.violated === true);
+  return [
+    ...(early === undefined ? [] : [describeEarlyStop(early, marks, inSeconds(plan.timeLimit))]),
+    ...(isChurnIncomplete(plan, marks)
+      ? [`The time limit ended quorum churn before all ${plan.shifts} quorum changes were made. Raise --time-limit.`]
+      : []),
+    ...idleGroupRemarks(injected, servingNodes(test)),
+    ...unreachedRemarks(injected, plan.nodes),
+    ...(failover === null ? [] : [failover]),
+    ...(plan.script === undefined ? unservedRemarks({ ...injected, isStore: system.kind === 'service' }) : []),
+    ...(plan.script === undefined
+      ? finalReadRemarks({ operations, finalFrom, clients: plan, mayFailOften: workload.mayFailOften === true })
+      : []),
+    ...(isLeaderless ? randomPrimaryRemarks(system.name, primaryTargets(test)) : []),
+    ...(missing.length === 0
+      ? []
+      : [`No ${missing.join(' or ')} fault was injected. Run longer, or select fewer nemeses.`]),
+    ...(torn ? ['The last line of the history is incomplete and was ignored.'] : []),
+    ...(plan.promise === undefined
+      ? []
+      : [`Checked against --claim ${plan.promise} instead of the claims of ${systemTitle(system)}.`]),
+    ...(system.remarks?.(optionsWithByzantine(test), plan.nodes) ?? []),
+    // A workload's remarks assume that its own generator made the calls.
+    ...(plan.script === undefined
+      ? (workload.remarks?.(operations, plan.workloadOptions, finalFrom) ?? [])
+      : scriptRemarks(test, missedDeadlines(marks))),
+  ];
+}
+
+/** Returns the requested variants that were never injected, provided that some other fault was. */
+const findMissingVariants = ({ nemeses, strikes }: RunPlan, faults: readonly LoggedFault[]): readonly string[] =>
+  faults.length === 0 || strikes !== undefined
+    ? []
+    : nemeses.filter(
+        (name) => name.includes(':') && !faults.some(({ begin }) => `${begin.nemesis}:${begin.variant}` === name),
+      );
+
+/**
+ * Whether the time limit cut quorum churn short. If all quorum changes complete, the main phase ends before the limit.
+ */
+function isChurnIncomplete({ shifts, timeLimit }: RunPlan, marks: readonly MarkEvent[]): boolean {
+  const main = mainPhase(marks);
+  return shifts !== undefined && main !== null && main.to - main.from >= timeLimit;
+}
+
+/** Returns the interval of the main phase, or null if it never started or never ended. */
+function mainPhase(marks: readonly MarkEvent[]): { readonly from: number; readonly to: number } | null {
+  const [main, next] = marks.filter(({ mark }) => mark.mark === 'phase');
+  return main === undefined || next === undefined ? null : { from: main.at, to: next.at };
+}
+
+/** Explains that `--stop-early` ended the main phase. */
+function describeEarlyStop({ at }: MarkEvent, marks: readonly MarkEvent[], planned: number): string {
+  const startedAt = mainPhaseStart(marks) ?? 0;
+  const took = inSeconds(nanoseconds(at - startedAt)).toFixed(1);
+  return `The main phase stopped at the first violation, after ${took} of ${planned} s (--stop-early).`;
+}
+
+/** Counts the leader changes of all groups. Returns null if no leader was ever seen. */
+function countLeaderChanges(marks: readonly MarkEvent[]): number | null {
+  const groups = marks.flatMap(({ mark }) => (mark.mark === 'leader' ? [mark.group] : []));
+  return groups.length === 0 ? null : groups.length - new Set(groups).size;
+}
+
+const missedDeadlines = (marks: readonly MarkEvent[]): readonly string[] =>
+  marks.flatMap(({ mark }) => (mark.mark === 'note' ? [mark.text] : []));
+
+/** Returns the explanation if the run was stopped for lack of memory. */
+const findMemoryStop = (marks: readonly MarkEvent[]): string | undefined =>
+  marks.flatMap(({ mark }) => (mark.mark === 'finding' && mark.kind === 'memory' ? [mark.text] : []))[0];
+
+const isEnd = (mark: MarkEvent['mark']): boolean => mark.mark === 'phase' && mark.phase === 'end';
+
+const systemTitle = ({ name, title }: Test['system']): string => title ?? capitalize(name);
+
+/** Returns what the outcome needs to know about the test. `hasReplicas` means that the nodes' final values were read. */
+function describeTest(
+  test: Test,
+  operations: readonly Operation[],
+  hasReplicas: boolean,
+): Pick<OutcomeInput, 'subject' | 'bug' | 'decidable' | 'unclaimed' | 'claimsNothing' | 'isScript' | 'hasResults'> {
+  const { bug, script } = test.plan;
+  const title = systemTitle(test.system);
+  return {
+    subject: bug === null ? title : `${title} with the bug ${bug}`,
+    bug,
+    decidable: anyConsistencyModels.filter(
+      (model) => findDecider(test.workload, model) !== undefined || (model === 'eventual' && hasReplicas),
+    ),
+    unclaimed: unclaimedFunctions(test),
+    claimsNothing: claimsNothing(test),
+    isScript: script !== undefined,
+    hasResults: operations.some(({ type }) => type === 'ok'),
+  };
+}
+
+function extractFindings(
+  test: Test,
+  marks: readonly MarkEvent[],
+  conditions: RunConditions,
+): ReturnType<typeof excuseFindings> {
+  const recorded = marks.flatMap(({ mark }) => {
+    if (mark.mark !== 'finding' || mark.kind === 'memory') return [];
+    const { kind, node, at, text } = mark;
+    return [{ kind, node, at, text }];
+  });
+  return excuseFindings(recorded, claimsOf(test), test.workload.functions(test.plan.workloadOptions), conditions);
+}
+
+/** Returns the fields of the report that only some kinds of systems have. */
+function describeCluster(
+  test: Test,
+  { falseSuspicions, clockError, faults }: RunConditions,
+  marks: readonly MarkEvent[],
+): Pick<
+  RunReport,
+  'falseSuspicions' | 'clockError' | 'byzantine' | 'brokenRing' | 'groups' | 'fixedRoles' | 'warnings'
+> {
+  const { system, plan } = test;
+  const groups = new GroupHistory(marks).report(plan.nodes, faults);
+  const fixedRoles = (system.roles ?? []).map((name) => ({
+    name,
+    nodes: plan.nodes.filter((node) => system.roleOf?.(node) === name),
+  }));
+  const warnings = warningsIn(marks);
+  const [first] = falseSuspicions;
+  const byzantine = byzantineNodes(test);
+  const [brokenRing] = marks.flatMap(({ at, mark }) =>
+    mark.mark === 'broken-ring' ? [{ at, summary: mark.summary, nodes: mark.nodes }] : [],
+  );
+  return {
+    ...(first === undefined ? {} : { falseSuspicions: { count: falseSuspicions.length, first } }),
+    ...(clockError === undefined ? {} : { clockError }),
+    ...(byzantine.length === 0 ? {} : { byzantine }),
+    ...(brokenRing === undefined ? {} : { brokenRing }),
+    ...(groups.length === 0 ? {} : { groups }),
+    ...(system.roleOf === undefined ? {} : { fixedRoles }),
+    ...(warnings.length === 0 ? {} : { warnings }),
+  };
+}
+
+/** Returns the remarks on exceeded assumptions: the findings that they excuse, or the one that `--claim` overrides. */
+function assumptionNotes(
+  { plan, system }: Test,
+  { faults, falseSuspicions }: RunConditions,
+  [incident]: readonly Incident[],
+  excused: readonly FindingReport[],
+): readonly string[] {
+  const suspicion = incident?.falseSuspicion ?? falseSuspicions[0];
+  if (plan.promise === undefined || suspicion === undefined)
+    return excused.map(({ text }) => `Not a finding, because an assumption was exceeded: ${text}`);
+  const count = formatCount(falseSuspicions.length);
+  return [
+    `${capitalize(describeSuspicion(suspicion, faults))}. ${systemTitle(system)} assumes no false suspicion, and this run had ${count}.`,
+  ];
+}
+
+function countOperations(
+  operations: readonly Operation[],
+  faults: readonly LoggedFault[],
+): { readonly counts: Counts; readonly functions: readonly FunctionReport[] } {
+  const none = { operations: 0, ok: 0, fail: 0, info: 0 };
+  const counts = { ...none, okDuringFaults: 0 };
+  const functions = new Map<string, typeof none>();
+  const isDuringFault = withinAnyFault(faults);
+  for (const operation of operations) {
+    const { f, type } = operation;
+    let own = functions.get(f);
+    if (own === undefined) functions.set(f, (own = { ...none }));
+    own.operations++;
+    own[type]++;
+    counts.operations++;
+    counts[type]++;
+    if (type === 'ok' && isDuringFault(operation)) counts.okDuringFaults++;
+  }
+  const names = [...functions.keys()].toSorted();
+  return { counts, functions: names.map((f) => ({ f, ...(functions.get(f) ?? none) })) };
+}
+
+const summarizePlan = (plan: RunPlan, setByBug: readonly string[]): RunPlanSummary => ({
+  system: plan.system,
+  bug: plan.bug,
+  ...(setByBug.length === 0 ? {} : { bugDefaults: setByBug }),
+  workload: plan.workload,
+  ...storedOptions(plan),
+  nemeses: plan.nemeses,
+  environment: plan.environment,
+  environmentReason: plan.environmentReason,
+  nodes: plan.nodes,
+  concurrency: plan.concurrency,
+  rate: plan.rate,
+  timeLimit: inSeconds(plan.timeLimit),
+  nemesisInterval: inSeconds(plan.nemesisInterval),
+  seed: plan.seed,
+  ...(plan.promise === undefined ? {} : { promise: plan.promise }),
+});

@@ -1,0 +1,69 @@
+/** Chooses and validates the fault pattern of a run on processes or containers. */
+import { UsageError } from '../../core/errors.ts';
+import { unknownName } from '../../core/suggest.ts';
+import { type Duration, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
+import { type FaultPattern, canChurn, faultPatterns, hasRealShortFaults } from '../schedule/real/pattern.ts';
+import { longestTimeout } from './options.ts';
+import { type RunPlan, type Test, isFaulty } from './plan.ts';
+
+const supportsPatterns = ({ plan, system }: Test): boolean =>
+  (plan.environment === 'local' || plan.environment === 'docker') && system.kind !== 'program';
+
+/** Returns the test with the requested pattern, or with the default. `isAll` means `--nemesis all`. */
+export function withFaultPattern(test: Test, requested: string | undefined, isAll: boolean): Test {
+  const { plan } = test;
+  const faultPattern = requested === undefined ? defaultPattern(test, isAll) : findPattern(requested);
+  if (faultPattern === 'long' && requested !== undefined && plan.strikes !== undefined)
+    throw new UsageError('--fault-pattern long has no fault bursts. Remove --fault-bursts, or choose another pattern.');
+  // A matrix passes the same flags to its run without faults.
+  if (faultPattern === 'long' || !isFaulty(test)) return test;
+  if (plan.environment === 'sim')
+    throw new UsageError(
+      '--fault-pattern is for processes and containers. In simulation, use --fault-bursts, --quorum-churn or harness explore.',
+    );
+  if (!supportsPatterns(test))
+    throw new UsageError(
+      `--fault-pattern ${faultPattern} does not support node programs or running clusters. Remove it, or use harness explore.`,
+    );
+  if (plan.schedule !== undefined)
+    throw new UsageError(
+      '--schedule cannot be combined with --fault-pattern, because it lists every fault. Remove --fault-pattern.',
+    );
+  if (!test.selections.some(hasRealShortFaults))
+    throw new UsageError(
+      `--fault-pattern ${faultPattern} needs partition, kill, pause or power, within the assumptions of the system's claims. Add one of them to --nemesis, or use --fault-pattern long.`,
+    );
+  return { ...test, plan: { ...plan, faultPattern } };
+}
+
+/** Quorum churn found the most violations in the comparison of docs/fault-patterns.md. */
+function defaultPattern(test: Test, isAll: boolean): FaultPattern {
+  if (!supportsPatterns(test) || test.plan.schedule !== undefined) return 'long';
+  if (test.plan.strikes !== undefined) return 'bursts';
+  if (!isAll || !hasTimeForChurn(test)) return 'long';
+  return canChurn(test.selections.filter(hasRealShortFaults), test.plan.nodes.length) ? 'churn' : 'long';
+}
+
+/** Long faults overlap, but churn uses the nemeses one after another. A shorter run may end before each has had a turn. */
+const hasTimeForChurn = (test: Test): boolean =>
+  test.plan.timeLimit >= Math.max(seconds(60), 10 * test.plan.nemesisInterval, 30 * realPace(test));
+
+function findPattern(name: string): FaultPattern {
+  const pattern = faultPatterns.find((known) => known === name);
+  if (pattern === undefined) throw unknownName('fault pattern', name, faultPatterns);
+  return pattern;
+}
+
+/** The pattern that a run follows. A plan that was derived from another, for example by shrinking, may override it. */
+export const activePattern = ({ faultPattern = 'long', environment, schedule }: RunPlan): FaultPattern =>
+  environment === 'sim' || schedule !== undefined ? 'long' : faultPattern;
+
+/**
+ * The unit of time of short faults on real nodes: an estimate of the system's longest timeout. A failover takes about
+ * two timeouts, and a long fault about five.
+ */
+export function realPace({ plan, system }: Test): Duration {
+  const timeout = milliseconds(longestTimeout(system.options, plan.systemOptions));
+  const estimate = Math.max(timeout, (system.failoverWithin ?? 0) / 2, plan.nemesisInterval / 5);
+  return plan.strikes ?? nanoseconds(Math.ceil(estimate));
+}

@@ -1,0 +1,289 @@
+/**
+ * The plan of a run: everything that determines the run, as plain data. It is saved in test.json, so that the run can
+ * be analyzed and repeated. A `Test` is a plan whose names have been resolved.
+ */
+import type { NodeId } from '../../core/ids.ts';
+import { type Duration, inSeconds, milliseconds } from '../../core/time.ts';
+import type { EnvironmentName } from '../../environments/environment.ts';
+import type { OptionValues, Workload, WorkloadPlan } from '../../generators/workload.ts';
+import type { ChurnPreset } from '../schedule/churn/profile.ts';
+import type { FaultPattern } from '../schedule/real/pattern.ts';
+import type { ScriptedFault } from '../schedule/scripted-scheduler.ts';
+import type { NemesisSelection } from '../schedule/selection.ts';
+import type { SystemOptions } from '../../protocol/protocol.ts';
+import { plainClaim, type AnyConsistencyModel, type Bug, type Claim, type System } from '../../protocol/system.ts';
+import type { Shrinkage } from '../../report/shrinkage.ts';
+import type { Script } from '../script/script.ts';
+import { type PlannedNetwork, maxRoundTrip } from './network.ts';
+
+/** The files in which harness looks for a configuration without `--config`, in order. */
+export const defaultConfigFiles: readonly string[] = ['ts', 'mts', 'js', 'mjs'].map((end) => `harness.config.${end}`);
+
+/** A user's file that defines parts of the run. */
+export interface Source {
+  /** The flag that selects the file. */
+  readonly flag: 'system' | 'config' | 'bin';
+  /** The absolute path of the file. */
+  readonly path: string;
+  /** The absolute path of the configuration that was loaded beside `--system FILE`. */
+  readonly config?: string | undefined;
+  /** The arguments of a node program. */
+  readonly args?: readonly string[] | undefined;
+  /** The flags whose defaults the file overrides. */
+  readonly defaults: readonly string[];
+}
+
+/** The field names are part of the test.json format, which is why some differ from their flags. */
+export interface RunPlan {
+  readonly system: string;
+  /** Null if the run uses only built-in parts. */
+  readonly source: Source | null;
+  readonly bug: string | null;
+  /** Every option of the system with its value. */
+  readonly systemOptions: OptionValues;
+  readonly workload: string;
+  readonly workloadOptions: OptionValues;
+  /** In command-line syntax: `partition:ring`, `kill`. */
+  readonly nemeses: readonly string[];
+  readonly environment: EnvironmentName;
+  readonly environmentReason: string;
+  /** An existing cluster: the values of `--nodes` and `--fault-script`. Absent if the harness starts the nodes. */
+  readonly cluster?: RunningCluster | undefined;
+  readonly nodes: readonly NodeId[];
+  /** The number of client threads. */
+  readonly concurrency: number;
+  /** Operations per second, across all threads. */
+  readonly rate: number;
+  /** The length of the main phase, excluding setup, healing and the final reads. */
+  readonly timeLimit: Duration;
+  /** The mean pause between two faults. */
+  readonly nemesisInterval: Duration;
+  /**
+   * `--fault-bursts`: if set, faults are short and come in quick succession. The value is the system's longest timeout,
+   * from which all fault timings are derived.
+   */
+  readonly strikes?: Duration | undefined;
+  /**
+   * `--quorum-churn`: if set, the short faults do not come in bursts, but leave a bare majority running and keep
+   * changing its members. The main phase ends after this many changes, or at its time limit.
+   */
+  readonly shifts?: number | undefined;
+  /** `--fault-pattern`: the timing of faults on processes and containers. Default: long faults. */
+  readonly faultPattern?: FaultPattern | undefined;
+  /** `--churn-profile`. Default: the seed chooses one. */
+  readonly churnProfile?: ChurnPreset | undefined;
+  /** `--no-assertions`: only what clients observe can fail the run. */
+  readonly assertions?: false | undefined;
+  /** If set, exactly these faults are injected. */
+  readonly schedule?: PlannedSchedule | undefined;
+  /** If set, the run follows this script instead of the nemeses and the workload's generator. Simulation only. */
+  readonly script?: Script | undefined;
+  readonly seed: number;
+  readonly attemptTimeout: Duration;
+  readonly operationTimeout: Duration;
+  /** `--network`: the network conditions that differ from the defaults. Only for the simulation and node programs. */
+  readonly weather: PlannedNetwork;
+  /** The limits of each node, in bytes and CPUs. Null means unlimited. Containers only. */
+  readonly nodeLimits: { readonly memory: number | null; readonly cpus: number | null };
+  /** Whether a liveness phase follows the main phase (see drive/liveness.ts). */
+  readonly liveness: boolean;
+  /** Whether the run ends at the first violation. A script also skips the final reads after a stall. */
+  readonly stopsEarly?: boolean | undefined;
+  /** `--claim`: if set, the history is checked against this model instead of the system's claims. */
+  readonly promise?: AnyConsistencyModel | undefined;
+  /** `--availability`: the fraction of calls that must succeed. */
+  readonly availability?: number | undefined;
+  /** Set if this run is the result of shrinking another run. */
+  readonly shrunk?: Shrinkage | undefined;
+}
+
+export interface PlannedSchedule {
+  /** The path of the schedule file, as the user gave it. */
+  readonly file: string;
+  /** The origin of the fault times. Defaults to the start of the run, before setup. */
+  readonly timesFrom?: 'main-phase' | undefined;
+  /** `--match-roles`: whether faults hit the nodes with the recorded roles instead of the named nodes. */
+  readonly matchesRoles?: boolean | undefined;
+  readonly faults: readonly ScriptedFault[];
+}
+
+export interface RunningCluster {
+  /** The node addresses, as `host:port,host:port`. */
+  readonly nodes: string;
+  /** The path of the fault script. */
+  readonly faults: string | null;
+}
+
+export interface Test {
+  readonly plan: RunPlan;
+  readonly system: System;
+  readonly bug: Bug | null;
+  readonly workload: Workload;
+  readonly selections: readonly NemesisSelection[];
+}
+
+export interface Defaults {
+  readonly workload: string;
+  readonly nemesis: string;
+  readonly concurrency: string;
+  readonly rate: number;
+  /** In seconds. */
+  readonly timeLimit: number;
+  /** In seconds. */
+  readonly nemesisInterval: number;
+  /** In seconds. */
+  readonly attemptTimeout: number;
+  /** In seconds. */
+  readonly operationTimeout: number;
+}
+
+/**
+ * Returns the defaults for an environment. Simulated runs are shorter and have more frequent faults, because a
+ * simulated cluster elects leaders and heals sooner.
+ */
+export const defaultsOf = (environment: EnvironmentName): Defaults => ({
+  workload: 'register',
+  nemesis: 'none',
+  concurrency: '2n',
+  rate: 100,
+  timeLimit: environment === 'sim' ? 20 : 60,
+  nemesisInterval: environment === 'sim' ? 2 : 5,
+  attemptTimeout: 1,
+  operationTimeout: 5,
+});
+
+/** Returns the defaults for a system. If its clients follow a failover themselves, calls and faults must outlast it. */
+export function defaultsForSystem(environment: EnvironmentName, { failoverWithin }: System): Defaults {
+  const defaults = defaultsOf(environment);
+  const failover = failoverWithin === undefined ? 0 : inSeconds(failoverWithin);
+  return {
+    ...defaults,
+    timeLimit: Math.max(defaults.timeLimit, 8 * failover),
+    nemesisInterval: Math.max(defaults.nemesisInterval, 2 * failover),
+    attemptTimeout: Math.max(defaults.attemptTimeout, failover),
+    operationTimeout: Math.max(defaults.operationTimeout, failover),
+  };
+}
+
+/** The number of nodes of a run that sets none. */
+export const defaultNodeCount = ({ nodeCount = 5 }: Pick<System, 'nodeCount'>): number => nodeCount;
+
+/** The seed of the run's random streams. A script may come from another seed than the run that it was shrunk from. */
+export const simulationSeed = ({ script, seed }: RunPlan): number => script?.seed ?? seed;
+
+export const systemOptionsOf = (plan: RunPlan): SystemOptions => ({ bug: plan.bug, values: plan.systemOptions });
+
+/**
+ * The claims that the run is checked against: the system's claims under the plan's options, or the model given by
+ * `--claim`.
+ */
+export function claimsOf({ system, plan, workload }: Pick<Test, 'system' | 'plan' | 'workload'>): readonly Claim[] {
+  const own = ownClaims({ system, plan });
+  if (plan.promise === undefined) return claimsAbout(workload.functions(plan.workloadOptions), own);
+  const claim = plainClaim(plan.promise, system.operations);
+  const eventual = own.find(({ model }) => model === 'eventual');
+  if (plan.promise !== 'eventual' || eventual === undefined) return [claim];
+  // The system's own claim still defines what it converges to, and how long that may take.
+  const { recoversWithin: _recovery, ...convergence } = eventual;
+  return [{ ...convergence, ...claim }];
+}
+
+/** The system's claims under the plan's options, ignoring `--claim`. Throws a UsageError if it rejects the options. */
+export const ownClaims = ({ system, plan }: Pick<Test, 'system' | 'plan'>): readonly Claim[] =>
+  system.claims(systemOptionsOf(plan), plan.nodes, maxRoundTrip(plan.weather));
+
+/** Whether the system has no claim at all under the plan's options, and `--claim` supplies none. */
+export const claimsNothing = (test: Pick<Test, 'system' | 'plan'>): boolean =>
+  test.plan.promise === undefined && ownClaims(test).length === 0;
+
+/**
+ * Keeps the claims that cover any of these functions. The assumptions of other claims must not limit the faults of a
+ * run.
+ */
+export const claimsAbout = (functions: readonly string[], claims: readonly Claim[]): readonly Claim[] =>
+  claims.filter(({ operations }) => functions.some((f) => operations.includes(f)));
+
+/** Whether one of the system's own claims assumes that no suspicion is false, even if `--claim` replaces them. */
+export const assumesNoFalseSuspicion = (test: Pick<Test, 'system' | 'plan' | 'workload'>): boolean =>
+  claimsOf({ ...test, plan: { ...test.plan, promise: undefined } }).some(
+    ({ assumes }) => assumes.noFalseSuspicion === true,
+  );
+
+/** Whether a claim guarantees that a key with an acknowledged write does not end absent. */
+export const keepsKeys = (test: Test): boolean => claimsOf(test).some((claim) => claim.keepsKeys === true);
+
+/** Whether the harness can read each node's local value of a key. */
+export const canPeek = (system: System): boolean =>
+  system.kind === 'service' ? system.peek !== undefined : system.kind === 'protocol';
+
+export const workloadPlanOf = (plan: RunPlan): WorkloadPlan => ({
+  values: plan.workloadOptions,
+  rate: plan.rate,
+  timeLimit: plan.timeLimit,
+  nodeCount: plan.nodes.length,
+  concurrency: plan.concurrency,
+});
+
+/** Whether the run injects any faults. */
+export const isFaulty = (test: Test): boolean => test.selections.some(({ variants }) => variants.length > 0);
+
+const short = milliseconds(1000);
+
+/** Whether some faults are so short that the environment must confirm them quickly. */
+export const hasShortFaults = ({ environment, strikes, schedule, script }: RunPlan): boolean =>
+  script?.quickChecks ??
+  (strikes !== undefined ||
+    (environment === 'sim' && schedule?.faults.some(({ at, until }) => until - at < short) === true));
+
+/** Whether fault bursts may follow broadcasts: the system's crashes interrupt them, and `kill` has the only short faults. */
+export const canFollowBroadcasts = ({ system, selections }: Pick<Test, 'system' | 'selections'>): boolean =>
+  system.kind === 'protocol' &&
+  system.interruptsBroadcasts === true &&
+  selections.flatMap(({ nemesis }) => (nemesis.strike === undefined ? [] : nemesis.name)).join() === 'kill';
+
+/** The names of the nemeses that inject faults: all but `none`. */
+export const faultNemesisNames = ({ selections }: Pick<Test, 'selections'>): readonly string[] =>
+  selections.filter(({ variants }) => variants.length > 0).map(({ nemesis }) => nemesis.name);
+
+/**
+ * The name of the run's directory in the results folder, such as `raft-register-partition+kill`. Safe for file systems
+ * and shells.
+ */
+export const runName = (plan: RunPlan): string =>
+  [plan.system, plan.workload, plan.nemeses.map((choice) => choice.replace(':', '.')).join('+')]
+    .map((part) => part.replaceAll(/[^\w.+-]/g, '_'))
+    .join('-');
+
+/** The minimum and maximum of `--rate`. */
+export const rateLimits = [0.1, 1_000_000] as const;
+
+/** The minimum and maximum of each duration flag, in seconds. */
+export const durationLimits = {
+  'time-limit': [0.1, 86_400],
+  'nemesis-interval': [0.01, 86_400],
+  'fault-bursts': [0.01, 3_600],
+  'attempt-timeout': [0.01, 3_600],
+  'operation-timeout': [0.01, 3_600],
+} as const;
+
+/**
+ * The names of the faults that the user aimed at the primary, such as `kill:primary`. Empty if the run follows a
+ * schedule.
+ */
+export const primaryTargets = ({ plan, selections }: Test): readonly string[] =>
+  plan.schedule !== undefined
+    ? []
+    : selections
+        .flatMap(({ nemesis, variants }) =>
+          variants.flatMap(({ name, targetsPrimary }) => (targetsPrimary === true ? `${nemesis.name}:${name}` : [])),
+        )
+        .filter((name) => plan.nemeses.includes(name));
+
+/**
+ * Returns a remark that these faults hit a random node because the system is leaderless. Empty if there are no such
+ * faults.
+ */
+export const randomPrimaryRemarks = (system: string, targets: readonly string[]): readonly string[] =>
+  targets.length === 0
+    ? []
+    : [`The system ${system} has no leader, so a random node is chosen for ${targets.join(' and ')}.`];

@@ -1,0 +1,37 @@
+/** The timing of `--schedule`: which faults fit into a run, and how long its main phase must last for them. */
+import { type Duration, type Instant, inSeconds, instant, nanoseconds } from '../../core/time.ts';
+import { type ScriptedFault, openEnd } from '../schedule/scripted-scheduler.ts';
+import type { PlannedSchedule, RunPlan } from './plan.ts';
+
+type Timed = Pick<RunPlan, 'schedule' | 'timeLimit'>;
+
+/** Returns all faults, sorted by start time, on the clock of a run whose main phase starts at `mainAt`. */
+export function scheduledFaults(schedule: PlannedSchedule | undefined, mainAt: Instant): readonly ScriptedFault[] {
+  const origin = schedule?.timesFrom === 'main-phase' ? mainAt : 0;
+  const onClock = (time: Instant): Instant => (time === openEnd ? time : instant(origin + time));
+  return (schedule?.faults ?? [])
+    .map((fault) => ({ ...fault, at: onClock(fault.at), until: onClock(fault.until) }))
+    .toSorted((one, other) => one.at - other.at);
+}
+
+/** The faults that start before the time limit. */
+export const injectedFaults = ({ schedule, timeLimit }: Timed, mainAt: Instant): readonly ScriptedFault[] =>
+  scheduledFaults(schedule, mainAt).filter(({ at }) => at < mainAt + timeLimit);
+
+/** The time limit, extended until every injected fault has reached its scheduled end. */
+export const mainPhaseLength = (plan: Timed, mainAt: Instant): Duration =>
+  injectedFaults(plan, mainAt).reduce(
+    (length, { until }) => (until === openEnd ? length : nanoseconds(Math.max(length, until - mainAt))),
+    plan.timeLimit,
+  );
+
+/** The minimum length of an open-ended fault in seconds, unless the user sets the time limit. */
+const minOpenFault = 5;
+
+/** The time limit, in whole seconds, that covers every fault. */
+export const timeLimitFor = ({ faults }: PlannedSchedule): number =>
+  faults.reduce((limit, { at, until }) => {
+    const start = Math.floor(inSeconds(nanoseconds(at)));
+    const end = until === openEnd ? start + minOpenFault : Math.ceil(inSeconds(nanoseconds(until)));
+    return Math.max(limit, start + 1, end);
+  }, 0);

@@ -1,0 +1,145 @@
+/**
+ * Injects fault bursts that kill nodes just after they have sent messages, for systems whose crashes interrupt a
+ * broadcast. The first kill of a burst follows a kind of broadcast that occurs without faults. The second follows a kind
+ * that such a kill has caused before, and so interrupts the recovery. All times are multiples of `pace`, the longest
+ * timeout of the system.
+ */
+import type { NodeId } from '../../core/ids.ts';
+import type { Random } from '../../core/random.ts';
+import { type Instant, microseconds, nanoseconds, plus } from '../../core/time.ts';
+import type { Trigger } from '../../environments/faults.ts';
+import { explainExcess } from '../../nemesis/bounds.ts';
+import type { ScheduleEffects } from './fault-record.ts';
+import type { ShortFaultPlan } from './fault-rotation.ts';
+import { FaultTracker } from './fault-tracker.ts';
+import { type FaultScheduler, earlier } from './scheduler.ts';
+import type { SchedulerContext } from './scheduler-context.ts';
+
+/** `until` is the time at which the stage ends at the latest. `first` and `second` are kinds of broadcasts. */
+type Stage = { readonly until: Instant } & (
+  | { readonly kind: 'starting' | 'learning' | 'resting' }
+  | { readonly kind: 'awaiting'; readonly first: string }
+  | { readonly kind: 'first-kill'; readonly first: string; readonly node: NodeId }
+  | { readonly kind: 'recovering'; readonly first: string; readonly node: NodeId; readonly second: string | null }
+  | { readonly kind: 'second-kill'; readonly node: NodeId }
+);
+
+/** In multiples of the pace. `outage` lets the other nodes detect the crash by a timeout. */
+const times = { learning: 0.5, awaiting: 0.15, restart: 0.005, outage: 1.3, recovery: 0.1 };
+
+export class BroadcastScheduler implements FaultScheduler {
+  readonly tracker: FaultTracker;
+  readonly #plan: ShortFaultPlan;
+  readonly #context: SchedulerContext;
+  readonly #random: Random;
+  /** The probability that the first node of a burst restarts immediately. */
+  readonly #quickRestarts: number;
+  /** The kinds of broadcasts that occurred before the first kill. */
+  readonly #routine = new Set<string>();
+  /** For each other kind, the routine kinds whose interruption it has followed. */
+  readonly #causes = new Map<string, Set<string>>();
+  #stage: Stage | null;
+
+  constructor(plan: ShortFaultPlan, context: SchedulerContext, random: Random) {
+    this.tracker = new FaultTracker(context);
+    this.#plan = plan;
+    this.#context = context;
+    this.#random = random;
+    this.#quickRestarts = random.pick([0.3, 0.9, 1]);
+    this.#stage = { kind: 'starting', until: plan.first };
+  }
+
+  get until(): Instant | null {
+    return earlier(this.tracker.until, this.#stage?.until ?? null);
+  }
+
+  stop(now: Instant, effects: ScheduleEffects): void {
+    this.#stage = null;
+    this.tracker.stop(now, effects);
+  }
+
+  expire(now: Instant, effects: ScheduleEffects): void {
+    this.tracker.expire(now, effects);
+    const stage = this.#stage;
+    if (stage !== null && stage.until <= now) this.#stage = this.#advance(now, stage, effects);
+  }
+
+  onTrigger(now: Instant, trigger: Trigger): void {
+    const stage = this.#stage;
+    if (trigger.kind !== 'broadcast' || stage === null) return;
+    const { node, name } = trigger;
+    const until = plus(now, microseconds(1));
+    if (stage.kind === 'learning') this.#routine.add(name);
+    if (stage.kind === 'awaiting' && name === stage.first)
+      this.#stage = { kind: 'first-kill', first: name, node, until };
+    if (stage.kind !== 'recovering' || node === stage.node || this.#routine.has(name)) return;
+    this.#causes.set(name, (this.#causes.get(name) ?? new Set<string>()).add(stage.first));
+    if (name === stage.second) this.#stage = { kind: 'second-kill', node, until };
+  }
+
+  /** Ends a stage and returns the next one, or null if no time is left. */
+  #advance(now: Instant, stage: Stage, effects: ScheduleEffects): Stage | null {
+    const random = this.#random;
+    if (stage.kind === 'starting') {
+      effects.watchTriggers(0);
+      return { kind: 'learning', until: this.#after(now, times.learning) };
+    }
+    if (now >= this.#plan.until) return null;
+    if (stage.kind === 'first-kill') return this.#startBurst(now, stage.first, stage.node, effects);
+    if (stage.kind !== 'second-kill' && this.#routine.size > 0) {
+      const first = pickWeighted([...this.#routine], (name) => (1 + this.#novelty(name)) ** 2, random);
+      return { kind: 'awaiting', first, until: this.#after(now, times.awaiting) };
+    }
+    // A node that restarts at once may reveal its decision before the others decide without it.
+    const duration = random.chance(0.7) ? times.restart : times.outage;
+    // A node without peers sends nothing, and is killed without a trigger.
+    this.#kill(now, stage.kind === 'second-kill' ? stage.node : random.pick(this.#context.nodes), duration, effects);
+    return { kind: 'resting', until: this.#after(now, duration + times.recovery) };
+  }
+
+  #startBurst(now: Instant, first: string, node: NodeId, effects: ScheduleEffects): Stage {
+    const random = this.#random;
+    const duration = random.chance(this.#quickRestarts) ? times.restart : times.outage;
+    this.#kill(now, node, duration, effects);
+    const others = this.#context.nodes.filter((other) => other !== node);
+    // A node may also act on a timeout during the outage, without sending anything.
+    if (duration === times.outage && others.length > 0 && random.chance(0.7))
+      return { kind: 'second-kill', node: random.pick(others), until: this.#after(now, random.unit()) };
+    const effectsOfFirst = this.#effectsOf(first);
+    const second =
+      effectsOfFirst.length === 0 ? null : pickWeighted(effectsOfFirst, (name) => this.#rarity(name), random);
+    return { kind: 'recovering', first, node, second, until: this.#after(now, duration + times.recovery) };
+  }
+
+  #effectsOf(first: string): readonly string[] {
+    return [...this.#causes].flatMap(([name, causes]) => (causes.has(first) ? [name] : []));
+  }
+
+  /** Is 1 for a step of a recovery that only one kind of interruption has led to, and less for more common ones. */
+  #rarity(name: string): number {
+    return 1 / (this.#causes.get(name)?.size ?? 1) ** 2;
+  }
+
+  #novelty(first: string): number {
+    return this.#effectsOf(first).reduce((sum, name) => sum + this.#rarity(name), 0);
+  }
+
+  #kill(now: Instant, node: NodeId, duration: number, effects: ScheduleEffects): void {
+    const { active, assumes, nodes } = this.#context;
+    const fault = { kind: 'kill', nodes: [node] } as const;
+    if (explainExcess(assumes, [...[...active.values()].map((one) => one.fault), fault], nodes) !== null) return;
+    const until = Math.min(this.#after(now, duration), this.#plan.until) as Instant;
+    const planned = { nemesis: 'kill', variant: 'strike', fault, targets: node, nodes: fault.nodes };
+    this.tracker.start(now, planned, () => until, effects);
+  }
+
+  #after(now: Instant, paces: number): Instant {
+    return plus(now, nanoseconds(Math.ceil(paces * this.#plan.pace)));
+  }
+}
+
+/** Picks a name with a probability that is proportional to its weight. */
+function pickWeighted(names: readonly string[], weight: (name: string) => number, random: Random): string {
+  let left = random.unit() * names.reduce((sum, name) => sum + weight(name), 0);
+  return names.find((name) => (left -= weight(name)) < 0) ?? random.pick(names);
+}

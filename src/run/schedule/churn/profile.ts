@@ -1,0 +1,357 @@
+/**
+ * The churn profile holds the probabilities that a run uses for all of its transitions. A bug usually needs several
+ * conditions at once, which independent draws rarely produce. Each run therefore picks a preset of settings that work
+ * together, and randomizes only the details.
+ */
+import type { Random } from '../../../core/random.ts';
+
+/** Unless noted otherwise, each field is a probability per transition. */
+export interface ChurnProfile {
+  /** Probability of changing the set of sidelined nodes. */
+  readonly sideline: number;
+  /** Probability that such a change brings all nodes back. */
+  readonly healAll: number;
+  /** Probability that a new set of sidelined nodes includes the leader. */
+  readonly targetLeader: number;
+  /** Probability that a new set of sidelined nodes is exactly half of an even number of nodes. */
+  readonly evenSplit: number;
+  /** Probability of each additional fault, named after the `Nemesis` hook that plans it. */
+  readonly freeze: number;
+  readonly restart: number;
+  readonly stall: number;
+  readonly strike: number;
+  /** Probability of an operator request at a transition or a leader change. */
+  readonly request: number;
+  /** Whether some messages are delayed throughout the run. */
+  readonly hasLag: boolean;
+
+  /** Probability that the next leader election starts the next transition. */
+  readonly onNewLeader: number;
+  /** Probability that such a transition happens before any node has heard from the new leader. */
+  readonly immediate: number;
+  /** Probability that the next transition happens as soon as a node starts a new term. */
+  readonly onNewTerm: number;
+  /** Probability that clients stay idle for one election timeout after a transition. */
+  readonly idleClients: number;
+  /** Probabilities that a quiescent transition starts the scenario of the same name. */
+  readonly deposeLeader: number;
+  readonly competingReconfigurations: number;
+  /** Probability that the cluster gets no time to recover before the next transition. */
+  readonly skipRecovery: number;
+  /** Maximum number of successful writes to wait for between two transitions. */
+  readonly maxWrites: number;
+  /** Probability that the transition after those writes waits until no operation is in flight. */
+  readonly quiescent: number;
+  /** Fraction of step kinds that trigger a restart or a transition whenever they occur. */
+  readonly triggerFraction: number;
+
+  /** Maximum number of operations that are sent together. */
+  readonly maxBatchSize: number;
+  /** Probability that a new leader immediately receives a write. */
+  readonly writeToNewLeader: number;
+  /** Probability that newly sidelined nodes receive writes, which they cannot commit. */
+  readonly minorityWrites: number;
+  /** Probability that a write is followed by a read. */
+  readonly readAfterWrite: number;
+
+  /** Whether each restart affects the whole working majority. */
+  readonly restartsMajority: boolean;
+  /** The number of reads that reach each new majority before any write, which would hide what it has lost. */
+  readonly readsPerTransition: number;
+  /** Probability that those reads are all that happens before the next transition. */
+  readonly onlyReads: number;
+  /** Whether a node receives a read as soon as it takes a new role. */
+  readonly readsOnNewRole: boolean;
+  /** Probability that the next transition happens when a node has received a write but has not yet sent it on. */
+  readonly interruptWrite: number;
+}
+
+/**
+ * The candidate values of each field. A run picks one at random; the order of the fields fixes the order of the draws.
+ */
+type Choices = { readonly [Field in keyof ChurnProfile]: readonly ChurnProfile[Field][] };
+
+const defaults: Choices = {
+  sideline: [0.95],
+  healAll: [0, 0.1],
+  targetLeader: [0.9],
+  evenSplit: [0.15],
+  freeze: [0],
+  restart: [0],
+  stall: [0],
+  strike: [0],
+  request: [0.15],
+  hasLag: [false, false, true],
+  onNewLeader: [0],
+  immediate: [0.5],
+  onNewTerm: [0],
+  idleClients: [0],
+  deposeLeader: [0],
+  competingReconfigurations: [0],
+  skipRecovery: [0],
+  maxWrites: [1, 1, 3],
+  quiescent: [0.1, 0.5, 0.9],
+  triggerFraction: [0],
+  maxBatchSize: [1, 1, 2],
+  writeToNewLeader: [1],
+  minorityWrites: [0.1, 0.5, 0.9],
+  readAfterWrite: [0.2],
+  restartsMajority: [false],
+  readsPerTransition: [0],
+  onlyReads: [0],
+  readsOnNewRole: [false],
+  interruptWrite: [0],
+};
+
+const presets: { readonly [name in ChurnPreset]: Partial<Choices> } = {
+  /** Several candidates in one term, and voters that restart between their vote requests. */
+  elections: {
+    onNewTerm: [0.4, 0.8],
+    onNewLeader: [0.6],
+    immediate: [0.7],
+    freeze: [0.9],
+    restart: [0.3, 0.7],
+    stall: [0, 0.3],
+    healAll: [0, 0.3],
+  },
+  /** Short-lived leaders, each of which leaves different uncommitted entries behind. */
+  'divergent-logs': {
+    onNewLeader: [0.5, 0.75],
+    immediate: [0.4],
+    minorityWrites: [0.9],
+    restart: [0, 0, 0.3],
+    stall: [0, 0.3],
+  },
+  /** Leaders that are deposed before they notice. */
+  'stale-reads': {
+    idleClients: [0.1],
+    deposeLeader: [0.3, 0.8],
+    freeze: [0.3, 0.8],
+    restart: [0, 0.3],
+    quiescent: [0.4],
+    targetLeader: [0.8],
+    readAfterWrite: [0.2, 0.8],
+    request: [0.45],
+  },
+  /** Membership changes that are interrupted and then conflict with those of the next leader. */
+  reconfiguration: {
+    onNewLeader: [0.4, 0.7],
+    immediate: [0.6],
+    minorityWrites: [0.9],
+    request: [0.4, 0.9],
+    competingReconfigurations: [0.3, 0.9, 0.9],
+    quiescent: [0.7],
+    restart: [0, 0, 0.3],
+  },
+  /** Nodes that fall far behind and suffer faults while they catch up. */
+  'catch-up': {
+    maxWrites: [6, 14],
+    maxBatchSize: [2, 4],
+    targetLeader: [0.4, 0.8],
+    hasLag: [true, true, false],
+    triggerFraction: [0, 0.1, 0.3],
+    restart: [0, 0.3],
+    onNewLeader: [0, 0.3],
+    healAll: [0, 0.3],
+    sideline: [0.7, 0.95],
+  },
+  /** Writes that reach only a minority, and reads that may or may not see them. */
+  'minority-writes': {
+    maxWrites: [1, 2],
+    maxBatchSize: [1, 2, 3],
+    readAfterWrite: [0.8, 1],
+    minorityWrites: [0.5, 0.9],
+    restart: [0, 0.3, 0.7],
+    healAll: [0, 0.3],
+    hasLag: [true, false],
+    skipRecovery: [0.3, 0.9],
+    freeze: [0, 0.2],
+    quiescent: [0.2, 0.6],
+  },
+  /** Many concurrent operations, and a mix of all faults. */
+  concurrency: {
+    maxWrites: [2, 5, 14],
+    maxBatchSize: [2, 4, 8],
+    readAfterWrite: [0.5, 1],
+    hasLag: [true, true, false],
+    triggerFraction: [0, 0.1, 0.3],
+    restart: [0.05, 0.3, 0.8],
+    sideline: [0.2, 0.7, 0.95],
+    healAll: [0, 0.2, 0.6],
+    skipRecovery: [0, 0.4],
+    strike: [0, 0.25],
+    stall: [0, 0.2],
+    targetLeader: [0.4, 0.85],
+    onNewLeader: [0, 0.4],
+    writeToNewLeader: [0.5, 1],
+    request: [0.2, 0.45],
+  },
+  /** Majorities that restart as a whole, so that only their persisted state carries over. */
+  restarts: {
+    restart: [0.4, 0.6],
+    restartsMajority: [true],
+    evenSplit: [0],
+    quiescent: [0.9],
+    maxWrites: [2, 3],
+    readAfterWrite: [0.8],
+  },
+  /** Writes that stop at their first replica, and transitions that follow each other too quickly for repairs. */
+  'partial-writes': {
+    maxWrites: [1],
+    maxBatchSize: [1, 4, 4],
+    readAfterWrite: [1],
+    minorityWrites: [0, 0, 1],
+    restart: [0, 0.8, 0.8],
+    healAll: [0, 0, 0.3],
+    hasLag: [true, false],
+    skipRecovery: [0.9],
+    quiescent: [0.1],
+    readsPerTransition: [1, 2],
+    onlyReads: [0.2, 0.6],
+    interruptWrite: [0.5, 0.9],
+  },
+  /** Leaders that return with uncommitted writes after a completed failover, and later lead again. */
+  failover: {
+    healAll: [0],
+    targetLeader: [0.6, 1],
+    restart: [0, 0.4],
+    minorityWrites: [1],
+    maxBatchSize: [1],
+    readAfterWrite: [0.2, 1],
+    hasLag: [false],
+  },
+  /** Nodes that restart or are cut off just after a rare step, while writes are in flight. */
+  'crash-recovery': {
+    maxWrites: [2, 5],
+    maxBatchSize: [2, 4],
+    readAfterWrite: [0.5, 1],
+    hasLag: [true, false],
+    triggerFraction: [0.1, 0.3, 0.5],
+    restart: [0.3, 0.8],
+    restartsMajority: [false, false, true],
+    healAll: [0.1, 0.4],
+    minorityWrites: [0.9],
+    targetLeader: [0.4, 0.9],
+    onNewLeader: [0, 0.4],
+    readsPerTransition: [0, 2],
+    readsOnNewRole: [true],
+  },
+  /** Nodes that return during a stream of writes, and may serve before they have caught up. */
+  rejoin: {
+    maxWrites: [14, 30],
+    maxBatchSize: [1, 2],
+    healAll: [0.5],
+    targetLeader: [0.2],
+    hasLag: [true],
+    restart: [0, 0.3],
+    readAfterWrite: [0.5],
+    readsOnNewRole: [true],
+  },
+};
+
+export type ChurnPreset =
+  | 'elections'
+  | 'divergent-logs'
+  | 'stale-reads'
+  | 'reconfiguration'
+  | 'catch-up'
+  | 'minority-writes'
+  | 'concurrency'
+  | 'restarts'
+  | 'partial-writes'
+  | 'failover'
+  | 'crash-recovery'
+  | 'rejoin';
+export const churnPresets = Object.keys(presets) as readonly ChurnPreset[];
+
+/**
+ * `reconfiguring` is a leader-based cluster that also receives membership changes. `store` is a leader-based store or
+ * cluster of real nodes. Its roles are polled, so its candidates are rarely seen.
+ */
+export type ClusterKind = 'leaderless' | 'leaderBased' | 'reconfiguring' | 'store';
+
+const presetsByCluster: { readonly [Kind in ClusterKind]: readonly ChurnPreset[] } = {
+  leaderless: ['concurrency', 'concurrency', 'minority-writes'],
+  leaderBased: [
+    'elections',
+    'elections',
+    'divergent-logs',
+    'divergent-logs',
+    'stale-reads',
+    'stale-reads',
+    'catch-up',
+    'concurrency',
+  ],
+  reconfiguring: [
+    'reconfiguration',
+    'reconfiguration',
+    'reconfiguration',
+    'reconfiguration',
+    'reconfiguration',
+    'stale-reads',
+    'catch-up',
+    'concurrency',
+  ],
+  store: [
+    'restarts',
+    'restarts',
+    'restarts',
+    'divergent-logs',
+    'stale-reads',
+    'stale-reads',
+    'catch-up',
+    'concurrency',
+  ],
+};
+
+export function drawChurnProfile(kind: ClusterKind, random: Random, preset?: ChurnPreset): ChurnProfile {
+  const choices: Choices = { ...defaults, ...presets[preset ?? random.pick(presetsByCluster[kind])] };
+  const drawn = Object.entries(choices).map(([field, values]) => [field, random.pick<unknown>(values)]);
+  return Object.fromEntries(drawn) as ChurnProfile;
+}
+
+/**
+ * A scenario is a scripted sequence of transitions. Each entry overrides part of the run's profile for one transition.
+ * Scenarios steer toward situations that are known to break leader-based protocols, and rely only on roles and terms.
+ */
+export type Scenario = readonly Partial<ChurnProfile>[];
+
+/** Overrides that sideline a new set of nodes, inject no other faults, and give the cluster time to recover. */
+const sidelineOnly = {
+  sideline: 1,
+  healAll: 0,
+  restart: 0,
+  stall: 0,
+  onNewLeader: 0,
+  onNewTerm: 0,
+  idleClients: 0,
+  skipRecovery: 0,
+};
+
+/**
+ * Freezes followers past their election timeouts while clients are idle. They resume just as the leader is sidelined,
+ * and often the other nodes restart at the same time and forget the leader. The leader is thus replaced long before it
+ * can notice.
+ */
+export const deposeLeader: Scenario = [
+  { ...sidelineOnly, targetLeader: 0, freeze: 1, idleClients: 1 },
+  { ...sidelineOnly, targetLeader: 1, restart: 0.7, maxWrites: 1 },
+];
+
+/** Freezes a candidate before it has requested votes, and resumes it just after another node has won the same term. */
+export const splitVote: Scenario = [
+  { ...sidelineOnly, freeze: 1, onNewLeader: 1, immediate: 0.9 },
+  { ...sidelineOnly, restart: 0.7 },
+];
+
+/**
+ * Sends a membership change to a leader that is cut off, so that no other node learns of it. The next leader receives
+ * another change and immediately loses its majority.
+ */
+export const competingReconfigurations: Scenario = [
+  { ...sidelineOnly, targetLeader: 1, evenSplit: 0, minorityWrites: 1, request: 1, onNewLeader: 0.8, immediate: 0.8 },
+  { ...sidelineOnly, evenSplit: 1, request: 0 },
+];
+
+/** Brings all nodes back and adds a removed node again, because `competingReconfigurations` needs full membership. */
+export const restoreMembers: Scenario = [{ ...sidelineOnly, healAll: 1, request: 1, maxWrites: 3, quiescent: 1 }];

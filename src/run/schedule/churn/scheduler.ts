@@ -1,0 +1,152 @@
+/**
+ * Quorum churn keeps only a bare majority of the nodes working, and keeps changing which nodes form it. Spare replicas
+ * hide bugs, because state that one node loses survives on another. Two bare majorities may share only a single node,
+ * and then safety depends entirely on what that node has promised and persisted.
+ *
+ * The nodes outside the working majority are called sidelined, and each change to that set is a transition. This
+ * scheduler waits for the cluster to warm up, and then inspects the nodes before each transition. The controller
+ * (controller.ts) performs the transitions.
+ */
+import type { NodeId } from '../../../core/ids.ts';
+import type { Inspection } from '../../../core/inspection.ts';
+import type { Random } from '../../../core/random.ts';
+import { type Instant, microseconds, nanoseconds, plus } from '../../../core/time.ts';
+import type { Result, Trigger } from '../../../environments/faults.ts';
+import type { ScheduleEffects } from '../fault-record.ts';
+import type { FaultTracker } from '../fault-tracker.ts';
+import type { NemesisView } from '../../../nemesis/nemesis.ts';
+import { type FaultScheduler, type CompletedOperation, earlier } from '../scheduler.ts';
+import type { SchedulerContext } from '../scheduler-context.ts';
+import { ChurnFaults, type ChurnFaultsPlan, type ChurnState } from './transitions.ts';
+import { ClusterView } from './cluster-view.ts';
+import { ChurnController } from './controller.ts';
+import type { ChurnPreset } from './profile.ts';
+
+export interface ChurnOptions
+  extends Pick<NemesisView, 'membership'>, Pick<ChurnState, 'hasByzantineQuorums' | 'groupNodes'> {
+  readonly transitions: number;
+  /** Default: a random preset that suits the cluster. */
+  readonly preset?: ChurnPreset | undefined;
+  /** The workload's functions. Each should succeed during the warmup, which is the only period without faults. */
+  readonly functions: readonly string[];
+}
+
+type Stage =
+  /** Clients run at their normal rate, without faults. */
+  | { readonly kind: 'warmup'; readonly until: Instant }
+  | {
+      readonly kind: 'inspecting';
+      readonly until: Instant;
+      readonly round: number;
+      readonly controller: ChurnController | null;
+    }
+  | { readonly kind: 'running'; readonly controller: ChurnController }
+  | { readonly kind: 'done' };
+
+/**
+ * The warmup ends after `writes` writes if every function has succeeded. Otherwise it ends after `maxWrites`, because
+ * some functions are used only in the final phase. `timeout` bounds its duration, in multiples of the system's longest
+ * timeout.
+ */
+const warmup = { writes: 6, maxWrites: 40, timeout: 15 };
+
+export class ChurnScheduler implements FaultScheduler {
+  readonly #plan: ChurnFaultsPlan & ChurnOptions;
+  readonly #context: SchedulerContext;
+  readonly #random: Random;
+  readonly #cluster: ClusterView;
+  readonly #faults: ChurnFaults;
+  readonly #pendingFunctions: Set<string>;
+  #inspections = new Map<NodeId, Inspection>();
+  #writes = 0;
+  /** Whether a write has succeeded since the warmup. */
+  #hasWritten = false;
+  #stage: Stage;
+
+  constructor(plan: ChurnFaultsPlan & ChurnOptions, context: SchedulerContext, random: Random) {
+    this.#plan = plan;
+    this.#context = context;
+    this.#random = random;
+    this.#cluster = new ClusterView(context.nodes);
+    this.#faults = new ChurnFaults(plan, context, this.#cluster, random);
+    this.#pendingFunctions = new Set(plan.functions);
+    this.#stage = { kind: 'warmup', until: plus(plan.first, nanoseconds(warmup.timeout * plan.pace)) };
+  }
+
+  get tracker(): FaultTracker {
+    return this.#faults.tracker;
+  }
+
+  get until(): Instant | null {
+    const stage = this.#stage;
+    if (stage.kind === 'done') return this.tracker.until;
+    return earlier(this.tracker.until, stage.kind === 'running' ? stage.controller.until : stage.until);
+  }
+
+  stop(now: Instant, effects: ScheduleEffects): void {
+    this.#end(now, effects);
+    this.tracker.stop(now, effects);
+  }
+
+  expire(now: Instant, effects: ScheduleEffects): void {
+    this.tracker.expire(now, effects);
+    const stage = this.#stage;
+    if (stage.kind === 'warmup' && stage.until <= now) this.#inspect(now, null, effects);
+    if (stage.kind === 'inspecting' && stage.until <= now) this.#advance(now, stage.controller, effects);
+    if (stage.kind !== 'running') return;
+    stage.controller.expire(now, effects);
+    if (stage.controller.due > now) return;
+    // The few transitions of a simulated store may all pass before it recovers. Without a write, they tested nothing.
+    const needsWrite = this.#plan.isStore === true && this.#plan.isReal !== true && !this.#hasWritten;
+    if (needsWrite || stage.controller.transitionCount < this.#plan.transitions)
+      return this.#inspect(now, stage.controller, effects);
+    this.#end(now, effects);
+    effects.finished();
+  }
+
+  onInspection(_now: Instant, round: number, node: NodeId, result: Result<Inspection>): void {
+    if (this.#stage.kind !== 'inspecting' || this.#stage.round !== round || !result.ok) return;
+    this.#inspections.set(node, result.value);
+    this.#cluster.observe(node, result.value);
+  }
+
+  onTrigger(now: Instant, trigger: Trigger, effects: ScheduleEffects): void {
+    if (trigger.kind === 'turn') this.#cluster.observe(trigger.node, trigger.after);
+    if (this.#stage.kind === 'running') this.#stage.controller.onTrigger(now, trigger, effects);
+  }
+
+  onOperation(now: Instant, operation: CompletedOperation, effects: ScheduleEffects): void {
+    const { f, node, result } = operation;
+    if (result === 'read-ok' && node !== undefined) this.#cluster.recordRead(node);
+    this.#hasWritten ||= result === 'write-ok' && this.#stage.kind === 'running';
+    if (this.#stage.kind === 'running') return this.#stage.controller.onOperation(now, operation, effects);
+    if (this.#stage.kind !== 'warmup') return;
+    if (result === 'write-ok') this.#writes++;
+    if (result === 'write-ok' || result === 'read-ok') this.#pendingFunctions.delete(f);
+    if (this.#writes >= (this.#pendingFunctions.size === 0 ? warmup.writes : warmup.maxWrites))
+      this.#inspect(now, null, effects);
+  }
+
+  /**
+   * Inspects the nodes. Healthy nodes respond immediately, and the short deadline keeps unresponsive nodes from
+   * delaying the transition.
+   */
+  #inspect(now: Instant, controller: ChurnController | null, effects: ScheduleEffects): void {
+    const round = this.#context.nextRound();
+    this.#inspections = new Map();
+    this.#stage = { kind: 'inspecting', until: plus(now, microseconds(1)), round, controller };
+    for (const node of this.#context.nodes) effects.inspect(round, node);
+  }
+
+  #advance(now: Instant, existing: ChurnController | null, effects: ScheduleEffects): void {
+    const controller = existing ?? new ChurnController(now, this.#plan, this.#faults, this.#cluster, this.#random);
+    if (existing === null) controller.start(effects);
+    this.#stage = { kind: 'running', controller };
+    controller.advance(now, this.#inspections, effects);
+  }
+
+  #end(now: Instant, effects: ScheduleEffects): void {
+    this.#stage = { kind: 'done' };
+    effects.pauseClients(now);
+  }
+}

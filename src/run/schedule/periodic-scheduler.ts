@@ -1,0 +1,205 @@
+/**
+ * Runs one nemesis in a loop: pause, inspect the cluster, inject a fault, and wait for it to end. At most one fault is
+ * active at a time. Every stage has a deadline, so the loop makes progress even if the environment never responds.
+ */
+import type { NodeId } from '../../core/ids.ts';
+import { type Inspection, hasLeadership } from '../../core/inspection.ts';
+import type { Random } from '../../core/random.ts';
+import { nanoseconds, plus, type Duration, type Instant } from '../../core/time.ts';
+import { affectedNodes, type Result, type Fault } from '../../environments/faults.ts';
+import { explainExcess } from '../../nemesis/bounds.ts';
+import type { ScheduleEffects } from './fault-record.ts';
+import { FaultTracker } from './fault-tracker.ts';
+import { GroupRotation } from './group-rotation.ts';
+import type { NemesisVariant, NemesisView, PlannedFault } from '../../nemesis/nemesis.ts';
+import { type FaultScheduler, earlier } from './scheduler.ts';
+import type { SchedulerContext } from './scheduler-context.ts';
+import type { NemesisSelection } from './selection.ts';
+import { primary } from '../../nemesis/targets.ts';
+
+type Stage =
+  | { readonly kind: 'pausing'; readonly until: Instant }
+  | { readonly kind: 'inspecting'; readonly until: Instant; readonly round: number };
+
+/**
+ * Whether a fault that needs a running process targets a node that has been removed from the cluster. If removed nodes
+ * are stopped, such a fault cannot be confirmed.
+ */
+const targetsRemovedNode = (faults: readonly Fault[]): boolean =>
+  faults.some(
+    (removal) =>
+      removal.kind === 'membership' &&
+      faults.some(
+        (other) =>
+          !['membership', 'partition', 'packets'].includes(other.kind) && affectedNodes(other).includes(removal.node),
+      ),
+  );
+
+export class PeriodicScheduler implements FaultScheduler {
+  readonly tracker: FaultTracker;
+  readonly isExtendable = true;
+  readonly #context: SchedulerContext;
+  readonly #name: string;
+  readonly #random: Random;
+  readonly #bag: VariantBag;
+  readonly #groups = new GroupRotation();
+  readonly #isBounded: boolean;
+  /** Null while a fault is active, and after `stop`. */
+  #stage: Stage | null;
+  #stopped = false;
+  /** The inspections received in the current round. */
+  #inspections = new Map<NodeId, Inspection>();
+  /** Number of nodes that have not responded in the current round. */
+  #missing = 0;
+  /** Whether any inspection so far has shown that the system has leaders. */
+  #hasLeaders = false;
+  /** Whether any inspection so far has succeeded. */
+  #isInspectable = false;
+
+  constructor(selection: NemesisSelection, context: SchedulerContext, random: Random, first: Instant) {
+    this.#context = context;
+    this.#name = selection.nemesis.name;
+    this.#random = random;
+    this.#isBounded = selection.exceedsAssumptions !== true;
+    this.#bag = new VariantBag(selection.variants, random.fork('bag'));
+    this.#stage = { kind: 'pausing', until: first };
+    this.tracker = new FaultTracker(context, (now) => this.#pause(now, this.#jittered(context.interval)));
+  }
+
+  get until(): Instant | null {
+    return earlier(this.tracker.until, this.#stage?.until ?? null);
+  }
+
+  stop(now: Instant, effects: ScheduleEffects): void {
+    this.#stopped = true;
+    this.#stage = null;
+    this.tracker.stop(now, effects);
+  }
+
+  expire(now: Instant, effects: ScheduleEffects): void {
+    this.tracker.expire(now, effects);
+    const stage = this.#stage;
+    if (stage === null || stage.until > now) return;
+    if (stage.kind === 'inspecting') this.#plan(now, effects);
+    else if (this.#context.isQuiet?.(now) === true) this.#pause(now, this.#jittered(this.#retryPause));
+    else this.#inspect(now, effects);
+  }
+
+  onInspection(now: Instant, round: number, node: NodeId, result: Result<Inspection>, effects: ScheduleEffects): void {
+    if (this.#stage?.kind !== 'inspecting' || this.#stage.round !== round) return;
+    if (result.ok) this.#inspections.set(node, result.value);
+    this.#isInspectable ||= result.ok;
+    this.#hasLeaders ||= result.ok && hasLeadership(result.value);
+    this.#missing -= 1;
+    if (this.#missing === 0) this.#plan(now, effects);
+  }
+
+  #inspect(now: Instant, effects: ScheduleEffects): void {
+    const { nodes, inspectTimeout } = this.#context;
+    const round = this.#context.nextRound();
+    this.#inspections = new Map();
+    this.#missing = nodes.length;
+    this.#stage = { kind: 'inspecting', until: plus(now, inspectTimeout), round };
+    for (const node of nodes) effects.inspect(round, node);
+  }
+
+  #plan(now: Instant, effects: ScheduleEffects): void {
+    const { nodes, active, assumes, clocks, interval } = this.#context;
+    const inspections = this.#inspections;
+    const unresponsive = this.#isInspectable ? nodes.filter((node) => !inspections.has(node)) : [];
+    const view = {
+      nodes,
+      inspections,
+      unresponsive,
+      active: [...active.values()],
+      random: this.#random,
+      assumes,
+      clocks,
+    };
+    const dealt = this.#bag.deal((variant) =>
+      this.#groups.next(variant, view, (turn) => this.#planWithin(variant, turn)),
+    );
+    if (dealt === null) return this.#pause(now, this.#retryPause);
+    const { variant, planned } = dealt;
+    const endTime = (startedAt: Instant): Instant => plus(startedAt, this.#jittered(interval));
+    this.#stage = null;
+    this.tracker.start(now, { nemesis: this.#name, variant: variant.name, ...planned }, endTime, effects);
+  }
+
+  /**
+   * Plans a fault. Returns null if it has to wait, for example because it would exceed the assumptions together with
+   * the active faults.
+   */
+  #planWithin(variant: NemesisVariant, view: NemesisView): PlannedFault | null {
+    if (this.#lacksLeader(variant, view)) return null;
+    const planned = variant.plan(view);
+    if (planned === null) return null;
+    const together = [...view.active.map(({ fault }) => fault), planned.fault];
+    if (this.#context.stopsRemoved === true && targetsRemovedNode(together)) return null;
+    return !this.#isBounded || explainExcess(view.assumes, together, view.nodes) === null ? planned : null;
+  }
+
+  /** Whether the variant has to wait for a leader election. In a leaderless system it picks a random node instead. */
+  #lacksLeader({ name }: NemesisVariant, view: NemesisView): boolean {
+    if (this.#context.awaitsLeader?.includes(`${this.#name}:${name}`) !== true) return false;
+    return primary(view) === null && (this.#hasLeaders || view.inspections.size === 0);
+  }
+
+  /** The pause before the next try, if no fault can be injected now. */
+  get #retryPause(): Duration {
+    return nanoseconds(Math.ceil(this.#context.interval / 5));
+  }
+
+  #pause(now: Instant, duration: Duration): void {
+    if (!this.#stopped) this.#stage = { kind: 'pausing', until: plus(now, duration) };
+  }
+
+  /** Returns 60% to 140% of the duration, so that the faults of different nemeses overlap in varying ways. */
+  #jittered(duration: Duration): Duration {
+    return nanoseconds(Math.ceil(duration * (0.6 + 0.8 * this.#random.unit())));
+  }
+}
+
+/**
+ * Deals variants in rounds, which guarantees that every variant is used; independent random choices would not. A round
+ * consists of the favored variants in random order, followed by all variants in random order. A variant that cannot be
+ * planned yet stays at the front.
+ */
+export class VariantBag {
+  readonly #variants: readonly NemesisVariant[];
+  readonly #random: Random;
+  #round: NemesisVariant[] = [];
+
+  constructor(variants: readonly NemesisVariant[], random: Random) {
+    this.#variants = variants;
+    this.#random = random;
+  }
+
+  /** Returns the first variant of the round for which `plan` succeeds, or null if it fails for all variants. */
+  deal<T>(
+    plan: (variant: NemesisVariant) => T | null,
+  ): { readonly variant: NemesisVariant; readonly planned: T } | null {
+    return this.#takeFirst(plan) ?? (this.#refill(), this.#takeFirst(plan));
+  }
+
+  #takeFirst<T>(plan: (variant: NemesisVariant) => T | null): { variant: NemesisVariant; planned: T } | null {
+    const refused = new Set<NemesisVariant>();
+    for (const [index, variant] of this.#round.entries()) {
+      if (refused.has(variant)) continue;
+      const planned = plan(variant);
+      if (planned !== null) {
+        this.#round.splice(index, 1);
+        return { variant, planned };
+      }
+      refused.add(variant);
+    }
+    return null;
+  }
+
+  /** Starts a new round. Leftover variants, which could not be planned, each keep one turn at the front. */
+  #refill(): void {
+    const favoured = this.#variants.filter((variant) => variant.favoured === true);
+    const fresh = [...this.#random.shuffle(favoured), ...this.#random.shuffle(this.#variants)];
+    this.#round = [...new Set(this.#round), ...fresh];
+  }
+}

@@ -1,0 +1,48 @@
+/**
+ * Holds back new periodic faults while writes keep failing. One nemesis pauses for half of the time, but the pauses of
+ * several rarely coincide. Without quiet periods, a correct system may serve almost nothing, and a system that has
+ * stopped serving could not be told apart from it.
+ */
+import type { Duration, Instant } from '../../core/time.ts';
+import type { CompletedOperation } from './scheduler.ts';
+
+/**
+ * In multiples of the nemesis interval. A quiet period starts once writes have only failed for `stall`. It lasts until
+ * `rest` after the next successful write, or until no fault has been active for `maxRecovery`.
+ */
+const times = { stall: 2, rest: 0.5, maxRecovery: 3 };
+
+export class QuietPeriods {
+  readonly #interval: Duration;
+  /** When a write first failed since the last success, or since the last quiet period. */
+  #failingSince = Infinity;
+  /** When the last fault was healed. Infinity while one is active. */
+  #healedAt = Infinity;
+  #restUntil = 0;
+
+  constructor(interval: Duration) {
+    this.#interval = interval;
+  }
+
+  onOperation(now: Instant, { result }: CompletedOperation): void {
+    if (result === 'write-not-ok') this.#failingSince = Math.min(this.#failingSince, now);
+    if (result !== 'write-ok') return;
+    if (this.#isStalled(now)) this.#restUntil = now + times.rest * this.#interval;
+    this.#failingSince = Infinity;
+  }
+
+  /** Must be called whenever the number of active faults may have changed. */
+  onFaults(now: Instant, active: number): void {
+    this.#healedAt = active > 0 ? Infinity : Math.min(this.#healedAt, now);
+  }
+
+  isQuiet(now: Instant): boolean {
+    if (this.#isStalled(now) && now - this.#healedAt >= times.maxRecovery * this.#interval)
+      this.#failingSince = Infinity;
+    return this.#isStalled(now) || now < this.#restUntil;
+  }
+
+  #isStalled(now: Instant): boolean {
+    return now - this.#failingSince >= times.stall * this.#interval;
+  }
+}

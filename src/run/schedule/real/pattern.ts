@@ -1,0 +1,18 @@
+/** The fault patterns of runs on processes and containers. */
+import type { FaultKind } from '../../../environments/faults.ts';
+import type { NemesisSelection } from '../selection.ts';
+
+export const faultPatterns = ['long', 'bursts', 'churn', 'mixed'] as const;
+
+export type FaultPattern = (typeof faultPatterns)[number];
+
+/** Other faults take seconds to confirm on real nodes, and need running nodes and open links meanwhile. */
+const quickKinds: ReadonlySet<FaultKind> = new Set(['partition', 'kill', 'pause']);
+
+/** Whether the nemesis can inject short faults on real nodes. Short faults never exceed the assumptions of a claim. */
+export const hasRealShortFaults = ({ nemesis, exceedsAssumptions }: NemesisSelection): boolean =>
+  nemesis.strike !== undefined && exceedsAssumptions !== true && nemesis.needs.every((kind) => quickKinds.has(kind));
+
+/** Whether these nemeses can change the working majority of a cluster of this size. */
+export const canChurn = (selections: readonly NemesisSelection[], nodeCount: number): boolean =>
+  nodeCount >= 3 && selections.some(({ nemesis }) => nemesis.shifts?.sideline !== undefined);

@@ -1,0 +1,161 @@
+/**
+ * The fault schedule of a run on real nodes with fault bursts or quorum churn. A simulation tries many short runs, each
+ * with its own profile. A real run is long, so it consists of rounds instead: one round of long faults, if any, and then
+ * rounds of short faults. Between two rounds, all faults are healed and the cluster recovers.
+ */
+import { splitByGroup } from '../../../core/inspection.ts';
+import { Serial } from '../../../core/serial.ts';
+import { type Duration, type Instant, milliseconds, nanoseconds, plus } from '../../../core/time.ts';
+import type { ChurnOptions } from '../churn/scheduler.ts';
+import type { ScheduleEffects } from '../fault-record.ts';
+import { type FaultSchedule, Schedule, type ScheduleInput, type SchedulePlan } from '../schedule.ts';
+import { earlier } from '../scheduler.ts';
+import { type FaultPattern, canChurn, hasRealShortFaults } from './pattern.ts';
+import { RolePoller, pollingRound } from './role-poller.ts';
+import { ShortRound } from './short-round.ts';
+
+export interface RoundOptions extends Pick<ChurnOptions, 'hasByzantineQuorums'> {
+  readonly pattern: Exclude<FaultPattern, 'long'>;
+  /** The longest timeout of the system. */
+  readonly pace: Duration;
+  readonly timeLimit: Duration;
+  readonly isStore: boolean;
+}
+
+type Stage =
+  /** At `until`, the remaining long faults are healed. */
+  | { readonly kind: 'long'; readonly round: Schedule; readonly until: Instant }
+  | { readonly kind: 'short'; readonly round: ShortRound }
+  | { readonly kind: 'recovering'; readonly until: Instant }
+  /** No further round starts: the schedule was stopped, or a fault was not healed and still counts against the assumptions. */
+  | { readonly kind: 'idle' | 'done' };
+
+/** In multiples of the pace. `rest` is the fault-free time once all nodes respond and a write has succeeded. */
+const times = { poll: 0.1, rest: 1, maxRecovery: 10, bursts: 8, maxChurn: 60 };
+const minPollInterval = milliseconds(50);
+const transitionsPerRound = 6;
+/** The fraction of a run that its round of long faults takes. */
+const longFraction = 1 / 3;
+
+export class RoundSchedule implements FaultSchedule {
+  readonly observesOperations = true;
+  readonly #plan: SchedulePlan;
+  readonly #options: RoundOptions;
+  readonly #poller: RolePoller;
+  readonly #serial: Serial<ScheduleInput, ScheduleEffects>;
+  /** Null before the first step. */
+  #stage: Stage | null = null;
+  /** The tick that the current round has requested. */
+  #wakeAt: Instant | null = null;
+  #shortRounds = 0;
+  #lastFaultId = 0;
+  #hasUnhealed = false;
+  #isStopping = false;
+
+  constructor(plan: SchedulePlan, options: RoundOptions) {
+    this.#plan = plan;
+    this.#options = options;
+    this.#poller = new RolePoller(plan.nodes, nanoseconds(Math.max(minPollInterval, this.#paces(times.poll))));
+    this.#serial = new Serial((now, input, effects) => this.#handle(now, input, effects));
+  }
+
+  step(now: Instant, input: ScheduleInput, effects: ScheduleEffects): void {
+    this.#serial.step(now, input, effects);
+  }
+
+  #handle(now: Instant, input: ScheduleInput, effects: ScheduleEffects): void {
+    this.#isStopping ||= input.kind === 'stop';
+    if (input.kind === 'inspected' && input.round === pollingRound) this.#poller.onInspection(input.node, input.result);
+    this.#stage ??= this.#firstStage(now);
+    this.#advance(now, this.#stage, input, this.#roundEffects(now, effects));
+    const stage = this.#stage;
+    if (this.#isStopping && (stage.kind === 'recovering' || stage.kind === 'idle')) {
+      this.#stage = { kind: 'done' };
+      return effects.done();
+    }
+    if (stage.kind === 'idle' || stage.kind === 'done') return;
+    if (stage.kind !== 'long') this.#poller.expire(now, effects);
+    const deadline = stage.kind === 'long' ? stage.until : this.#poller.until;
+    const next = earlier(stage.kind === 'recovering' ? null : this.#wakeAt, deadline > now ? deadline : null);
+    if (next !== null) effects.wakeAt(next);
+  }
+
+  #advance(now: Instant, stage: Stage, input: ScheduleInput, effects: ScheduleEffects): void {
+    if (stage.kind === 'long' || stage.kind === 'short') stage.round.step(now, input, effects);
+    if (stage.kind === 'long' && now >= stage.until) stage.round.step(now, { kind: 'stop' }, effects);
+    if (stage.kind !== 'recovering' || this.#isStopping) return;
+    const rested = plus(now, this.#paces(times.rest));
+    const areAllUp = this.#poller.inspections.size === this.#plan.nodes.length;
+    if (now >= stage.until) {
+      const round = this.#createShortRound(now);
+      this.#stage = { kind: 'short', round };
+      round.step(now, { kind: 'tick' }, effects);
+    } else if (input.kind === 'completed' && input.result === 'write-ok' && areAllUp && rested < stage.until) {
+      this.#stage = { kind: 'recovering', until: rested };
+    }
+  }
+
+  #roundEffects(now: Instant, host: ScheduleEffects): ScheduleEffects {
+    return {
+      ...host,
+      wakeAt: (at) => void (this.#wakeAt = at),
+      record: (change, fault) => {
+        this.#lastFaultId = Math.max(this.#lastFaultId, fault.id);
+        this.#hasUnhealed ||= fault.healed?.ok === false;
+        host.record(change, fault);
+      },
+      done: () => void (this.#stage = this.#hasUnhealed ? { kind: 'idle' } : this.#recover(now)),
+    };
+  }
+
+  #firstStage(now: Instant): Stage {
+    const isMixed = this.#options.pattern === 'mixed';
+    const selections = this.#plan.selections.filter((selection) => isMixed || !hasRealShortFaults(selection));
+    if (selections.length === 0) return this.#recover(now);
+    // The last pause and fault of a nemesis take about two intervals.
+    const lastTurn = nanoseconds(2 * this.#plan.interval);
+    const length = Math.ceil(longFraction * this.#options.timeLimit) - lastTurn;
+    const lastFaultsFrom = plus(now, nanoseconds(Math.max(0, length)));
+    const round = new Schedule({ ...this.#plan, selections, lastFaultsFrom });
+    return { kind: 'long', round, until: plus(lastFaultsFrom, lastTurn) };
+  }
+
+  #recover(now: Instant): Stage {
+    return { kind: 'recovering', until: plus(now, this.#paces(times.maxRecovery)) };
+  }
+
+  /** Replication groups take turns, in shorter rounds. A mixed run changes the pattern once each has had its turn. */
+  #createShortRound(now: Instant): ShortRound {
+    const { pattern, pace, isStore, hasByzantineQuorums } = this.#options;
+    const { inspections } = this.#poller;
+    const index = this.#shortRounds++;
+    const groups = [...splitByGroup(inspections)];
+    const turns = Math.max(1, groups.length);
+    const [group, members] = groups[index % turns] ?? [];
+    const scale = turns === 1 ? 1 : 0.5;
+    const selections = this.#plan.selections.filter(hasRealShortFaults);
+    const isChurnsTurn = Math.floor(index / turns) % 2 === 0 && canChurn(selections, this.#plan.nodes.length);
+    const churn = {
+      transitions: scale * transitionsPerRound,
+      functions: [],
+      hasByzantineQuorums,
+      groupNodes: members && this.#plan.nodes.filter((node) => members.has(node)),
+    };
+    const faults =
+      pattern === 'churn' || (pattern === 'mixed' && isChurnsTurn)
+        ? { within: this.#paces(times.maxChurn), churn }
+        : { within: this.#paces(scale * times.bursts) };
+    const plan = {
+      ...this.#plan,
+      selections,
+      random: this.#plan.random.fork(`round ${index}`),
+      lastFaultId: this.#lastFaultId,
+      shortFaults: { pace, isStore, isReal: true, ...faults },
+    };
+    return new ShortRound(now, plan, inspections, group);
+  }
+
+  #paces(paces: number): Duration {
+    return nanoseconds(Math.ceil(paces * this.#options.pace));
+  }
+}

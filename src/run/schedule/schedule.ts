@@ -1,0 +1,251 @@
+/**
+ * Decides when each fault is injected and healed, and records the results. By default, each selected nemesis has its
+ * own scheduler (periodic-scheduler.ts). These start one after another so that their faults overlap, and faults on the
+ * same nodes are extended to end together. With fault bursts (burst-scheduler.ts, broadcast-scheduler.ts, or triggered-scheduler.ts for a store)
+ * or quorum churn (churn/), the nemeses that support short faults share one scheduler instead.
+ *
+ * The schedule is a synchronous state machine that only requests effects, so the same code runs in simulation and
+ * against real processes. After `stop`, it ends every fault before it reports `done`.
+ */
+import { invariant } from '../../core/errors.ts';
+import type { NodeId } from '../../core/ids.ts';
+import type { Inspection } from '../../core/inspection.ts';
+import type { Random } from '../../core/random.ts';
+import { Serial } from '../../core/serial.ts';
+import { milliseconds, nanoseconds, plus, seconds, type Duration, type Instant } from '../../core/time.ts';
+import type { Result, Trigger, FaultId } from '../../environments/faults.ts';
+import { noLimits } from '../../nemesis/bounds.ts';
+import { BroadcastScheduler } from './broadcast-scheduler.ts';
+import { BurstScheduler } from './burst-scheduler.ts';
+import { ChurnScheduler, type ChurnOptions } from './churn/scheduler.ts';
+import type { ScheduleEffects } from './fault-record.ts';
+import type { Assumptions, BoundedClocks } from '../../nemesis/nemesis.ts';
+import { PeriodicScheduler } from './periodic-scheduler.ts';
+import { QuietPeriods } from './quiet-periods.ts';
+import { type FaultOrder, type FaultScheduler, type CompletedOperation, earlier } from './scheduler.ts';
+import type { SchedulerContext } from './scheduler-context.ts';
+import { type ScriptedFault, ScriptedScheduler } from './scripted-scheduler.ts';
+import type { NemesisSelection } from './selection.ts';
+import { overlap } from '../../nemesis/targets.ts';
+import { TriggeredScheduler } from './triggered-scheduler.ts';
+
+export interface SchedulePlan {
+  readonly selections: readonly NemesisSelection[];
+  readonly nodes: readonly NodeId[];
+  /** The mean duration of a fault, and of the pause between two faults. */
+  readonly interval: Duration;
+  readonly random: Random;
+  /** Timeout for inspecting the nodes (default 500 ms). */
+  readonly inspectTimeout?: Duration;
+  /** Timeout for injecting or healing a fault (default 25 s). */
+  readonly resultTimeout?: Duration;
+  /** Limits for the faults (default: none). */
+  readonly assumes?: Assumptions;
+  readonly clocks?: BoundedClocks | undefined;
+  /** Whether a node is stopped while it is removed from the cluster, as with third-party stores (default: false). */
+  readonly stopsRemoved?: boolean;
+  /** The variants that wait until there is a leader, such as `kill:primary` (default: none). */
+  readonly awaitsLeader?: readonly string[];
+  /** Whether periodic faults wait while writes keep failing (default: false). */
+  readonly hasQuietPeriods?: boolean;
+  /** If set, the nemeses that support short faults inject those instead of their periodic faults. */
+  readonly shortFaults?: ShortFaultOptions | undefined;
+  /**
+   * Returns the exact faults to inject, given the start time of the schedule. If set, the selected nemeses are ignored.
+   */
+  readonly script?: ((start: Instant) => readonly ScriptedFault[]) | undefined;
+  /** Whether the faults of `script` hit the nodes with the recorded roles instead of the named nodes (default: false). */
+  readonly matchesRoles?: boolean | undefined;
+  /**
+   * From this time on, each scheduler stops when its next fault has ended, and the schedule is done when all have
+   * stopped. Default: they run until `stop`.
+   */
+  readonly lastFaultsFrom?: Instant;
+  /** The highest fault ID that the run has already used (default 0). */
+  readonly lastFaultId?: FaultId;
+}
+
+export interface ShortFaultOptions {
+  /** The longest timeout of the system. */
+  readonly pace: Duration;
+  /** Short faults are injected only for this long after the schedule starts. */
+  readonly within: Duration;
+  /** Whether the system is a store (default: false). */
+  readonly isStore?: boolean;
+  /** Whether the nodes are processes or containers (default: false). See real/short-round.ts. */
+  readonly isReal?: boolean;
+  /** Whether the bursts kill nodes just after their broadcasts. `kill` must be the only nemesis with short faults. */
+  readonly followsBroadcasts?: boolean;
+  /** If set, short faults are injected as quorum churn. Otherwise they come in bursts. */
+  readonly churn?: ChurnOptions;
+}
+
+export type ScheduleInput =
+  /** The first tick starts the schedule; later ticks respond to `wakeAt`. Extra ticks are harmless. */
+  | { readonly kind: 'tick' }
+  | { readonly kind: 'inspected'; readonly round: number; readonly node: NodeId; readonly result: Result<Inspection> }
+  | { readonly kind: 'nodeInput'; readonly round: number; readonly nodes: readonly NodeId[] }
+  | { readonly kind: 'triggered'; readonly trigger: Trigger }
+  | { readonly kind: 'started'; readonly id: FaultId; readonly result: Result<string> }
+  | { readonly kind: 'ended'; readonly id: FaultId; readonly result: Result<string> }
+  | ({ readonly kind: 'completed' } & CompletedOperation)
+  | ({ readonly kind: 'order' } & FaultOrder)
+  /** Ends every active fault and injects no more. */
+  | { readonly kind: 'stop' };
+
+/** The part of a schedule that its host uses. */
+export type FaultSchedule = Pick<Schedule, 'step' | 'observesOperations'>;
+
+export class Schedule {
+  readonly #plan: SchedulePlan;
+  readonly #context: SchedulerContext;
+  readonly #serial: Serial<ScheduleInput, ScheduleEffects>;
+  /** Null before the first step. */
+  #schedulers: readonly FaultScheduler[] | null = null;
+  readonly #quiet: QuietPeriods | undefined;
+  #stage: 'running' | 'stopping' | 'done' = 'running';
+  #armed: Instant | null = null;
+
+  constructor(plan: SchedulePlan) {
+    const { nodes, interval, inspectTimeout = milliseconds(500), resultTimeout = seconds(25) } = plan;
+    const { assumes = noLimits, stopsRemoved = false, awaitsLeader = [] } = plan;
+    invariant(interval > 0 && nodes.length > 0, () => `interval ${interval}, ${nodes.length} nodes`);
+    let rounds = 0;
+    let faults = plan.lastFaultId ?? 0;
+    this.#plan = plan;
+    this.#quiet = plan.hasQuietPeriods === true ? new QuietPeriods(interval) : undefined;
+    this.#context = {
+      nodes,
+      interval,
+      inspectTimeout,
+      resultTimeout,
+      assumes,
+      clocks: plan.clocks,
+      stopsRemoved,
+      awaitsLeader,
+      active: new Map(),
+      isQuiet: (now) => this.#quiet?.isQuiet(now) === true,
+      nextRound: () => ++rounds,
+      nextFault: () => ++faults,
+    };
+    this.#serial = new Serial((now, input, effects) => this.#handle(now, input, effects));
+  }
+
+  /** Number of faults that have been requested and not yet confirmed as healed. */
+  get active(): number {
+    return this.#context.active.size;
+  }
+
+  /** Whether the schedule needs a `completed` input for every client operation. */
+  get observesOperations(): boolean {
+    const { shortFaults } = this.#plan;
+    return this.#quiet !== undefined || shortFaults?.churn !== undefined || shortFaults?.isStore === true;
+  }
+
+  step(now: Instant, input: ScheduleInput, effects: ScheduleEffects): void {
+    this.#serial.step(now, input, effects);
+  }
+
+  #handle(now: Instant, input: ScheduleInput, effects: ScheduleEffects): void {
+    this.#schedulers ??= this.#createSchedulers(now);
+    if (input.kind === 'completed') this.#quiet?.onOperation(now, input);
+    if (input.kind === 'ended' && now >= (this.#plan.lastFaultsFrom ?? Infinity)) {
+      this.#schedulers.find(({ tracker }) => tracker.stageOf(input.id) !== null)?.stop(now, effects);
+      if (this.#stage === 'running') this.#stage = 'stopping';
+    }
+    for (const scheduler of this.#schedulers) dispatch(scheduler, now, input, effects);
+    if (input.kind === 'started')
+      extendOverlapping(this.#schedulers.filter(isExtendable), input.id, this.#context.nodes.length);
+    if (input.kind === 'ended' && input.result.ok) this.#context.active.delete(input.id);
+    if (input.kind === 'stop' && this.#stage === 'running') this.#stage = 'stopping';
+    // A real timer may fire slightly early. Clearing the deadline makes #arm request it again.
+    if (input.kind === 'tick') this.#armed = null;
+    for (const scheduler of this.#schedulers)
+      if (scheduler.until !== null && scheduler.until <= now) scheduler.expire(now, effects);
+    this.#quiet?.onFaults(now, this.active);
+    this.#arm(effects);
+  }
+
+  /** The first periodic fault starts a third of an interval into the run, so that short runs have faults too. */
+  #createSchedulers(now: Instant): readonly FaultScheduler[] {
+    const { selections, interval, random, shortFaults, script, matchesRoles } = this.#plan;
+    if (script !== undefined) return [new ScriptedScheduler(script(now), this.#context, matchesRoles)];
+    const withShortFaults =
+      shortFaults === undefined ? [] : selections.filter(({ nemesis }) => nemesis.strike !== undefined);
+    const periodic = selections.filter(
+      (selection) => selection.variants.length > 0 && !withShortFaults.includes(selection),
+    );
+    const schedulers = periodic.map((selection, index) => {
+      const first = nanoseconds(Math.ceil(interval / 3 + (interval * index) / periodic.length));
+      return new PeriodicScheduler(selection, this.#context, random.fork(selection.nemesis.name), plus(now, first));
+    });
+    if (shortFaults === undefined || withShortFaults.length === 0) return schedulers;
+    const { pace, within, isStore, isReal, followsBroadcasts, churn } = shortFaults;
+    const plan = {
+      selections: withShortFaults,
+      pace,
+      isStore,
+      first: plus(now, nanoseconds(Math.ceil(pace / 2))),
+      until: plus(now, within),
+    };
+    if (churn !== undefined)
+      return [...schedulers, new ChurnScheduler({ ...plan, ...churn, isReal }, this.#context, random.fork('shifts'))];
+    const Bursts =
+      isStore === true || isReal === true
+        ? TriggeredScheduler
+        : followsBroadcasts === true
+          ? BroadcastScheduler
+          : BurstScheduler;
+    return [...schedulers, new Bursts(plan, this.#context, random.fork('strikes'))];
+  }
+
+  #arm(effects: ScheduleEffects): void {
+    let next: Instant | null = null;
+    for (const { until } of this.#schedulers ?? []) next = earlier(next, until);
+    if (next !== null && next !== this.#armed) {
+      this.#armed = next;
+      effects.wakeAt(next);
+    }
+    if (next !== null || this.#stage !== 'stopping') return;
+    this.#stage = 'done';
+    effects.done();
+  }
+}
+
+/**
+ * Extends active faults that share their targets with the new fault `id` until that fault ends. Otherwise they would
+ * overlap only by chance, and usually for less time than the cluster needs to react: a leader election takes seconds.
+ */
+function extendOverlapping(schedulers: readonly FaultScheduler[], id: FaultId, count: number): void {
+  const latest = schedulers.find(({ tracker }) => tracker.held?.fault.id === id)?.tracker.held ?? null;
+  if (latest === null) return;
+  for (const { tracker } of schedulers) {
+    const { held } = tracker;
+    if (held !== null && overlap(held.fault.nodes, latest.fault.nodes, count)) tracker.holdUntil(latest.until);
+  }
+}
+
+const isExtendable = (scheduler: FaultScheduler): boolean => scheduler.isExtendable === true;
+
+function dispatch(scheduler: FaultScheduler, now: Instant, input: ScheduleInput, effects: ScheduleEffects): void {
+  switch (input.kind) {
+    case 'inspected':
+      return scheduler.onInspection?.(now, input.round, input.node, input.result, effects);
+    case 'nodeInput':
+      return scheduler.onInput?.(now, input.round, input.nodes, effects);
+    case 'triggered':
+      return scheduler.onTrigger?.(now, input.trigger, effects);
+    case 'completed':
+      return scheduler.onOperation?.(now, input, effects);
+    case 'order':
+      return scheduler.onOrder?.(now, input, effects);
+    case 'started':
+      return scheduler.tracker.onStarted(now, input.id, input.result, effects);
+    case 'ended':
+      return scheduler.tracker.onEnded(now, input.id, input.result, effects);
+    case 'stop':
+      return scheduler.stop(now, effects);
+    case 'tick':
+      return undefined;
+  }
+}

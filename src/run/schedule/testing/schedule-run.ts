@@ -1,0 +1,173 @@
+/** Runs a schedule of test nemeses in virtual time, against a scripted environment. */
+import { Heap } from '../../../core/heap.ts';
+import { type NodeId, nodeNames } from '../../../core/ids.ts';
+import type { Inspection } from '../../../core/inspection.ts';
+import { seeded } from '../../../core/random.ts';
+import { instant, milliseconds, plus, seconds, type Duration, type Instant } from '../../../core/time.ts';
+import { type Result, type FaultId, success } from '../../../environments/faults.ts';
+import type { CompletedOperation } from '../scheduler.ts';
+import type { Nemesis, NemesisView, PlannedFault } from '../../../nemesis/nemesis.ts';
+import { type RoundOptions, RoundSchedule } from '../real/round-schedule.ts';
+import { type FaultSchedule, Schedule, type ScheduleInput, type SchedulePlan } from '../schedule.ts';
+import { type FaultChange, type FaultRecord, type ScheduleEffects } from '../fault-record.ts';
+import { follower } from '../../../nemesis/testing/view.ts';
+
+export const nodes = nodeNames(3);
+export const confirmation: Result<string> = { ok: true, value: 'seen' };
+export const interval = seconds(10);
+
+/** The response times of the environment. Null means that it never responds. */
+export interface Environment {
+  readonly start?: Duration | null;
+  readonly end?: Duration | null;
+  readonly inspect?: Duration | null;
+  /** Delay until an awaited input or a step countdown fires, always on the first node. Default: never. */
+  readonly inputDelay?: Duration | null;
+  readonly result?: Result<string>;
+  /** Returns a node's response to an inspection. Default: it is a follower. */
+  readonly respond?: (node: NodeId, now: Instant, faults: readonly FaultRecord[]) => Result<Inspection>;
+}
+
+interface Run
+  extends
+    Environment,
+    Pick<SchedulePlan, 'shortFaults' | 'script' | 'matchesRoles' | 'assumes' | 'stopsRemoved' | 'hasQuietPeriods'> {
+  readonly nemeses: readonly Nemesis[];
+  readonly seed?: number;
+  readonly stopAt: Duration;
+  /** Client operations to report to the schedule, with their completion times. */
+  readonly completed?: readonly (CompletedOperation & { readonly at: Duration })[];
+}
+
+interface Change {
+  readonly at: Instant;
+  readonly change: FaultChange;
+  readonly fault: FaultRecord;
+}
+
+export interface RunResult<S = Schedule> {
+  readonly changes: readonly Change[];
+  /** The requests to the environment, in order, for example `start 1`. */
+  readonly requests: readonly string[];
+  readonly clientRequests: readonly {
+    readonly at: Instant;
+    readonly node: NodeId;
+    readonly purpose: string;
+    readonly key: string | undefined;
+  }[];
+  readonly doneAt: Instant | null;
+  readonly finishedAt: Instant | null;
+  /** The end of the last client pause. */
+  readonly pausedUntil: Instant;
+  readonly doneTimes: number;
+  /** The last state of each fault. */
+  readonly faults: readonly FaultRecord[];
+  readonly schedule: S;
+}
+
+const defaultTimes = { start: milliseconds(5), end: milliseconds(5), inspect: milliseconds(1), inputDelay: null };
+
+export const run = (options: Run): RunResult => runWith((plan) => new Schedule(plan), options);
+
+export const runRounds = (rounds: RoundOptions, options: Run): RunResult<RoundSchedule> =>
+  runWith((plan) => new RoundSchedule(plan, rounds), options);
+
+function runWith<S extends FaultSchedule>(create: (plan: SchedulePlan) => S, options: Run): RunResult<S> {
+  const { nemeses, seed = 1, stopAt, result = confirmation, completed = [], respond, ...more } = options;
+  const { start, end, inspect, inputDelay, ...plan } = { ...defaultTimes, ...more };
+  const selections = nemeses.map((nemesis) => ({ nemesis, variants: nemesis.variants }));
+  const schedule = create({ ...plan, selections, nodes, interval, random: seeded(seed) });
+  const queue = new Heap<() => unknown>();
+  const changes: Change[] = [];
+  const requests: string[] = [];
+  const clientRequests: RunResult['clientRequests'][number][] = [];
+  const faults = new Map<FaultId, FaultRecord>();
+  let now = instant(0);
+  let doneAt: Instant | null = null;
+  let doneTimes = 0;
+  let pausedUntil = now;
+  let finishedAt: Instant | null = null;
+  let wakes = 0;
+  const step = (input: ScheduleInput): void => schedule.step(now, input, effects);
+  const later = (delay: Duration | null, input: ScheduleInput): void => {
+    if (delay === 0) step(input);
+    else if (delay !== null) queue.push(plus(now, delay), () => step(input));
+  };
+  const inspection = (node: NodeId) => respond?.(node, now, [...faults.values()]) ?? success(follower);
+  const effects: ScheduleEffects = {
+    start(id) {
+      requests.push(`start ${id}`);
+      later(start, { kind: 'started', id, result });
+    },
+    end(id) {
+      requests.push(`end ${id}`);
+      later(end, { kind: 'ended', id, result });
+    },
+    inspect: (round, node) => later(inspect, { kind: 'inspected', round, node, result: inspection(node) }),
+    awaitInput: (round) => later(inputDelay, { kind: 'nodeInput', round, nodes: nodes.slice(0, 1) }),
+    watchTriggers: () => {},
+    countSteps: () => later(inputDelay, { kind: 'triggered', trigger: { kind: 'counted', nodes: nodes.slice(0, 1) } }),
+    sendRequest: (node, purpose, key) => void clientRequests.push({ at: now, node, purpose, key }),
+    pauseClients: (until) => void (pausedUntil = until),
+    finished: () => void (finishedAt = now),
+    wakeAt(at) {
+      const mine = ++wakes;
+      queue.push(at, () => mine === wakes && step({ kind: 'tick' }));
+    },
+    record(change, fault) {
+      changes.push({ at: now, change, fault });
+      faults.set(fault.id, fault);
+    },
+    done() {
+      doneAt = now;
+      doneTimes++;
+    },
+  };
+  queue.push(stopAt, () => step({ kind: 'stop' }));
+  step({ kind: 'tick' });
+  for (const { at, ...operation } of completed) queue.push(at, () => step({ kind: 'completed', ...operation }));
+  for (let turn = 0; queue.size > 0; turn++) {
+    if (turn > 100_000) throw new Error('The schedule did not terminate');
+    now = instant(queue.nextAt);
+    queue.pop()?.();
+  }
+  return {
+    changes,
+    requests,
+    clientRequests,
+    doneAt,
+    finishedAt,
+    pausedUntil,
+    doneTimes,
+    faults: [...faults.values()],
+    schedule,
+  };
+}
+
+export const paused: PlannedFault = {
+  fault: { kind: 'pause', nodes: nodes.slice(0, 1) },
+  targets: 'n1',
+  nodes: nodes.slice(0, 1),
+};
+
+interface NemesisOptions {
+  readonly favoured?: readonly string[];
+  readonly plan?: (variant: string, view: NemesisView) => PlannedFault | null;
+}
+
+export const nemesis = (
+  name: string,
+  variants: readonly string[],
+  { favoured = [], plan = () => paused }: NemesisOptions = {},
+): Nemesis => ({
+  name,
+  summary: '',
+  needs: ['pause'],
+  variants: variants.map((variant) => ({
+    name: variant,
+    summary: '',
+    minimumNodes: 1,
+    favoured: favoured.includes(variant),
+    plan: (view) => plan(variant, view),
+  })),
+});

@@ -1,0 +1,285 @@
+/** Translates wire requests into calls of a store client's async functions, and their results into responses. */
+import { isUsageError } from '../core/errors.ts';
+import type { Json } from '../core/json.ts';
+import { codes } from '../protocol/outcomes.ts';
+import type { ServiceConnection } from '../protocol/service.ts';
+import { parseParts, parseTransactionPart, type TransactionPart } from '../protocol/transactions.ts';
+import { type RequestBody, type ResponseBody, errorBody } from '../protocol/wire.ts';
+import { isolated } from './isolation.ts';
+import type { StoreAddress, StoreClient } from './definition.ts';
+import { httpFailure, countRequests, formatErrorChain, isDefiniteFailure, isRedirect } from './failures.ts';
+
+/** For each client function, a handler that calls it and converts the result into a response. */
+const functions: {
+  readonly [f in Exclude<keyof StoreClient, 'close'>]: (
+    client: StoreClient,
+    body: RequestBody,
+    numbers: WrittenNumbers,
+    keyOf: (key: string) => string,
+  ) => Promise<ResponseBody>;
+} = {
+  read: async (client, { key }, numbers) => ({
+    type: 'read_ok',
+    value: numbers.restore(await client.read?.(key as string)),
+  }),
+  async write(client, { key, value }) {
+    checkHttpStatus(await client.write?.(key as string, value as Json));
+    return { type: 'write_ok' };
+  },
+  async cas(client, { key, from, to }, numbers) {
+    const swapped = validateBoolean('cas', await client.cas?.(key as string, from as Json, to as Json));
+    if (typeof from === 'number') {
+      if (swapped) numbers.areComparable = true;
+      // The client may have compared the number with a string. A mismatch would then not be the store's fault.
+      else if (!numbers.areComparable) return errorBody(codes.abort, stringComparisonHint);
+    }
+    return swapped ? { type: 'cas_ok' } : errorBody(codes.preconditionFailed, 'the key has a different value');
+  },
+  async insert(client, { key, value }) {
+    const inserted = validateBoolean('insert', await client.insert?.(key as string, value as Json));
+    return inserted ? { type: 'insert_ok' } : errorBody(codes.keyAlreadyExists, 'the key exists');
+  },
+  async add(client, { key, value }) {
+    checkHttpStatus(await client.add?.(key as string, value as Json));
+    return { type: 'add_ok' };
+  },
+  async elements(client, { key }, numbers) {
+    return { type: 'elements_ok', value: validateList('elements', await client.elements?.(key as string), numbers) };
+  },
+  async increment(client, { key, value }) {
+    checkHttpStatus(await client.increment?.(key as string, value as number));
+    return { type: 'increment_ok' };
+  },
+  async count(client, { key }) {
+    return { type: 'count_ok', value: validateCount(await client.count?.(key as string)) };
+  },
+  async enqueue(client, { key, value }) {
+    checkHttpStatus(await client.enqueue?.(key as string, value as Json));
+    return { type: 'enqueue_ok' };
+  },
+  dequeue: async (client, { key }, numbers) => ({
+    type: 'dequeue_ok',
+    value: numbers.restore(await client.dequeue?.(key as string)),
+  }),
+  async drain(client, { key }, numbers) {
+    return { type: 'drain_ok', value: validateList('drain', await client.drain?.(key as string), numbers) };
+  },
+  async acquire(client, { key, value }) {
+    return { type: 'acquire_ok', value: validateLock(await client.acquire?.(key as string, value as string)) };
+  },
+  async release(client, { key, value }) {
+    return { type: 'release_ok', value: isReleased(await client.release?.(key as string, value as string)) };
+  },
+  async txn(client, { txn }, numbers, keyOf) {
+    return { type: 'txn_ok', txn: await transact(client, parseParts(txn, parseTransactionPart) ?? [], numbers, keyOf) };
+  },
+};
+
+const stringComparisonHint =
+  'cas returned false, and the store has not returned any value as a number yet. If it stores strings, compare with String(from).';
+
+function checkHttpStatus(result: unknown): void {
+  const failure = httpFailure(result);
+  if (failure !== null) throw new Error(failure);
+}
+
+function validateBoolean(f: string, result: unknown): boolean {
+  if (typeof result === 'boolean') return result;
+  throw new TypeError(`${f} must return true or false; got ${JSON.stringify(result) ?? String(result)}`);
+}
+
+/** Validates a list result. Null or undefined, for a missing key, becomes an empty list. */
+function validateList(f: string, result: unknown, numbers: WrittenNumbers): readonly Json[] {
+  if (result === null || result === undefined) return [];
+  if (Array.isArray(result)) return (result as readonly Json[]).map((item) => numbers.restore(item));
+  throw new TypeError(`${f} must return a list; got ${JSON.stringify(result)}`);
+}
+
+/**
+ * Validates a counter result. Many stores return numbers as strings, and null for a counter that was never incremented.
+ */
+function validateCount(result: unknown): number {
+  const count = result === null || result === undefined ? 0 : Number(result);
+  if (result !== '' && typeof result !== 'boolean' && Number.isSafeInteger(count)) return count;
+  throw new TypeError(`count must return an integer; got ${JSON.stringify(result) ?? String(result)}`);
+}
+
+function validateLock(result: unknown): boolean | number {
+  if (typeof result === 'boolean' || Number.isSafeInteger(result)) return result as boolean | number;
+  const found = typeof result === 'bigint' ? `${result}n` : (JSON.stringify(result) ?? String(result));
+  throw new TypeError(`acquire must return true, false or an integer fencing token; got ${found}`);
+}
+
+/** Validates the result of `release`. Many stores return 0 on failure, which must not count as success. */
+function isReleased(result: unknown): boolean {
+  checkHttpStatus(result);
+  if (result === 0) throw new TypeError('release must return false if it was refused; got 0');
+  return result !== false;
+}
+
+export const functionNames: readonly string[] = Object.keys(functions);
+
+/** Returns the names of the functions that the client implements. */
+export const listFunctions = (client: StoreClient): readonly string[] =>
+  functionNames.filter((name) => typeof client[name as keyof StoreClient] === 'function');
+
+export class StoreConnection<C extends StoreClient = StoreClient> implements ServiceConnection {
+  readonly client: C;
+  readonly address: StoreAddress;
+  /** Shared by all connections to a store, since one connection may read a value that another wrote. */
+  readonly numbers: WrittenNumbers;
+  readonly #prefix: string;
+  readonly #pendingRejects = new Set<(error: unknown) => void>();
+  #isLost = false;
+
+  private constructor(client: C, address: StoreAddress, prefix: string, numbers: WrittenNumbers) {
+    this.client = client;
+    this.address = address;
+    this.#prefix = prefix;
+    this.numbers = numbers;
+  }
+
+  /** Creates the client. `prefix` is prepended to every key, since the cluster may contain keys from earlier runs. */
+  static async open<C extends StoreClient>(
+    make: (address: StoreAddress) => C | Promise<C>,
+    address: StoreAddress,
+    prefix: string,
+    numbers: WrittenNumbers,
+  ): Promise<StoreConnection<C>> {
+    let connection: StoreConnection<C> | null = null;
+    const client = await new Promise<C>((resolve, reject) => {
+      const owner = (error: unknown): void => (connection === null ? reject(error) : connection.#lose(error));
+      isolated(owner, async () => await make(address)).then(resolve, reject);
+    });
+    return (connection = new StoreConnection(client, address, prefix, numbers));
+  }
+
+  get isLost(): boolean {
+    return this.#isLost;
+  }
+
+  async request(body: RequestBody): Promise<ResponseBody> {
+    const call = Object.hasOwn(functions, body.type) ? functions[body.type as keyof typeof functions] : undefined;
+    if (call === undefined || !listFunctions(this.client).includes(body.type))
+      return errorBody(codes.notSupported, `the client has no function ${body.type}`);
+    for (const written of [body['value'], body['to']]) this.numbers.noteWrite(written);
+    const requests = { count: 0 };
+    try {
+      const own = { ...body, key: this.keyOf(body['key'] as string) };
+      const keyOf = (key: string): string => this.keyOf(key);
+      return await this.run(() => countRequests(requests, () => call(this.client, own, this.numbers, keyOf)));
+    } catch (error) {
+      if (isRedirect(error))
+        return {
+          ...errorBody(codes.temporarilyUnavailable, formatErrorChain(error)),
+          redirect: this.#findNode(error.redirectTo),
+        };
+      if (isDefiniteFailure(error, requests)) return errorBody(codes.abort, formatErrorChain(error));
+      throw new Error(formatErrorChain(error), { cause: error });
+    }
+  }
+
+  /** Runs code from the store definition. Also rejects if the client raises an uncaught error in the meantime. */
+  async run<T>(code: () => Promise<T>): Promise<T> {
+    return await new Promise<T>((resolve, reject) => {
+      this.#pendingRejects.add(reject);
+      isolated((error) => this.#lose(error), code)
+        .then(resolve, reject)
+        .finally(() => this.#pendingRejects.delete(reject));
+    });
+  }
+
+  /** Like `run`, but names the function of the definition in its errors. */
+  async runHook<T>(name: string, code: () => Promise<T>): Promise<T> {
+    return await this.run(code).catch((error: unknown) => {
+      if (isUsageError(error)) throw error;
+      throw new Error(`the ${name} function failed: ${formatErrorChain(error)}`, { cause: error });
+    });
+  }
+
+  keyOf(key: string): string {
+    return `${this.#prefix}${key}`;
+  }
+
+  close(): void {
+    void this.run(async () => await this.client.close?.()).catch(() => null);
+  }
+
+  /** Returns the name of the node with this name or address, or null if there is none. */
+  #findNode(to: string | null): string | null {
+    const wanted = String(to).replace(/^\w+:\/\/([^/]*).*/s, '$1');
+    const found = this.address.nodes?.find(({ name, client, peer, host, port }) =>
+      [name, client, peer, `${host}:${port}`].includes(wanted),
+    );
+    return found?.name ?? null;
+  }
+
+  #lose(error: unknown): void {
+    this.#isLost = true;
+    // Wrap the error, so that it cannot count as a definite failure of an unrelated operation in progress.
+    for (const reject of this.#pendingRejects) reject(new Error(formatErrorChain(error), { cause: error }));
+  }
+}
+
+/** Passes a transaction to the client and validates the result. `keyOf` maps a key to its name in the store. */
+async function transact(
+  client: StoreClient,
+  parts: readonly TransactionPart[],
+  numbers: WrittenNumbers,
+  keyOf: (key: string) => string,
+): Promise<readonly Json[]> {
+  for (const [, , value] of parts) numbers.noteWrite(value);
+  const prefixed = parts.map(([f, key, value]) => [f, keyOf(key), value] as TransactionPart);
+  const usesLists = parts.some(([f]) => f === 'append');
+  const done: unknown = await client.txn?.(prefixed);
+  const isAnswered = (part: TransactionPart, index: number): boolean =>
+    isValidResult((done as readonly unknown[])[index], part, usesLists);
+  if (!Array.isArray(done) || done.length !== parts.length || !prefixed.every(isAnswered))
+    throw new TypeError(
+      `txn must return its parts, with ${usesLists ? 'a list' : 'the value'} for each read; got ${formatValue(done)}`,
+    );
+  return parts.map(([f, key, value], index) => {
+    if (f !== 'read') return [f, key, value];
+    const found = (done as readonly (readonly Json[])[])[index]?.[2] ?? null;
+    return [f, key, Array.isArray(found) ? found.map((one: Json) => numbers.restore(one)) : numbers.restore(found)];
+  });
+}
+
+/** Whether `done` is a valid result for the part. A read of a missing key may return null or undefined. */
+function isValidResult(done: unknown, [f, key]: TransactionPart, usesLists: boolean): boolean {
+  if (!Array.isArray(done) || done[0] !== f || done[1] !== key) return false;
+  return f !== 'read' || !usesLists || done[2] === null || done[2] === undefined || Array.isArray(done[2]);
+}
+
+const maxShownLength = 300;
+
+function formatValue(value: unknown): string {
+  const text = JSON.stringify(value) ?? String(value);
+  return text.length > maxShownLength ? `${text.slice(0, maxShownLength)}...` : text;
+}
+
+/**
+ * Restores numbers that a store returns as strings. Many stores keep only strings, and returning "5" for a written 5
+ * would look like a lost write. A numeric string that no client wrote as a string must have been written as a number.
+ */
+export class WrittenNumbers {
+  /** The numeric strings that clients wrote as strings. */
+  readonly #texts = new Set<string>();
+  /** Whether numeric comparison is known to work: the store returned a number, or a cas from a number succeeded. */
+  areComparable: boolean = false;
+
+  /** Notes a value before it is sent to the store. */
+  noteWrite(value: Json | undefined): void {
+    if (typeof value === 'string' && isNumber(value)) this.#texts.add(value);
+  }
+
+  /** Converts a value that the client returned to the type with which it was written. */
+  restore(returned: Json | bigint | undefined): Json {
+    if (typeof returned === 'number') this.areComparable = true;
+    if (typeof returned === 'bigint') return this.restore(String(returned));
+    if (typeof returned !== 'string') return returned ?? null;
+    return isNumber(returned) && !this.#texts.has(returned) ? Number(returned) : returned;
+  }
+}
+
+const isNumber = (text: string): boolean => text.trim() !== '' && Number.isFinite(Number(text));

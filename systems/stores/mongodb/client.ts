@@ -1,0 +1,96 @@
+/** The operations on one member of a replica set. Each key is a document. */
+import type { ClientSession, Collection, Document, MongoClient, ReadConcernLevel } from 'mongodb';
+import type { Json } from '../../../src/core/json.ts';
+import type { TransactionPart } from '../../../src/protocol/transactions.ts';
+import type { Options, StoreClient } from '../../../src/store-api/definition.ts';
+import { Redirect } from '../../../src/store-api/failures.ts';
+import { classifyError, classifyUncommitted } from './errors.ts';
+
+type Documents = Collection<Document & { _id: string }>;
+
+export interface MemberClient extends StoreClient {
+  admin(command: Document): Promise<Document>;
+  peek(key: string): Promise<Json>;
+}
+
+const classified = <T>(command: Promise<T>): Promise<T> =>
+  command.catch((error: unknown) => {
+    throw classifyError(error);
+  });
+
+/**
+ * Every update increments `version`. MongoDB does not replicate an update that changes nothing, so a deposed primary
+ * could acknowledge it from stale data, even with w=majority.
+ */
+const versioned = (update: Document): Document => ({ ...update, $inc: { version: 1 } });
+
+/** Compares inside the update instead of in its filter, so that a mismatch also increments `version`. */
+const conditionalUpdate = (from: Json, to: Json): Document[] => [
+  { $set: { swapped: { $eq: [{ $ifNull: ['$value', null] }, { $literal: from }] } } },
+  { $set: { value: { $cond: ['$swapped', { $literal: to }, '$value'] }, version: { $sum: ['$version', 1] } } },
+];
+
+/** `mongo` must connect directly to the member, and must not retry. */
+export function createClient(mongo: MongoClient, { w, readConcern, readPreference }: Options): MemberClient {
+  const writeConcern = { w: w === 'majority' ? w : Number(w) } as const;
+  const documents: Documents = mongo.db('harness').collection('documents');
+  const admin = (command: Document) => mongo.db('admin').command(command);
+  const find = async (_id: string, level: ReadConcernLevel): Promise<Json> =>
+    (await classified(documents.findOne({ _id }, { readConcern: { level } })))?.['value'] ?? null;
+  const update = (_id: string, change: Document) =>
+    classified(documents.updateOne({ _id }, versioned(change), { upsert: true, writeConcern }));
+  const read = async (key: string): Promise<Json> => {
+    if (readPreference === 'primary' && readConcern === 'linearizable') return await find(key, readConcern);
+    // On a direct connection, the driver lets any member serve the read.
+    const hello = await admin({ hello: 1 });
+    if (hello[readPreference === 'primary' ? 'isWritablePrimary' : 'secondary'] !== true)
+      throw new Redirect(`not ${readPreference}`);
+    return await find(key, readConcern === 'local' ? 'local' : 'majority');
+  };
+  return {
+    admin,
+    peek: (key) => find(key, 'local'),
+    read,
+    write: (key, value) => update(key, { $set: { value } }),
+    async cas(_id, from, to) {
+      const options = { upsert: true, returnDocument: 'after', writeConcern } as const;
+      return (await classified(documents.findOneAndUpdate({ _id }, conditionalUpdate(from, to), options)))?.['swapped'];
+    },
+    add: (key, value) => update(key, { $addToSet: { value } }),
+    elements: async (key) => ((await read(key)) ?? []) as readonly Json[],
+    async txn(parts) {
+      const session = mongo.startSession();
+      try {
+        session.startTransaction({ readConcern: { level: 'snapshot' }, writeConcern });
+        const results = await executeParts(documents, session, parts);
+        // The driver always retries a commit, so no error proves that the first attempt failed.
+        await session.commitTransaction();
+        return results;
+      } finally {
+        // This aborts an open transaction. Waiting for that could turn a definite failure into a timeout.
+        session.endSession().catch(() => {});
+      }
+    },
+    close: () => mongo.close(),
+  };
+}
+
+async function executeParts(
+  documents: Documents,
+  session: ClientSession,
+  parts: readonly TransactionPart[],
+): Promise<Json[][]> {
+  const results: Json[][] = [];
+  try {
+    for (const [f, _id, value] of parts)
+      if (f === 'read') results.push([f, _id, (await documents.findOne({ _id }, { session }))?.['value'] ?? null]);
+      else {
+        const change = f === 'append' ? { $push: { value } } : { $set: { value } };
+        await documents.updateOne({ _id }, versioned(change), { upsert: true, session });
+        results.push([f, _id, value]);
+      }
+  } catch (error) {
+    throw classifyUncommitted(error);
+  }
+  return results;
+}

@@ -1,0 +1,24 @@
+/** Classifies the errors of the MongoDB driver. An error that is returned unchanged leaves the outcome indeterminate. */
+import { Redirect, Refused } from '../../../src/store-api/failures.ts';
+
+/**
+ * NotWritablePrimary, NotPrimaryNoSecondaryOk and NotPrimaryOrSecondary, which a node returns before it writes. The
+ * codes for a stepdown or shutdown are absent, because they can interrupt a command after its write.
+ */
+const notPrimaryCodes: ReadonlySet<unknown> = new Set([10_107, 13_435, 13_436]);
+
+/** Classifies the error of a command that affects one document and that the driver does not retry. */
+export function classifyError(error: unknown): unknown {
+  if (!(error instanceof Error)) return error;
+  // The driver selects a server before it sends the command.
+  if (error.name === 'MongoServerSelectionError') return new Refused(error.message);
+  // A MongoWriteConcernError can have the same codes, although the node has applied the write.
+  const isRejection = error.name === 'MongoServerError' && 'code' in error && notPrimaryCodes.has(error.code);
+  return isRejection ? new Redirect(error.message) : error;
+}
+
+/** Classifies an error in a transaction whose commit was not sent and never will be. */
+export function classifyUncommitted(error: unknown): unknown {
+  const classified = classifyError(error);
+  return classified instanceof Refused ? classified : new Refused(String(error));
+}

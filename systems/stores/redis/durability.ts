@@ -1,0 +1,17 @@
+/** The durability options of Redis with Sentinel and of Redis Cluster. */
+import type { Violation } from '../../../src/protocol/system.ts';
+import type { Options, StoreDefinition } from '../../../src/store-api/definition.ts';
+
+export const durabilityOptions: NonNullable<StoreDefinition['options']> = {
+  wait: { value: 0, range: [0, 98], summary: 'Number of replicas that must acknowledge each write (WAIT).' },
+  fsync: {
+    value: 'always',
+    choices: ['always', 'everysec'],
+    summary: 'When writes are synced to disk (appendfsync).',
+  },
+};
+
+export const explainPowerLoss = ({ faults }: Violation, { fsync }: Options): string | undefined =>
+  faults.includes('power') && fsync === 'everysec'
+    ? 'With appendfsync everysec, Redis acknowledges writes up to a second before they are on disk.'
+    : undefined;

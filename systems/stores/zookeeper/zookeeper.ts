@@ -1,0 +1,136 @@
+/** ZooKeeper: writes go through a leader, and every node serves reads from its local state. */
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { promisify } from 'node:util';
+import type { Json } from '../../../src/core/json.ts';
+import type { Endpoint } from '../../../src/protocol/service.ts';
+import type { ServiceSystem } from '../../../src/protocol/system.ts';
+import { defineStore } from '../../../src/store-api/define-store.ts';
+import { Refused } from '../../../src/store-api/failures.ts';
+
+const encode = (value: Json): Buffer => Buffer.from(JSON.stringify(value));
+const errorCode = (error: unknown): string => (error as { name?: string }).name ?? '';
+
+/**
+ * Returns `host:quorumPort:electionPort`. Only the leader listens on the quorum port; all nodes listen on the election
+ * port.
+ */
+function peerPorts(address: string): string {
+  const [host, port] = address.split(':');
+  return `${host}:${Number(port) + 1000}:${port}`;
+}
+
+/**
+ * Looks for the jars in ZOOKEEPER_HOME, then next to the zkServer.sh on the PATH, then in Debian's location. It avoids
+ * running zkServer.sh, which opens a JMX port on all interfaces.
+ */
+const startScript = `script=$(command -v zkServer.sh || command -v zkServer)
+home=\${ZOOKEEPER_HOME:-\${script:+$(dirname "$(readlink -f "$script")")/..}}
+jars=
+for folder in \${home:+"$home/lib" "$home/libexec"}; do
+  if ls "$folder"/zookeeper*.jar >/dev/null 2>&1; then jars="$folder/*"; fi
+done
+debian=/usr/share/java/zookeeper.jar
+if [ -z "$jars" ] && [ -f $debian ] && { [ -z "$ZOOKEEPER_HOME" ] || [ "$home" -ef /usr/share/zookeeper ]; }; then jars=$debian; fi
+if [ -z "$jars" ] && [ -n "$ZOOKEEPER_HOME" ]; then echo "Error: ZOOKEEPER_HOME has no lib/zookeeper*.jar: $home" >&2; exit 1; fi
+[ -n "$jars" ] || { echo 'Error: ZooKeeper was not found.' >&2; exit 127; }
+exec "\${JAVA_HOME:+$JAVA_HOME/bin/}java" -Xmx128m -cp "$jars" "-Dlog4j.configuration=file:$1/log4j.properties" \\
+  "-Dlogback.configurationFile=$1/logback.xml" org.apache.zookeeper.server.quorum.QuorumPeerMain "$1/zoo.cfg"
+`;
+
+/** Returns the output of the four-letter command `srvr`. */
+async function serverInfo({ host, port }: Endpoint): Promise<string> {
+  const socket = connect(port, host);
+  socket.write('srvr');
+  return await text(socket);
+}
+
+export const zookeeper: ServiceSystem = defineStore({
+  name: 'zookeeper',
+  title: 'ZooKeeper',
+  summary: 'ZooKeeper: writes are linearizable; reads may be stale but are monotonic.',
+  packages: ['zookeeper', 'default-jre-headless'],
+  ports: { client: 2181, peer: 3888 },
+  files: (me, all) => ({
+    'data/myid': String(all.findIndex(({ name }) => name === me.name) + 1),
+    'log4j.properties': `log4j.rootLogger=INFO, out
+log4j.appender.out=org.apache.log4j.ConsoleAppender
+log4j.appender.out.layout=org.apache.log4j.PatternLayout
+log4j.appender.out.layout.ConversionPattern=%d{ISO8601} %m%n
+`,
+    'logback.xml': `<configuration>
+  <appender name="out" class="ch.qos.logback.core.ConsoleAppender"><encoder><pattern>%d %m%n</pattern></encoder></appender>
+  <root level="INFO"><appender-ref ref="out"/></root>
+</configuration>
+`,
+    'start.sh': startScript,
+    'zoo.cfg': `tickTime=200
+initLimit=50
+syncLimit=10
+dataDir=${me.folder}/data
+clientPortAddress=${me.client.split(':')[0]}
+clientPort=${me.client.split(':')[1]}
+admin.enableServer=false
+4lw.commands.whitelist=srvr
+${all.map(({ peer }, at) => `server.${at + 1}=${peerPorts(peer)}`).join('\n')}
+`,
+  }),
+  command: ({ folder }) => ['sh', `${folder}/start.sh`, folder],
+  promise: 'sequential',
+  likelyCause: ({ model, functions }) =>
+    model === 'linearizable' && (functions.includes('read') || functions.includes('cas'))
+      ? 'Every ZooKeeper node serves reads from its local state, even if it is lagging or partitioned.'
+      : undefined,
+  functions: ['read', 'write', 'cas', 'insert'],
+  async client({ host, port }) {
+    const { createClient } = (await import('node-zookeeper-client')).default;
+    const connection = createClient(`${host}:${port}`, { sessionTimeout: 5000, retries: 0 });
+    connection.connect();
+    // Without a timeout, the library would keep trying to connect forever.
+    await once(connection, 'connected', { signal: AbortSignal.timeout(1000) }).catch((error: unknown) => {
+      connection.close();
+      throw error;
+    });
+    const create = promisify<string, Buffer, string>(connection.create.bind(connection));
+    const set = promisify<string, Buffer, number, unknown>(connection.setData.bind(connection));
+    const get = (path: string): Promise<{ value: Json; version: number } | null> =>
+      new Promise((resolve, reject) =>
+        connection.getData(path, (error, data, stat) => {
+          if (error === null) resolve({ value: JSON.parse(data.toString()) as Json, version: stat.version });
+          else if (errorCode(error) === 'NO_NODE') resolve(null);
+          else reject(error);
+        }),
+      );
+    const insert = async (key: string, value: Json): Promise<boolean> => {
+      try {
+        await create(`/${key}`, encode(value));
+        return true;
+      } catch (error) {
+        if (errorCode(error) === 'NODE_EXISTS') return false;
+        throw error;
+      }
+    };
+    return {
+      insert,
+      read: async (key) => (await get(`/${key}`))?.value ?? null,
+      async write(key, value) {
+        if ((await get(`/${key}`)) !== null || !(await insert(key, value))) await set(`/${key}`, encode(value), -1);
+      },
+      async cas(key, from, to) {
+        const found = await get(`/${key}`);
+        // Returning false would claim that the latest value differs from `from`, but this node's value may be stale.
+        if (JSON.stringify(found?.value) !== JSON.stringify(from)) throw new Refused('the key has a different value');
+        try {
+          await set(`/${key}`, encode(to), found?.version ?? -1);
+          return true;
+        } catch (error) {
+          throw errorCode(error) === 'BAD_VERSION' ? new Refused('another client changed the key') : error;
+        }
+      },
+      close: () => connection.close(),
+    };
+  },
+  version: async (_client, address) => /^Zookeeper version: ([\d.]+)/m.exec(await serverInfo(address))?.[1] ?? '',
+  status: async (_client, address) => ({ leader: /^Mode: leader/m.test(await serverInfo(address)) }),
+});
