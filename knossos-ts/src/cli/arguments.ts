@@ -29,6 +29,7 @@ const options = {
   independent: { type: 'boolean' },
   'nil-reads-match-anything': { type: 'boolean' },
   'allow-negative-balances': { type: 'boolean' },
+  'final-reads': { type: 'boolean' },
   help: { type: 'boolean', short: 'h' },
   version: { type: 'boolean' },
 } as const satisfies ParseArgsConfig['options'];

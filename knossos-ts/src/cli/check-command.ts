@@ -36,6 +36,7 @@ export interface CheckFlags {
   readonly independent?: boolean | undefined;
   readonly 'nil-reads-match-anything'?: boolean | undefined;
   readonly 'allow-negative-balances'?: boolean | undefined;
+  readonly 'final-reads'?: boolean | undefined;
 }
 
 export interface CheckContext {
@@ -164,6 +165,7 @@ function parseModelFlags(flags: CheckFlags): CheckFileOptions {
     ...optional('model', model),
     ...shared,
     ...optional('allowNegativeBalances', flags['allow-negative-balances']),
+    ...optional('finalReads', flags['final-reads']),
   };
 }
 

@@ -44,6 +44,7 @@ test.each<[string, string, number]>([
   ['append 1; append 2; read -> [1]', 'list-append', 2],
   ['add 1; poll -> 1; poll -> 1', 'unordered-queue', 2],
   ['offer 1; poll; poll -> 1', 'unordered-queue', 2],
+  ['offer 1; poll', 'unordered-queue', 2],
   ['push 1; push 2; poll -> [1 2]', 'unordered-queue', 2],
   ['lock "a"; lock "b"; unlock "a"; unlock "b"', 'mutex', 2],
   ['put "a"; delete; get -> ""', 'cas-register', 2],

@@ -37,6 +37,7 @@ ${formatLines.join('\n')}
                          EDN and JSON: a read of nil matches any value, as in Knossos' test data
       --allow-negative-balances
                          bank: accounts may be overdrawn
+      --final-reads      sets, counters and queues: the reads after the last update are final, so they cannot be stale
 
 Exit codes: 0 valid, 1 violated, 2 undecided or nothing was tested, 254 bad arguments or a
 malformed history, 255 internal error. With --models: 0 all models hold, 1 at least one is broken.

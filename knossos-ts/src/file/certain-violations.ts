@@ -51,11 +51,16 @@ export async function keepCertainViolations(
     if (why === undefined && certain.length > 0) return one;
     const counterexample = one === owner ? regrouped : byKey.get(valueKey(one.key));
     if (counterexample !== undefined) return { ...one, verdict: { valid: false, counterexample } };
-    const detail = `${found.sentence} ${why ?? `A common variant of ${model} may allow that. ${enforceAdvice(model)}`}`;
+    const detail = `${found.sentence} ${why ?? `${variantDoubt(model)} ${enforceAdvice(model)}`}`;
     return { ...one, verdict: { valid: 'unknown', reason: 'error', detail } };
   });
   return { ...analysis, ...buildAnalysis(keys, analysis.tied, analysis.milliseconds) };
 }
+
+const variantDoubt = (model: FileModel): string =>
+  model === 'unordered-queue'
+    ? 'A queue that may deliver late (--model total-queue) may allow that: only a drain, or --final-reads, shows that no value is left.'
+    : `A common variant of ${model} may allow that.`;
 
 const enforceAdvice = (model: FileModel): string =>
   `The model was detected automatically; if the store should satisfy it, use --model ${model}`;

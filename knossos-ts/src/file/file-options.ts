@@ -21,6 +21,11 @@ export interface CheckFileOptions extends Omit<FileOptions, 'model'> {
   readonly model?: FileModel;
   /** Whether bank accounts may be overdrawn. Default: true if the model is detected, false if it is given. */
   readonly allowNegativeBalances?: boolean;
+  /**
+   * Whether the reads after the last update are final, if the history does not show which reads are. An eventual set
+   * or counter, or a total queue, has then lost any update that they lack. Default false.
+   */
+  readonly finalReads?: boolean;
 }
 
 export interface Detection {
@@ -75,7 +80,7 @@ export interface FileAnalysis extends ReadingFacts, Analysis {
     readonly count: number;
     readonly first: { readonly operation: number; readonly f: string; readonly result: Value };
   };
-  /** Sentences about suspicious results that the model allows, and about updates that no read checked. */
+  /** Sentences about suspicious results that the model allows. */
   readonly warnings?: readonly string[];
   /** The parse error, if the last event is truncated and was ignored. */
   readonly torn?: string;

@@ -35,6 +35,8 @@ export interface JepsenMap {
   node?: Value | undefined;
   result?: Value | undefined;
   'final?'?: Value | undefined;
+  /** The spelling of `final?` in JSON. */
+  final?: Value | undefined;
 }
 
 export const jepsenFields: ReadonlySet<string> = new Set([
@@ -253,7 +255,8 @@ const isType = (name: string | undefined): name is EventType =>
 
 const isPair = (value: Value): value is readonly [Value, Value] => isList(value) && value.length === 2;
 
-function withRest(plain: HistoryEvent, { error: rawError = null, node, 'final?': final }: JepsenMap): HistoryEvent {
+function withRest(plain: HistoryEvent, map: JepsenMap): HistoryEvent {
+  const { error: rawError = null, node, 'final?': final = map.final } = map;
   const event = final === true && plain.type === 'invoke' ? { ...plain, final } : plain;
   const error = normalizeError(rawError);
   if (error === undefined) return typeof node === 'string' ? { ...event, node } : event;

@@ -3,10 +3,10 @@ import { renamer, type Vocabulary } from '../data-types/function-names.ts';
 import type { Operation } from '../history/operation.ts';
 import { eventualCounter, EventualCounter, type CounterAnalysis } from './eventual-counter.ts';
 import { eventualSet, EventualSet, type SetAnalysis } from './eventual-set.ts';
-import { finalPhaseAfter, type FinalPhase } from './final-phase.ts';
+import { finalPhaseAfter } from './final-phase.ts';
 import { undecided } from './invariant.ts';
 import { MalformedOperation } from '../data-types/malformed.ts';
-import type { EventualAnalysis } from './last-reads.ts';
+import type { EventualAnalysis, EventualChecker } from './last-reads.ts';
 
 /**
  * Checks the operations of one set that starts empty. The final reads are those with `called > finalFrom`; null means
@@ -23,7 +23,7 @@ export const checkEventualCounter = (operations: readonly Operation[], finalFrom
 const options = { initial: null, precedes: (one: Operation, other: Operation) => one.returned < other.called };
 
 function analyze<Result extends EventualAnalysis>(
-  createChecker: () => { add(operation: Operation): void; analyze(phase: FinalPhase): Result },
+  createChecker: () => EventualChecker<Result>,
   vocabulary: Vocabulary,
   operations: readonly Operation[],
   finalFrom: number | null,

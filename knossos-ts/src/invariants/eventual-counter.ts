@@ -6,19 +6,11 @@
 import { amountOf, counter, countSeen, sum, type Count } from '../data-types/counter.ts';
 import { vocabularies } from '../data-types/function-names.ts';
 import { describeLocation } from '../data-types/phrase.ts';
-import { reportsNoEffect } from '../history/results.ts';
 import type { Operation } from '../history/operation.ts';
 import { count } from '../text/format.ts';
 import type { Verdict } from '../verdict.ts';
-import type { FinalPhase } from './final-phase.ts';
-import { undecided, violation, type Invariant, type InvariantOptions, type KeyChecker } from './invariant.ts';
-import {
-  TrailingReads,
-  uncheckedUpdates,
-  unlessUnserved,
-  type EventualAnalysis,
-  type LastReads,
-} from './last-reads.ts';
+import { undecided, violation, type Invariant, type InvariantOptions } from './invariant.ts';
+import { EventualChecker, isAcknowledged, uncheckedAdds, type EventualAnalysis, type LastReads } from './last-reads.ts';
 import { maxRanges, PossibleSums, showRange, type SumRange } from './possible-sums.ts';
 
 /** The initial value may be an integer, or null for 0. */
@@ -59,53 +51,38 @@ const widened = ([min, max]: SumRange, amount: Count): SumRange =>
 
 const valueOf = (read: Operation): Count => (read.output === null ? 0 : (countSeen(read) as Count));
 
-export class EventualCounter implements KeyChecker {
+export class EventualCounter extends EventualChecker<CounterAnalysis> {
   readonly #precedes: InvariantOptions['precedes'];
   readonly #initial: Count;
   readonly #adds: Counted[] = [];
   readonly #reads: Counted[] = [];
-  readonly #trailing = new TrailingReads();
 
   constructor({ initial, precedes }: Pick<InvariantOptions, 'initial' | 'precedes'>) {
+    super();
     this.#precedes = precedes;
     this.#initial = counter(initial).init;
   }
 
-  add(operation: Operation): void {
+  protected record(operation: Operation): void {
     const { f, type } = operation;
-    if (f === 'add') {
-      if (type !== 'fail') this.#adds.push({ operation, value: amountOf(operation) });
-      return this.#trailing.addUpdate(operation);
-    }
-    if (type === 'ok') this.#reads.push({ operation, value: valueOf(operation) });
-    this.#trailing.addRead(operation);
+    if (f === 'add' && type !== 'fail') this.#adds.push({ operation, value: amountOf(operation) });
+    if (f === 'read' && type === 'ok') this.#reads.push({ operation, value: valueOf(operation) });
   }
 
-  verdict(phase: FinalPhase): Verdict {
-    const last = this.#trailing.select(phase);
-    return unlessUnserved(this.#analyze(last).verdict, last);
-  }
-
-  analyze(phase: FinalPhase): CounterAnalysis {
-    return this.#analyze(this.#trailing.select(phase));
-  }
-
-  warnings(): readonly string[] {
-    return this.#trailing.hasUncheckedUpdate ? [uncheckedUpdates] : [];
-  }
-
-  #analyze(last: LastReads): CounterAnalysis {
+  protected analyzeReads(last: LastReads): CounterAnalysis {
     this.#adds.sort((one, other) => one.operation.called - other.operation.called);
     this.#reads.sort((one, other) => one.operation.returned - other.operation.returned);
     const invented = this.#findInvented();
     const counts = last.reads.map((read) => this.#count(read));
     const facts = { finalReads: last.finalReads, invented, counts: last.areFinal ? counts : [] };
     if (invented !== undefined) return { ...facts, verdict: this.#reportInvented(invented) };
-    const wrong = counts.find(({ isAllowed }) => !isAllowed);
-    if (wrong === undefined) return { ...facts, verdict: verdictOnAllowed(counts) };
-    const { read, value, allowed, lastAdd } = wrong;
+    const wrong = counts.filter(({ isAllowed }) => !isAllowed);
+    if (wrong[0] === undefined) return { ...facts, verdict: this.#verdictOnAllowed(counts) };
+    const isUnanimous = counts.every(({ value }) => value === wrong[0]?.value);
+    const proven = wrong.find(({ read }) => last.provesLoss(read, isUnanimous));
+    const { read, value, allowed, lastAdd } = proven ?? wrong[0];
     const sentence = `Process ${read.process}'s final read${describeLocation(read)} returned ${value}, but with all acknowledged adds the count is ${allowed.toString()}, so an add was lost or miscounted.`;
-    const lost = violation(sentence, read, lastAdd === undefined ? [] : [lastAdd]);
+    const lost = proven && violation(sentence, read, lastAdd === undefined ? [] : [lastAdd]);
     const problem = `process ${read.process}'s last read returned ${value} instead of ${allowed.toString()}`;
     return { ...facts, ...last.unlessLate(lost, problem, (one) => -allowed.distance(valueOf(one))) };
   }
@@ -129,13 +106,14 @@ export class EventualCounter implements KeyChecker {
     return violation(sentence, read, [], isFirst ? { initial: value } : {});
   }
 
-  #count(read: Operation): FinalCount {
+  /** `isDue` says whether the read must include an acknowledged add. */
+  #count(read: Operation, isDue = (add: Operation): boolean => this.#precedes(add, read)): FinalCount {
     let acknowledged = this.#initial;
     let lastAdd: Operation | undefined;
     const optional: Count[] = [];
     for (const { operation: add, value: amount } of this.#adds) {
       if (amount === 0 || this.#precedes(read, add)) continue;
-      if (add.type === 'ok' && !reportsNoEffect(add.output) && this.#precedes(add, read)) {
+      if (isAcknowledged(add) && isDue(add)) {
         acknowledged = sum(acknowledged, amount);
         lastAdd = add;
       } else optional.push(amount);
@@ -143,13 +121,24 @@ export class EventualCounter implements KeyChecker {
     const [value, allowed] = [valueOf(read), new PossibleSums(acknowledged, optional)];
     return { read, value, acknowledged, lastAdd, allowed, isAllowed: allowed.distance(value) === 0 };
   }
-}
 
-/** Returns the verdict if no read returned an impossible sum. */
-function verdictOnAllowed(counts: readonly FinalCount[]): Verdict {
-  if (counts.length === 0) return undecided('no final read succeeded, so a lost add would not have been noticed');
-  if (counts.every(({ lastAdd }) => lastAdd === undefined))
-    return undecided('no read succeeded after an add other than 0 was acknowledged');
-  if (counts.every(({ allowed }) => allowed.isExact)) return { valid: true };
-  return undecided(`the indeterminate adds allow more than ${count(maxRanges)} ranges of sums`);
+  /** Returns the verdict if no read returned an impossible sum. */
+  #verdictOnAllowed(counts: readonly FinalCount[]): Verdict {
+    if (counts.length === 0) return undecided('no final read succeeded, so a lost add would not have been noticed');
+    if (counts.every(({ lastAdd }) => lastAdd === undefined))
+      return undecided('no read succeeded after an add other than 0 was acknowledged');
+    const unchecked = this.#countUnchecked((counts.at(-1) as FinalCount).read);
+    if (unchecked > 0) return uncheckedAdds(unchecked);
+    if (counts.every(({ allowed }) => allowed.isExact)) return { valid: true };
+    return undecided(`the indeterminate adds allow more than ${count(maxRanges)} ranges of sums`);
+  }
+
+  /** Counts the acknowledged adds that the last read neither had to include nor did include. */
+  #countUnchecked(read: Operation): number {
+    const includesConcurrent = this.#count(read, () => true).isAllowed;
+    const isChecked = (add: Operation): boolean =>
+      includesConcurrent ? !this.#precedes(read, add) : this.#precedes(add, read);
+    return this.#adds.filter(({ operation: add, value }) => value !== 0 && isAcknowledged(add) && !isChecked(add))
+      .length;
+  }
 }

@@ -7,19 +7,11 @@ import { membersSeen, missingElement, set } from '../data-types/set.ts';
 import { growOnlySet } from '../data-types/function-names.ts';
 import { describeLocation } from '../data-types/phrase.ts';
 import { pluralize } from '../text/format.ts';
-import { reportsNoEffect } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { isList, showValue, valueKey, type ValueKey } from '../history/value.ts';
 import type { Verdict } from '../verdict.ts';
-import type { FinalPhase } from './final-phase.ts';
-import { undecided, violation, type Invariant, type InvariantOptions, type KeyChecker } from './invariant.ts';
-import {
-  TrailingReads,
-  uncheckedUpdates,
-  unlessUnserved,
-  type EventualAnalysis,
-  type LastReads,
-} from './last-reads.ts';
+import { undecided, violation, type Invariant, type InvariantOptions } from './invariant.ts';
+import { EventualChecker, isAcknowledged, uncheckedAdds, type EventualAnalysis, type LastReads } from './last-reads.ts';
 
 /** The initial value may be null or a list of members. */
 export const eventualSet: Invariant = {
@@ -64,23 +56,25 @@ interface Element {
   repeats?: { readonly copies: number; readonly process: number };
 }
 
-export class EventualSet implements KeyChecker {
+interface Comparison extends Pick<SetAnalysis, 'due' | 'missing'> {
+  readonly isTested: boolean;
+  /** The number of acknowledged elements that no last read had to return, and that no read did return. */
+  readonly unchecked: number;
+}
+
+export class EventualSet extends EventualChecker<SetAnalysis> {
   readonly #precedes: InvariantOptions['precedes'];
   readonly #initial: ReadonlySet<ValueKey>;
   readonly #elements = new Map<ValueKey, Element>();
-  readonly #reads = new TrailingReads();
 
   constructor({ initial, precedes }: Pick<InvariantOptions, 'initial' | 'precedes'>) {
+    super();
     this.#precedes = precedes;
     this.#initial = new Set(set(initial).init.map((value) => valueKey(this.#element(value).value)));
   }
 
-  add(operation: Operation): void {
-    if (operation.f === 'add') {
-      this.#element(operation.input).adds.push(operation);
-      return this.#reads.addUpdate(operation);
-    }
-    this.#reads.addRead(operation);
+  protected record(operation: Operation): void {
+    if (operation.f === 'add') return void this.#element(operation.input).adds.push(operation);
     const { type, output, returned } = operation;
     if (type !== 'ok') return;
     const members = membersSeen(operation);
@@ -108,27 +102,18 @@ export class EventualSet implements KeyChecker {
     }
   }
 
-  verdict(phase: FinalPhase): Verdict {
-    const last = this.#reads.select(phase);
-    return unlessUnserved(this.#analyze(last).verdict, last);
-  }
-
-  analyze(phase: FinalPhase): SetAnalysis {
-    return this.#analyze(this.#reads.select(phase));
-  }
-
   warnings(): readonly string[] {
     const { value = null, repeats } =
       [...this.#elements.values()].find((one) => (one.repeats?.copies ?? 0) > one.adds.length) ?? {};
-    const duplicate =
-      repeats &&
-      `Process ${repeats.process} read ${showValue(value)} more than once in one result, and more often than it was added. If duplicates are an error, use --model set.`;
-    return [duplicate ?? [], this.#reads.hasUncheckedUpdate ? uncheckedUpdates : []].flat();
+    if (repeats === undefined) return [];
+    return [
+      `Process ${repeats.process} read ${showValue(value)} more than once in one result, and more often than it was added. If duplicates are an error, use --model set.`,
+    ];
   }
 
-  #analyze(last: LastReads): SetAnalysis {
+  protected analyzeReads(last: LastReads): SetAnalysis {
     const invented = this.#findInvented();
-    const { due, isTested, missing } = this.#findMissing(last.reads);
+    const { due, isTested, missing, unchecked } = this.#findMissing(last.reads);
     const facts = {
       finalReads: last.finalReads,
       invented,
@@ -141,13 +126,14 @@ export class EventualSet implements KeyChecker {
     if (last.reads.length === 0)
       return { ...facts, verdict: undecided('no final read succeeded, so a lost element would not have been noticed') };
     const [first] = missing;
-    if (first === undefined)
-      return {
-        ...facts,
-        verdict: isTested ? { valid: true } : undecided('no read succeeded after an add was acknowledged'),
-      };
+    if (first === undefined) {
+      if (!isTested) return { ...facts, verdict: undecided('no read succeeded after an add was acknowledged') };
+      return { ...facts, verdict: unchecked > 0 ? uncheckedAdds(unchecked) : { valid: true } };
+    }
     const problem = `process ${first.lacking[0]?.process}'s last read misses ${showValue(first.value)}`;
-    const lost = reportMissing(first, missing.length);
+    const findProof = ({ lacking, isLost }: MissingElement) => lacking.find((read) => last.provesLoss(read, isLost));
+    const proven = missing.find(findProof);
+    const lost = proven && this.#reportMissing(proven, findProof(proven) as Operation, missing.length);
     return { ...facts, ...last.unlessLate(lost, problem, (read) => membersSeen(read).length) };
   }
 
@@ -161,28 +147,27 @@ export class EventualSet implements KeyChecker {
       .toSorted((one, other) => one.read.returned - other.read.returned);
   }
 
-  #findMissing(reads: readonly Operation[]): Pick<SetAnalysis, 'due' | 'missing'> & { readonly isTested: boolean } {
+  #findMissing(reads: readonly Operation[]): Comparison {
     const contents = new Map(reads.map((read) => [read, new Set(membersSeen(read).map((value) => valueKey(value)))]));
     const missing: MissingElement[] = [];
-    let [due, isTested] = [0, false];
+    let [due, unchecked, isTested] = [0, 0, false];
     for (const [key, element] of this.#elements) {
       const evidence = (read: Operation): Operation | undefined => this.#evidence(element, read);
       const later = reads.filter((read) => this.#initial.has(key) || evidence(read) !== undefined);
       if (later.length > 0) due++;
+      else if (element.firstRead === undefined && element.adds.some(isAcknowledged)) unchecked++;
       isTested ||= later.some(evidence);
       const lacking = later.filter((read) => contents.get(read)?.has(key) !== true);
       if (lacking[0] === undefined) continue;
       const isLost = lacking.length === later.length;
       missing.push({ value: element.value, evidence: evidence(lacking[0]), lacking, isLost });
     }
-    return { due, isTested, missing };
+    return { due, isTested, missing, unchecked };
   }
 
   /** Returns an add or a read that proves that the element was in the set before `read` started. */
   #evidence({ adds, firstRead }: Element, read: Operation): Operation | undefined {
-    const acknowledged = adds.find(
-      (add) => add.type === 'ok' && !reportsNoEffect(add.output) && this.#precedes(add, read),
-    );
+    const acknowledged = adds.find((add) => isAcknowledged(add) && this.#precedes(add, read));
     return acknowledged ?? (firstRead !== undefined && this.#precedes(firstRead, read) ? firstRead : undefined);
   }
 
@@ -193,17 +178,18 @@ export class EventualSet implements KeyChecker {
     const when = this.#element(value).adds.length === 0 ? 'was ever invoked' : 'had been invoked yet';
     return violation(`${start} no add of it ${when}.`, read);
   }
-}
 
-function reportMissing({ value, evidence, lacking, isLost }: MissingElement, missing: number): Verdict {
-  const read = lacking[0] as Operation;
-  const known =
-    evidence === undefined
-      ? 'the set started with it'
-      : evidence.f === 'add'
-        ? `process ${evidence.process}'s add of it had been acknowledged`
-        : `process ${evidence.process} had read it`;
-  const total = missing > 1 ? ` In all, ${pluralize(missing, 'element')} ${isLost ? 'were lost' : 'are missing'}.` : '';
-  const sentence = `Element ${showValue(value)} ${isLost ? 'was lost' : 'did not reach every node'}: ${known}, but process ${read.process}'s final read${describeLocation(read)} misses it.${total}`;
-  return violation(sentence, read, evidence === undefined ? [] : [evidence]);
+  #reportMissing({ value, isLost }: MissingElement, read: Operation, missing: number): Verdict {
+    const evidence = this.#evidence(this.#element(value), read);
+    const known =
+      evidence === undefined
+        ? 'the set started with it'
+        : evidence.f === 'add'
+          ? `process ${evidence.process}'s add of it had been acknowledged`
+          : `process ${evidence.process} had read it`;
+    const total =
+      missing > 1 ? ` In all, ${pluralize(missing, 'element')} ${isLost ? 'were lost' : 'are missing'}.` : '';
+    const sentence = `Element ${showValue(value)} ${isLost ? 'was lost' : 'did not reach every node'}: ${known}, but process ${read.process}'s final read${describeLocation(read)} misses it.${total}`;
+    return violation(sentence, read, evidence === undefined ? [] : [evidence]);
+  }
 }

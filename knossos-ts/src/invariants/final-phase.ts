@@ -14,7 +14,7 @@ export const minQuietPeriod = 5e9;
  */
 const minUnreadUpdates = 100;
 
-/** Selects the final reads among the reads of a key that follow all its updates, given in invocation order. */
+/** Selects the final reads among the reads of a key that are flagged or follow all its updates, in invocation order. */
 export type FinalPhase = (reads: readonly Operation[]) => readonly Operation[];
 
 /** The phase that starts after `position`. Null means that there is none. */
@@ -24,7 +24,7 @@ export const finalPhaseAfter =
     reads.filter(({ called }) => called > (position ?? Infinity));
 
 export class FinalPhaseFinder {
-  /** The positions of the invocations that the history flags as final. */
+  /** The positions of the invocations that the history flags as final. A drain is final by definition. */
   readonly #flagged = new Set<number>();
   /** Set if the history has the `phase` events of harness. */
   #run: { finalFrom: number | null; isComplete: boolean } | undefined;
@@ -43,16 +43,17 @@ export class FinalPhaseFinder {
     if (value['phase'] === 'end') this.#run.isComplete = value['interrupted'] !== true && value['fellBehind'] !== true;
   }
 
-  /** Adds a client's event. `called` is the position of its invocation. */
-  add(event: HistoryEvent, called: number, isRead: boolean): void {
+  /** Adds a client's event. `called` is the position of its invocation, and `name` the model's name for its function. */
+  add(event: HistoryEvent, called: number, name: string): void {
     const { type, f, key, time, index } = event;
+    const isRead = name === 'read' || name === 'dequeue' || name === 'drain';
     // While a call hangs, the silence may be a stall of the system rather than a pause of the test.
     const isAfterPause = this.#pending === 0 && time - this.#lastTime >= minQuietPeriod;
     this.#pending += type === 'invoke' ? 1 : -1;
     this.#lastTime = time;
     // A history without timestamps uses its indices as times.
     this.#hasTimes ||= Math.abs(time - index) > 1_000;
-    if (isRead && (event.final === true || /^final/i.test(f))) this.#flagged.add(called);
+    if (isRead && (event.final === true || /^final/i.test(f) || name === 'drain')) this.#flagged.add(called);
     if (type !== 'invoke') return;
     if (isRead) {
       this.#readKeys.add(valueKey(key));
@@ -69,9 +70,19 @@ export class FinalPhaseFinder {
     return this.#run?.isComplete === false;
   }
 
-  get phase(): FinalPhase {
+  isFlagged({ called }: Operation): boolean {
+    return this.#flagged.has(called);
+  }
+
+  /** The final phase that the history itself declares. */
+  get declared(): FinalPhase {
     if (this.#run !== undefined) return finalPhaseAfter(this.#run.isComplete ? this.#run.finalFrom : null);
-    if (this.#flagged.size > 0) return (reads) => reads.filter(({ called }) => this.#flagged.has(called));
+    return (reads) => reads.filter((read) => this.isFlagged(read));
+  }
+
+  /** The declared final phase, or else the one that the timing and the order of the operations suggest. */
+  get inferred(): FinalPhase {
+    if (this.#run !== undefined || this.#flagged.size > 0) return this.declared;
     if (this.#pausedAt !== null || this.#hasEarlyRead) return finalPhaseAfter(this.#pausedAt);
     // The test reads only after its updates, like Jepsen's `set` test.
     if (this.#updates >= minUnreadUpdates) return (reads) => reads;

@@ -17,6 +17,7 @@ interface Options {
   readonly ties?: TieRule;
   readonly allowNegativeBalances?: boolean;
   readonly needsPriorEnqueue?: boolean;
+  readonly finalReads?: boolean;
 }
 
 const maxWarnings = 3;
@@ -33,13 +34,15 @@ export class InvariantCheck {
    */
   #problem: string | undefined;
   readonly #finalPhase = new FinalPhaseFinder();
+  readonly #assumesFinalReads: boolean;
   #position = 0;
 
   constructor(
     name: InvariantName,
-    { initial = null, ties, allowNegativeBalances = false, needsPriorEnqueue = false }: Options,
+    { initial = null, ties, allowNegativeBalances = false, needsPriorEnqueue = false, finalReads = false }: Options,
   ) {
     this.#name = name;
+    this.#assumesFinalReads = finalReads;
     this.#rename = renamer(invariants[name].vocabulary);
     const precedes = (one: Operation, other: Operation): boolean =>
       one.returned < other.called && (ties === 'ordered' || one.completedAt !== other.invokedAt);
@@ -55,7 +58,7 @@ export class InvariantCheck {
     if (type === 'invoke') {
       const invocation = this.#rename(event);
       this.#open.set(process, { invocation, called: position });
-      this.#finalPhase.add(event, position, invocation.f === 'read');
+      this.#finalPhase.add(event, position, invocation.f);
       const known = this.#keys.get(valueKey(key));
       if (known === undefined) this.#keys.set(valueKey(key), { key, operations: 1 });
       else known.operations++;
@@ -64,7 +67,7 @@ export class InvariantCheck {
     const open = this.#open.get(process);
     this.#open.delete(process);
     if (open === undefined) return;
-    this.#finalPhase.add(event, open.called, open.invocation.f === 'read');
+    this.#finalPhase.add(event, open.called, open.invocation.f);
     this.#dispatch(createOperation(open.invocation, event, { called: open.called, returned: position }));
   }
 
@@ -86,9 +89,13 @@ export class InvariantCheck {
   }
 
   #verdict(checker: KeyChecker): Verdict {
-    const verdict = checker.verdict(this.#finalPhase.phase);
-    const isUnconfirmed =
-      verdict.valid === true && invariants[this.#name].needsFinalReads && this.#finalPhase.isInterrupted;
+    const { needsFinalReads = false } = invariants[this.#name];
+    const phase = needsFinalReads ? this.#finalPhase.inferred : this.#finalPhase.declared;
+    const verdict = checker.verdict((reads) => {
+      const final = phase(reads);
+      return final.length === 0 && this.#assumesFinalReads ? reads : final;
+    });
+    const isUnconfirmed = verdict.valid === true && needsFinalReads && this.#finalPhase.isInterrupted;
     return isUnconfirmed ? undecided('the run ended before its final reads were complete') : verdict;
   }
 
@@ -98,7 +105,7 @@ export class InvariantCheck {
     const { vocabulary, checker } = invariants[this.#name];
     try {
       state.checker ??= checker(this.#options);
-      if (Object.hasOwn(vocabulary, operation.f)) state.checker.add(operation);
+      if (Object.hasOwn(vocabulary, operation.f)) state.checker.add(operation, this.#finalPhase.isFlagged(operation));
       else if (operation.type !== 'fail')
         throw unknownFunction(operation, `The model ${this.#name}`, listed(Object.keys(vocabulary)));
     } catch (error) {

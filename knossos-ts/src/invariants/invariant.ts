@@ -11,7 +11,10 @@ export interface Invariant {
   readonly vocabulary: Vocabulary;
   /** A human-readable clause that states the invariant. */
   readonly rule: string;
-  /** Set if a history cannot be valid once its run is known to have ended before the final reads. */
+  /**
+   * Set if a history cannot be valid once its run is known to have ended before the final reads. Only such an invariant
+   * infers final reads that the history does not declare.
+   */
   readonly needsFinalReads?: true;
   /** Creates a checker for one key. @throws InvalidInitialValue when the initial value is invalid. */
   readonly checker: (options: InvariantOptions) => KeyChecker;
@@ -28,12 +31,13 @@ export interface InvariantOptions {
 
 export interface KeyChecker {
   /**
-   * Adds an operation. Operations arrive in completion order, followed by those that never completed.
+   * Adds an operation. Operations arrive in completion order, followed by those that never completed. `isFlagged`
+   * is set for a read that the history flags as final.
    * @throws MalformedOperation when the input or the result cannot be interpreted.
    */
-  add(operation: Operation): void;
+  add(operation: Operation, isFlagged: boolean): void;
   verdict(phase: FinalPhase): Verdict;
-  /** Returns sentences about suspicious results that the invariant allows, and about what was not checked. */
+  /** Returns sentences about suspicious results that the invariant allows. */
   warnings?(): readonly string[];
 }
 

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { sequentialEdn } from '../cli/testing/sequential-edn.ts';
 import { formatHistory } from '../formats/catalogue.ts';
 import { readHistory } from '../formats/read-history.ts';
+import type { HistoryEvent } from '../history/operation.ts';
 import type { InvariantName } from './catalogue.ts';
 import { InvariantCheck } from './invariant-check.ts';
 
@@ -14,6 +15,12 @@ function outcome(name: InvariantName, line: string, options: Options = {}): true
   const verdict = check.judge().keys.at(-1)?.verdict;
   if (verdict?.valid === 'unknown') return `unknown: ${verdict.detail}`;
   return verdict?.valid === false ? verdict.counterexample.sentence : verdict?.valid;
+}
+
+function validity(name: InvariantName, events: readonly HistoryEvent[], options: Options = {}): boolean | 'unknown' {
+  const check = new InvariantCheck(name, options);
+  for (const event of events) check.add(event);
+  return check.judge().verdict.valid;
 }
 
 test.each<[string, Options, true | string]>([
@@ -95,11 +102,15 @@ test.each<[string, true | string]>([
     'info add 1; read -> [1]; read -> []',
     "Element 1 was lost: process 1 had read it, but process 2's final read misses it.",
   ],
+  [
+    'add 1; read -> [1]; add 2; add 3; info add 4',
+    'unknown: no read succeeded after 2 acknowledged adds, so a loss would not have been noticed; end the test with a read on every node',
+  ],
   ['add 1; read -> [1 7]', 'Process 1 read a set with 7, but no add of it was ever invoked.'],
   ['fail add 1; read -> [1]', "Process 1 read a set with 1, but process 0's add of it failed."],
   [
     'add 1; read -> []; add 2',
-    "unknown: process 1's last read misses 1, but it may be stale; end the test with a read on every node, after a pause of 5 s or flagged with :final? true",
+    "unknown: process 1's last read misses 1, but it may be stale; if the read is final, use --final-reads, or else end the test with a read on every node, after a pause of 5 s or flagged with :final? true",
   ],
 ])('eventual-set: %s', (line, expected) => {
   expect(outcome('eventual-set', line)).toBe(expected);
@@ -123,6 +134,12 @@ test.each<[InvariantName, string, boolean | 'unknown']>([
   ['eventual-set', 'add 1; read -> []; add 2; final-read -> [1]; final-read -> [1 2]', false],
   ['eventual-set', 'add 1; read -> []; final-read -> [1]; fail final-read', 'unknown'],
   ['eventual-set', 'add 1; read -> []; info final-read; final-read -> [1]', true],
+  ['eventual-set', 'add 1; final-read -> [1]; add 2', 'unknown'],
+  ['eventual-set', 'add 1; final-read -> [1]; info add 2', true],
+  ['eventual-set', 'add 1; final-read -> []; add 2; final-read -> [1 2]', 'unknown'],
+  ['eventual-set', 'add 1; final-read -> [1]; add 2; final-read -> [1 2]', true],
+  ['eventual-counter', 'add 1; read -> 1; add 2', 'unknown'],
+  ['eventual-counter', 'add 1; read -> 1; add 0', true],
   ['eventual-counter', 'add 1; read -> 0; add 2; read -> 1', 'unknown'],
   ['eventual-counter', 'add 1; read -> 0; add 2; final-read -> 1', false],
   ['eventual-counter', 'add 9007199254740993; info add 2; final-read -> 9007199254740994', false],
@@ -152,7 +169,6 @@ test.each([
     ],
   ],
   ['add 1; add 1; read -> [1 1]', undefined],
-  ['add 1; read -> [1]; add 2', ['Some adds follow the last read, so their loss would not have been noticed.']],
 ])('the warnings about %s', (line, warnings) => {
   const check = new InvariantCheck('eventual-set', {});
   for (const event of readHistory(sequentialEdn(line))) check.add(event);
@@ -168,17 +184,23 @@ test.each(['edn', 'json', 'jsonl'] as const)('the flag of a final read survives 
   expect(copy.map(({ final }) => final)).toEqual([undefined, undefined, true, undefined]);
 });
 
+test.each(['final', 'final?'])('a JSON line without an index may flag a final read with "%s"', (field) => {
+  const line = JSON.stringify({ process: 0, type: 'invoke', f: 'read', value: null, [field]: true });
+
+  expect([...readHistory(`${line}\n`)].map(({ final }) => final)).toEqual([true]);
+});
+
 test.each<[string, true | string]>([
   ['enqueue 1; enqueue 2; info enqueue 3; dequeue -> 2; dequeue -> 2; dequeue -> :empty; drain -> [1]', true],
   ['enqueue 1; enqueue 2; dequeue -> [2 1]', true],
   [
-    'enqueue 1; enqueue 2; dequeue -> 2; dequeue',
+    'enqueue 1; enqueue 2; dequeue -> 2; drain -> []',
     "Value 1 was lost: process 0's enqueue of it was acknowledged, but it had not been delivered when process 3 found the queue empty, nor later.",
   ],
   ['enqueue 1; dequeue -> 5', 'Process 1 dequeued 5, but no enqueue of it was ever invoked.'],
   [
     'enqueue 1; dequeue; enqueue 2; dequeue -> 2',
-    'unknown: 1 value never came out, but the queue was not drained afterward; end the test with a drain',
+    'unknown: 1 value never came out, but the queue was not drained afterward; end the test with a drain, or use --final-reads if it ends with a dequeue that shows that no value is left',
   ],
   [
     'enqueue 1; info drain; drain -> []',
@@ -187,6 +209,43 @@ test.each<[string, true | string]>([
   ['info enqueue 1; drain -> []', 'unknown: no enqueue was acknowledged, so no value could be lost'],
 ])('total-queue: %s', (line, expected) => {
   expect(outcome('total-queue', line)).toBe(expected);
+});
+
+test.each<[InvariantName, string]>([
+  ['eventual-set', 'add 1; add 2; read -> [1]'],
+  ['eventual-counter', 'add 1; add 2; read -> 1'],
+  ['total-queue', 'enqueue 1; enqueue 2; dequeue -> 1; dequeue'],
+])('the last read shows a loss in %s only if it is declared final', (name, line) => {
+  const events = [...readHistory(sequentialEdn(line))].map((event) => ({ ...event, time: event.index * 1e6 }));
+  const flagged = events.map((event) => (event.index < events.length - 2 ? event : { ...event, final: true as const }));
+
+  expect(validity(name, events)).toBe('unknown');
+  expect(validity(name, events, { finalReads: true })).toBe(false);
+  expect(validity(name, flagged)).toBe(false);
+});
+
+test.each<[InvariantName, string]>([
+  ['eventual-set', 'add 1; final-read -> []; add 2; final-read -> [1 2]'],
+  ['eventual-counter', 'add 1; final-read -> 0; add 2; final-read -> 3'],
+])('a later add does not excuse a final read of an %s that followed a pause', (name, line) => {
+  const events = [...readHistory(sequentialEdn(line))].map((event) => ({ ...event, time: event.index * 10e9 }));
+
+  expect(validity(name, events)).toBe(false);
+});
+
+test.each([
+  ['eventual-set', '[]', '[]', false],
+  ['eventual-set', '[]', '[1]', 'unknown'],
+  ['eventual-counter', '0', '0', false],
+  ['eventual-counter', '0', '1', 'unknown'],
+] as const)('%s: one node reads %s twice, and another reads %s and then fails: %s', (name, one, other, valid) => {
+  const line = `add 1; final-read -> ${one}; final-read -> ${other}; final-read -> ${one}; fail final-read`;
+  const events = [...readHistory(sequentialEdn(line))].map((event) => ({
+    ...event,
+    process: Number(event.process) % 2,
+  }));
+
+  expect(validity(name, events)).toBe(valid);
 });
 
 test.each([

@@ -3,9 +3,11 @@
  * reader is a node, or a process if the history does not name the nodes.
  */
 import type { Operation } from '../history/operation.ts';
+import { reportsNoEffect } from '../history/results.ts';
+import { pluralize } from '../text/format.ts';
 import type { Verdict } from '../verdict.ts';
 import { minQuietPeriod, type FinalPhase } from './final-phase.ts';
-import { undecided } from './invariant.ts';
+import { undecided, type KeyChecker } from './invariant.ts';
 
 /** A reader whose result improved within this many nanoseconds of the last read may still be catching up. */
 const progressWindow = 10e9;
@@ -25,39 +27,66 @@ export interface Backlog {
   readonly reason: 'failed' | 'progress';
 }
 
+export const isAcknowledged = ({ type, output }: Operation): boolean => type === 'ok' && !reportsNoEffect(output);
+
 const isOk = ({ type }: Operation): boolean => type === 'ok';
 const byInvocation = (one: Operation, other: Operation): number => one.called - other.called;
 
-/** Keeps only the reads that no update follows, so memory does not grow with the length of the main phase. */
-export class TrailingReads {
-  #reads: Operation[] = [];
+/**
+ * The common part of the eventual set and the eventual counter. It keeps only the reads that can be final, so memory
+ * does not grow with the length of the main phase.
+ */
+export abstract class EventualChecker<Analysis extends EventualAnalysis> implements KeyChecker {
+  /** The reads that no update follows. */
+  #trailing: Operation[] = [];
+  /** The reads that the history flags as final. */
+  readonly #flagged: Operation[] = [];
+  /** The flagged reads that ran long after all updates that had been invoked. */
+  #afterPause: Operation[] = [];
   #lastSuccess: Operation | undefined;
   #lastUpdateCalled = -1;
+  #lastUpdateCompletedAt: number | undefined;
 
-  addUpdate({ type, called }: Operation): void {
-    if (type === 'fail' || called < this.#lastUpdateCalled) return;
-    this.#lastUpdateCalled = called;
-    if (this.#reads.length > 0) this.#reads = this.#reads.filter((read) => read.called > called);
+  protected abstract record(operation: Operation): void;
+  protected abstract analyzeReads(last: LastReads): Analysis;
+
+  add(operation: Operation, isFlagged: boolean = false): void {
+    this.record(operation);
+    const { f, type, called, invokedAt, completedAt } = operation;
+    if (f === 'read') {
+      if (isFlagged) this.#flagged.push(operation);
+      else if (called > this.#lastUpdateCalled) this.#trailing.push(operation);
+      const pause = invokedAt - (this.#lastUpdateCompletedAt ?? invokedAt);
+      if (isFlagged && pause >= minQuietPeriod) this.#afterPause.push(operation);
+      if (type === 'ok' && called > (this.#lastSuccess?.called ?? -1)) this.#lastSuccess = operation;
+    } else if (type !== 'fail') {
+      this.#lastUpdateCalled = Math.max(this.#lastUpdateCalled, called);
+      this.#lastUpdateCompletedAt = Math.max(this.#lastUpdateCompletedAt ?? completedAt, completedAt);
+      if (this.#trailing.length > 0) this.#trailing = this.#trailing.filter((read) => read.called > called);
+      if (this.#afterPause.length > 0) this.#afterPause = this.#afterPause.filter((read) => read.returned < called);
+    }
   }
 
-  addRead(read: Operation): void {
-    if (read.called > this.#lastUpdateCalled) this.#reads.push(read);
-    if (isOk(read) && read.called > (this.#lastSuccess?.called ?? -1)) this.#lastSuccess = read;
+  /** Unlike `analyze`, this does not pass a history in which some reader's final read never succeeded. */
+  verdict(phase: FinalPhase): Verdict {
+    const last = this.#select(phase);
+    const [{ verdict }, { unserved }] = [this.analyzeReads(last), last];
+    if (verdict.valid !== true || unserved === undefined) return verdict;
+    return undecided(`process ${unserved.process}'s final read did not succeed, so its node may have lost updates`);
   }
 
-  /** Whether an update was invoked after the last successful read. */
-  get hasUncheckedUpdate(): boolean {
-    return this.#lastUpdateCalled > (this.#lastSuccess?.called ?? Infinity);
+  analyze(phase: FinalPhase): Analysis {
+    return this.analyzeReads(this.#select(phase));
   }
 
-  select(phase: FinalPhase): LastReads {
-    const trailing = this.#reads.toSorted(byInvocation);
-    const final = phase(trailing);
-    if (final.length > 0) return new LastReads(final, true);
-    return new LastReads(
-      trailing.length > 0 || this.#lastSuccess === undefined ? trailing : [this.#lastSuccess],
-      false,
-    );
+  #select(phase: FinalPhase): LastReads {
+    const candidates = [...this.#trailing, ...this.#flagged].toSorted(byInvocation);
+    const final = phase(candidates);
+    const isPremature = (read: Operation): boolean =>
+      read.called < this.#lastUpdateCalled && !this.#afterPause.includes(read);
+    if (final.length > 0) return new LastReads(final, true, isPremature);
+    const reads = candidates.length > 0 || this.#lastSuccess === undefined ? candidates : [this.#lastSuccess];
+    return new LastReads(reads, false, isPremature);
   }
 }
 
@@ -68,8 +97,12 @@ export class LastReads {
   readonly areFinal: boolean;
   /** The attempts of each reader, including the failed ones. */
   readonly #attempts: readonly (readonly Operation[])[];
+  /** Whether a read ran among the updates, so that it may be stale even if it is flagged as final. */
+  readonly #isPremature: (read: Operation) => boolean;
+  /** The attempts of the readers that repeated their read and failed the last time. */
+  readonly #failing: readonly (readonly Operation[])[];
 
-  constructor(attempts: readonly Operation[], areFinal: boolean) {
+  constructor(attempts: readonly Operation[], areFinal: boolean, isPremature: (read: Operation) => boolean) {
     // A read that timed out may not name its node.
     const nodes = new Map(attempts.flatMap(({ process, node }) => (node === undefined ? [] : [[process, node]])));
     const readers = new Map<string | number, Operation[]>();
@@ -80,6 +113,8 @@ export class LastReads {
     this.#attempts = [...readers.values()];
     this.reads = this.#attempts.flatMap((own) => own.findLast(isOk) ?? []).toSorted(byInvocation);
     this.areFinal = areFinal;
+    this.#isPremature = isPremature;
+    this.#failing = this.#attempts.filter((own) => own.length > 1 && own.at(-1)?.type !== 'ok');
   }
 
   get finalReads(): readonly Operation[] {
@@ -96,35 +131,48 @@ export class LastReads {
   }
 
   /**
-   * Returns `lost` unless the missing updates may only be late. `problem` is a clause that says what is missing.
-   * `progress` scores a read: higher is closer to convergence.
+   * Whether an update that `read` lacks counts as lost. A node whose retry failed may be overloaded, and still have to
+   * pass the update on. That explains another node's read only if some node may have the update. `isUnanimous` means
+   * that none of `reads` shows it.
+   */
+  provesLoss(read: Operation, isUnanimous: boolean): boolean {
+    const isNoExcuse = (own: readonly Operation[]): boolean => isUnanimous && own.some(isOk) && !own.includes(read);
+    return this.areFinal && !this.#isPremature(read) && this.#failing.every(isNoExcuse);
+  }
+
+  /**
+   * Returns the verdict for reads that lack updates: `lost`, unless the updates may only be late. `lost` is undefined
+   * if no read proves a loss. `problem` is a clause that says what is missing. `progress` scores a read: higher is
+   * closer to convergence.
    */
   unlessLate(
-    lost: Verdict,
+    lost: Verdict | undefined,
     problem: string,
     progress: (read: Operation) => number,
   ): Pick<EventualAnalysis, 'verdict' | 'backlog'> {
     if (!this.areFinal) return { verdict: undecided(`${problem}, but it may be stale; ${finalReadAdvice}`) };
-    const backlog = this.#findBacklog(progress);
-    if (backlog === undefined) return { verdict: lost };
-    const evidence = `process ${backlog.read.process}'s last ${backlog.reason === 'failed' ? 'attempt failed' : 'read showed progress'}`;
-    return { verdict: undecided(`${problem}, but ${evidence}, so the nodes may only need more time`), backlog };
+    const failed = lost === undefined ? this.#failing[0]?.at(-1) : undefined;
+    const read = failed ?? this.#findProgress(progress);
+    if (read === undefined)
+      return { verdict: lost ?? undecided(`${problem}, but it may be stale, because the adds had not ended`) };
+    const evidence = `process ${read.process}'s last ${read === failed ? 'attempt failed' : 'read showed progress'}`;
+    return {
+      verdict: undecided(`${problem}, but ${evidence}, so the nodes may only need more time`),
+      backlog: { read, reason: read === failed ? 'failed' : 'progress' },
+    };
   }
 
-  #findBacklog(progress: (read: Operation) => number): Backlog | undefined {
+  #findProgress(progress: (read: Operation) => number): Operation | undefined {
     const repeated = this.#attempts.filter((own) => own.length > 1);
     const last = repeated.flatMap((own) => own.slice(-1));
-    const failed = last.find((read) => !isOk(read));
-    if (failed !== undefined) return { read: failed, reason: 'failed' };
     const since = last.reduce((latest, { invokedAt }) => Math.max(latest, invokedAt), -Infinity) - progressWindow;
-    const closer = repeated
+    return repeated
       .flatMap((own) => lastImprovement(own.filter(isOk), progress) ?? [])
       .find(({ invokedAt }) => invokedAt > since);
-    return closer && { read: closer, reason: 'progress' };
   }
 }
 
-const finalReadAdvice = `end the test with a read on every node, after a pause of ${minQuietPeriod / 1e9} s or flagged with :final? true`;
+const finalReadAdvice = `if the read is final, use --final-reads, or else end the test with a read on every node, after a pause of ${minQuietPeriod / 1e9} s or flagged with :final? true`;
 
 /** Returns the first read with the best score, unless that is the first of all. Oscillating values are no progress. */
 function lastImprovement(reads: readonly Operation[], progress: (read: Operation) => number): Operation | undefined {
@@ -133,10 +181,8 @@ function lastImprovement(reads: readonly Operation[], progress: (read: Operation
   return best > 0 ? reads[best] : undefined;
 }
 
-/** Downgrades a valid verdict if some reader's final read never succeeded. */
-export function unlessUnserved(verdict: Verdict, { unserved }: LastReads): Verdict {
-  if (verdict.valid !== true || unserved === undefined) return verdict;
-  return undecided(`process ${unserved.process}'s final read did not succeed, so its node may have lost updates`);
-}
-
-export const uncheckedUpdates = 'Some adds follow the last read, so their loss would not have been noticed.';
+/** Returns the verdict for a history in which no read can have noticed the loss of `count` acknowledged adds. */
+export const uncheckedAdds = (count: number): Verdict =>
+  undecided(
+    `no read succeeded after ${pluralize(count, 'acknowledged add')}, so a loss would not have been noticed; end the test with a read on every node`,
+  );

@@ -12,6 +12,7 @@ import type { Operation, Value } from '../history/operation.ts';
 import { isList, showValue, valueKey, type ValueKey } from '../history/value.ts';
 import { pluralize } from '../text/format.ts';
 import type { Verdict } from '../verdict.ts';
+import type { FinalPhase } from './final-phase.ts';
 import { undecided, violation, type Invariant, type InvariantOptions, type KeyChecker } from './invariant.ts';
 
 /** The initial value may be null or a list of values. */
@@ -89,7 +90,7 @@ class TotalQueue implements KeyChecker {
     else if (called > (this.#lastDequeue?.called ?? -1)) this.#lastDequeue = operation;
   }
 
-  verdict(): Verdict {
+  verdict(phase: FinalPhase): Verdict {
     this.#readResults();
     const items = [...this.#items.values()];
     for (const item of items) {
@@ -98,7 +99,7 @@ class TotalQueue implements KeyChecker {
     }
     if (this.#unreadable !== undefined) return undecided(this.#unreadable);
     const missing = items.filter((item) => countMissing(item, () => true) > 0);
-    if (missing.length > 0) return this.#reportMissing(missing);
+    if (missing.length > 0) return this.#reportMissing(missing, this.#findEnd(phase));
     const isTested = items.some(({ initial, enqueues }) => initial > 0 || enqueues.some(({ type }) => type === 'ok'));
     return isTested ? { valid: true } : undecided('no enqueue was acknowledged, so no value could be lost');
   }
@@ -131,15 +132,16 @@ class TotalQueue implements KeyChecker {
         });
   }
 
-  #reportMissing(missing: readonly Item[]): Verdict {
+  #reportMissing(missing: readonly Item[], end: Operation | undefined): Verdict {
     const { precedes } = this.#options;
-    const end = this.#findEnd();
     const isDue = (enqueue: Operation): boolean => end !== undefined && precedes(enqueue, end);
     const lost = missing.filter((item) => countMissing(item, isDue) > 0);
     const [first] = lost;
     const problem = `${pluralize(missing.length, 'value')} never came out`;
     if (end === undefined || first === undefined)
-      return undecided(`${problem}, but the queue was not drained afterward; end the test with a drain`);
+      return undecided(
+        `${problem}, but the queue was not drained afterward; end the test with a drain, or use --final-reads if it ends with a dequeue that shows that no value is left`,
+      );
     const total = lost.reduce((sum, item) => sum + countMissing(item, isDue), 0);
     const capacity = this.#indeterminate.reduce(
       (sum, { f }) => sum + (f === 'drain' || this.#hasBatches ? Infinity : 1),
@@ -158,15 +160,15 @@ class TotalQueue implements KeyChecker {
   }
 
   /**
-   * Returns the last operation that drained the queue. An empty dequeue counts only at the end of the history, because
-   * an earlier one may be followed by late deliveries.
+   * Returns the last operation that drained the queue. Late deliveries may follow an empty dequeue, so it counts only
+   * if it is final and nothing was enqueued or dequeued after it.
    */
-  #findEnd(): Operation | undefined {
+  #findEnd(phase: FinalPhase): Operation | undefined {
     let last = this.#lastDequeue?.called ?? -1;
     for (const { enqueues } of this.#items.values())
       for (const { type, called } of enqueues) if (type !== 'fail') last = Math.max(last, called);
     const ends = this.#empties.filter(({ f, called }) => f === 'drain' || called > last);
-    return ends.toSorted((one, other) => one.called - other.called).at(-1);
+    return phase(ends.toSorted((one, other) => one.called - other.called)).at(-1);
   }
 }
 

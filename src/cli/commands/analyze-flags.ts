@@ -25,6 +25,7 @@ export const historyFileFlags: Flags = inGroup('History files', {
   ),
   'nil-reads-match-anything': toggle('EDN and JSON: let a read of nil match any value, as in the test data of Knossos'),
   'allow-negative-balances': toggle('with --model bank: allow accounts to be overdrawn'),
+  'final-reads': toggle('sets, counters and queues: treat the reads after the last update as final, not as stale'),
 });
 
 export const maelstromFlags: Flags = inGroup("Maelstrom's histories", {

@@ -67,5 +67,6 @@ function toCheckFlags(flags: FlagValues): CheckFlags {
     independent: boolean('independent'),
     'nil-reads-match-anything': boolean('nil-reads-match-anything'),
     'allow-negative-balances': boolean('allow-negative-balances'),
+    'final-reads': boolean('final-reads'),
   };
 }

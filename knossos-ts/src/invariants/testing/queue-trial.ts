@@ -59,3 +59,31 @@ export function tryTotalQueue(random: Random): string {
   must(valid === expected, () => `the check returns ${valid}, the oracle ${expected}: ${JSON.stringify(calls)}`);
   return valid === 'unknown' ? valid : valid ? 'valid' : 'violated';
 }
+
+/**
+ * Returns the history of a correct queue that delivers late, repeatedly and in any order, and is drained at the end.
+ * Operations overlap, and some time out.
+ */
+export function correctQueueHistory(random: Random): readonly HistoryEvent[] {
+  const queued = new Set<number>();
+  const steps = 2 + below(random, 12);
+  const timeUnit = pick(random, [1, 1e6, 10e9]);
+  const events = Array.from({ length: steps + 1 }, (_, process) => {
+    const f = process === steps ? 'drain' : pick(random, ['enqueue', 'dequeue'] as const);
+    const type = f === 'drain' ? 'ok' : pick(random, ['ok', 'ok', 'ok', 'ok', 'fail', 'info'] as const);
+    const takesEffect = type === 'ok' || (type === 'info' && random() < 0.5);
+    const taken = f === 'dequeue' && takesEffect ? pick(random, [null, ...queued]) : null;
+    if (f === 'enqueue' && takesEffect) queued.add(process);
+    if (taken !== null && random() < 0.8) queued.delete(taken);
+    const [input, output] = [f === 'enqueue' ? process : null, f === 'drain' ? [...queued] : taken];
+    const fields = { process, f, key: null };
+    return [
+      { ...fields, time: 2 * process, type: 'invoke' as const, value: input },
+      { ...fields, time: 2 * process + pick(random, [1, 1, 3, 5]), type, value: type === 'ok' ? output : null },
+    ];
+  });
+  return events
+    .flat()
+    .toSorted((one, other) => one.time - other.time)
+    .map((event, index) => ({ ...event, index, time: index * timeUnit }));
+}
