@@ -134,7 +134,7 @@ export const instantStore: ServiceSystem = defineStore({
     write: async (key, value) => void values.set(key, value),
     cas: async (key, from, to) => (values.get(key) ?? null) === from && values.set(key, to) === values,
   }),
-  promise: 'linearizable',
+  claim: 'linearizable',
 });
 
 /** Nothing listens at the address, and the client never connects to it. */

@@ -24,5 +24,5 @@ export default defineStore({
   },
   version: async (_client, { url }) => (await (await fetch(`${url}/version`)).json()).etcdserver,
   options: { serializable: false }, // --set serializable=true: reads that may be stale
-  promise: 'linearizable',
+  claim: 'linearizable',
 });

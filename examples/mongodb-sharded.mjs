@@ -63,7 +63,7 @@ const store = defineStore({
     return { group: set, leader: myState === 1, ...(term > 0 && { term }) };
   },
   version: async ({ admin }) => (await admin.command({ buildInfo: 1 })).version,
-  promise: 'linearizable',
+  claim: 'linearizable',
 });
 
 export default defineConfig({ systems: [store], defaults: { system: store.name, env: 'local', 'time-limit': 60 } });

@@ -64,9 +64,9 @@ export const kill: Nemesis = {
   ],
   ofRole,
   ofTarget: (target) => targetVariant(target, ['kill', 'pause'], planKill),
-  shifts: { sideline: planKill, restart: planKill },
+  churn: { sideline: planKill, restart: planKill },
   /** Occasionally kills several nodes at once, as when a rack loses power. */
-  strike(node, view) {
+  shortFault(node, view) {
     const available = untouchedBy(['kill', 'pause'], view);
     const size = view.random.chance(0.2) ? view.random.pick(['minority', 'majority', 'all'] as const) : 'one';
     const nodes =

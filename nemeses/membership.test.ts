@@ -90,7 +90,7 @@ const requested = (members: readonly NodeId[], fewest: number, active: readonly 
     const view = makeView(3, { inspections: { n1: leader(1) }, active, seed });
     const support = { members: () => members, fewest };
     const context = { pace: milliseconds(100), variants: [] };
-    return membership.shifts?.request?.([n2, n3], { ...view, membership: support }, context)?.targets ?? [];
+    return membership.churn?.request?.([n2, n3], { ...view, membership: support }, context)?.targets ?? [];
   });
   return [...new Set(targets.flat())].toSorted();
 };

@@ -117,8 +117,8 @@ export const membership: Nemesis = {
   needs: ['membership'],
   variants: [one, leader, transfer],
   ofRole,
-  shifts: { request },
-  strike(node, view, { variants }) {
+  churn: { request },
+  shortFault(node, view, { variants }) {
     const isTransfer = variants.includes(transfer) && view.random.chance(0.25);
     const able = removableNodes(view);
     return (isTransfer ? transfer.plan(view) : null) ?? planRemoval(view, able.includes(node) ? [node] : able);

@@ -37,9 +37,13 @@ const variant = (
   minimumNodes: 2,
   needs: `packets:${name}`,
   plan(view) {
-    const weather = draw(view.random);
+    const interference = draw(view.random);
     const { links, label, nodes } = chooseLinks(view);
-    return { fault: { kind: 'packets', links, weather }, targets: `${label}: ${describeInterference(weather)}`, nodes };
+    return {
+      fault: { kind: 'packets', links, weather: interference },
+      targets: `${label}: ${describeInterference(interference)}`,
+      nodes,
+    };
   },
 });
 
@@ -89,24 +93,24 @@ const drawMessageFilter = (random: NemesisView['random']): MessageFilter => ({
  * timeout, so that they are stale on arrival. Half of the time it affects only some message types, so that other
  * messages overtake them.
  */
-const strike: Nemesis['strike'] = (node, view, { pace }) => {
+const shortFault: Nemesis['shortFault'] = (node, view, { pace }) => {
   const { nodes, random } = view;
   const rest = others(nodes, [node]);
   if (rest.length === 0) return null;
   const lag = random.chance(0.3) ? ({ type: 'hold' } as const) : delayUpTo(pace * 0.1 * 20 ** random.unit());
-  const weather = random.chance(0.5) ? { ...lag, only: drawMessageFilter(random) } : lag;
-  return planAround(view, [node], weather);
+  const interference = random.chance(0.5) ? { ...lag, only: drawMessageFilter(random) } : lag;
+  return planAround(view, [node], interference);
 };
 
-function planAround(view: NemesisView, side: NemesisView['nodes'], weather: Interference): PlannedFault {
+function planAround(view: NemesisView, side: NemesisView['nodes'], interference: Interference): PlannedFault {
   const rest = others(view.nodes, side);
   const direction = view.random.pick(['from and to', 'from', 'to'] as const);
   const links = [
     ...(direction === 'to' ? [] : oneWay(side, rest)),
     ...(direction === 'from' ? [] : oneWay(rest, side)),
   ];
-  const targets = `${direction} ${describeNodes(side, view)}: ${describeInterference(weather)}`;
-  return { fault: { kind: 'packets', links, weather }, targets, nodes: side };
+  const targets = `${direction} ${describeNodes(side, view)}: ${describeInterference(interference)}`;
+  return { fault: { kind: 'packets', links, weather: interference }, targets, nodes: side };
 }
 
 /**
@@ -124,10 +128,10 @@ const sideline: ChurnHook = (side, view, { pace }) => {
  * exchanges take long enough to overlap.
  */
 const background: Nemesis['background'] = ({ nodes, random }, { pace }) => {
-  const weather = random.chance(0.5)
+  const interference = random.chance(0.5)
     ? { ...delayUpTo(pace * 0.06 * 10 ** random.unit()), only: drawMessageFilter(random) }
     : delayUpTo(pace * (0.03 + 0.12 * random.unit()));
-  return planOnAllLinks(nodes, weather);
+  return planOnAllLinks(nodes, interference);
 };
 
 /** Delays many frames of some or all message types on all links, so that other frames overtake them. */
@@ -137,26 +141,32 @@ const overtaking: ChurnHook = (nodes, { random }, { pace }) => {
     draw: random.below(1_000_000),
     frames: random.pick([0.4, 0.6, 0.8]),
   };
-  const weather = { ...delayUpTo(pace * 0.1 * (only.share === 1 ? 3 : 10) ** random.unit()), only };
-  return planOnAllLinks(nodes, weather);
+  const interference = { ...delayUpTo(pace * 0.1 * (only.share === 1 ? 3 : 10) ** random.unit()), only };
+  return planOnAllLinks(nodes, interference);
 };
 
 const stall: ChurnHook = (_working, { nodes }) => planOnAllLinks(nodes, { type: 'hold' });
 
-function planOnAllLinks(nodes: NemesisView['nodes'], weather: Interference): PlannedFault {
+function planOnAllLinks(nodes: NemesisView['nodes'], interference: Interference): PlannedFault {
   const links = nodes.flatMap((node) => toOthers(node, nodes));
-  return { fault: { kind: 'packets', links, weather }, targets: `all links: ${describeInterference(weather)}`, nodes };
+  return {
+    fault: { kind: 'packets', links, weather: interference },
+    targets: `all links: ${describeInterference(interference)}`,
+    nodes,
+  };
 }
 
-function describeInterference(weather: Interference): string {
-  if (weather.type === 'delay' || weather.type === 'hold') {
+function describeInterference(interference: Interference): string {
+  if (interference.type === 'delay' || interference.type === 'hold') {
     const lag =
-      weather.type === 'hold' ? 'held' : `delayed by ${formatRange(weather.delay, weather.delay + weather.jitter)} ms`;
-    return weather.only === undefined ? lag : `${lag}, some message types only`;
+      interference.type === 'hold'
+        ? 'held'
+        : `delayed by ${formatRange(interference.delay, interference.delay + interference.jitter)} ms`;
+    return interference.only === undefined ? lag : `${lag}, some message types only`;
   }
-  if (weather.type === 'rate') return `limited to ${weather.bytesPerSecond / 1000} kB/s`;
-  const label = { loss: 'lost', duplicate: 'duplicated', reorder: 'reordered' }[weather.type];
-  return `${weather.share * 100}% ${label}`;
+  if (interference.type === 'rate') return `limited to ${interference.bytesPerSecond / 1000} kB/s`;
+  const label = { loss: 'lost', duplicate: 'duplicated', reorder: 'reordered' }[interference.type];
+  return `${interference.share * 100}% ${label}`;
 }
 
 /** Formats a range of nanoseconds as milliseconds, with three significant digits. */
@@ -169,7 +179,7 @@ export const packets: Nemesis = {
     'Delays, drops, duplicates, reorders or holds messages between nodes, or limits the bandwidth of their links.',
   needs: ['packets'],
   variants: [delay, loss, duplicate, reorder, hold, rate],
-  strike,
+  shortFault,
   background,
-  shifts: { sideline, stall, lag: overtaking },
+  churn: { sideline, stall, lag: overtaking },
 };

@@ -122,8 +122,8 @@ test('a bridge names its sides', () => {
 test.each([false, true])('short faults cut links in one direction unless the system is a store (%s)', (isStore) => {
   const context = { pace: seconds(1), variants: partition.variants, isStore };
   const planned = Array.from({ length: 50 }, (_, seed) => makeView(3, { seed })).flatMap((view) => [
-    partition.strike?.(view.random.pick(view.nodes), view, context),
-    partition.shifts?.sideline?.(view.nodes.slice(0, 1), view, context),
+    partition.shortFault?.(view.random.pick(view.nodes), view, context),
+    partition.churn?.sideline?.(view.nodes.slice(0, 1), view, context),
   ]);
   const cuts = planned.map((one) => (one == null ? [] : cutOf(one.fault).map((link) => link.join(' '))));
   const hasOneWayLink = cuts.some((cut) => cut.some((link) => !cut.includes(link.split(' ').toReversed().join(' '))));

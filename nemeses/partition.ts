@@ -120,7 +120,7 @@ const ofRole = (role: string): NemesisVariant => ({
  * Cuts the node off in one or both directions: from all other nodes, from a single node, or together with a group of up
  * to half of the nodes.
  */
-const strike: Nemesis['strike'] = (node, view, { isStore }) => {
+const shortFault: Nemesis['shortFault'] = (node, view, { isStore }) => {
   const { nodes, random } = view;
   const peers = others(nodes, [node]);
   if (peers.length === 0) return null;
@@ -164,6 +164,6 @@ export const partition: Nemesis = {
     ...targetVariant(target, [], (side, view) => (side.length < view.nodes.length ? isolate(view, side) : null)),
     minimumNodes: 2,
   }),
-  strike,
-  shifts: { sideline },
+  shortFault,
+  churn: { sideline },
 };

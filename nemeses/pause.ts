@@ -53,7 +53,7 @@ export const pause: Nemesis = {
   ],
   ofRole,
   ofTarget: (target) => targetVariant(target, ['kill', 'pause', 'disk'], planPause),
-  shifts: { sideline: planShuffledPause, stall: planShuffledPause, freeze: planShuffledPause },
-  strike: (node, view) =>
+  churn: { sideline: planShuffledPause, stall: planShuffledPause, freeze: planShuffledPause },
+  shortFault: (node, view) =>
     untouchedBy(['kill', 'pause', 'disk'], view).includes(node) ? planPause([node], view) : null,
 };

@@ -41,9 +41,9 @@ export const power: Nemesis = {
     variant('majority', 'A bare majority.'),
   ],
   ofTarget: (target) => ({ ...targetVariant(target, conflicting, planPowerLoss), needs: 'kill:power' }),
-  shifts: { sideline: planPowerLoss, restart: planPowerLoss },
+  churn: { sideline: planPowerLoss, restart: planPowerLoss },
   /** Usually cuts the power to all nodes, because a surviving replica hides the loss. */
-  strike(node, view) {
+  shortFault(node, view) {
     const available = availableNodes(view);
     const size = view.random.pick(['all', 'all', 'all', 'majority', 'one'] as const);
     const several = size === 'one' ? null : choose(size, view, available);

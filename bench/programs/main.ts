@@ -88,7 +88,7 @@ function theoreticalLatencies(operations: readonly Operation[]): readonly number
 /** Challenge 3d of Gossip Glomers, with a node that floods the grid. */
 async function latency(): Promise<void> {
   const load = { nodeCount: gridSide ** 2, concurrency: '1n', rate: 100, timeLimit: 10 };
-  const request = { workload: 'broadcast', weather: `delay=${hopMs}-${hopMs}`, ...load };
+  const request = { workload: 'broadcast', network: `delay=${hopMs}-${hopMs}`, ...load };
   for (const environment of ['local', 'sim'] as const) {
     const { report, history } = await runTest(node(), environment, request);
     const theory = theoreticalLatencies(pairOperations(history));

@@ -4,6 +4,7 @@ import { basename, join, resolve } from 'node:path';
 import { UsageError, messageOf } from '../core/errors.ts';
 import { stores } from '../../systems/stores/index.ts';
 import { currentFlagName } from '../core/aliases.ts';
+import { upgradeNemesis } from '../nemesis/nemesis.ts';
 import type { Catalogue } from '../run/plan/catalogue.ts';
 import { type Source, defaultConfigFiles } from '../run/plan/plan.ts';
 import type { ProgramSystem, System } from '../protocol/system.ts';
@@ -51,7 +52,7 @@ export async function configure(given: FlagValues, own: Catalogue): Promise<Conf
         ...byName([...(config.systems ?? []), ...(store === undefined ? [] : [store])]),
       },
       workloads: { ...own.workloads, ...byName(config.workloads) },
-      nemeses: { ...own.nemeses, ...byName(config.nemeses) },
+      nemeses: { ...own.nemeses, ...byName(config.nemeses?.map(upgradeNemesis)) },
     },
     reports: config.reports ?? [],
     matrix: config.matrix ?? {},

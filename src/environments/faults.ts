@@ -23,6 +23,7 @@ export type Fault =
    */
   | { readonly kind: 'pause'; readonly nodes: readonly NodeId[]; readonly shuffles?: true }
   | { readonly kind: 'clock'; readonly nodes: readonly NodeId[]; readonly skew: ClockSkew }
+  /** `weather` is the released name of the field, in the nemesis API and in stored histories. */
   | { readonly kind: 'packets'; readonly links: readonly Link[]; readonly weather: PacketInterference }
   | { readonly kind: 'disk'; readonly nodes: readonly NodeId[]; readonly trouble: DiskProblem }
   /**

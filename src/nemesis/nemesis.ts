@@ -28,12 +28,23 @@ export interface Nemesis {
    * Returns a short fault aimed at `node`, or null if none is possible now. Used by fault bursts and quorum churn. If
    * omitted, the nemesis injects only its periodic faults.
    */
-  readonly strike?: (node: NodeId, view: NemesisView, context: ShortFaultContext) => PlannedFault | null;
+  readonly shortFault?: (node: NodeId, view: NemesisView, context: ShortFaultContext) => PlannedFault | null;
   /** Returns a long-running fault that stays active through most of a run with fault bursts. */
   readonly background?: (view: NemesisView, context: ShortFaultContext) => PlannedFault;
-  /** The hooks that this nemesis offers to quorum churn. Requires `strike`. If omitted, churn uses only `strike`. */
-  readonly shifts?: ChurnHooks;
+  /** The hooks that this nemesis offers to quorum churn. Requires `shortFault`. If omitted, churn uses only `shortFault`. */
+  readonly churn?: ChurnHooks;
   readonly needs: readonly FaultKind[];
+  /** @deprecated Use `shortFault`. */
+  readonly strike?: NonNullable<Nemesis['shortFault']>;
+  /** @deprecated Use `churn`. */
+  readonly shifts?: ChurnHooks;
+}
+
+/** Adds the current names of the deprecated hooks that a user's nemesis has. */
+export function upgradeNemesis(nemesis: Nemesis): Nemesis {
+  const { strike, shifts, shortFault = strike, churn = shifts } = nemesis;
+  // A copy would lose the methods and private fields of a class.
+  return Object.assign(Object.isExtensible(nemesis) ? nemesis : { ...nemesis }, { shortFault, churn });
 }
 
 export interface NamedTarget extends Pick<NemesisVariant, 'name' | 'summary'> {

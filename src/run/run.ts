@@ -280,7 +280,7 @@ function toDeployment(planned: Test, folder: RunFolder | null, choices: Choices 
     watchesSuspicions: assumesNoFalseSuspicion(planned),
     directory: folder === null ? null : join(folder.path, 'nodes'),
     quickChecks: hasShortFaults(plan),
-    networkProfile: plan.weather,
+    networkProfile: plan.network,
     choices,
   };
 }

@@ -10,7 +10,7 @@ const plain: StoreDefinition = {
   ports: { client: 8080 },
   command: () => ['./mykv'],
   client: () => ({ read: async () => null }),
-  promise: 'linearizable',
+  claim: 'linearizable',
 };
 
 const refusals: readonly (readonly [change: object, message: string])[] = [
@@ -22,11 +22,12 @@ const refusals: readonly (readonly [change: object, message: string])[] = [
   [{ ports: { client: 0 } }, 'The client port of the store mykv must be a number from 1 to 65535; got 0.'],
   [{ ports: {} }, 'The ports of the store mykv must include a client port: { client: 8080 }.'],
   [
-    { promise: 'linearisable' },
-    'Unknown model in the field promise of the store mykv "linearisable". Did you mean linearizable?',
+    { claim: 'linearisable' },
+    'Unknown model in the field claim of the store mykv "linearisable". Did you mean linearizable?',
   ],
-  [{ promise: [] }, 'The field promise of the store mykv must list at least one model.'],
-  [{ promise: ['causal', 'prm'] }, 'Unknown model in the field promise of the store mykv "prm". Did you mean pram?'],
+  [{ promise: 'causal' }, 'The field promise of the store mykv is the former name of claim. Remove one of them.'],
+  [{ claim: [] }, 'The field claim of the store mykv must list at least one model.'],
+  [{ claim: ['causal', 'prm'] }, 'Unknown model in the field claim of the store mykv "prm". Did you mean pram?'],
   [{ functions: ['wrte'] }, 'Unknown function of the store mykv "wrte". Did you mean write?'],
   [{ functions: 'read' }, 'The field functions of the store mykv must be a list; got "read".'],
   [{ functions: [] }, 'The field functions of the store mykv must list at least one function.'],
@@ -111,7 +112,10 @@ it('makes claims about transactions only if the definition does', async () => {
     ['linearizable', 'read'],
     ['serializable', 'txn'],
   ]);
-  expect(await claimed({ promise: 'serializable' })).toEqual([['serializable', 'read', 'txn']]);
+  expect(await claimed({ claim: undefined, promise: 'serializable' })).toEqual(
+    await claimed({ claim: 'serializable' }),
+  );
+  expect(await claimed({ claim: 'serializable' })).toEqual([['serializable', 'read', 'txn']]);
 });
 
 it('rejects a misspelled field of the configuration', () => {
@@ -132,7 +136,7 @@ it('supports described options, and claims that depend on them', () => {
   const store = defineStore({
     ...plain,
     options: { reads: { value: 'any', choices: ['any', 'leader'], summary: 'Who answers.' }, batch: 5 },
-    promise: ({ reads }) => (reads === 'any' ? 'sequential' : 'linearizable'),
+    claim: ({ reads }) => (reads === 'any' ? 'sequential' : 'linearizable'),
   });
   expect(store.options).toEqual([
     { name: 'reads', fallback: 'any', choices: ['any', 'leader'], summary: 'Who answers.' },
@@ -164,7 +168,7 @@ it('uses `ready` to inspect a node if the store has no `status`', async () => {
 });
 
 it('claims each model of a list', () => {
-  const store = defineStore({ ...plain, promise: () => ['monotonic-reads', 'monotonic-writes'] });
+  const store = defineStore({ ...plain, claim: () => ['monotonic-reads', 'monotonic-writes'] });
   const claims = store.claims({ bug: null, values: {} }, []);
   expect(claims.map(({ model }) => model)).toEqual(['monotonic-reads', 'monotonic-writes']);
 });

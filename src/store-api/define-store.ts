@@ -16,7 +16,7 @@ import type {
 } from './definition.ts';
 import { isRedirect } from './failures.ts';
 import { nodeCommand } from './node-command.ts';
-import { normalizeOptions, resolveField } from './options.ts';
+import { claimedModels, normalizeOptions, resolveField } from './options.ts';
 import { reach } from './reach.ts';
 import { adaptRoles, checkNodeCount, locateNode, roleFields } from './roles.ts';
 import { RoutingClient } from './routing-client.ts';
@@ -291,13 +291,14 @@ function toStoreAddress(
   };
 }
 
-/** Converts the `promise` and `isolation` of a store into claims about its operations. */
+/** Converts the `claim` and `isolation` of a store into claims about its operations. */
 function storeClaims(
-  { promise, isolation, locksExpire = false }: Pick<StoreDefinition, 'promise' | 'isolation' | 'locksExpire'>,
+  store: Pick<StoreDefinition, 'claim' | 'promise' | 'isolation' | 'locksExpire'>,
   operations: readonly string[],
   options: Options,
 ): readonly Claim[] {
-  const models = [...new Set([resolveField(options, promise)].flat())];
+  const { isolation, locksExpire = false } = store;
+  const models = claimedModels(store, options);
   const isExpiring = (f: string): boolean => locksExpire && (f === 'acquire' || f === 'release');
   const expiring = operations.filter(isExpiring);
   const isolationLevel = resolveField(options, isolation);

@@ -245,9 +245,11 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
    * `['list-append']`.
    */
   readonly transactions?: readonly ('list-append' | 'key-value')[];
-  /** The consistency model that the store claims. Use a function if it depends on the options. */
-  readonly promise: ClaimedModels | ((options: Options) => ClaimedModels);
-  /** The isolation level claimed for transactions, if `promise` covers only single operations. Default: none. */
+  /** The consistency model that the store claims. Required. Use a function if it depends on the options. */
+  readonly claim?: ClaimedModels | ((options: Options) => ClaimedModels);
+  /** @deprecated Use `claim`. */
+  readonly promise?: ClaimedModels | ((options: Options) => ClaimedModels);
+  /** The isolation level claimed for transactions, if `claim` covers only single operations. Default: none. */
   readonly isolation?: AnyTransactionModel | ((options: Options) => AnyTransactionModel | undefined);
   /**
    * Explains a violation from known behavior of the store, in full sentences. Reports show the text as the likely

@@ -1,12 +1,18 @@
 /** The options of a store definition, and the fields that depend on them. */
-import type { OptionDefinition } from '../protocol/system.ts';
+import type { AnyConsistencyModel, OptionDefinition } from '../protocol/system.ts';
 import type { ClaimedModels, DescribedOption, Options, StoreDefinition } from './definition.ts';
 
 /** Resolves a field that may be a function of the options. */
 export const resolveField = <M extends ClaimedModels | undefined>(
   options: Options,
-  promise: M | ((options: Options) => M),
-): M => (typeof promise === 'function' ? promise(options) : promise);
+  field: M | ((options: Options) => M),
+): M => (typeof field === 'function' ? field(options) : field);
+
+/** Returns the models that a store claims under these options, without duplicates. */
+export const claimedModels = (
+  { promise = [], claim = promise }: Pick<StoreDefinition, 'claim' | 'promise'>,
+  options: Options,
+): readonly AnyConsistencyModel[] => [...new Set([resolveField(options, claim)].flat())];
 
 type OptionFields = NonNullable<StoreDefinition['options']>;
 

@@ -3,7 +3,7 @@ import { UsageError } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
 import { anyConsistencyModels, anyTransactionModels } from '../protocol/system.ts';
 import type { StoreDefinition, StoreRole } from './definition.ts';
-import { defaultOptions, resolveField } from './options.ts';
+import { claimedModels, defaultOptions, resolveField } from './options.ts';
 import { checkNodeCount } from './roles.ts';
 import { functionNames } from './store-connection.ts';
 
@@ -38,6 +38,7 @@ const kinds: { readonly [field in keyof Required<StoreDefinition>]: string } = {
   setMembers: 'function',
   options: 'object',
   transactions: 'list',
+  claim: 'string or list or function',
   promise: 'string or list or function',
   isolation: 'string or function',
   likelyCause: 'function',
@@ -61,7 +62,7 @@ const word = /^[a-z][\w-]*$/i;
 const maxNodes = 99;
 const maxFailoverSeconds = 600;
 
-const required = ['name', 'client', 'promise'] as const;
+const required = ['name', 'client'] as const;
 
 /**
  * Validates a store definition before anything starts.
@@ -79,7 +80,10 @@ export function validateDefinition(given: object): void {
     throw new UsageError(`The field functions of ${title} must list at least one function.`);
   const unknown = store.functions?.findIndex((f) => !functionNames.includes(f)) ?? -1;
   if (unknown >= 0) throw unknownName(`function of ${title}`, String(store.functions?.[unknown]), functionNames);
-  const claimed = [resolveField(options, store.promise)].flat();
+  if (store.claim !== undefined && store.promise !== undefined)
+    throw new UsageError(`The field promise of ${title} is the former name of claim. Remove one of them.`);
+  if ((store.claim ?? store.promise) === undefined) throw new UsageError(`The field claim of ${title} is missing.`);
+  const claimed = claimedModels(store, options);
   const isolation = resolveField(options, store.isolation);
   if (fields['command'] !== undefined && ports === undefined && store.roles === undefined)
     throw new UsageError(`The field ports of ${title} is missing.`);
@@ -97,10 +101,10 @@ export function validateDefinition(given: object): void {
     throw new UsageError(
       `The field failoverWithin of ${title} must be in seconds, above 0 and at most ${maxFailoverSeconds}; got ${failoverWithin}.`,
     );
-  if (claimed.length === 0) throw new UsageError(`The field promise of ${title} must list at least one model.`);
+  if (claimed.length === 0) throw new UsageError(`The field claim of ${title} must list at least one model.`);
   for (const model of claimed)
     if (!anyConsistencyModels.includes(model))
-      throw unknownName(`model in the field promise of ${title}`, model, anyConsistencyModels);
+      throw unknownName(`model in the field claim of ${title}`, model, anyConsistencyModels);
   if (isolation !== undefined && !anyTransactionModels.includes(isolation))
     throw unknownName(`isolation of ${title}`, isolation, anyTransactionModels);
 }

@@ -52,7 +52,7 @@ const redirecting = defineStore({
     };
   },
   answeredBy: ({ announced }) => announced,
-  promise: 'linearizable',
+  claim: 'linearizable',
 });
 
 describe.skipIf(possibleEngine === null)('a node in a container', () => {

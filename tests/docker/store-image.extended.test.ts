@@ -54,7 +54,7 @@ describe.skipIf(possibleEngine === null)('a store whose /data belongs to user 99
     const store = `import { defineStore } from 'harness-ts';
       const ask = async (url) => (await fetch(url)).json();
       export default defineStore({
-        ...${JSON.stringify({ name: 'kv', image, ports: { client: 8080 }, promise: 'linearizable', ...more })},
+        ...${JSON.stringify({ name: 'kv', image, ports: { client: 8080 }, claim: 'linearizable', ...more })},
         command: () => ['/usr/local/bin/node', '/server.cjs', '${start}'],
         files: () => ({ 'conf/deep/settings': 'none' }),
         client: ({ url }) => ({

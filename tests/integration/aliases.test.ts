@@ -11,11 +11,8 @@ const environment = { ...simulation(), reason: '' };
 
 test('--set and --network accept the old names', () => {
   const plan = (set: string, network: string) =>
-    expand(
-      { system: 'two-phase-commit', workload: 'counter', set: [set], weather: network, seed: 1 },
-      environment,
-      catalogue,
-    ).plan;
+    expand({ system: 'two-phase-commit', workload: 'counter', set: [set], network, seed: 1 }, environment, catalogue)
+      .plan;
   expect(plan('patience=300,system.mostOpen=9,most=2', 'slowest=80,old=0.1,oldest=9')).toEqual(
     plan('timeout=300,maxOpen=9,max-increment=2', 'slow-max=80,late-duplicate=0.1,late-duplicate-max=9'),
   );

@@ -21,7 +21,9 @@ function drawPlans(given: Partial<PlanRequest>, search?: Search) {
 const listRunKinds = (tests: ReturnType<typeof drawPlans>): readonly string[] =>
   [
     ...new Set(
-      tests.map(({ plan }) => (plan.strikes === undefined ? 'long' : plan.shifts === undefined ? 'bursts' : 'churn')),
+      tests.map(({ plan }) =>
+        plan.faultBursts === undefined ? 'long' : plan.quorumChurn === undefined ? 'bursts' : 'churn',
+      ),
     ),
   ].toSorted();
 
@@ -52,7 +54,7 @@ it('consecutive seeds of the focused search use different churn profiles', () =>
 
 it('the focused search adds clock faults to quorum churn only if they are selected and fit the run', () => {
   const hasBoth = ({ request }: { request: PlanRequest }) =>
-    request.shifts !== undefined && request.nemesis?.includes('clock') === true;
+    request.quorumChurn !== undefined && request.nemesis?.includes('clock') === true;
   expect(['all', 'partition,kill'].map((nemesis) => drawPlans({ nemesis }).some(hasBoth))).toEqual([true, false]);
   expect([1, 19].map((nemesisInterval) => drawPlans({ nemesisInterval }).some(hasBoth))).toEqual([true, false]);
 });
@@ -68,17 +70,17 @@ it('fault bursts are valid plans even if the longest timeout is a millisecond', 
 });
 
 it.each([
-  { strikes: 0.125 },
+  { faultBursts: 0.125 },
   { rate: 7, concurrency: '4', nodeCount: 6 },
   { timeLimit: 9 },
   { attemptTimeout: 2 },
-  { weather: 'loss=0.01', liveness: false },
+  { network: 'loss=0.01', liveness: false },
 ])('values set by the user are kept: %j', (given) => {
   for (const { request } of drawPlans(given)) expect(request).toMatchObject(given);
 });
 
 it('quorum churn leaves all timeouts unchanged if the user has set one', () => {
-  const withChurn = drawPlans({ set: ['electionMax=60000'] }).filter(({ plan }) => plan.shifts !== undefined);
+  const withChurn = drawPlans({ set: ['electionMax=60000'] }).filter(({ plan }) => plan.quorumChurn !== undefined);
   expect(new Set(withChurn.map(({ plan }) => plan.systemOptions['electionMin']))).toEqual(new Set([500]));
 });
 
@@ -87,7 +89,7 @@ it('only the selected nemeses are drawn, and late messages require the packets n
   expect(new Set(plans.flatMap(({ nemeses }) => nemeses.map((name) => name.split(':')[0])))).toEqual(
     new Set(['kill', 'pause']),
   );
-  expect(plans.flatMap(({ weather }) => weather.echoShare ?? weather.lateShare ?? weather.oldShare ?? [])).toEqual([]);
+  expect(plans.flatMap(({ network }) => network.echoShare ?? network.lateShare ?? network.oldShare ?? [])).toEqual([]);
 });
 
 it.each([
@@ -100,12 +102,12 @@ it.each([
     '--quorum-churn needs a nemesis that can remove nodes from the quorum. Add partition, pause, kill or packets.',
   ],
 ])('quorum churn is rejected if it is impossible: %j', (given, message) => {
-  expect(() => expand({ system: 'raft', seed: 1, strikes: 1, shifts: 9, ...given }, environment, catalogue)).toThrow(
-    message,
-  );
+  expect(() =>
+    expand({ system: 'raft', seed: 1, faultBursts: 1, quorumChurn: 9, ...given }, environment, catalogue),
+  ).toThrow(message);
 });
 
 it('during quorum churn, the attempt timeout allows one round trip per client', () => {
-  for (const { plan } of drawPlans({}).filter((test) => test.plan.shifts !== undefined))
-    expect(plan.attemptTimeout).toBeGreaterThan(plan.concurrency * ((plan.weather.delay?.[1] ?? 0) + 1e6));
+  for (const { plan } of drawPlans({}).filter((test) => test.plan.quorumChurn !== undefined))
+    expect(plan.attemptTimeout).toBeGreaterThan(plan.concurrency * ((plan.network.delay?.[1] ?? 0) + 1e6));
 });

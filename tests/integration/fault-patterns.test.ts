@@ -41,7 +41,7 @@ describe('plans', () => {
   });
 
   test('--fault-bursts implies bursts', () => {
-    expect(plan({ strikes: 2 }).plan.faultPattern).toBe('bursts');
+    expect(plan({ faultBursts: 2 }).plan.faultPattern).toBe('bursts');
   });
 
   test.each([
@@ -49,8 +49,8 @@ describe('plans', () => {
     [{ faultPattern: 'churn', nodeCount: 2 }, 'needs at least 3 nodes'],
     [{ faultPattern: 'bursts', nemesis: 'packets' }, 'needs partition, kill, pause or power'],
     [{ faultPattern: 'bursts', nemesis: 'kill:all' }, 'Use kill instead of kill:all'],
-    [{ faultPattern: 'long', strikes: 1 }, 'has no fault bursts'],
-    [{ shifts: 5, strikes: 1 }, 'use --fault-pattern churn'],
+    [{ faultPattern: 'long', faultBursts: 1 }, 'has no fault bursts'],
+    [{ quorumChurn: 5, faultBursts: 1 }, 'use --fault-pattern churn'],
   ])('rejects %j', (request, message) => {
     expect(() => plan(request)).toThrow(message);
   });

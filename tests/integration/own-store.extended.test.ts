@@ -65,12 +65,7 @@ it('harness init keeps an existing store.mjs', async () => {
 });
 
 const mistakes: readonly (readonly [what: string, from: string, to: string, message: RegExp])[] = [
-  [
-    'a misspelled field',
-    'promise:',
-    'promis:',
-    /^Unknown field of the store mystore "promis"\. Did you mean promise\?/,
-  ],
+  ['a misspelled field', 'claim:', 'clain:', /^Unknown field of the store mystore "clain"\. Did you mean claim\?/],
   ['a misspelled default', "'time-limit'", "'time-limt'", /^Unknown flag in the defaults .* Did you mean time-limit\?/],
   [
     'a default that is too long',
@@ -80,11 +75,11 @@ const mistakes: readonly (readonly [what: string, from: string, to: string, mess
   ],
   [
     'a setup that fails',
-    'promise:',
-    "order: ['n1'], setup: async () => { throw new Error('no table'); }, promise:",
+    'claim:',
+    "order: ['n1'], setup: async () => { throw new Error('no table'); }, claim:",
     /^The store's setup function failed: no table\.$/,
   ],
-  ['an unknown node in the start order', 'promise:', "order: ['n9'], promise:", /^Unknown node in startFirst "n9"\./],
+  ['an unknown node in the start order', 'claim:', "order: ['n9'], claim:", /^Unknown node in startFirst "n9"\./],
   ['a command that does not exist', "['node'", "['nodee'", /nodee/],
   [
     'a program that listens elsewhere',

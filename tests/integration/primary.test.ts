@@ -7,7 +7,7 @@ import { run } from '../../src/run/run.ts';
 import { defineStore } from '../../src/store-api/define-store.ts';
 
 describe('a store without status', () => {
-  const kv = defineStore({ name: 'kv', client: () => ({}), promise: 'linearizable' });
+  const kv = defineStore({ name: 'kv', client: () => ({}), claim: 'linearizable' });
   const local = { name: 'local', reason: '', faults: new Set(['kill', 'pause', 'partition'] as const) } as const;
   const listVariants = (nemesis: string) =>
     expand({ system: 'kv', nemesis, seed: 1 }, local, { ...catalogue, systems: { kv } }).selections.flatMap(

@@ -31,7 +31,7 @@ test('those faults are injected if they are named', () => {
 });
 
 test('the repeat command has the program, its arguments and its network', () => {
-  const planned = plan({ workload: 'echo', weather: 'hold-max=900,hold=0.1,exponential=20' }, 'local');
+  const planned = plan({ workload: 'echo', network: 'hold-max=900,hold=0.1,exponential=20' }, 'local');
   expect(planned.plan.nodes).toEqual(['n0', 'n1', 'n2']);
   expect(repeatCommand(planned, 'harness')).toBe(
     "harness test --bin /opt/node --bin-arg=-x '--bin-arg=a b' --workload echo --node-count 3 " +

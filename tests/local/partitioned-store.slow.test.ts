@@ -35,7 +35,7 @@ export default defineStore({
     read: async (key) => await (await fetch(url + '/' + key)).json(),
     write: async (key, value) => void (await fetch(url + '/' + key, { method: 'PUT', body: JSON.stringify(value) })),
   }),
-  promise: 'linearizable',
+  claim: 'linearizable',
 });
 `;
 

@@ -52,10 +52,10 @@ export default defineStore({
       return await response.json();
     },
   }),
-  promise: PROMISE,
+  claim: CLAIM,
 });
 `;
-const storeClaiming = (claim: string): string => store.replace('PROMISE', `'${claim}'`);
+const storeClaiming = (claim: string): string => store.replace('CLAIM', `'${claim}'`);
 
 let project: TempProject;
 beforeAll(() => {

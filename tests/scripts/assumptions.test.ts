@@ -153,7 +153,7 @@ describe('noFalseSuspicion', () => {
       ]
     `);
     expect(findFailure(excused)).toBeNull();
-    const { outcome } = await reportOf([{}], { ...partition, promise: 'linearizable' });
+    const { outcome } = await reportOf([{}], { ...partition, claim: 'linearizable' });
     expect([outcome.exitCode, ...outcome.reasons]).toMatchInlineSnapshot(`
       [
         1,
@@ -164,9 +164,9 @@ describe('noFalseSuspicion', () => {
   });
 
   it('holds when a killed node is presumed dead, and shrinking tells the two violations apart', async () => {
-    const report = await reportOf([{}], { nemesis: 'kill:majority', promise: 'linearizable' });
+    const report = await reportOf([{}], { nemesis: 'kill:majority', claim: 'linearizable' });
     expect([report.outcome.kind, report.falseSuspicions]).toEqual(['violated', undefined]);
-    const split = await reportOf([{}], { ...partition, promise: 'linearizable' });
+    const split = await reportOf([{}], { ...partition, claim: 'linearizable' });
     const isSame = (one: typeof split, other: typeof split) =>
       showsFailure(one, findFailure(other) ?? { kind: 'stall' });
     expect([isSame(split, split), isSame(split, report), isSame(report, split)]).toEqual([true, false, false]);
@@ -206,7 +206,7 @@ it('a system that accepts only its default node count is explored and listed wit
 });
 
 it('a crash interrupts a broadcast only if the system asks for it, and a script repeats the interruption', async () => {
-  const request = { nemesis: 'kill', nemesisInterval: 0.4, weather: 'delay=20-40,slow=0,loss=0,duplicate=0' };
+  const request = { nemesis: 'kill', nemesisInterval: 0.4, network: 'delay=20-40,slow=0,loss=0,duplicate=0' };
   const disturbed = async (test: Test) => {
     const live = await observeRun(test);
     const script = live.recorder.script();
@@ -221,7 +221,7 @@ it('a crash interrupts a broadcast only if the system asks for it, and a script 
 
 it('fault bursts kill a node just after its broadcast if crashes interrupt broadcasts', async () => {
   const system = systemWith([{}], { interruptsBroadcasts: true });
-  const { report, steps } = await observeRun(plan(system, { nemesis: 'kill', strikes: 0.3, timeLimit: 2 }), false);
+  const { report, steps } = await observeRun(plan(system, { nemesis: 'kill', faultBursts: 0.3, timeLimit: 2 }), false);
   const [first] = report.faults;
   expect(steps).toContain(`${(first?.begunAt ?? 0) - 1e3} ${first?.targets} timer `);
 });
@@ -265,7 +265,7 @@ describe('maxClockError', () => {
   );
 
   it('gives an incident the same offsets under --claim, and if only the system states the bound', async () => {
-    const request = { nemesis: 'kill:all', promise: 'linearizable' };
+    const request = { nemesis: 'kill:all', claim: 'linearizable' };
     const claimed = await reportOf([bounded], request);
     const stated = await runSystem(systemWith([unbounded], { clockBound: () => bound }), request);
     expect(claimed.incidents?.[0]?.clockOffsets).toMatchInlineSnapshot(`
@@ -319,8 +319,8 @@ describe('maxClockError', () => {
 describe('neverDown', () => {
   const claims = [{ assumes: { neverDown: nodeNames(2) } }];
 
-  it.each([undefined, 0.3])('spares its nodes in all phases, with --fault-bursts %s', async (strikes) => {
-    const { faults, models } = await reportOf(claims, { nemesis: 'kill,pause', liveness: true, strikes });
+  it.each([undefined, 0.3])('spares its nodes in all phases, with --fault-bursts %s', async (faultBursts) => {
+    const { faults, models } = await reportOf(claims, { nemesis: 'kill,pause', liveness: true, faultBursts });
     expect([...new Set(faults.flatMap(({ targets }) => targets.match(/n\d/g)))]).toEqual(['n3']);
     expect(models[0]?.judged).toBe(true);
   });
@@ -385,7 +385,7 @@ describe('atRest', () => {
     const exceeded = fragile({ model: 'eventual', settlesWithin: seconds(1), assumes: { noCrash: true } });
     const reports = [
       await runSystem(fragile({ settlesWithin: seconds(1) }), kill),
-      await runSystem(exceeded, { ...kill, promise: 'eventual' }),
+      await runSystem(exceeded, { ...kill, claim: 'eventual' }),
       await runSystem(exceeded, kill),
       await runSystem(fragile({}), kill),
     ];
@@ -436,7 +436,7 @@ describe('Byzantine nodes', () => {
   });
 
   it('make quorum churn sideline f of 3f + 1 nodes, or one more', async () => {
-    const { faults } = await runSystem(lying(1), { nemesis: 'pause', nodeCount: 7, strikes: 0.1, shifts: 6 });
+    const { faults } = await runSystem(lying(1), { nemesis: 'pause', nodeCount: 7, faultBursts: 0.1, quorumChurn: 6 });
     const sizes = faults
       .filter(({ variant }) => variant === 'sideline')
       .map(({ targets }) => targets.split(' ').length);

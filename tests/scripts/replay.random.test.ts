@@ -26,9 +26,9 @@ function drawTest(seed: number): Test {
   const workload = seeded(seed).pick(workloads).name;
   const base = { system: system.name, workload, nemesis: 'all', liveness: true, seed };
   const request = createSwarm(base, simulated(), catalogue)(seed);
-  const { shifts, strikes, nemesisInterval = 1 } = request;
-  if (shifts !== undefined) return planTest({ ...request, shifts: Math.min(shifts, 15) });
-  return planTest({ ...request, timeLimit: strikes === undefined ? 1 + 2 * nemesisInterval : 8 * strikes });
+  const { quorumChurn, faultBursts, nemesisInterval = 1 } = request;
+  if (quorumChurn !== undefined) return planTest({ ...request, quorumChurn: Math.min(quorumChurn, 15) });
+  return planTest({ ...request, timeLimit: faultBursts === undefined ? 1 + 2 * nemesisInterval : 8 * faultBursts });
 }
 
 /** Compares only up to the first difference, because a diff of thousands of steps is slow and unreadable. */

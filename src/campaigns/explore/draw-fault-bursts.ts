@@ -35,11 +35,11 @@ const minBurstPace = 0.015;
 /** Returns null if this seed does not draw fault bursts. */
 export function drawFaultBursts(base: PlanRequest, widest: Test, seed: number): PlanRequest | null {
   const random = seeded(seed).fork('dense');
-  if (base.strikes === undefined && !random.fork('share').chance(burstProbability)) return null;
+  if (base.faultBursts === undefined && !random.fork('share').chance(burstProbability)) return null;
   const given = userSettings(base, widest);
   const nodeCount = base.nodeCount ?? random.fork('nodes').pick(nodeCountsFor(widest, nodeCounts));
-  if (selectionsFor(widest, nodeCount).every(({ nemesis }) => nemesis.strike === undefined)) return null;
-  const scale = base.strikes === undefined ? drawScale(widest, random.fork('scale')) : 1;
+  if (selectionsFor(widest, nodeCount).every(({ nemesis }) => nemesis.shortFault === undefined)) return null;
+  const scale = base.faultBursts === undefined ? drawScale(widest, random.fork('scale')) : 1;
   const scaling = {
     nodeCount,
     scaled: (time: number) => time * scale,
@@ -49,7 +49,7 @@ export function drawFaultBursts(base: PlanRequest, widest: Test, seed: number): 
   /** In seconds. */
   const pace = longestTimeout(widest.system.options, { ...widest.plan.systemOptions, ...times }) / 1000;
   // Some systems need several consecutive timeouts to replace a node.
-  const burstPace = base.strikes ?? Math.max(minBurstPace, pace * random.fork('stretch').pick([1, 1, 1, 2, 3]));
+  const burstPace = base.faultBursts ?? Math.max(minBurstPace, pace * random.fork('stretch').pick([1, 1, 1, 2, 3]));
   const own = random.fork('requests');
   const nemeses = drawBurstNemeses(widest, nodeCount, random.fork('nemeses'));
   // Kills that follow broadcasts need many attempts, but only one operation for each.
@@ -60,7 +60,7 @@ export function drawFaultBursts(base: PlanRequest, widest: Test, seed: number): 
     seed,
     nodeCount,
     nemesis: nemeses.join(','),
-    strikes: base.strikes ?? rounded(burstPace),
+    faultBursts: base.faultBursts ?? rounded(burstPace),
     nemesisInterval: base.nemesisInterval ?? rounded(2 * burstPace),
     timeLimit: base.timeLimit ?? rounded(dilution * burstPace * (7 + 10 * own.unit())),
     rate: base.rate ?? rounded((15 * 5 ** own.unit()) / pace / Math.sqrt(dilution)),
@@ -69,7 +69,7 @@ export function drawFaultBursts(base: PlanRequest, widest: Test, seed: number): 
     // The liveness phase takes as long as all other phases together, so only some runs include it.
     liveness: base.liveness === true && random.fork('liveness').chance(0.5),
     operationTimeout: base.operationTimeout ?? rounded(Math.max(attemptTimeout, 5 * scale)),
-    weather: base.weather ?? drawNetworkProfile(nemeses, { pace, scale }, random.fork('weather')),
+    network: base.network ?? drawNetworkProfile(nemeses, { pace, scale }, random.fork('weather')),
     set: [
       ...(base.set ?? []),
       ...drawKeys(given.workload, widest, own),
@@ -98,10 +98,12 @@ export function drawBurstNemeses(
   probabilities?: ReadonlyMap<string, number>,
 ): readonly string[] {
   const able = selectionsFor(widest, nodeCount);
-  const burstCapable = able.filter(({ nemesis }) => nemesis.strike !== undefined).map(({ nemesis }) => nemesis.name);
+  const burstCapable = able
+    .filter(({ nemesis }) => nemesis.shortFault !== undefined)
+    .map(({ nemesis }) => nemesis.name);
   const on = burstCapable.filter((name) => random.fork(name).chance(probabilities?.get(name) ?? 0.6));
   const others = able
-    .filter(({ nemesis, variants }) => nemesis.strike === undefined && variants.length > 0)
+    .filter(({ nemesis, variants }) => nemesis.shortFault === undefined && variants.length > 0)
     .map(({ nemesis }) => nemesis.name)
     .filter((name) => random.fork(name).chance(0.15));
   return [...(on.length > 0 ? on : [random.pick(burstCapable)]), ...others];

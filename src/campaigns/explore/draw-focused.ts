@@ -48,7 +48,7 @@ export function drawFocusedChurn(base: PlanRequest, widest: Test, seed: number):
     ...(base.attemptTimeout === undefined && base.operationTimeout === undefined
       ? drawTimeouts(turn, widest, drawn, random.fork('timeouts'))
       : {}),
-    ...(base.weather === undefined ? drawLateMessages(base, widest, drawn, random.fork('network')) : {}),
+    ...(base.network === undefined ? drawLateMessages(base, widest, drawn, random.fork('network')) : {}),
   };
 }
 
@@ -67,8 +67,8 @@ function withTimes(widest: Test, drawn: PlanRequest): Test {
   const { plan } = widest;
   const nodes = nodeNames(drawn.nodeCount ?? plan.nodes.length);
   const systemOptions = { ...plan.systemOptions, ...userSettings(drawn, widest).system };
-  const weather = drawn.weather === undefined ? plan.weather : parseNetwork(drawn.weather);
-  return { ...widest, plan: { ...plan, nodes, systemOptions, weather } };
+  const network = drawn.network === undefined ? plan.network : parseNetwork(drawn.network);
+  return { ...widest, plan: { ...plan, nodes, systemOptions, network } };
 }
 
 function drawTuning(turn: Turn, widest: Test, random: Random): ChurnTuning {
@@ -95,7 +95,7 @@ function drawKeys({ keys }: Turn, widest: Test, random: Random): ChurnTuning['wo
 
 /** Adds clock faults. They are long faults, so each spans several transitions. */
 function drawClockFaults(turn: Turn, widest: Test, drawn: PlanRequest, random: Random): Partial<PlanRequest> {
-  const { nemesis, strikes: pace = 0, nemesisInterval } = drawn;
+  const { nemesis, faultBursts: pace = 0, nemesisInterval } = drawn;
   const hasClock = widest.selections.some((one) => one.nemesis.name === 'clock' && one.variants.length > 0);
   if (!hasClock || onlyConverges(widest)) return {};
   if (!random.chance(turn.nemeses?.['clock'] ?? 0.15)) return {};
@@ -121,7 +121,7 @@ function drawTimeouts(
   drawn: PlanRequest,
   random: Random,
 ): Partial<PlanRequest> {
-  const { strikes: pace = 0, attemptTimeout = 0 } = drawn;
+  const { faultBursts: pace = 0, attemptTimeout = 0 } = drawn;
   const factor = random.chance(longRetries) ? 12 : 1.5;
   const needed = claimsOf(withTimes(widest, drawn))
     .flatMap(({ operationTime }) => operationTime ?? [])
@@ -131,23 +131,23 @@ function drawTimeouts(
 
 /** Replicas are compared only at the end of a run. If that is the only check, many short runs beat a long one. */
 const drawLength = (widest: Test, random: Random): Partial<PlanRequest> =>
-  onlyConverges(widest) && random.chance(0.6) ? { shifts: 4 + random.below(12) } : {};
+  onlyConverges(widest) && random.chance(0.6) ? { quorumChurn: 4 + random.below(12) } : {};
 
 /**
  * These are packet faults, so they require the `packets` nemesis. If `all` omits it to avoid false suspicions, late
  * duplicates remain, because they delay no heartbeat.
  */
 function drawLateMessages(base: PlanRequest, widest: Test, drawn: PlanRequest, random: Random): Partial<PlanRequest> {
-  const { nemesis = '', strikes: pace = 0, weather } = drawn;
+  const { nemesis = '', faultBursts: pace = 0, network } = drawn;
   const drawTime = (min: number, max: number): number =>
     Math.min(maxDelay, rounded(1000 * pace * logUniform(min, max, random)));
-  const duplicates = { weather: `${weather},late-duplicate=0.15,late-duplicate-max=${drawTime(0.3, 8)}` };
+  const duplicates = { network: `${network},late-duplicate=0.15,late-duplicate-max=${drawTime(0.3, 8)}` };
   const kind = random.unit();
   if (!nemesis.split(',').includes('packets'))
     return base.nemesis === 'all' && needsAccurateTimeouts(widest) && kind < 0.5 ? duplicates : {};
   // No system claims progress while messages are held back.
   if (kind < 0.2)
-    return { weather: `${weather},hold=${random.pick([0.03, 0.1])},hold-max=${drawTime(0.3, 5)}`, liveness: false };
+    return { network: `${network},hold=${random.pick([0.03, 0.1])},hold-max=${drawTime(0.3, 5)}`, liveness: false };
   if (kind < 0.4) return duplicates;
-  return kind < 0.5 ? { weather: `${weather},loss=0.05` } : {};
+  return kind < 0.5 ? { network: `${network},loss=0.05` } : {};
 }

@@ -86,7 +86,7 @@ interface Drawing {
   readonly pace: number;
 }
 
-type Faults = Pick<PlanRequest, 'nemesis' | 'strikes' | 'shifts' | 'nemesisInterval' | 'timeLimit'>;
+type Faults = Pick<PlanRequest, 'nemesis' | 'faultBursts' | 'quorumChurn' | 'nemesisInterval' | 'timeLimit'>;
 
 /**
  * Returns the request for one seed. See `drawSwarm`. A node program has its timeout as an option, and that of a store is
@@ -102,13 +102,13 @@ export function drawProgramRun(
   const random = seeded(seed).fork('program');
   const style = styleOf(widest);
   const timeout = style === store ? storeTimeout : longestTimeout(widest.system.options, widest.plan.systemOptions);
-  const pace = base.strikes ?? Math.min(style.maxPace, Math.max(minPace, (timeout || defaultTimeout) / 1000));
+  const pace = base.faultBursts ?? Math.min(style.maxPace, Math.max(minPace, (timeout || defaultTimeout) / 1000));
   const nodeCount = base.nodeCount ?? random.fork('nodes').pick(style.nodeCounts);
   const drawing = { base, widest, style, nodeCount, pace };
   const faults = drawFaults(drawing, search, random.fork('faults'));
   const rate = rounded(logUniform(6, 15, random.fork('rate')) / Math.min(pace, 2));
   const operationTimeout = base.operationTimeout ?? Math.max(base.attemptTimeout ?? 0, rounded(Math.max(1, pace)));
-  const drawKeys = style === store && faults.shifts === undefined ? drawStoreKeys : drawChurnKeys;
+  const drawKeys = style === store && faults.quorumChurn === undefined ? drawStoreKeys : drawChurnKeys;
   const keys = drawKeys(widest, random.fork('keys'));
   return {
     ...base,
@@ -121,7 +121,7 @@ export function drawProgramRun(
     operationTimeout,
     // Neither a program nor a store claims a recovery time, so a liveness phase could not fail.
     liveness: false,
-    weather: base.weather ?? drawNetworkProfile(drawing, random.fork('network')),
+    network: base.network ?? drawNetworkProfile(drawing, random.fork('network')),
     set: [
       ...(base.set ?? []),
       ...drawWorkload(userSettings(base, widest).workload, widest, keys, random.fork('knobs')),
@@ -150,30 +150,30 @@ function drawFaults(drawing: Drawing, search: Search, random: Random): Faults {
     search !== 'classic' &&
     (nodeCount > 1 || style === store) &&
     base.nemesis?.includes(':') !== true &&
-    widest.selections.some(({ nemesis }) => nemesis.strike !== undefined);
+    widest.selections.some(({ nemesis }) => nemesis.shortFault !== undefined);
   if (!allowsShortFaults) return drawLongFaults(drawing, random);
   const churn = usesChurn(search) && random.chance(style.churn) ? drawChurn(drawing, random) : null;
   if (churn !== null) return churn;
-  return base.strikes !== undefined || random.chance(style.bursts)
+  return base.faultBursts !== undefined || random.chance(style.bursts)
     ? drawBursts(drawing, random)
     : drawLongFaults(drawing, random);
 }
 
 /** Returns null if the request does not allow quorum churn. */
 function drawChurn({ base, widest, style, nodeCount, pace }: Drawing, random: Random): Faults | null {
-  const capable = widest.selections.filter(({ nemesis }) => nemesis.strike !== undefined);
+  const capable = widest.selections.filter(({ nemesis }) => nemesis.shortFault !== undefined);
   const nemeses = drawChurnNemeses(capable, random.fork('nemeses'), style.nemeses?.churn).map(
     ({ nemesis }) => nemesis.name,
   );
-  const shifts = random.pick([4, 6, 6, 8]);
-  const timeLimit = base.timeLimit ?? rounded((15 + 3 * shifts) * pace);
-  if (nodeCount < 3 || nemeses.length === 0 || timeLimit < (5 + shifts) * pace) return null;
-  return { nemesis: nemeses.join(','), strikes: pace, shifts, timeLimit };
+  const quorumChurn = random.pick([4, 6, 6, 8]);
+  const timeLimit = base.timeLimit ?? rounded((15 + 3 * quorumChurn) * pace);
+  if (nodeCount < 3 || nemeses.length === 0 || timeLimit < (5 + quorumChurn) * pace) return null;
+  return { nemesis: nemeses.join(','), faultBursts: pace, quorumChurn, timeLimit };
 }
 
 const drawBursts = ({ base, widest, style, nodeCount, pace }: Drawing, random: Random): Faults => ({
   nemesis: drawBurstNemeses(widest, nodeCount, random.fork('nemeses'), style.nemeses?.bursts).join(','),
-  strikes: pace,
+  faultBursts: pace,
   nemesisInterval: base.nemesisInterval ?? rounded(2 * pace),
   timeLimit: base.timeLimit ?? rounded(10 * pace),
 });

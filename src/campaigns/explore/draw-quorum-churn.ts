@@ -80,7 +80,7 @@ export function drawQuorumChurn(
 ): PlanRequest | null {
   const random = seeded(seed).fork('shifts');
   const breaking = widest.selections.filter(({ variants }) => variants.length > 0);
-  const burstCapable = breaking.filter(({ nemesis }) => nemesis.strike !== undefined);
+  const burstCapable = breaking.filter(({ nemesis }) => nemesis.shortFault !== undefined);
   // Transitions cannot use nemeses that have only long faults, so draw churn less often if the user named such a
   // nemesis.
   const namesOthers = base.nemesis !== 'all' && burstCapable.length < breaking.length;
@@ -101,22 +101,23 @@ export function drawQuorumChurn(
   const given = userSettings(base, widest);
   // Do not scale the timeouts if the user set any of these options, because their values assume the default timeouts.
   const keepsTimes = [
-    base.weather,
+    base.network,
     base.rate,
-    base.strikes,
+    base.faultBursts,
     ...durationOptions(widest.system.options).map(({ name }) => given.system[name]),
   ].some((value) => value !== undefined);
   const times = keepsTimes
     ? {}
     : drawTimes(widest, given.system, { nodeCount, ...drawScale(widest, tuning, random) }, random);
   /** In seconds. */
-  const pace = base.strikes ?? longestTimeout(widest.system.options, { ...widest.plan.systemOptions, ...times }) / 1000;
-  const shifts = Math.ceil(tuning.length / nodeCount);
-  const timeLimit = base.timeLimit ?? rounded((20 + 5 * shifts) * pace);
+  const pace =
+    base.faultBursts ?? longestTimeout(widest.system.options, { ...widest.plan.systemOptions, ...times }) / 1000;
+  const quorumChurn = Math.ceil(tuning.length / nodeCount);
+  const timeLimit = base.timeLimit ?? rounded((20 + 5 * quorumChurn) * pace);
   if (
     pace < paceLimits.min ||
     pace > (changesMembership ? paceLimits.maxWithMembership : paceLimits.max) ||
-    timeLimit < (15 + shifts) * pace
+    timeLimit < (15 + quorumChurn) * pace
   )
     return null;
   /** The longest normal frame delay, as a multiple of the system's longest timeout. */
@@ -128,12 +129,12 @@ export function drawQuorumChurn(
     seed,
     nodeCount,
     nemesis: nemeses.join(','),
-    strikes: base.strikes ?? rounded(pace),
-    shifts,
+    faultBursts: base.faultBursts ?? rounded(pace),
+    quorumChurn,
     timeLimit,
     liveness: base.liveness === true && random.chance(0.3),
-    weather:
-      base.weather ?? drawNetworkProfile(nemeses, { pace, delay, replay: tuning.replay }, random.fork('weather')),
+    network:
+      base.network ?? drawNetworkProfile(nemeses, { pace, delay, replay: tuning.replay }, random.fork('weather')),
     set: [
       ...(base.set ?? []),
       ...drawWorkload(given.workload, widest, keys, random.fork('knobs')),
@@ -149,7 +150,7 @@ export function drawChurnNemeses(
   random: Random,
   probabilities: ReadonlyMap<string, number> = nemesisProbabilities,
 ): Test['selections'] {
-  const able = burstCapable.filter(({ nemesis }) => nemesis.shifts?.sideline !== undefined);
+  const able = burstCapable.filter(({ nemesis }) => nemesis.churn?.sideline !== undefined);
   if (able.length === 0) return [];
   const on = burstCapable.filter(({ nemesis: { name } }) =>
     random.fork(name).chance(probabilities.get(name) ?? defaultProbability),

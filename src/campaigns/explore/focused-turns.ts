@@ -95,7 +95,7 @@ const leaderBased: readonly Turn[] = [
 ];
 
 export function turnOf({ system, selections }: Test, seed: number): Turn {
-  const canReconfigure = selections.some(({ nemesis }) => nemesis.shifts?.request !== undefined);
+  const canReconfigure = selections.some(({ nemesis }) => nemesis.churn?.request !== undefined);
   const turns = (system.leadership === 'leaderless' ? leaderless : leaderBased).filter(
     ({ profile }) => canReconfigure || profile !== 'reconfiguration',
   );

@@ -22,7 +22,7 @@ describe('the swarm', () => {
   });
 
   it('draws no liveness phase if no claim guarantees progress, because it would be skipped', () => {
-    const claimed = { ...widest, plan: { ...widest.plan, promise: 'linearizable' } } as const;
+    const claimed = { ...widest, plan: { ...widest.plan, claim: 'linearizable' } } as const;
     expect(drawSwarm(base, claimed, 7).liveness).toBe(false);
   });
 
@@ -36,7 +36,7 @@ describe('the swarm', () => {
       expect(nemesisInterval).toBeLessThanOrEqual(timeLimit / 2);
       expect(nemesisInterval).toBeGreaterThanOrEqual(0.2);
     }
-    const profiles = all.map((request) => request.weather);
+    const profiles = all.map((request) => request.network);
     expect(profiles.filter((one) => one === undefined).length).toBeGreaterThan(100);
     for (const kind of ['delay=', 'slow=', 'loss=', 'duplicate='])
       expect(profiles.some((one) => one?.includes(kind))).toBe(true);
@@ -54,7 +54,7 @@ describe('the swarm', () => {
       concurrency: '5',
       timeLimit: 8,
       nemesisInterval: 3,
-      weather: 'loss=0.5',
+      network: 'loss=0.5',
       set: ['lines=2', 'swaps=3', 'ink=red', 'system.pages=9'],
     };
     for (const request of drawn(given)) expect(request).toMatchObject(given);

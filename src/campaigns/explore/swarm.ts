@@ -109,7 +109,7 @@ function drawRequest(base: PlanRequest, widest: Test, seed: number, search: Sear
  */
 const allowsFaultBursts = ({ nemesis: asked = '' }: PlanRequest, { selections, system }: Test): boolean =>
   !asked.includes(':') &&
-  selections.some(({ nemesis }) => nemesis.strike !== undefined) &&
+  selections.some(({ nemesis }) => nemesis.shortFault !== undefined) &&
   longestTimeout(system.options, {}) > 0;
 
 function drawClassic(base: PlanRequest, widest: Test, seed: number): PlanRequest {
@@ -127,8 +127,8 @@ function drawClassic(base: PlanRequest, widest: Test, seed: number): PlanRequest
     nemesisInterval,
     rate: base.rate ?? rounded(20 * 10 ** random.fork('rate').unit()),
     concurrency: base.concurrency ?? random.fork('concurrency').pick(concurrencies),
-    weather:
-      base.weather ?? (needsAccurateTimeouts(widest) ? drawTimelyProfile : drawNetworkProfile)(random.fork('weather')),
+    network:
+      base.network ?? (needsAccurateTimeouts(widest) ? drawTimelyProfile : drawNetworkProfile)(random.fork('weather')),
     set: [
       ...(base.set ?? []),
       ...drawKnobs(given.workload, widest, random.fork('knobs')),

@@ -70,8 +70,8 @@ export async function measureCap(plan: MeasurePlan): Promise<readonly CapMeasure
 async function measureSubject(plan: MeasurePlan, subject: Subject): Promise<CapMeasurement> {
   const { linkDelay, partitionFrom, partitionUntil, seeds } = capConditions;
   const warmUp = seconds(capConditions.warmUp);
-  const weather = `delay=${linkDelay}-${linkDelay},client=${linkDelay},slow=0,loss=0,duplicate=0`;
-  const test = planRun(plan, subject, { weather });
+  const network = `delay=${linkDelay}-${linkDelay},client=${linkDelay},slow=0,loss=0,duplicate=0`;
+  const test = planRun(plan, subject, { network });
   const [loaded, idle] = [await execute(plan, test), await execute(plan, withoutOperations(test))];
   const { nodes } = test.plan;
   const schedule = primaryCutOff(nodes, partitionFrom, partitionUntil);
@@ -101,7 +101,7 @@ async function measureSubject(plan: MeasurePlan, subject: Subject): Promise<CapM
 function planRun(
   { catalogue, environment, reason, seed }: MeasurePlan,
   { system, set }: Subject,
-  more: Partial<Pick<PlanRequest, 'weather' | 'schedule' | 'seed'>>,
+  more: Partial<Pick<PlanRequest, 'network' | 'schedule' | 'seed'>>,
 ): Test {
   const { workload, clientsPerNode, rate, timeLimit, timeout } = capConditions;
   const request: PlanRequest = {

@@ -74,7 +74,7 @@ function* nearbySchedules({ plan, system }: Test, script: Script, count: number)
   const scales = listScales(isProtocol || script.ending.kind === 'stop' ? maxScales.any : maxScales.beforeFinalReads);
   const original = { nodes: plan.nodes, concurrency: plan.concurrency, script: { ...script, failed: true as const } };
   const random = seeded(script.seed).fork('nearby');
-  const shortGap = latenciesPerShortGap * (plan.weather.delay?.[1] ?? defaultLatency);
+  const shortGap = latenciesPerShortGap * (plan.network.delay?.[1] ?? defaultLatency);
   for (let index = 0; index < count; index++) {
     const uniform = index % 2 === 0 ? scales[Math.floor(index / 4)] : undefined;
     const scale = uniform ?? (random.chance(0.3) ? 1 : (scales[Math.floor(scales.length * random.unit() ** 2)] ?? 1));
@@ -128,14 +128,14 @@ function scaleGaps(
 
 /** Timeouts are never shortened, because retries could then overload a correct system. */
 function stretchTimeouts(
-  { attemptTimeout, operationTimeout, strikes }: RunPlan,
+  { attemptTimeout, operationTimeout, faultBursts }: RunPlan,
   scale: number,
-): Pick<RunPlan, 'attemptTimeout' | 'operationTimeout' | 'strikes'> {
+): Pick<RunPlan, 'attemptTimeout' | 'operationTimeout' | 'faultBursts'> {
   const max = seconds(durationLimits['operation-timeout'][1]);
   const stretch = (time: Duration): Duration => nanoseconds(Math.min(max, Math.round(time * Math.max(1, scale))));
   return {
     attemptTimeout: stretch(attemptTimeout),
     operationTimeout: stretch(operationTimeout),
-    strikes: strikes && stretch(strikes),
+    faultBursts: faultBursts && stretch(faultBursts),
   };
 }

@@ -85,7 +85,8 @@ async function tryEach(search: Search, list: (best: Candidate) => readonly (() =
 }
 
 /** The system's longest timeout, or a guess. */
-export const paceOf = (search: Search): number => search.problem.plan.strikes ?? search.problem.timeout ?? seconds(1);
+export const paceOf = (search: Search): number =>
+  search.problem.plan.faultBursts ?? search.problem.timeout ?? seconds(1);
 
 /** Removes what comes after the failure. If that time is unknown, removes ever smaller parts of the end. */
 export async function trimEnd(search: Search): Promise<void> {

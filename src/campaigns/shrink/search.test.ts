@@ -126,7 +126,7 @@ describe('a search', () => {
 it('the plan of a candidate keeps the options, and takes its nodes and phases from the script', () => {
   const script = scriptOf({ end: { at: instant(77) } });
   const smaller = { nodes: nodeNames(2), concurrency: 2, script };
-  expect(scriptedPlan({ ...plan, shifts: 9, stopsEarly: true, liveness: true }, smaller)).toEqual({
+  expect(scriptedPlan({ ...plan, quorumChurn: 9, stopsEarly: true, liveness: true }, smaller)).toEqual({
     ...plan,
     ...smaller,
     timeLimit: 77,

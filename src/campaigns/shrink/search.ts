@@ -170,7 +170,7 @@ export class Search {
 /** Returns the plan that runs a candidate. The script replaces the settings of the nemesis and the phases. */
 export function scriptedPlan(plan: RunPlan, candidate: Candidate): RunPlan {
   const {
-    shifts: _shifts,
+    quorumChurn: _quorumChurn,
     churnProfile: _profile,
     schedule: _schedule,
     stopsEarly: _stopsEarly,

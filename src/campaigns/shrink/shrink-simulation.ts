@@ -184,11 +184,11 @@ class OtherRuns {
 
 /** Returns a trial that is like the original run, but has only a few faults. */
 function shortRun({ plan, failure }: Problem, seed: number): TrialRequest {
-  const pace = plan.strikes ?? plan.nemesisInterval;
+  const pace = plan.faultBursts ?? plan.nemesisInterval;
   const shorter =
-    plan.shifts === undefined
+    plan.quorumChurn === undefined
       ? { timeLimit: nanoseconds(Math.min(plan.timeLimit, 5 * pace)) }
-      : { shifts: Math.min(plan.shifts, 6) };
+      : { quorumChurn: Math.min(plan.quorumChurn, 6) };
   return { plan: { ...plan, ...shorter, seed, liveness: plan.liveness && failure.kind === 'stall' }, failure };
 }
 

@@ -55,7 +55,7 @@ export async function calibrateTimeout(
   for (const text of findings) announce(`The calibration run failed: ${text}`);
   const isAnnounced = !hasFailed && !signal.aborted;
   if (isStore) {
-    if (isAnnounced && request.strikes === undefined) announce(describeStoreTimeout(calibration, test));
+    if (isAnnounced && request.faultBursts === undefined) announce(describeStoreTimeout(calibration, test));
     return { request, storeTimeout: timeout, hasFailed };
   }
   if (isAnnounced)

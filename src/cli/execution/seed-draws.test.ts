@@ -30,7 +30,7 @@ describe('the swarm of a node program', () => {
     'neither loses nor duplicates messages, nor kills nodes, for %s',
     (workload) => {
       const tests = drawTests({ workload });
-      const settings = new Set(tests.flatMap(({ plan }) => Object.keys(plan.weather)));
+      const settings = new Set(tests.flatMap(({ plan }) => Object.keys(plan.network)));
       expect(settings).toEqual(new Set(['delay', 'heldShare', 'longestHold']));
       expect(variantsOf(tests).filter((name) => /^kill|^clock|duplicate/.test(name))).toEqual([]);
     },
@@ -41,21 +41,21 @@ describe('the swarm of a node program', () => {
   });
 
   it('delivers no message late without the packets nemesis', () => {
-    expect(drawTests({ nemesis: 'partition' }).filter(({ plan }) => 'heldShare' in plan.weather)).toEqual([]);
+    expect(drawTests({ nemesis: 'partition' }).filter(({ plan }) => 'heldShare' in plan.network)).toEqual([]);
   });
 
   it("times short faults by the program's timeout, and never changes it", () => {
     const plans = drawTests().map(({ plan }) => plan);
-    expect(new Set(plans.map(({ strikes }) => strikes))).toEqual(new Set([seconds(3), undefined]));
+    expect(new Set(plans.map(({ faultBursts }) => faultBursts))).toEqual(new Set([seconds(3), undefined]));
     expect(new Set(plans.map(({ systemOptions }) => systemOptions['timeout']))).toEqual(new Set([3000]));
   });
 
   it('nodes that answer on their own get no quorum churn', () => {
-    expect(drawTests({ workload: 'unique-ids' }).filter(({ plan }) => plan.shifts !== undefined)).toEqual([]);
+    expect(drawTests({ workload: 'unique-ids' }).filter(({ plan }) => plan.quorumChurn !== undefined)).toEqual([]);
   });
 
   it('leaves gossip enough time to converge', () => {
-    const holds = drawTests({ workload: 'broadcast' }).map(({ plan }) => plan.weather.longestHold ?? 0);
+    const holds = drawTests({ workload: 'broadcast' }).map(({ plan }) => plan.network.longestHold ?? 0);
     expect(Math.max(...holds)).toBe(milliseconds(300));
   });
 
@@ -64,7 +64,7 @@ describe('the swarm of a node program', () => {
     { nodeCount: 2 },
     { timeLimit: 3 },
     { nemesis: 'none' },
-    { strikes: 0.1 },
+    { faultBursts: 0.1 },
   ])('draws valid runs with %o', (more) => {
     expect(() => drawTests(more)).not.toThrow();
   });
@@ -87,7 +87,9 @@ describe('the swarm of a store', () => {
   }
 
   it('has quorum churn and fault bursts, which are timed by the failovers, and long faults', () => {
-    const kinds = drawPlans(4000).map(({ strikes, shifts }) => `${strikes} ${shifts === undefined ? '' : 'churn'}`);
+    const kinds = drawPlans(4000).map(
+      ({ faultBursts, quorumChurn }) => `${faultBursts} ${quorumChurn === undefined ? '' : 'churn'}`,
+    );
     expect(new Set(kinds)).toEqual(new Set([`${seconds(4)} churn`, `${seconds(4)} `, 'undefined ']));
   });
 
@@ -98,7 +100,7 @@ describe('the swarm of a store', () => {
   });
 
   it('only delays and loses segments', () => {
-    const settings = drawPlans(1000).flatMap(({ weather }) => Object.keys(weather));
+    const settings = drawPlans(1000).flatMap(({ network }) => Object.keys(network));
     expect(new Set(settings)).toEqual(new Set(['delay', 'loss']));
   });
 
@@ -106,6 +108,6 @@ describe('the swarm of a store', () => {
     const plans = drawPlans(1000, { nodeCount: 1 });
     const names = plans.flatMap(({ nemeses }) => nemeses.map((name) => name.replace(/:.*/, '')));
     expect(new Set(names)).toEqual(new Set(['clock', 'disk', 'kill', 'pause', 'power']));
-    expect(plans.some(({ strikes, nemeses }) => strikes !== undefined && nemeses.includes('power'))).toBe(true);
+    expect(plans.some(({ faultBursts, nemeses }) => faultBursts !== undefined && nemeses.includes('power'))).toBe(true);
   });
 });

@@ -33,7 +33,7 @@ export function createSwarm(
   search: Search = defaultSearch,
   storeTimeout?: number,
 ): (seed: number) => PlanRequest {
-  if (search === 'classic' && request.strikes !== undefined)
+  if (search === 'classic' && request.faultBursts !== undefined)
     throw new UsageError('--search classic does not use fault bursts. Remove either --search or --fault-bursts.');
   const choice = { ...chosen.environment, reason: chosen.reason };
   const widest = expandWidest(request, (one) => expand(one, choice, catalogue));

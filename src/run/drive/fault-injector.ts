@@ -198,7 +198,7 @@ const schedulePlan = (test: Test, nodes: readonly NodeId[]): SchedulePlan => ({
 
 /** Only several periodic nemeses need quiet periods. Short faults leave their own, and given faults have fixed times. */
 const needsQuietPeriods = (test: Test): boolean =>
-  faultNemesisNames(test).length > 1 && (test.plan.strikes ?? test.plan.schedule ?? test.plan.script) === undefined;
+  faultNemesisNames(test).length > 1 && (test.plan.faultBursts ?? test.plan.schedule ?? test.plan.script) === undefined;
 
 /**
  * The length of the fault-free period at the end of the main phase, as a multiple of `pace`. It gives operations a
@@ -207,7 +207,7 @@ const needsQuietPeriods = (test: Test): boolean =>
 const quietFactors = { store: 1, other: 4 };
 
 function shortFaultOptions({ plan, system, workload, selections }: Test): ShortFaultOptions | undefined {
-  const { strikes: pace, shifts: transitions, timeLimit, workloadOptions } = plan;
+  const { faultBursts: pace, quorumChurn: transitions, timeLimit, workloadOptions } = plan;
   if (pace === undefined) return undefined;
   // With quorum churn, the fault-free period is at the start instead.
   const churn = {

@@ -218,7 +218,7 @@ describe('the liveness phase', () => {
   });
 
   it('records no finding if no recovery time is claimed or the network is too unreliable', async () => {
-    const lossy = live({ ...shortTimeouts, weather: 'loss=0.9' });
+    const lossy = live({ ...shortTimeouts, network: 'loss=0.9' });
     const silent = live(shortTimeouts);
     const { recoversWithin: _time, ...withoutRecovery } = majority;
     const claims = (): readonly Claim[] => [withoutRecovery];

@@ -44,14 +44,14 @@ const mayExtend = (test: Test): boolean =>
   test.plan.environment === 'sim' &&
   isFaulty(test) &&
   test.plan.schedule === undefined &&
-  (test.plan.strikes === undefined || test.system.kind !== 'protocol');
+  (test.plan.faultBursts === undefined || test.system.kind !== 'protocol');
 
 /** Ignores the functions that have not been called, because they may belong to the final phase. */
 function needsOperations({ workload, plan }: Test, events: readonly HistoryEvent[]): boolean {
   const operations = operationsIn(events);
   const faults = faultLog(marksOf(events));
   // A write in the extension must not pass for one during quorum churn.
-  if (plan.shifts !== undefined && !wroteDuringChurn({ operations, faults }, Infinity).met) return false;
+  if (plan.quorumChurn !== undefined && !wroteDuringChurn({ operations, faults }, Infinity).met) return false;
   const called = new Set(operations.map(({ f }) => f));
   return checkOperationCoverage({
     events,

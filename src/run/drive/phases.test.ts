@@ -3,7 +3,7 @@ import { fakeTest } from '../testing/fake-test.ts';
 import { checkStepBudget } from './phases.ts';
 
 const { plan } = fakeTest();
-const withChurn = { ...plan, shifts: 60 };
+const withChurn = { ...plan, quorumChurn: 60 };
 const none = { ok: 0, fail: 0, info: 0 };
 const after = (events: number) => ({ trace: () => ({ events, hash: '' }) });
 

@@ -42,14 +42,15 @@ const steps = { base: 100_000, perTransition: 1000, perOperation: 50 };
  * history is checked as recorded and no finding is added. Seeds with a slower network do reach the deadline.
  */
 export function checkStepBudget(
-  { shifts, nodes }: RunPlan,
+  { quorumChurn, nodes }: RunPlan,
   phase: Phase,
   { ok, fail, info }: Progress['counts'],
   cluster: Pick<Cluster, 'trace'>,
 ): string | null {
   // Replicas get their full time to converge. Stopping early could report a false divergence.
-  if (shifts === undefined || phase === 'converge') return null;
-  const budget = steps.base + nodes.length * (steps.perTransition * shifts + steps.perOperation * (ok + fail + info));
+  if (quorumChurn === undefined || phase === 'converge') return null;
+  const budget =
+    steps.base + nodes.length * (steps.perTransition * quorumChurn + steps.perOperation * (ok + fail + info));
   if ((cluster.trace()?.events ?? 0) <= budget) return null;
   return `The run was stopped after more than ${budget.toLocaleString('en')} steps, far more than its quorum changes and operations should need. If this many messages are expected, raise --quorum-churn`;
 }

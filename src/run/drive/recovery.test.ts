@@ -11,8 +11,8 @@ test('a claimed recovery time applies only in simulation, and only if the networ
   const claims = (): ReturnType<typeof unclaimed.system.claims> =>
     unclaimed.system.claims({ bug: null, values: {} }, []).map((claim) => ({ ...claim, recoversWithin: seconds(9) }));
   const claiming = { ...unclaimed, system: { ...unclaimed.system, claims } };
-  const lossy = { ...claiming, plan: { ...claiming.plan, weather: { loss: 0.5 } } };
-  const tolerable = { ...claiming, plan: { ...claiming.plan, weather: { loss: 0.05, slowest: milliseconds(300) } } };
+  const lossy = { ...claiming, plan: { ...claiming.plan, network: { loss: 0.5 } } };
+  const tolerable = { ...claiming, plan: { ...claiming.plan, network: { loss: 0.05, slowest: milliseconds(300) } } };
 
   expect(recoversWithin(claiming, simulated)).toBe(seconds(9));
   expect(recoversWithin(tolerable, simulated)).toBe(seconds(9));

@@ -23,9 +23,9 @@ const maxClientDelayFraction = 0.025;
 function explainObstruction(test: Test): string | null {
   const { plan } = test;
   const pace = Math.min(1, timeoutScale(test));
-  if (!allowsProgress(plan.weather, pace))
+  if (!allowsProgress(plan.network, pace))
     return 'recovery is not guaranteed on such an unreliable network (--network)';
-  if ((plan.weather.clientDelay ?? 0) > maxClientDelayFraction * plan.attemptTimeout)
+  if ((plan.network.clientDelay ?? 0) > maxClientDelayFraction * plan.attemptTimeout)
     return 'the timeouts of the clients are too short for their delay (--network client)';
   if (plan.script !== undefined && !scriptAllowsProgress(plan.script, plan, pace))
     return 'the script loses or delays too many messages after its main phase';

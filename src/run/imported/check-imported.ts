@@ -26,7 +26,7 @@ interface ImportedCheck {
 export function importedTest({ workload, claim, nemeses }: ImportedCheck): Test {
   const system = programSystem('the program', { path: '', args: [] }, workload.api);
   const test = expand(
-    { system: system.name, workload: workload.name, promise: claim, seed: 0 },
+    { system: system.name, workload: workload.name, claim: claim, seed: 0 },
     { name: 'local', reason: '', faults: new Set() },
     { systems: { [system.name]: system }, workloads: { [workload.name]: workload }, nemeses },
   );

@@ -214,11 +214,11 @@ function findCoverage(
     interrupted,
     missedDeadlines: missedDeadlines(marks),
     finalFrom,
-    churnEnd: plan.shifts === undefined ? undefined : (mainPhase(marks)?.to ?? Infinity),
+    churnEnd: plan.quorumChurn === undefined ? undefined : (mainPhase(marks)?.to ?? Infinity),
   });
   const main = imported === undefined ? mainPhase(marks) : null;
   // A protocol may need all its nodes, and the liveness phase checks its claimed availability.
-  const keepsMajority = plan.shifts !== undefined && system.kind !== 'protocol';
+  const keepsMajority = plan.quorumChurn !== undefined && system.kind !== 'protocol';
   const failover = system.failoverWithin ?? 0;
   const outages = main === null ? [] : [checkOutages({ operations, faults, main, keepsMajority, failover })];
   return [...common, ...outages, ...checkByzantineCoverage(byzantineNodes(test), findCounters(marks)?.counters)];
@@ -323,7 +323,9 @@ function collectNotes({ test, torn }: Recording, injected: FaultCoverageInput, f
   return [
     ...(early === undefined ? [] : [describeEarlyStop(early, marks, inSeconds(plan.timeLimit))]),
     ...(isChurnIncomplete(plan, marks)
-      ? [`The time limit ended quorum churn before all ${plan.shifts} quorum changes were made. Raise --time-limit.`]
+      ? [
+          `The time limit ended quorum churn before all ${plan.quorumChurn} quorum changes were made. Raise --time-limit.`,
+        ]
       : []),
     ...idleGroupRemarks(injected, servingNodes(test)),
     ...unreachedRemarks(injected, plan.nodes),
@@ -337,9 +339,9 @@ function collectNotes({ test, torn }: Recording, injected: FaultCoverageInput, f
       ? []
       : [`No ${missing.join(' or ')} fault was injected. Run longer, or select fewer nemeses.`]),
     ...(torn ? ['The last line of the history is incomplete and was ignored.'] : []),
-    ...(plan.promise === undefined
+    ...(plan.claim === undefined
       ? []
-      : [`Checked against --claim ${plan.promise} instead of the claims of ${systemTitle(system)}.`]),
+      : [`Checked against --claim ${plan.claim} instead of the claims of ${systemTitle(system)}.`]),
     ...(system.remarks?.(optionsWithByzantine(test), plan.nodes) ?? []),
     // A workload's remarks assume that its own generator made the calls.
     ...(plan.script === undefined
@@ -349,8 +351,8 @@ function collectNotes({ test, torn }: Recording, injected: FaultCoverageInput, f
 }
 
 /** Returns the requested variants that were never injected, provided that some other fault was. */
-const findMissingVariants = ({ nemeses, strikes }: RunPlan, faults: readonly LoggedFault[]): readonly string[] =>
-  faults.length === 0 || strikes !== undefined
+const findMissingVariants = ({ nemeses, faultBursts }: RunPlan, faults: readonly LoggedFault[]): readonly string[] =>
+  faults.length === 0 || faultBursts !== undefined
     ? []
     : nemeses.filter(
         (name) => name.includes(':') && !faults.some(({ begin }) => `${begin.nemesis}:${begin.variant}` === name),
@@ -359,9 +361,9 @@ const findMissingVariants = ({ nemeses, strikes }: RunPlan, faults: readonly Log
 /**
  * Whether the time limit cut quorum churn short. If all quorum changes complete, the main phase ends before the limit.
  */
-function isChurnIncomplete({ shifts, timeLimit }: RunPlan, marks: readonly MarkEvent[]): boolean {
+function isChurnIncomplete({ quorumChurn, timeLimit }: RunPlan, marks: readonly MarkEvent[]): boolean {
   const main = mainPhase(marks);
-  return shifts !== undefined && main !== null && main.to - main.from >= timeLimit;
+  return quorumChurn !== undefined && main !== null && main.to - main.from >= timeLimit;
 }
 
 /** Returns the interval of the main phase, or null if it never started or never ended. */
@@ -468,7 +470,7 @@ function assumptionNotes(
   excused: readonly FindingReport[],
 ): readonly string[] {
   const suspicion = incident?.falseSuspicion ?? falseSuspicions[0];
-  if (plan.promise === undefined || suspicion === undefined)
+  if (plan.claim === undefined || suspicion === undefined)
     return excused.map(({ text }) => `Not a finding, because an assumption was exceeded: ${text}`);
   const count = formatCount(falseSuspicions.length);
   return [
@@ -513,5 +515,5 @@ const summarizePlan = (plan: RunPlan, setByBug: readonly string[]): RunPlanSumma
   timeLimit: inSeconds(plan.timeLimit),
   nemesisInterval: inSeconds(plan.nemesisInterval),
   seed: plan.seed,
-  ...(plan.promise === undefined ? {} : { promise: plan.promise }),
+  ...(plan.claim === undefined ? {} : { promise: plan.claim }),
 });

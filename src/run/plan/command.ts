@@ -36,23 +36,23 @@ export function repeatCommand(test: Test, program: string, resultsFolder?: strin
   addIfChanged('--time-limit', String(inSeconds(plan.timeLimit)), plan.schedule ? '' : String(defaults.timeLimit));
   const interval = String(inSeconds(plan.nemesisInterval));
   addIfChanged('--nemesis-interval', interval, String(defaults.nemesisInterval), bug?.nemesisInterval);
-  if (plan.strikes === undefined || plan.environment !== 'sim')
+  if (plan.faultBursts === undefined || plan.environment !== 'sim')
     addIfChanged('--fault-pattern', activePattern(plan), 'long');
-  if (plan.strikes !== undefined) args.push('--fault-bursts', String(inSeconds(plan.strikes)));
-  if (plan.shifts !== undefined) args.push('--quorum-churn', String(plan.shifts));
+  if (plan.faultBursts !== undefined) args.push('--fault-bursts', String(inSeconds(plan.faultBursts)));
+  if (plan.quorumChurn !== undefined) args.push('--quorum-churn', String(plan.quorumChurn));
   if (plan.churnProfile !== undefined) args.push('--churn-profile', plan.churnProfile);
   if (plan.schedule !== undefined) args.push('--schedule', quote(plan.schedule.file));
   if (plan.schedule?.matchesRoles === true) args.push('--match-roles');
   addIfChanged('--attempt-timeout', String(inSeconds(plan.attemptTimeout)), String(defaults.attemptTimeout));
   addIfChanged('--operation-timeout', String(inSeconds(plan.operationTimeout)), String(defaults.operationTimeout));
-  addIfChanged('--network', formatNetwork(plan.weather), '');
+  addIfChanged('--network', formatNetwork(plan.network), '');
   const { memory, cpus } = plan.nodeLimits;
   if (memory !== null) args.push('--node-memory', formatMemory(memory));
   if (cpus !== null) args.push('--node-cpus', String(cpus));
   if (plan.assertions === false) args.push('--no-assertions');
   if (plan.liveness) args.push('--liveness');
   if (plan.stopsEarly === true) args.push('--stop-early');
-  if (plan.promise !== undefined) args.push('--claim', plan.promise);
+  if (plan.claim !== undefined) args.push('--claim', plan.claim);
   if (plan.availability !== undefined)
     args.push('--availability', plan.availability === 1 ? 'total' : String(plan.availability));
   const systemDefaults = withFallbacks(system.options);

@@ -31,6 +31,7 @@ describe('a plan', () => {
           "none",
         ],
         "nemesisInterval": 2000000000,
+        "network": {},
         "nodeLimits": {
           "cpus": null,
           "memory": null,
@@ -53,7 +54,6 @@ describe('a plan', () => {
           "size": 1,
         },
         "timeLimit": 20000000000,
-        "weather": {},
         "workload": "scribble",
         "workloadOptions": {
           "lines": 1,

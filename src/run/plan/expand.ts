@@ -58,13 +58,13 @@ export interface PlanRequest {
   /** In seconds. */
   readonly nemesisInterval?: number | undefined;
   /** The value of `--fault-bursts`, in seconds. */
-  readonly strikes?: number | undefined;
+  readonly faultBursts?: number | undefined;
   /** The value of `--churn-profile`. */
   readonly churnProfile?: string | undefined;
   /** Whether the system checks its assertions. Default: true. */
   readonly assertions?: boolean | undefined;
   /** The value of `--quorum-churn`. */
-  readonly shifts?: number | undefined;
+  readonly quorumChurn?: number | undefined;
   /** The value of `--fault-pattern`. */
   readonly faultPattern?: string | undefined;
   readonly schedule?: PlannedSchedule | undefined;
@@ -75,12 +75,12 @@ export interface PlanRequest {
   readonly seed: number;
   readonly set?: readonly string[] | undefined;
   /** The value of `--network`, for example `delay=1-20,loss=0.01`. */
-  readonly weather?: string | undefined;
+  readonly network?: string | undefined;
   readonly nodeLimits?: Partial<RunPlan['nodeLimits']> | undefined;
   readonly liveness?: boolean | undefined;
   readonly stopsEarly?: boolean | undefined;
   /** The value of `--claim`: the name of a consistency model. */
-  readonly promise?: string | undefined;
+  readonly claim?: string | undefined;
   /** The fraction of calls that must succeed. */
   readonly availability?: number | undefined;
   readonly source?: Source | undefined;
@@ -118,9 +118,9 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
   const claims = system.claims(options, nodes);
   const restricted = restrictTo(system, options);
   const workloadOptions = { ...workloadFallbacks(workload, restricted), ...set.workload };
-  const promise = request.promise === undefined ? undefined : findModel(request.promise);
+  const claim = request.claim === undefined ? undefined : findModel(request.claim);
   const nemesis = request.nemesis ?? nemesesInSchedule(request.schedule) ?? defaults.nemesis;
-  const judged = promise === undefined ? claimsAbout(workload.functions(workloadOptions), claims) : [];
+  const judged = claim === undefined ? claimsAbout(workload.functions(workloadOptions), claims) : [];
   const selections = select(nemesis, { system, nodes, claims: judged, own: claims }, environment, catalogue);
   const plan: RunPlan = {
     system: system.name,
@@ -147,11 +147,11 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     operationTimeout: seconds(
       checkDuration('operation-timeout', request.operationTimeout ?? defaults.operationTimeout),
     ),
-    weather: request.weather === undefined ? {} : parseNetwork(request.weather),
+    network: request.network === undefined ? {} : parseNetwork(request.network),
     nodeLimits: { memory: null, cpus: null, ...request.nodeLimits },
     liveness: request.liveness ?? false,
     ...(request.stopsEarly === true ? { stopsEarly: true } : {}),
-    ...(promise === undefined ? {} : { promise }),
+    ...(claim === undefined ? {} : { claim }),
     ...(request.availability === undefined ? {} : { availability: request.availability }),
   };
   const parts = { plan, system: restricted, bug, workload, selections };
@@ -161,18 +161,18 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
 }
 
 function readShortFaults({
-  strikes,
-  shifts,
+  faultBursts,
+  quorumChurn,
   churnProfile,
-}: PlanRequest): Pick<RunPlan, 'strikes' | 'shifts' | 'churnProfile'> {
+}: PlanRequest): Pick<RunPlan, 'faultBursts' | 'quorumChurn' | 'churnProfile'> {
   const preset = churnPresets.find((name) => name === churnProfile);
   if (churnProfile !== undefined && preset === undefined)
     throw unknownName('churn profile', churnProfile, churnPresets);
-  if (preset !== undefined && shifts === undefined)
+  if (preset !== undefined && quorumChurn === undefined)
     throw new UsageError('--churn-profile requires --quorum-churn. Add --quorum-churn 40.');
   return {
-    ...(strikes === undefined ? {} : { strikes: seconds(checkDuration('fault-bursts', strikes)) }),
-    ...(shifts === undefined ? {} : { shifts: checkInteger('--quorum-churn', shifts, 1, 100_000) }),
+    ...(faultBursts === undefined ? {} : { faultBursts: seconds(checkDuration('fault-bursts', faultBursts)) }),
+    ...(quorumChurn === undefined ? {} : { quorumChurn: checkInteger('--quorum-churn', quorumChurn, 1, 100_000) }),
     ...(preset === undefined ? {} : { churnProfile: preset }),
   };
 }
@@ -369,15 +369,15 @@ function validate(test: Test, environment: EnvironmentChoice): void {
     throw new UnsupportedError(
       `${system.name} runs only on nodes that harness starts. Remove --nodes, or choose a store with --system ./mystore.mjs.`,
     );
-  if (environment.name !== 'sim' && system.kind !== 'program' && Object.keys(plan.weather).length > 0)
+  if (environment.name !== 'sim' && system.kind !== 'program' && Object.keys(plan.network).length > 0)
     throw new UsageError(
       '--network and --latency work only in simulation and for node programs. Add --env sim, or remove the flag.',
     );
-  if (system.kind === 'service' && plan.weather.clientDelay !== undefined)
+  if (system.kind === 'service' && plan.network.clientDelay !== undefined)
     throw new UnsupportedError('The clients of a store cannot be delayed. Remove client from --network.');
-  if (plan.promise !== undefined && !areClaimsDecidable(test))
+  if (plan.claim !== undefined && !areClaimsDecidable(test))
     throw new UsageError(
-      `The workload ${workload.name} cannot check ${plan.promise}. Choose another --workload, or ${workload.decides.length === 0 ? 'remove --claim' : `pass one of these to --claim: ${workload.decides.map(({ model }) => model).join(', ')}`}.`,
+      `The workload ${workload.name} cannot check ${plan.claim}. Choose another --workload, or ${workload.decides.length === 0 ? 'remove --claim' : `pass one of these to --claim: ${workload.decides.map(({ model }) => model).join(', ')}`}.`,
     );
   validateFaultBursts(test);
   validateSchedule(test);
@@ -385,7 +385,7 @@ function validate(test: Test, environment: EnvironmentChoice): void {
   workload.check?.(plan.workloadOptions);
   if (
     isFaulty(test) &&
-    plan.strikes === undefined &&
+    plan.faultBursts === undefined &&
     plan.schedule === undefined &&
     plan.nemesisInterval >= plan.timeLimit
   )
@@ -410,15 +410,15 @@ function validateOperations({ plan, system, workload }: Test): void {
 /** Throws a UsageError if fault bursts or quorum churn conflict with the rest of the plan. */
 function validateFaultBursts({ plan, selections }: Test): void {
   const isSimulated = plan.environment === 'sim';
-  if (plan.shifts !== undefined && !isSimulated)
+  if (plan.quorumChurn !== undefined && !isSimulated)
     throw new UsageError('--quorum-churn works only in simulation. On real nodes, use --fault-pattern churn.');
-  if (plan.strikes === undefined && plan.shifts !== undefined)
+  if (plan.faultBursts === undefined && plan.quorumChurn !== undefined)
     throw new UsageError(
       '--quorum-churn requires --fault-bursts with the longest timeout of the system in seconds. Add --fault-bursts 1, for example.',
     );
-  if (plan.strikes === undefined && plan.faultPattern === undefined) return;
+  if (plan.faultBursts === undefined && plan.faultPattern === undefined) return;
   const capable = selections
-    .filter((one) => (isSimulated ? one.nemesis.strike !== undefined : hasRealShortFaults(one)))
+    .filter((one) => (isSimulated ? one.nemesis.shortFault !== undefined : hasRealShortFaults(one)))
     .map(({ nemesis }) => nemesis.name);
   if (capable.length === 0)
     throw new UsageError(
@@ -428,11 +428,11 @@ function validateFaultBursts({ plan, selections }: Test): void {
     throw new UsageError(
       'For node programs and running clusters, --fault-bursts works only in simulation. Add --env sim, or remove --fault-bursts.',
     );
-  const hasChurn = plan.shifts !== undefined || plan.faultPattern === 'churn';
+  const hasChurn = plan.quorumChurn !== undefined || plan.faultPattern === 'churn';
   const churnFlag = isSimulated ? '--quorum-churn' : '--fault-pattern churn';
   if (hasChurn && plan.nodes.length < 3)
     throw new UsageError(`${churnFlag} needs at least 3 nodes, so that the majority can change. Raise --node-count.`);
-  if (hasChurn && !selections.some(({ nemesis }) => nemesis.shifts?.sideline !== undefined))
+  if (hasChurn && !selections.some(({ nemesis }) => nemesis.churn?.sideline !== undefined))
     throw new UsageError(
       `${churnFlag} needs a nemesis that can remove nodes from the quorum. Add partition, pause, kill or packets.`,
     );
@@ -447,7 +447,7 @@ function validateFaultBursts({ plan, selections }: Test): void {
 function validateSchedule({ plan, selections }: Test): void {
   if (plan.schedule === undefined) return;
   const { file, faults } = plan.schedule;
-  if (plan.strikes !== undefined)
+  if (plan.faultBursts !== undefined)
     throw new UsageError(
       '--schedule cannot be combined with --fault-bursts, because it lists every fault. Remove --fault-bursts.',
     );

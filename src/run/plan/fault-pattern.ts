@@ -13,7 +13,7 @@ const supportsPatterns = ({ plan, system }: Test): boolean =>
 export function withFaultPattern(test: Test, requested: string | undefined, isAll: boolean): Test {
   const { plan } = test;
   const faultPattern = requested === undefined ? defaultPattern(test, isAll) : findPattern(requested);
-  if (faultPattern === 'long' && requested !== undefined && plan.strikes !== undefined)
+  if (faultPattern === 'long' && requested !== undefined && plan.faultBursts !== undefined)
     throw new UsageError('--fault-pattern long has no fault bursts. Remove --fault-bursts, or choose another pattern.');
   // A matrix passes the same flags to its run without faults.
   if (faultPattern === 'long' || !isFaulty(test)) return test;
@@ -39,7 +39,7 @@ export function withFaultPattern(test: Test, requested: string | undefined, isAl
 /** Quorum churn found the most violations in the comparison of docs/fault-patterns.md. */
 function defaultPattern(test: Test, isAll: boolean): FaultPattern {
   if (!supportsPatterns(test) || test.plan.schedule !== undefined) return 'long';
-  if (test.plan.strikes !== undefined) return 'bursts';
+  if (test.plan.faultBursts !== undefined) return 'bursts';
   if (!isAll || !hasTimeForChurn(test)) return 'long';
   return canChurn(test.selections.filter(hasRealShortFaults), test.plan.nodes.length) ? 'churn' : 'long';
 }
@@ -65,5 +65,5 @@ export const activePattern = ({ faultPattern = 'long', environment, schedule }: 
 export function realPace({ plan, system }: Test): Duration {
   const timeout = milliseconds(longestTimeout(system.options, plan.systemOptions));
   const estimate = Math.max(timeout, (system.failoverWithin ?? 0) / 2, plan.nemesisInterval / 5);
-  return plan.strikes ?? nanoseconds(Math.ceil(estimate));
+  return plan.faultBursts ?? nanoseconds(Math.ceil(estimate));
 }

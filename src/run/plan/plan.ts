@@ -33,7 +33,7 @@ export interface Source {
   readonly defaults: readonly string[];
 }
 
-/** The field names are part of the test.json format, which is why some differ from their flags. */
+/** `results/stored-plan.ts` defines how the fields are stored in test.json. */
 export interface RunPlan {
   readonly system: string;
   /** Null if the run uses only built-in parts. */
@@ -62,12 +62,12 @@ export interface RunPlan {
    * `--fault-bursts`: if set, faults are short and come in quick succession. The value is the system's longest timeout,
    * from which all fault timings are derived.
    */
-  readonly strikes?: Duration | undefined;
+  readonly faultBursts?: Duration | undefined;
   /**
    * `--quorum-churn`: if set, the short faults do not come in bursts, but leave a bare majority running and keep
    * changing its members. The main phase ends after this many changes, or at its time limit.
    */
-  readonly shifts?: number | undefined;
+  readonly quorumChurn?: number | undefined;
   /** `--fault-pattern`: the timing of faults on processes and containers. Default: long faults. */
   readonly faultPattern?: FaultPattern | undefined;
   /** `--churn-profile`. Default: the seed chooses one. */
@@ -82,7 +82,7 @@ export interface RunPlan {
   readonly attemptTimeout: Duration;
   readonly operationTimeout: Duration;
   /** `--network`: the network conditions that differ from the defaults. Only for the simulation and node programs. */
-  readonly weather: PlannedNetwork;
+  readonly network: PlannedNetwork;
   /** The limits of each node, in bytes and CPUs. Null means unlimited. Containers only. */
   readonly nodeLimits: { readonly memory: number | null; readonly cpus: number | null };
   /** Whether a liveness phase follows the main phase (see drive/liveness.ts). */
@@ -90,7 +90,7 @@ export interface RunPlan {
   /** Whether the run ends at the first violation. A script also skips the final reads after a stall. */
   readonly stopsEarly?: boolean | undefined;
   /** `--claim`: if set, the history is checked against this model instead of the system's claims. */
-  readonly promise?: AnyConsistencyModel | undefined;
+  readonly claim?: AnyConsistencyModel | undefined;
   /** `--availability`: the fraction of calls that must succeed. */
   readonly availability?: number | undefined;
   /** Set if this run is the result of shrinking another run. */
@@ -179,10 +179,10 @@ export const systemOptionsOf = (plan: RunPlan): SystemOptions => ({ bug: plan.bu
  */
 export function claimsOf({ system, plan, workload }: Pick<Test, 'system' | 'plan' | 'workload'>): readonly Claim[] {
   const own = ownClaims({ system, plan });
-  if (plan.promise === undefined) return claimsAbout(workload.functions(plan.workloadOptions), own);
-  const claim = plainClaim(plan.promise, system.operations);
+  if (plan.claim === undefined) return claimsAbout(workload.functions(plan.workloadOptions), own);
+  const claim = plainClaim(plan.claim, system.operations);
   const eventual = own.find(({ model }) => model === 'eventual');
-  if (plan.promise !== 'eventual' || eventual === undefined) return [claim];
+  if (plan.claim !== 'eventual' || eventual === undefined) return [claim];
   // The system's own claim still defines what it converges to, and how long that may take.
   const { recoversWithin: _recovery, ...convergence } = eventual;
   return [{ ...convergence, ...claim }];
@@ -190,11 +190,11 @@ export function claimsOf({ system, plan, workload }: Pick<Test, 'system' | 'plan
 
 /** The system's claims under the plan's options, ignoring `--claim`. Throws a UsageError if it rejects the options. */
 export const ownClaims = ({ system, plan }: Pick<Test, 'system' | 'plan'>): readonly Claim[] =>
-  system.claims(systemOptionsOf(plan), plan.nodes, maxRoundTrip(plan.weather));
+  system.claims(systemOptionsOf(plan), plan.nodes, maxRoundTrip(plan.network));
 
 /** Whether the system has no claim at all under the plan's options, and `--claim` supplies none. */
 export const claimsNothing = (test: Pick<Test, 'system' | 'plan'>): boolean =>
-  test.plan.promise === undefined && ownClaims(test).length === 0;
+  test.plan.claim === undefined && ownClaims(test).length === 0;
 
 /**
  * Keeps the claims that cover any of these functions. The assumptions of other claims must not limit the faults of a
@@ -205,7 +205,7 @@ export const claimsAbout = (functions: readonly string[], claims: readonly Claim
 
 /** Whether one of the system's own claims assumes that no suspicion is false, even if `--claim` replaces them. */
 export const assumesNoFalseSuspicion = (test: Pick<Test, 'system' | 'plan' | 'workload'>): boolean =>
-  claimsOf({ ...test, plan: { ...test.plan, promise: undefined } }).some(
+  claimsOf({ ...test, plan: { ...test.plan, claim: undefined } }).some(
     ({ assumes }) => assumes.noFalseSuspicion === true,
   );
 
@@ -230,16 +230,16 @@ export const isFaulty = (test: Test): boolean => test.selections.some(({ variant
 const short = milliseconds(1000);
 
 /** Whether some faults are so short that the environment must confirm them quickly. */
-export const hasShortFaults = ({ environment, strikes, schedule, script }: RunPlan): boolean =>
+export const hasShortFaults = ({ environment, faultBursts, schedule, script }: RunPlan): boolean =>
   script?.quickChecks ??
-  (strikes !== undefined ||
+  (faultBursts !== undefined ||
     (environment === 'sim' && schedule?.faults.some(({ at, until }) => until - at < short) === true));
 
 /** Whether fault bursts may follow broadcasts: the system's crashes interrupt them, and `kill` has the only short faults. */
 export const canFollowBroadcasts = ({ system, selections }: Pick<Test, 'system' | 'selections'>): boolean =>
   system.kind === 'protocol' &&
   system.interruptsBroadcasts === true &&
-  selections.flatMap(({ nemesis }) => (nemesis.strike === undefined ? [] : nemesis.name)).join() === 'kill';
+  selections.flatMap(({ nemesis }) => (nemesis.shortFault === undefined ? [] : nemesis.name)).join() === 'kill';
 
 /** The names of the nemeses that inject faults: all but `none`. */
 export const faultNemesisNames = ({ selections }: Pick<Test, 'selections'>): readonly string[] =>

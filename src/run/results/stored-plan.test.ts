@@ -44,7 +44,7 @@ const write = (content: unknown): void => writeFileSync(join(folder, 'test.json'
 describe('a stored plan', () => {
   test('from an older version gets defaults for missing fields', () => {
     write(stored);
-    const added = { source: null, weather: {}, nodeLimits: { memory: null, cpus: null }, liveness: false };
+    const added = { source: null, network: {}, nodeLimits: { memory: null, cpus: null }, liveness: false };
     expect(readStoredPlan(folder)).toEqual({ ...stored, plan: { ...plan, ...added } });
   });
 

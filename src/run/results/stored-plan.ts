@@ -34,8 +34,13 @@ export interface StoredPlan {
 /** The script of a run that follows one, in the run's folder. */
 export const scriptFile = 'script.json';
 
+/** The stored form of a plan, in which four fields keep the names of their first release. */
 type PlanFile = Omit<StoredPlan, 'plan'> & {
-  readonly plan: Omit<RunPlan, 'source' | 'script'> & {
+  readonly plan: Omit<RunPlan, 'source' | 'script' | 'faultBursts' | 'quorumChurn' | 'network' | 'claim'> & {
+    readonly strikes?: RunPlan['faultBursts'];
+    readonly shifts?: RunPlan['quorumChurn'];
+    readonly weather: RunPlan['network'];
+    readonly promise?: RunPlan['claim'];
     readonly source: StoredSource | null;
     /** Set in test.json if the run follows a script. */
     readonly script?: typeof scriptFile | undefined;
@@ -182,10 +187,11 @@ export function formatScriptFile(stored: Omit<StoredPlan, 'command'>, script: Sc
   return `${fields.slice(0, fields.lastIndexOf('\n'))},\n  "script": ${formatScript(script)}\n}\n`;
 }
 
-const toPlanFile = ({ plan, ...rest }: StoredPlan, folder: string, script: PlanFile['plan']['script']): PlanFile => ({
-  ...rest,
-  plan: { ...plan, ...storedOptions(plan), source: plan.source && toStoredSource(plan.source, folder), script },
-});
+function toPlanFile({ plan, ...rest }: StoredPlan, folder: string, script: PlanFile['plan']['script']): PlanFile {
+  const { faultBursts: strikes, quorumChurn: shifts, network: weather, claim: promise, ...fields } = plan;
+  const source = plan.source && toStoredSource(plan.source, folder);
+  return { ...rest, plan: { ...fields, strikes, shifts, weather, promise, ...storedOptions(plan), source, script } };
+}
 
 /** Returns advice for a run folder in which a file is missing or damaged. */
 export function repairAdvice(folder: string): string {
@@ -241,9 +247,10 @@ export function readScriptFile(path: string): StoredPlan {
 }
 
 const fromPlanFile = ({ plan, script, ...rest }: PlanFile, folder: string): StoredPlan => {
-  const { script: _file, ...fields } = plan;
+  const { script: _file, strikes, shifts, weather, promise, ...fields } = plan;
+  const renamed = { faultBursts: strikes, quorumChurn: shifts, network: weather, claim: promise };
   const source = plan.source && locateSource(plan.source, folder);
-  return { ...rest, plan: { ...fields, source, ...(script === undefined ? {} : { script }) } };
+  return { ...rest, plan: { ...fields, ...renamed, source, ...(script === undefined ? {} : { script }) } };
 };
 
 /** Returns the user's file that the run depended on. Null if there was none, or if the plan cannot be read. */

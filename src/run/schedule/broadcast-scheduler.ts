@@ -9,7 +9,7 @@ import type { Random } from '../../core/random.ts';
 import { type Instant, microseconds, nanoseconds, plus } from '../../core/time.ts';
 import type { Trigger } from '../../environments/faults.ts';
 import { explainExcess } from '../../nemesis/bounds.ts';
-import type { ScheduleEffects } from './fault-record.ts';
+import { type ScheduleEffects, shortFaultVariant } from './fault-record.ts';
 import type { ShortFaultPlan } from './fault-rotation.ts';
 import { FaultTracker } from './fault-tracker.ts';
 import { type FaultScheduler, earlier } from './scheduler.ts';
@@ -129,7 +129,7 @@ export class BroadcastScheduler implements FaultScheduler {
     const fault = { kind: 'kill', nodes: [node] } as const;
     if (explainExcess(assumes, [...[...active.values()].map((one) => one.fault), fault], nodes) !== null) return;
     const until = Math.min(this.#after(now, duration), this.#plan.until) as Instant;
-    const planned = { nemesis: 'kill', variant: 'strike', fault, targets: node, nodes: fault.nodes };
+    const planned = { nemesis: 'kill', variant: shortFaultVariant, fault, targets: node, nodes: fault.nodes };
     this.tracker.start(now, planned, () => until, effects);
   }
 

@@ -8,7 +8,7 @@ const pace = seconds(1);
 /** Returns a nemesis whose short faults pause their target node. */
 const pausing = (name: string): Nemesis => ({
   ...nemesis(name, ['only']),
-  strike: (node) => ({ fault: { kind: 'pause', nodes: [node] }, targets: node, nodes: [node] }),
+  shortFault: (node) => ({ fault: { kind: 'pause', nodes: [node] }, targets: node, nodes: [node] }),
 });
 const seeds = Array.from({ length: 50 }, (_, seed) => seed);
 const runBursts = (seed: number, more: Partial<Parameters<typeof run>[0]> = {}) =>

@@ -8,7 +8,7 @@ import type { Inspection } from '../../core/inspection.ts';
 import type { Random } from '../../core/random.ts';
 import { type Duration, type Instant, nanoseconds, plus } from '../../core/time.ts';
 import type { Result } from '../../environments/faults.ts';
-import type { ScheduleEffects } from './fault-record.ts';
+import { type ScheduleEffects, shortFaultVariant } from './fault-record.ts';
 import { FaultRotation, type ShortFaultPlan, chooseTarget } from './fault-rotation.ts';
 import { FaultTracker } from './fault-tracker.ts';
 import type { NemesisView } from '../../nemesis/nemesis.ts';
@@ -136,7 +136,7 @@ export class BurstScheduler implements FaultScheduler {
       this.#pause(now, 0.01 * 150 ** random.unit(), { remaining, relatedNodes: planned.nodes }, effects);
     else this.#pause(now, duration + rest, this.#newBurst(), effects);
     const until = plus(now, this.#paces(duration));
-    this.tracker.start(now, { nemesis, variant: 'strike', ...planned }, () => until, effects);
+    this.tracker.start(now, { nemesis, variant: shortFaultVariant, ...planned }, () => until, effects);
   }
 
   #newBurst(): Burst {

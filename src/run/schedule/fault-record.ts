@@ -57,3 +57,6 @@ export interface FaultRecord {
   /** The confirmation that the fault was healed, or an error. Null until healing completes or times out. */
   readonly healed: Result<string> | null;
 }
+
+/** The variant under which histories record a fault that the `shortFault` hook planned. */
+export const shortFaultVariant = 'strike';

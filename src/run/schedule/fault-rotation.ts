@@ -39,7 +39,7 @@ export class FaultRotation {
     const rest = mustWait ? [] : selections.filter((selection) => !this.#pendingTurns.includes(selection));
     for (const selection of [...this.#pendingTurns, ...view.random.shuffle(rest)]) {
       const { nemesis, variants } = selection;
-      const planned = nemesis.strike?.(target(), view, { pace, variants, isStore }) ?? null;
+      const planned = nemesis.shortFault?.(target(), view, { pace, variants, isStore }) ?? null;
       if (planned === null || exceedsAssumptions(view, planned)) continue;
       const remaining = this.#pendingTurns.length === 0 ? view.random.shuffle(selections) : this.#pendingTurns;
       this.#pendingTurns = remaining.filter((one) => one !== selection);

@@ -171,7 +171,7 @@ export class Schedule {
     const { selections, interval, random, shortFaults, script, matchesRoles } = this.#plan;
     if (script !== undefined) return [new ScriptedScheduler(script(now), this.#context, matchesRoles)];
     const withShortFaults =
-      shortFaults === undefined ? [] : selections.filter(({ nemesis }) => nemesis.strike !== undefined);
+      shortFaults === undefined ? [] : selections.filter(({ nemesis }) => nemesis.shortFault !== undefined);
     const periodic = selections.filter(
       (selection) => selection.variants.length > 0 && !withShortFaults.includes(selection),
     );

@@ -5,7 +5,7 @@ import { nemesis, nodes, run } from './testing/schedule-run.ts';
 
 const killAll: Nemesis = {
   ...nemesis('kill', ['only']),
-  strike: (_node, { active }) =>
+  shortFault: (_node, { active }) =>
     active.length > 0 ? null : { fault: { kind: 'kill', nodes }, targets: nodes.join(' '), nodes },
 };
 const seeds = Array.from({ length: 20 }, (_, seed) => seed);

@@ -11,7 +11,7 @@ import { type Inspection, isLeading } from '../../core/inspection.ts';
 import type { Random } from '../../core/random.ts';
 import { type Instant, microseconds, nanoseconds, plus } from '../../core/time.ts';
 import type { Result, Trigger } from '../../environments/faults.ts';
-import type { ScheduleEffects } from './fault-record.ts';
+import { type ScheduleEffects, shortFaultVariant } from './fault-record.ts';
 import { FaultRotation, type ShortFaultPlan, chooseTarget } from './fault-rotation.ts';
 import { FaultTracker } from './fault-tracker.ts';
 import type { PlannedFault } from '../../nemesis/nemesis.ts';
@@ -178,7 +178,7 @@ export class TriggeredScheduler implements FaultScheduler {
     // No call can succeed without a majority, and a write right after the restart would hide a lost one.
     if (planned.fault.kind === 'kill' && 2 * planned.nodes.length > nodes.length)
       effects.pauseClients(this.#plan.until);
-    this.tracker.start(now, { nemesis, variant: 'strike', ...planned }, () => until, effects);
+    this.tracker.start(now, { nemesis, variant: shortFaultVariant, ...planned }, () => until, effects);
     if (random.chance(this.#continues)) this.#await(now, random.pick(moments.later), effects);
     else this.#stage = { kind: 'holding', until };
   }

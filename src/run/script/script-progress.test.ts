@@ -17,7 +17,7 @@ describe('disturbances', () => {
   /** `normal` votes arrive in time after the main phase, and any number of other messages. */
   const allows = (disturbances: readonly ScriptedDisturbance[], normal = 0): boolean => {
     const draws = { 'n1>n2 vote': repeat(normal, [2000, 1]).flat(), 'n1>n2 append': repeat(999, [2000, 1]).flat() };
-    const plan = { nodes, concurrency: 3, weather: { latest: seconds(1) } };
+    const plan = { nodes, concurrency: 3, network: { latest: seconds(1) } };
     return scriptAllowsProgress(scriptOf({ disturbances, draws }), plan, 1);
   };
 

@@ -15,7 +15,7 @@ import { type LivenessPlan, type Script, byThread, routeName } from './script.ts
  */
 export function scriptAllowsProgress(
   { end, disturbances, draws }: Script,
-  { nodes, concurrency, weather }: Pick<RunPlan, 'nodes' | 'concurrency' | 'weather'>,
+  { nodes, concurrency, network }: Pick<RunPlan, 'nodes' | 'concurrency' | 'network'>,
   pace: number,
 ): boolean {
   const routes = new Map<string, { lost: number; slow: number }>();
@@ -23,7 +23,7 @@ export function scriptAllowsProgress(
     if ((one.kind !== 'lost' && one.kind !== 'delayed') || one.at < end.at) continue;
     const delay = one.kind === 'lost' ? Infinity : one.delay;
     // Claims hold for any fraction of late requests.
-    if (!nodes.includes(one.from as NodeId) && delay <= (weather.latest ?? 0)) continue;
+    if (!nodes.includes(one.from as NodeId) && delay <= (network.latest ?? 0)) continue;
     const name = byThread(routeName(one), concurrency);
     const counts = routes.get(name) ?? { lost: 0, slow: 0 };
     counts[delay > pace * progressLimits.slowest ? 'lost' : 'slow']++;

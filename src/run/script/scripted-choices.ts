@@ -24,10 +24,10 @@ export class ScriptedChoices implements Choices {
   readonly #waiting = new Map<string, MessageDisturbance[]>();
   #now = (): Instant => instant(0);
 
-  constructor(script: Script, { concurrency, strikes }: Pick<RunPlan, 'concurrency' | 'strikes'>) {
+  constructor(script: Script, { concurrency, faultBursts }: Pick<RunPlan, 'concurrency' | 'faultBursts'>) {
     this.#script = script;
     this.#concurrency = concurrency;
-    this.#reach = strikes ?? seconds(1);
+    this.#reach = faultBursts ?? seconds(1);
     this.replays = script.disturbances.filter((one) => one.kind === 'replayed');
     const ofMessages = script.disturbances.filter((one) => one.kind !== 'clock-offset' && one.kind !== 'replayed');
     for (const one of ofMessages.toSorted((first, second) => first.at - second.at)) {

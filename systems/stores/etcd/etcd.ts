@@ -44,7 +44,7 @@ export const etcd: ServiceSystem = defineStore({
   functions: ['read', 'write', 'cas', 'insert', 'add', 'elements', 'acquire', 'release', 'txn'],
   locksExpire: true,
   transactions: ['list-append', 'key-value'],
-  promise: ({ reads }) => (reads === 'serializable' ? 'sequential' : 'linearizable'),
+  claim: ({ reads }) => (reads === 'serializable' ? 'sequential' : 'linearizable'),
   isolation: 'strict-serializable',
   likelyCause({ model, functions, faults, failover }, { reads, lease }) {
     const why =

@@ -42,7 +42,7 @@ export const galera: ServiceSystem = defineStore({
     },
   },
   transactions: ['list-append', 'key-value'],
-  promise: ({ syncWait }) => (syncWait === 15 ? 'linearizable' : 'sequential'),
+  claim: ({ syncWait }) => (syncWait === 15 ? 'linearizable' : 'sequential'),
   // Without innodb_snapshot_isolation, a transaction may overwrite an update that it has not seen.
   isolation: ({ snapshots }) => (snapshots === true ? 'snapshot-isolation' : undefined),
   likelyCause({ model, functions }, { syncWait, snapshots }) {

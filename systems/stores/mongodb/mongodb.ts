@@ -37,7 +37,7 @@ export const mongodb: ServiceSystem = defineStore({
     },
   },
   transactions: ['list-append', 'key-value'],
-  promise: ({ w, readConcern, readPreference }) =>
+  claim: ({ w, readConcern, readPreference }) =>
     w === 'majority' && readConcern === 'linearizable' && readPreference === 'primary' ? 'linearizable' : 'eventual',
   isolation: ({ w }) => (w === 'majority' ? 'snapshot-isolation' : undefined),
   likelyCause({ model, functions, faults, failover }, { w, readConcern, readPreference }) {

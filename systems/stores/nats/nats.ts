@@ -35,7 +35,7 @@ cluster { name: harness, listen: "${me.peer}", no_advertise: true, routes: [${ro
       summary: 'Which nodes serve reads. With any, every replica does (allow_direct, the NATS default).',
     },
   },
-  promise: ({ reads }) => (reads === 'any' ? ['monotonic-reads', 'monotonic-writes'] : 'sequential'),
+  claim: ({ reads }) => (reads === 'any' ? ['monotonic-reads', 'monotonic-writes'] : 'sequential'),
   likelyCause({ model, functions, faults, failover }, { reads }) {
     if (faults.includes('power')) return 'NATS acknowledges writes up to two minutes before it flushes them to disk.';
     const isRead = functions.includes('read');

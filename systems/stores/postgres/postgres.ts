@@ -50,7 +50,7 @@ export const postgres: ServiceSystem = defineStore({
     },
   },
   transactions: ['list-append', 'key-value'],
-  promise: ({ reads }) => (reads === 'standby' ? 'monotonic-writes' : 'linearizable'),
+  claim: ({ reads }) => (reads === 'standby' ? 'monotonic-writes' : 'linearizable'),
   isolation: ({ level }) => levels[String(level)],
   likelyCause({ model, functions }, { reads, level }) {
     if (functions.includes('txn') && level === 'read committed' && !model.endsWith('committed'))

@@ -41,7 +41,7 @@ export const redisCluster: ServiceSystem = defineStore({
     throw new Error(`each shard needs a node. Use --node-count ${shardCount} or more.`);
   },
   options: durabilityOptions,
-  promise: 'eventual',
+  claim: 'eventual',
   likelyCause: (violation, options) =>
     explainPowerLoss(violation, options) ??
     (violation.failover

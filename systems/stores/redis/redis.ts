@@ -20,7 +20,7 @@ export const redis: ServiceSystem = defineStore({
   environment: configuration,
   command: ({ folder }) => serverAndSentinelCommand(folder),
   options: durabilityOptions,
-  promise: 'eventual',
+  claim: 'eventual',
   likelyCause: (violation, options) =>
     explainPowerLoss(violation, options) ??
     (violation.failover

@@ -77,7 +77,7 @@ ${all.map(({ peer }, at) => `server.${at + 1}=${peerPorts(peer)}`).join('\n')}
 `,
   }),
   command: ({ folder }) => ['sh', `${folder}/start.sh`, folder],
-  promise: 'sequential',
+  claim: 'sequential',
   likelyCause: ({ model, functions }) =>
     model === 'linearizable' && (functions.includes('read') || functions.includes('cas'))
       ? 'Every ZooKeeper node serves reads from its local state, even if it is lagging or partitioned.'

@@ -22,7 +22,7 @@ const pausing: ChurnHook = (targeted) => ({
 });
 const withHooks: Nemesis = {
   ...nemesis('able', ['only']),
-  shifts: { sideline: pausing, freeze: pausing, restart: pausing },
+  churn: { sideline: pausing, freeze: pausing, restart: pausing },
 };
 const seeds = Array.from({ length: 1000 }, (_, seed) => seed);
 const ignore = (): void => {};

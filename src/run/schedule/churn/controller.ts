@@ -89,7 +89,7 @@ export class ChurnController {
     this.#faults = faults;
     this.#cluster = cluster;
     this.#random = random;
-    const canReconfigure = plan.selections.some(({ nemesis }) => nemesis.shifts?.request !== undefined);
+    const canReconfigure = plan.selections.some(({ nemesis }) => nemesis.churn?.request !== undefined);
     const withLeaders =
       plan.isStore === true || plan.isReal === true ? 'store' : canReconfigure ? 'reconfiguring' : 'leaderBased';
     const kind = cluster.hasLeaders ? withLeaders : 'leaderless';

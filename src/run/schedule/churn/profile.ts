@@ -19,7 +19,7 @@ export interface ChurnProfile {
   readonly freeze: number;
   readonly restart: number;
   readonly stall: number;
-  readonly strike: number;
+  readonly shortFault: number;
   /** Probability of an operator request at a transition or a leader change. */
   readonly request: number;
   /** Whether some messages are delayed throughout the run. */
@@ -79,7 +79,7 @@ const defaults: Choices = {
   freeze: [0],
   restart: [0],
   stall: [0],
-  strike: [0],
+  shortFault: [0],
   request: [0.15],
   hasLag: [false, false, true],
   onNewLeader: [0],
@@ -179,7 +179,7 @@ const presets: { readonly [name in ChurnPreset]: Partial<Choices> } = {
     sideline: [0.2, 0.7, 0.95],
     healAll: [0, 0.2, 0.6],
     skipRecovery: [0, 0.4],
-    strike: [0, 0.25],
+    shortFault: [0, 0.25],
     stall: [0, 0.2],
     targetLeader: [0.4, 0.85],
     onNewLeader: [0, 0.4],

@@ -5,12 +5,12 @@ import { nemesis, run } from '../testing/schedule-run.ts';
 
 const pausing: Nemesis = {
   ...nemesis('pausing', ['only']),
-  strike: (node) => ({ fault: { kind: 'pause', nodes: [node] }, targets: node, nodes: [node] }),
+  shortFault: (node) => ({ fault: { kind: 'pause', nodes: [node] }, targets: node, nodes: [node] }),
 };
 const sidelining: Nemesis = {
   ...pausing,
   name: 'sidelining',
-  shifts: { sideline: (nodes) => ({ fault: { kind: 'pause', nodes }, targets: nodes.join(' '), nodes }) },
+  churn: { sideline: (nodes) => ({ fault: { kind: 'pause', nodes }, targets: nodes.join(' '), nodes }) },
 };
 const seeds = Array.from({ length: 20 }, (_, seed) => seed);
 const writes = Array.from(

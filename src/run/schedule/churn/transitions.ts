@@ -8,7 +8,7 @@ import type { Instant } from '../../../core/time.ts';
 import { type FaultId, stoppedNodes } from '../../../environments/faults.ts';
 import { explainExcess } from '../../../nemesis/bounds.ts';
 import type { ShortFaultPlan } from '../fault-rotation.ts';
-import type { ScheduleEffects } from '../fault-record.ts';
+import { type ScheduleEffects, shortFaultVariant } from '../fault-record.ts';
 import { FaultTracker } from '../fault-tracker.ts';
 import { others } from '../../../nemesis/grudge.ts';
 import type { NemesisView, PlannedFault, ChurnHooks } from '../../../nemesis/nemesis.ts';
@@ -18,11 +18,11 @@ import { primary } from '../../../nemesis/targets.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { ChurnProfile } from './profile.ts';
 
-type HookName = keyof ChurnHooks | 'strike';
+type HookName = keyof ChurnHooks | 'shortFault';
 
 export interface ChurnFault extends PlannedFault {
   readonly nemesis: string;
-  readonly variant: HookName;
+  readonly variant: keyof ChurnHooks | typeof shortFaultVariant;
 }
 
 export interface Transition {
@@ -127,8 +127,8 @@ export function drawTransition(state: ChurnState): Transition {
     shortFaults: [
       ...(random.chance(profile.restart) ? planShort('restart', profile.restartsMajority ? working : targets, 0) : []),
       ...(random.chance(profile.stall) ? planShort('stall', working, 1 + random.unit() / 2) : []),
-      ...(random.chance(profile.strike) ? planShort('strike', targets, drawDuration()) : []),
-      ...planShort('strike', targets, drawDuration(), { ...state, selections: overdue }),
+      ...(random.chance(profile.shortFault) ? planShort('shortFault', targets, drawDuration()) : []),
+      ...planShort('shortFault', targets, drawDuration(), { ...state, selections: overdue }),
     ],
   };
 }
@@ -139,7 +139,7 @@ export function planChurnFault(
   nodes: readonly NodeId[],
   { view, selections, pace, isStore, groupNodes }: PlanningContext,
 ): ChurnFault | null {
-  const capable = selections.filter(({ nemesis }) => hook === 'strike' || nemesis.shifts?.[hook] !== undefined);
+  const capable = selections.filter(({ nemesis }) => hook === 'shortFault' || nemesis.churn?.[hook] !== undefined);
   if (capable.length === 0 || nodes.length === 0) return null;
   // Prefer partitions: a partitioned node still serves clients, so it can do more harm than a node that is down. For
   // stalls, prefer pauses: paused nodes take no steps, so waiting out their timeouts costs no CPU time.
@@ -151,10 +151,11 @@ export function planChurnFault(
   // A short fault may spread to any node in its view. A partition must also cut the links to other groups.
   const scope = groupNodes === undefined || nemesis.needs.includes('partition') ? view : { ...view, nodes: groupNodes };
   const planned =
-    hook === 'strike'
-      ? nemesis.strike?.(view.random.pick(nodes), scope, { pace, variants, isStore })
-      : nemesis.shifts?.[hook]?.(nodes, view, { pace, variants, isStore });
-  return planned === undefined || planned === null ? null : { nemesis: nemesis.name, variant: hook, ...planned };
+    hook === 'shortFault'
+      ? nemesis.shortFault?.(view.random.pick(nodes), scope, { pace, variants, isStore })
+      : nemesis.churn?.[hook]?.(nodes, view, { pace, variants, isStore });
+  const variant = hook === 'shortFault' ? shortFaultVariant : hook;
+  return planned === undefined || planned === null ? null : { nemesis: nemesis.name, variant, ...planned };
 }
 
 /**

@@ -11,8 +11,10 @@ const quickKinds: ReadonlySet<FaultKind> = new Set(['partition', 'kill', 'pause'
 
 /** Whether the nemesis can inject short faults on real nodes. Short faults never exceed the assumptions of a claim. */
 export const hasRealShortFaults = ({ nemesis, exceedsAssumptions }: NemesisSelection): boolean =>
-  nemesis.strike !== undefined && exceedsAssumptions !== true && nemesis.needs.every((kind) => quickKinds.has(kind));
+  nemesis.shortFault !== undefined &&
+  exceedsAssumptions !== true &&
+  nemesis.needs.every((kind) => quickKinds.has(kind));
 
 /** Whether these nemeses can change the working majority of a cluster of this size. */
 export const canChurn = (selections: readonly NemesisSelection[], nodeCount: number): boolean =>
-  nodeCount >= 3 && selections.some(({ nemesis }) => nemesis.shifts?.sideline !== undefined);
+  nodeCount >= 3 && selections.some(({ nemesis }) => nemesis.churn?.sideline !== undefined);
