@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
-import type { Search } from '../../src/campaigns/explore/swarm.ts';
+import type { Search } from '../../src/campaigns/explore/searches.ts';
 import { type PlanRequest, expand } from '../../src/run/plan/expand.ts';
 import { type RunPlan, faultNemesisNames } from '../../src/run/plan/plan.ts';
 import { isFailing, seedResult } from '../../src/campaigns/seed-result.ts';

@@ -2,7 +2,8 @@
 import { expect, it } from 'vitest';
 import { catalogue } from '../../src/cli/catalogue.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
-import { type Search, drawSwarm, expandWidest } from '../../src/campaigns/explore/swarm.ts';
+import type { Search } from '../../src/campaigns/explore/searches.ts';
+import { drawSwarm, expandWidest } from '../../src/campaigns/explore/swarm.ts';
 import { repeatCommand } from '../../src/run/plan/command.ts';
 import { type PlanRequest, expand } from '../../src/run/plan/expand.ts';
 

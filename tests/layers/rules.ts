@@ -84,7 +84,7 @@ export const layers: readonly Layer[] = [
   {
     path: 'src/campaigns/explore',
     allowed: ['src/core', 'src/run', 'src/campaigns'],
-    types: ['src/report', 'src/environments'],
+    types: ['src/report', 'src/environments', 'src/generators'],
     external: true,
   },
   {

@@ -8,6 +8,7 @@ import { originalOptionName } from '../../core/aliases.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { parseSettings, durationOptions } from '../../run/plan/options.ts';
 import { type Test, claimsOf, defaultNodeCount, systemOptionsOf } from '../../run/plan/plan.ts';
+import { listDrawnOptions } from './searches.ts';
 
 /**
  * Filters `counts` to the node counts that the options allow. Claims may depend on the count: R=1 and W=5 are
@@ -117,7 +118,7 @@ export function drawWorkload(
   drawn: ReadonlyMap<string, number>,
   random: Random,
 ): readonly string[] {
-  const own = widest.workload.options.flatMap(({ name, range, shareOf }) => {
+  const own = listDrawnOptions(widest.workload).flatMap(({ name, range, shareOf }) => {
     const value = Object.hasOwn(set, name) ? undefined : drawn.get(name);
     if (value === undefined || range === undefined) return [];
     // A disabled operation type stays disabled, because the system or the checker may not support it.
@@ -136,7 +137,7 @@ export function drawKnobs(
   { system, workload }: Test,
   random: Random,
 ): readonly string[] {
-  return workload.options.flatMap(({ name, fallback, range, shareOf }) => {
+  return listDrawnOptions(workload).flatMap(({ name, fallback, range, shareOf }) => {
     const own = random.fork(originalOptionName('workload', workload, name));
     if (shareOf !== undefined && !system.operations.includes(shareOf)) return [];
     if (Object.hasOwn(set, name) || typeof fallback !== 'number' || range === undefined || own.chance(0.5)) return [];

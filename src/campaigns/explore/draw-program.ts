@@ -14,7 +14,8 @@ import { type Test, claimsOf } from '../../run/plan/plan.ts';
 import { drawBurstNemeses } from './draw-fault-bursts.ts';
 import { drawWorkload, logUniform, rounded, userSettings } from './draw-options.ts';
 import { drawChurnKeys, drawChurnNemeses } from './draw-quorum-churn.ts';
-import { type Search, drawLongFaultNemeses, usesChurn } from './swarm.ts';
+import { type Search, type SearchPolicy, searches } from './searches.ts';
+import { drawLongFaultNemeses } from './swarm.ts';
 
 /** The choices that depend on the kind of system and on the workload's claim. */
 interface Style {
@@ -105,7 +106,7 @@ export function drawProgramRun(
   const pace = base.faultBursts ?? Math.min(style.maxPace, Math.max(minPace, (timeout || defaultTimeout) / 1000));
   const nodeCount = base.nodeCount ?? random.fork('nodes').pick(style.nodeCounts);
   const drawing = { base, widest, style, nodeCount, pace };
-  const faults = drawFaults(drawing, search, random.fork('faults'));
+  const faults = drawFaults(drawing, searches[search], random.fork('faults'));
   const rate = rounded(logUniform(6, 15, random.fork('rate')) / Math.min(pace, 2));
   const operationTimeout = base.operationTimeout ?? Math.max(base.attemptTimeout ?? 0, rounded(Math.max(1, pace)));
   const drawKeys = style === store && faults.quorumChurn === undefined ? drawStoreKeys : drawChurnKeys;
@@ -144,15 +145,15 @@ const drawStoreKeys = (_test: Test, random: Random): ReadonlyMap<string, number>
     ['cas', 60],
   ]);
 
-function drawFaults(drawing: Drawing, search: Search, random: Random): Faults {
+function drawFaults(drawing: Drawing, policy: SearchPolicy, random: Random): Faults {
   const { base, widest, style, nodeCount } = drawing;
   const allowsShortFaults =
-    search !== 'classic' &&
+    policy.hasBursts &&
     (nodeCount > 1 || style === store) &&
     base.nemesis?.includes(':') !== true &&
     widest.selections.some(({ nemesis }) => nemesis.shortFault !== undefined);
   if (!allowsShortFaults) return drawLongFaults(drawing, random);
-  const churn = usesChurn(search) && random.chance(style.churn) ? drawChurn(drawing, random) : null;
+  const churn = policy.churn !== null && random.chance(style.churn) ? drawChurn(drawing, random) : null;
   if (churn !== null) return churn;
   return base.faultBursts !== undefined || random.chance(style.bursts)
     ? drawBursts(drawing, random)

@@ -24,6 +24,7 @@ import {
 import { drawFocusedChurn } from './draw-focused.ts';
 import { drawQuorumChurn } from './draw-quorum-churn.ts';
 import { drawFaultBursts } from './draw-fault-bursts.ts';
+import { type Search, type SearchPolicy, defaultSearch, searches } from './searches.ts';
 
 /** The size of the largest cluster that is drawn. */
 const maxNodes = 7;
@@ -44,22 +45,13 @@ const timeLimits = [5, 10, 10, 20];
 const concurrencies = ['1n', '2n', '2n', '3n'];
 
 /**
- * `focused` is `mixed` with the changes in draw-focused.ts. `bursts` excludes quorum churn. `classic` also excludes fault
- * bursts, as in version 0.1.0. The last three were defaults once, so their plans must not change.
- */
-export const searches = ['focused', 'mixed', 'bursts', 'classic'] as const;
-export type Search = (typeof searches)[number];
-export const defaultSearch: Search = 'focused';
-export const usesChurn = (search: Search): boolean => search === 'focused' || search === 'mixed';
-export const isSearch = (name: string): name is Search => (searches as readonly string[]).includes(name);
-
-/**
  * Returns the request for one seed. `widest` is `base` expanded with the largest node count that can be drawn, so it
  * includes every possible nemesis, variant and workload option. Long faults, fault bursts and quorum churn expose
  * different bugs, so all three are drawn.
  */
 export function drawSwarm(base: PlanRequest, widest: Test, seed: number, search: Search = defaultSearch): PlanRequest {
-  const drawn = drawBeyondClockBound(base, widest, seed, search) ?? drawRequest(base, widest, seed, search);
+  const policy = searches[search];
+  const drawn = drawBeyondClockBound(base, widest, seed, policy) ?? drawRequest(base, widest, seed, policy);
   // A liveness phase that has to be skipped would make the seed inconclusive.
   return claimsProgress(widest) ? drawn : { ...drawn, liveness: false };
 }
@@ -72,7 +64,7 @@ const claimsProgress = (test: Test): boolean =>
  * Some seeds exceed the bound on the clock error, if some claim needs no such bound and so still gives them a
  * verdict. Returns null for all other seeds, and if the user named the variants of the clock nemesis.
  */
-function drawBeyondClockBound(base: PlanRequest, widest: Test, seed: number, search: Search): PlanRequest | null {
+function drawBeyondClockBound(base: PlanRequest, widest: Test, seed: number, policy: SearchPolicy): PlanRequest | null {
   const clock = widest.selections.find(({ variants }) => variants.some(({ needs }) => needs === 'clock:within-bound'));
   if (clock === undefined) return null;
   const { name, variants } = clock.nemesis;
@@ -80,26 +72,22 @@ function drawBeyondClockBound(base: PlanRequest, widest: Test, seed: number, sea
     (one) => one.assumes.maxClockError === undefined && isEnforceable(one, widest),
   );
   const random = seeded(seed).fork('beyond clock bound');
-  if (!hasVerdict || base.nemesis?.includes(`${name}:`) === true || !random.chance(search === 'focused' ? 0.15 : 1 / 3))
+  if (!hasVerdict || base.nemesis?.includes(`${name}:`) === true || !random.chance(policy.beyondClockBound))
     return null;
   // Quorum churn may end before a long fault starts.
-  const drawn = drawRequest(base, widest, seed, usesChurn(search) ? 'bursts' : search);
+  const drawn = drawRequest(base, widest, seed, policy.churn === null ? policy : searches.bursts);
   const others = drawn.nemesis?.split(',').filter((one) => one !== name) ?? [];
   const beyond = random.shuffle(variants.filter((one) => !clock.variants.includes(one))).slice(0, 2);
   return { ...drawn, nemesis: [...others, ...beyond.map((one) => `${name}:${one.name}`)].join(',') };
 }
 
-function drawRequest(base: PlanRequest, widest: Test, seed: number, search: Search): PlanRequest {
-  if (search === 'classic' || !allowsFaultBursts(base, widest)) return drawClassic(base, widest, seed);
+function drawRequest(base: PlanRequest, widest: Test, seed: number, policy: SearchPolicy): PlanRequest {
+  if (!policy.hasBursts || !allowsFaultBursts(base, widest)) return drawClassic(base, widest, seed);
   // Bursts that follow broadcasts hit the short periods in which such a system is vulnerable far more often.
-  const prefersBursts =
-    canFollowBroadcasts(widest) &&
-    seeded(seed)
-      .fork('broadcasts')
-      .chance(search === 'focused' ? 0.5 : 0.8);
+  const prefersBursts = canFollowBroadcasts(widest) && seeded(seed).fork('broadcasts').chance(policy.broadcastBursts);
   // Quorum churn must be able to take any node out of the majority.
-  const mayChurn = usesChurn(search) && !prefersBursts && countSpared(widest) === 0;
-  const churn = mayChurn ? (search === 'focused' ? drawFocusedChurn : drawQuorumChurn)(base, widest, seed) : null;
+  const mayChurn = policy.churn !== null && !prefersBursts && countSpared(widest) === 0;
+  const churn = mayChurn ? (policy.churn === 'focused' ? drawFocusedChurn : drawQuorumChurn)(base, widest, seed) : null;
   return churn ?? drawFaultBursts(base, widest, seed) ?? drawClassic(base, widest, seed);
 }
 

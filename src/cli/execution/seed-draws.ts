@@ -2,14 +2,8 @@
 import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { drawProgramRun } from '../../campaigns/explore/draw-program.ts';
-import {
-  type Search,
-  defaultSearch,
-  drawSwarm,
-  expandWidest,
-  isSearch,
-  searches,
-} from '../../campaigns/explore/swarm.ts';
+import { type Search, defaultSearch, isSearch, searches } from '../../campaigns/explore/searches.ts';
+import { drawSwarm, expandWidest } from '../../campaigns/explore/swarm.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import { type PlanRequest, expand } from '../../run/plan/expand.ts';
 import type { ChosenEnvironment } from './environments.ts';
@@ -19,7 +13,7 @@ import { type FlagValues, readString } from '../flag-values.ts';
 export function parseSearch(flags: FlagValues): Search {
   const search = readString(flags, 'search') ?? defaultSearch;
   if (isSearch(search)) return search;
-  throw unknownName('search', search, searches);
+  throw unknownName('search', search, Object.keys(searches));
 }
 
 /**
@@ -33,8 +27,8 @@ export function createSwarm(
   search: Search = defaultSearch,
   storeTimeout?: number,
 ): (seed: number) => PlanRequest {
-  if (search === 'classic' && request.faultBursts !== undefined)
-    throw new UsageError('--search classic does not use fault bursts. Remove either --search or --fault-bursts.');
+  if (!searches[search].hasBursts && request.faultBursts !== undefined)
+    throw new UsageError(`--search ${search} does not use fault bursts. Remove either --search or --fault-bursts.`);
   const choice = { ...chosen.environment, reason: chosen.reason };
   const widest = expandWidest(request, (one) => expand(one, choice, catalogue));
   const nodeCount = request.nodeCount ?? widest.bug?.nodeCount;

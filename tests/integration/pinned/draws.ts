@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { catalogue } from '../../../src/cli/catalogue.ts';
 import { createSwarm } from '../../../src/cli/execution/seed-draws.ts';
 import { simulation } from '../../../src/environments/simulation/simulation.ts';
-import type { Search } from '../../../src/campaigns/explore/swarm.ts';
+import type { Search } from '../../../src/campaigns/explore/searches.ts';
 import type { Catalogue } from '../../../src/run/plan/catalogue.ts';
 import { type PlanRequest, expand } from '../../../src/run/plan/expand.ts';
 import type { Test } from '../../../src/run/plan/plan.ts';

@@ -41,6 +41,13 @@ it.each(['lin-kv', 'broadcast'])('a node program with the workload %s', (workloa
   expect(hashPlans({ system: 'program', workload }, parts)).toMatchSnapshot();
 });
 
+it('a new option of a built-in workload is never drawn', () => {
+  const { register } = catalogue.workloads;
+  const added = { name: 'new', summary: '', fallback: 0, range: [0, 100] } as const;
+  const workloads = { register: { ...register!, options: [...register!.options, added] } };
+  expect(hashPlans({ system: 'quorum' }, { ...catalogue, workloads })).toBe(hashPlans({ system: 'quorum' }));
+});
+
 it('a store', () => {
   expect(hashPlans({ system: 'etcd' }, { ...catalogue, systems: stores })).toMatchSnapshot();
 });

@@ -1,0 +1,55 @@
+/**
+ * The searches that `--search` selects. Users repeat a search by its seeds, so a released row must keep drawing the same
+ * plans (see tests/integration/pinned). To draw something new, add a row.
+ */
+import type { Workload } from '../../generators/workload.ts';
+
+export interface SearchPolicy {
+  readonly hasBursts: boolean;
+  /** How quorum churn is drawn: `focused` is in draw-focused.ts, and `mixed` in draw-quorum-churn.ts. */
+  readonly churn: 'focused' | 'mixed' | null;
+  /** The probability of bursts that follow broadcasts, for a system that supports them. */
+  readonly broadcastBursts: number;
+  /** The probability that a seed exceeds the bound on the clock error, for a system that has one. */
+  readonly beyondClockBound: number;
+}
+
+export type Search = 'focused' | 'mixed' | 'bursts' | 'classic';
+
+export const searches: { readonly [Name in Search]: SearchPolicy } = {
+  focused: { hasBursts: true, churn: 'focused', broadcastBursts: 0.5, beyondClockBound: 0.15 },
+  mixed: { hasBursts: true, churn: 'mixed', broadcastBursts: 0.8, beyondClockBound: 1 / 3 },
+  bursts: { hasBursts: true, churn: null, broadcastBursts: 0.8, beyondClockBound: 1 / 3 },
+  classic: { hasBursts: false, churn: null, broadcastBursts: 0, beyondClockBound: 1 / 3 },
+};
+
+export const defaultSearch: Search = 'focused';
+export const isSearch = (name: string): name is Search => Object.hasOwn(searches, name);
+
+const rotation = ['keys', 'operations-per-key'];
+const register = [...rotation, 'read', 'write', 'cas', 'hot-key-fraction'];
+const transactions = ['max-txn-length', 'read-fraction'];
+
+/** The options of the built-in workloads that the searches may draw. An option that is added later keeps its default. */
+const drawnOptions: ReadonlyMap<string, readonly string[]> = new Map(
+  Object.entries({
+    register,
+    converge: ['keys', 'write-fraction'],
+    insert: [...rotation, 'read', 'insert', 'hot-key-fraction'],
+    'txn-bank': ['accounts', 'balance', 'read', 'audit', 'transfer'],
+    append: [...rotation, ...transactions],
+    wr: [...rotation, ...transactions],
+    set: [...rotation, 'read-fraction'],
+    counter: [...rotation, 'read-fraction', 'max-increment'],
+    queue: [...rotation, 'dequeue-fraction'],
+    lock: [...rotation, 'release-fraction', 'non-owner-fraction'],
+    'lin-kv': register,
+    'txn-list-append': ['keys', 'max-writes-per-key', ...transactions],
+    'txn-rw-register': ['keys', 'max-writes-per-key', ...transactions],
+    kafka: ['keys', 'max-writes-per-key'],
+  }),
+);
+
+/** Returns the options of a workload that a search may draw. A workload that is not listed offers all of them. */
+export const listDrawnOptions = ({ name, options }: Workload): Workload['options'] =>
+  options.filter((option) => drawnOptions.get(name)?.includes(option.name) ?? true);
