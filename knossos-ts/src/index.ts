@@ -107,6 +107,7 @@ export {
   type ConvergenceVerdict,
 } from './consistency/convergence/convergence.ts';
 export type { Edge, EdgeRule, ModelCounterexample } from './consistency/evidence/edges.ts';
+export { isolationVerdict } from './consistency/level-verdicts.ts';
 export { linearizability } from './consistency/linearizability.ts';
 export { consistencyModels, implies, maximal, weakerThan, type ConsistencyModel } from './consistency/models.ts';
 export { modelsAndLevels, type ModelsOptions } from './consistency/options.ts';

@@ -29,20 +29,17 @@ import type { RequestBody, ResponseBody } from './wire.ts';
 const isAlias = (level: IsolationLevel): level is 'strong-session-serializable' =>
   level === 'strong-session-serializable';
 
-/** Levels above read committed that the harness decides with the help of those in knossos-ts. */
-const derivedLevels = ['repeatable-read', 'read-atomic'] as const;
-
 export type AnyTransactionModel =
   | TransactionModel
   | Exclude<IsolationLevel, 'strong-session-serializable'>
-  | (typeof derivedLevels)[number];
+  | 'repeatable-read';
 
 /** All transactional models. Each model comes after all models that imply it. */
 export const anyTransactionModels: readonly AnyTransactionModel[] = [
   ...new Set<AnyTransactionModel>([
     ...transactionModels,
     ...isolationLevels.flatMap((level): readonly AnyTransactionModel[] =>
-      isAlias(level) ? [] : level === 'read-committed' ? [...derivedLevels, level] : [level],
+      isAlias(level) ? [] : level === 'read-committed' ? ['repeatable-read', 'read-atomic', level] : [level],
     ),
   ]),
 ];

@@ -19,9 +19,10 @@ export const help: string = `knossos-ts: checks whether a history of concurrent 
       --models MODELS    all, or a comma-separated list of consistency models (for cas registers and lists):
                          ${consistencyModels.slice(0, 5).join(', ')},
                          ${consistencyModels.slice(5).join(', ')}
-                         or isolation levels (for transactions): read-uncommitted, read-committed, snapshot-isolation,
-                         serializable, strict-serializable. The prefix strong-session- adds process order to a level;
-                         strong- adds real-time order (for serializable, use strict-serializable).
+                         or isolation levels (for transactions): read-uncommitted, read-committed, read-atomic,
+                         snapshot-isolation, serializable, strict-serializable. Except for read-atomic, the
+                         prefix strong-session- adds process order to a level, and strong- adds real-time order
+                         (for serializable, use strict-serializable).
                          all includes neither regular nor the isolation levels.
   -f, --format FORMAT    the format of the file (default: detected from its first lines):
 ${formatLines.join('\n')}

@@ -50,6 +50,18 @@ describe.each([
     expect(await codes(skew, names)).toEqual([0, 1, 1, 1]);
   });
 
+  test('read atomic allows a stale read, but not a fractured one', async () => {
+    const both = (value: Value, other: Value, f: string): Parts => [
+      [f, 'x', value],
+      [f, 'y', other],
+    ];
+    const fractured = history([both(1, 2, write)], [both(empty === null ? 1 : [1], empty, 'r')]);
+
+    expect(await codes(stale, ['read-atomic', 'read-atomic,sequential'])).toEqual([0, 0]);
+    expect(await codes(fractured, ['read-committed', 'read-atomic', 'read-atomic,causal'])).toEqual([0, 1, 1]);
+    expect((await check(fractured, 'read-atomic')).out).toContain('fractured-read rules out read-atomic');
+  });
+
   test('the strong levels and linearizability treat a tie alike', async () => {
     const tied = stale.map((event) => ({ ...event, time: (event.index + 1) >> 1 }));
 

@@ -234,7 +234,7 @@ export class ModelsCheck {
   wantsLinearizability(): boolean {
     const isUseful = this.#wanted.has('linearizable') || this.#indexed?.kind === 'ambiguous' || !this.#hasSessions;
     const isOpen = requestedLevels(this.#options).some(
-      (level) => levelVerdict(level, this.#verdicts, this.#transactions).valid === 'unknown',
+      (level) => levelVerdict(level, this.#transactions, this.#verdicts).valid === 'unknown',
     );
     return (isUseful || isOpen) && !this.#verdicts.has('linearizable');
   }

@@ -8,14 +8,13 @@ import type { TransactionAnalysis } from '../transactions/analysis.ts';
 import {
   withLevels,
   impliesLevel,
-  isolationLevels,
   levelOf,
   rankOf,
   usesRealTime,
   type IsolationLevel,
 } from '../transactions/isolation/levels.ts';
 import { notForTransactions } from './transactional.ts';
-import type { IsolationVerdict, LevelCounterexample, ModelsAnalysis, Verdicts } from './verdict.ts';
+import { type IsolationVerdict, type LevelCounterexample, type ModelsAnalysis, Verdicts } from './verdict.ts';
 
 /** Returns the `levels` and `transactions` fields of an analysis. */
 export function levelsSummary(
@@ -23,18 +22,22 @@ export function levelsSummary(
   models: Verdicts,
   transactions: TransactionAnalysis | undefined,
 ): Pick<ModelsAnalysis, 'levels' | 'transactions'> {
-  const verdictOf = (level: IsolationLevel): IsolationVerdict => levelVerdict(level, models, transactions);
+  const verdictOf = (level: IsolationLevel): IsolationVerdict => levelVerdict(level, transactions, models);
   const levels = requested.length === 0 ? {} : { levels: new Map(requested.map((one) => [one, verdictOf(one)])) };
   if (transactions === undefined) return levels;
   if (transactions.isolation === undefined) return { ...levels, transactions };
-  const all = new Map(isolationLevels.map((level) => [level, verdictOf(level).valid]));
+  const all = new Map([...transactions.isolation.levels.keys()].map((level) => [level, verdictOf(level).valid]));
   return { ...levels, transactions: { ...transactions, isolation: withLevels(all, transactions.isolation.anomalies) } };
 }
 
+/** Returns the verdict on an isolation level, with a counterexample if the level is violated. */
+export const isolationVerdict = (analysis: TransactionAnalysis, level: IsolationLevel): IsolationVerdict =>
+  levelVerdict(level, analysis, new Verdicts());
+
 export function levelVerdict(
   level: IsolationLevel,
-  models: Verdicts,
   transactions: TransactionAnalysis | undefined,
+  models: Verdicts,
 ): IsolationVerdict {
   const known = knownVerdicts(models, transactions);
   const holds = known.some(([other, { valid }]) => valid === true && impliesLevel(other, level));

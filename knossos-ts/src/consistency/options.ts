@@ -2,7 +2,7 @@
 import type { Budget } from '../check/options.ts';
 import type { Value } from '../history/operation.ts';
 import type { TieRule } from '../intake/time-ties.ts';
-import { impliesLevel, isolationLevels, type IsolationLevel } from '../transactions/isolation/levels.ts';
+import { allLevels, impliesLevel, type IsolationLevel } from '../transactions/isolation/levels.ts';
 import { consistencyModels, realTimeModels, type ConsistencyModel } from './models.ts';
 
 export interface ModelsOptions {
@@ -28,10 +28,7 @@ export interface ModelsOptions {
 }
 
 /** The names that `models` accepts, other than `all`. */
-export const modelsAndLevels: readonly (ConsistencyModel | IsolationLevel)[] = [
-  ...consistencyModels,
-  ...isolationLevels,
-];
+export const modelsAndLevels: readonly (ConsistencyModel | IsolationLevel)[] = [...consistencyModels, ...allLevels];
 
 /**
  * Returns the requested consistency models.
@@ -47,7 +44,7 @@ export function requestedModels({ models }: Pick<ModelsOptions, 'models'>): Read
 
 /** The isolation levels that are requested by name, strongest first. */
 export const requestedLevels = ({ models }: Pick<ModelsOptions, 'models'>): readonly IsolationLevel[] =>
-  models === 'all' ? [] : isolationLevels.filter((level) => models.includes(level));
+  models === 'all' ? [] : allLevels.filter((level) => models.includes(level));
 
 /** Whether a requested model or level depends on real time. */
 export const wantsRealTime = (options: Pick<ModelsOptions, 'models'>): boolean =>

@@ -6,13 +6,9 @@ import { defaultBudget } from '../check/options.ts';
 import { HistoryError } from '../history/history-error.ts';
 import { marksOverlap } from '../history/markers.ts';
 import type { HistoryEvent } from '../history/operation.ts';
-import { EventColumns } from '../intake/event-columns.ts';
 import type { TransactionAnalysis, TransactionOptions } from '../transactions/analysis.ts';
+import { IsolationCheck } from '../transactions/check-transactions.ts';
 import type { Peeked } from '../transactions/history-kind.ts';
-import { checkListColumns } from '../transactions/isolation/lists/check-lists.ts';
-import { ListTransactions } from '../transactions/isolation/lists/list-transactions.ts';
-import { checkRegisterColumns } from '../transactions/isolation/registers/check-register-transactions.ts';
-import { RegisterTransactions } from '../transactions/isolation/registers/register-transactions.ts';
 import { levelsSummary } from './level-verdicts.ts';
 import { consistencyModels } from './models.ts';
 import { requestedLevels, requestedModels, wantsRealTime, type ModelsOptions } from './options.ts';
@@ -32,20 +28,18 @@ const unsearched: ModelVerdict = {
 };
 
 export class TransactionStream {
-  readonly #reader: ListTransactions | RegisterTransactions;
-  readonly #columns: EventColumns;
+  readonly #isolation: IsolationCheck;
   #isJudgeable = true;
 
-  constructor(kind: Peeked['kind'], { initial = null, ties = 'concurrent' }: ModelsOptions) {
-    this.#reader = kind === 'lists' ? new ListTransactions() : new RegisterTransactions(initial);
-    this.#columns = new EventColumns(undefined, { ties }, this.#reader);
+  constructor(kind: Peeked['kind'], options: ModelsOptions) {
+    this.#isolation = new IsolationCheck(kind, options);
   }
 
   add(event: HistoryEvent): void {
-    this.#isJudgeable &&= !marksOverlap(event) && this.#reader.unsupported === undefined;
+    this.#isJudgeable &&= !marksOverlap(event) && this.#isolation.reader.unsupported === undefined;
     if (!this.#isJudgeable) return;
     try {
-      this.#columns.add(event);
+      this.#isolation.columns.add(event);
     } catch (error) {
       if (!(error instanceof HistoryError)) throw error;
       this.#isJudgeable = false;
@@ -69,16 +63,17 @@ export class TransactionStream {
     const isFinal = verdicts.has('linearizable') || (hasModels && hasLevels);
     if (!isFinal) verdicts.set('linearizable', unsearched);
     for (const model of consistencyModels) if (!verdicts.has(model)) verdicts.set(model, notForTransactions);
-    const summary = { ...verdicts.summary(wanted), ...(wantsRealTime(options) ? { tied: this.#columns.tied } : {}) };
+    const summary = {
+      ...verdicts.summary(wanted),
+      ...(wantsRealTime(options) ? { tied: this.#isolation.columns.tied } : {}),
+    };
     const analysis = { ...summary, linearizability: undefined, milliseconds: performance.now() - startedAt, ...levels };
     return { analysis, isFinal };
   }
 
   #check(options: TransactionOptions, startedAt: number): TransactionAnalysis | undefined {
     try {
-      return this.#reader instanceof ListTransactions
-        ? checkListColumns(this.#reader, this.#columns, options, startedAt)
-        : checkRegisterColumns(this.#reader, this.#columns, options, startedAt);
+      return this.#isolation.judge(options, startedAt);
     } catch (error) {
       if (error instanceof HistoryError) return undefined;
       throw error;

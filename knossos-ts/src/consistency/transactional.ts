@@ -7,9 +7,9 @@ import { HistoryError } from '../history/history-error.ts';
 import { needsRealTime } from '../history/markers.ts';
 import type { HistoryEvent } from '../history/operation.ts';
 import type { TransactionAnalysis, TransactionOptions, TransactionVerdict } from '../transactions/analysis.ts';
-import { checkTransactions } from '../transactions/check-transactions.ts';
+import { checkIsolation, checkTransactions } from '../transactions/check-transactions.ts';
 import { hasCompare, peek } from '../transactions/history-kind.ts';
-import { checkRegisterTransactions } from '../transactions/isolation/registers/check-register-transactions.ts';
+import { isolationLevels } from '../transactions/isolation/levels.ts';
 import type { ConsistencyModel } from './models.ts';
 import { requestedLevels, requestedModels, type ModelsOptions } from './options.ts';
 import type { ModelVerdict, Verdicts } from './verdict.ts';
@@ -20,8 +20,8 @@ import type { ModelVerdict, Verdicts } from './verdict.ts';
  */
 export function transactionOptions(options: ModelsOptions, left: number): TransactionOptions {
   const { initial = null, ties = 'concurrent' } = options;
-  const common = { milliseconds: left / 2, initial, ties };
-  return requestedModels(options).size > 0 ? common : { ...common, levels: requestedLevels(options) };
+  const levels = [...(requestedModels(options).size > 0 ? isolationLevels : []), ...requestedLevels(options)];
+  return { milliseconds: left / 2, initial, ties, levels };
 }
 
 /** Returns undefined if the transactions cannot be checked by dependency analysis. */
@@ -30,8 +30,9 @@ export function judgeTransactional(
   options: TransactionOptions,
 ): TransactionAnalysis | undefined {
   try {
-    const isKnown = peek(events).kind === 'lists' || events.some(hasCompare);
-    return isKnown ? checkTransactions(events, options) : checkRegisterTransactions(events, options);
+    return events.some(hasCompare)
+      ? checkTransactions(events, options)
+      : checkIsolation(peek(events).kind, events, options);
   } catch (error) {
     if (error instanceof HistoryError) return undefined;
     throw error;

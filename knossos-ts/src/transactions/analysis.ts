@@ -13,7 +13,7 @@ export interface TransactionOptions {
   readonly ties?: TieRule;
   /**
    * The isolation levels for which the checker searches for a version order. Other levels may stay `unknown`. Default:
-   * all.
+   * `isolationLevels`. `read-atomic` gets a verdict only if it is listed.
    */
   readonly levels?: readonly IsolationLevel[];
   /** The time limit. Default: 60,000. */
@@ -38,6 +38,9 @@ export interface TransactionAnalysis {
   /** Set for registers, whose reads show the order of few writes. Read uncommitted then misses most write cycles. */
   readonly hasHiddenWriteOrder?: boolean;
 }
+
+/** The result of the checker for lists or for plain registers. */
+export type IsolationResult = Omit<TransactionAnalysis, 'milliseconds'> & { readonly isolation: IsolationAnalysis };
 
 export const timeLimitReached = 'the time limit was reached';
 

@@ -28,6 +28,8 @@ export type DirectAnomaly =
   | 'future-read'
   /** Two reads of a list diverge: neither is a prefix of the other. */
   | 'incompatible-order'
+  /** A transaction read one write of another transaction, but a version older than a second write. */
+  | 'fractured-read'
   /** Every version order leads to a cycle, but no single cycle is common to all of them. */
   | 'no-order';
 

@@ -2,7 +2,7 @@
  * Isolation levels (Adya 1999; Daudjee & Salem 2004 for sessions). Each of the four base levels has three forms: the
  * plain form, a form that also respects the order of each process (`strong-session-`), and a form that also respects
  * real time (`strong-`). A stronger level or form implies the weaker ones. The strong form of serializable is strict
- * serializability.
+ * serializability. Read atomic lies between read committed and snapshot isolation, and has only the plain form.
  */
 
 import type { Operation } from '../../history/operation.ts';
@@ -20,9 +20,10 @@ export type IsolationLevel =
   | Base
   | `strong-session-${Base}`
   | `strong-${Exclude<Base, 'serializable'>}`
-  | 'strict-serializable';
+  | 'strict-serializable'
+  | 'read-atomic';
 
-/** The form and base of a level, as indices into `forms` and `bases`. */
+/** The form and base of a level, as indices into `forms` and `bases`. Read atomic lies between two bases. */
 export interface Rank {
   readonly form: number;
   readonly base: number;
@@ -35,10 +36,17 @@ const ranks: readonly (readonly [IsolationLevel, Rank])[] = forms.flatMap((prefi
   }),
 );
 
-export const rankOf: ReadonlyMap<IsolationLevel, Rank> = new Map(ranks);
+export const rankOf: ReadonlyMap<IsolationLevel, Rank> = new Map(ranks).set('read-atomic', { form: 0, base: 1.5 });
 
-/** All levels, strongest first. Each level comes after all levels that imply it. */
+/** The levels that every check decides, strongest first. Each level comes after all levels that imply it. */
 export const isolationLevels: readonly IsolationLevel[] = ranks.map(([level]) => level).toReversed();
+
+/** `isolationLevels` and `read-atomic`, which takes a pass of its own and is therefore decided only on request. */
+export const allLevels: readonly IsolationLevel[] = isolationLevels.toSpliced(
+  isolationLevels.indexOf('read-committed'),
+  0,
+  'read-atomic',
+);
 
 export const levelAt = (rank: Rank): IsolationLevel =>
   (ranks[rank.form * bases.length + rank.base] as (typeof ranks)[number])[0];
@@ -62,7 +70,7 @@ export type LevelVerdict = boolean | 'unknown';
 
 /** Returns the strongest levels that hold if `verdict` is true, or the weakest violated levels if it is false. */
 function boundaryLevels(levels: ReadonlyMap<IsolationLevel, LevelVerdict>, verdict: boolean): IsolationLevel[] {
-  const all = isolationLevels.filter((level) => levels.get(level) === verdict);
+  const all = allLevels.filter((level) => levels.get(level) === verdict);
   const isCovered = (one: IsolationLevel, other: IsolationLevel): boolean =>
     one !== other && (verdict ? impliesLevel(other, one) : impliesLevel(one, other));
   return all.filter((one) => !all.some((other) => isCovered(one, other)));
@@ -88,9 +96,12 @@ export interface IsolationAnalysis {
 }
 
 export function withLevels(
-  levels: ReadonlyMap<IsolationLevel, LevelVerdict>,
+  verdicts: ReadonlyMap<IsolationLevel, LevelVerdict>,
   anomalies: readonly IsolationAnomaly[],
 ): IsolationAnalysis {
+  const levels = new Map(
+    allLevels.filter((level) => verdicts.has(level)).map((level) => [level, verdicts.get(level)!]),
+  );
   const undecided = [...levels.keys()].filter((level) => levels.get(level) === 'unknown');
   const open = undecided.length === 0 ? {} : { undecided };
   return { levels, holds: boundaryLevels(levels, true), breaks: boundaryLevels(levels, false), ...open, anomalies };

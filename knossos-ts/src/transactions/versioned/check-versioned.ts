@@ -154,7 +154,8 @@ function findCycle(graph: VersionedGraph, order: number): readonly Step[] | unde
     // transaction that returned before the suspect was invoked.
     const last = { ...among, vertices: among.vertices.slice(-1) };
     const steps =
-      findShortestCycle(graph, rules, among, 24 * graph.edges) ?? findShortestCycle(graph, rules, last, Infinity);
+      findShortestCycle(graph, rules, among, 24 * graph.causes.length) ??
+      findShortestCycle(graph, rules, last, Infinity);
     if (steps === undefined) throw new Error(`No cycle was found through transaction ${last.vertices[0]}`);
     return steps;
   }

@@ -123,7 +123,7 @@ export function explainCycle(found: readonly Step[], graph: VersionedGraph, sour
     const [first, second] = [transactions[step.from]!, transactions[step.to]!];
     const ordered = describeOrderEdge(step.kind, first.operation, second.operation);
     if (ordered !== undefined) return { ...ordered, first, second, version: null };
-    const version = graph.versions[step.version]!;
+    const version = graph.causes[step.version]!;
     const ends = { from: first.operation.id, to: second.operation.id };
     return { ...ends, ...describeDependency(step.kind, version), first, second, version };
   });

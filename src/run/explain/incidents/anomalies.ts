@@ -140,6 +140,7 @@ const transactionAnomalies: { readonly [anomaly in Anomaly]?: string } = {
   reordered: 'reordered appends',
   'future-read': 'read of a future write',
   'incompatible-order': 'incompatible orders',
+  'fractured-read': 'fractured read',
   'no-order': 'no legal version order',
 };
 

@@ -4,16 +4,14 @@
  */
 import { firstViolated, type Violated } from '../../../explain/first-violated.ts';
 import { HistoryError } from '../../../history/history-error.ts';
-import type { HistoryEvent } from '../../../history/operation.ts';
+import type { Value } from '../../../history/operation.ts';
 import { isList, showValue } from '../../../history/value.ts';
-import { EventColumns } from '../../../intake/event-columns.ts';
+import type { EventColumns } from '../../../intake/event-columns.ts';
 import {
   offenderSearchTimeout,
   timeLimitReached,
-  type TransactionAnalysis,
-  type TransactionOptions,
+  type IsolationResult,
   type TransactionVerdict,
-  withoutRealTime,
 } from '../../analysis.ts';
 import { isCycle } from '../../anomalies.ts';
 import { transactionModels, type TransactionModel } from '../../models.ts';
@@ -29,7 +27,7 @@ import {
   impliesLevel,
 } from '../levels.ts';
 import { ListProofs, type Proof } from './list-proofs.ts';
-import { type ListHistory, streamedLists, ListTransactions } from './list-transactions.ts';
+import { type ListHistory, streamedLists, type ListTransactions } from './list-transactions.ts';
 import { inferListVersions } from './list-versions.ts';
 import { Outcome } from '../transaction-columns.ts';
 import { ListVerifier } from './verify-lists.ts';
@@ -93,31 +91,13 @@ export function verifyProofs({ lists, operation }: ListHistory, proofs: readonly
   }));
 }
 
-/** @throws HistoryError when the history is malformed, or contains anything but reads of lists and appends. */
-export function checkListTransactions(
-  events: Iterable<HistoryEvent>,
-  options: TransactionOptions,
-): TransactionAnalysis {
-  const started = performance.now();
-  const lists = new ListTransactions();
-  const isArray = Array.isArray(events);
-  const columns = new EventColumns(
-    isArray ? (events as readonly HistoryEvent[]) : undefined,
-    { ties: options.ties ?? 'concurrent' },
-    lists,
-  );
-  if (isArray) columns.advance(Infinity);
-  else for (const event of events) columns.add(event);
-  return checkListColumns(lists, columns, options, started);
-}
-
-/** Like `checkListTransactions`, for events that `lists` has already read. The time limit counts from `started`. */
+/** @throws HistoryError when the history contains anything but reads of lists and appends. */
 export function checkListColumns(
   lists: ListTransactions,
   columns: EventColumns,
-  { initial = null, milliseconds = 60_000 }: TransactionOptions,
-  started: number,
-): TransactionAnalysis {
+  initial: Value,
+  { started, deadline }: { readonly started: number; readonly deadline: number },
+): IsolationResult {
   if (lists.unsupported !== undefined) {
     const index = columns.idOf(lists.unsupported.transaction);
     throw new HistoryError(`Event ${index}: expected transactions over lists, found ${lists.unsupported.what}`, {
@@ -127,14 +107,12 @@ export function checkListColumns(
   const history = { ...streamedLists(lists, columns), positions: levelPositions(columns) };
   if (initial !== null && !(isList(initial) && initial.length === 0))
     throw new HistoryError(`Lists must start empty, but the initial value is ${showValue(initial)}`);
-  const deadline = started + milliseconds;
   const judged = judgeLists(history, () => performance.now() > deadline);
   const isolation = isolationAnalysis(history, judged);
   const isLate = offenderSearchTimeout(started, deadline);
   const prefixes = new JudgedPrefixes(history);
   const verdicts = new Map(transactionModels.map((model) => [model, listVerdict(model, prefixes, judged, isLate)]));
-  const analysis = { verdicts, transactions: judged.happened, milliseconds: performance.now() - started, isolation };
-  return columns.hasRealTime ? analysis : withoutRealTime(analysis);
+  return { verdicts, transactions: judged.happened, isolation };
 }
 
 const unknownDetails = {

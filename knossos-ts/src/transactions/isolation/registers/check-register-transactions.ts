@@ -2,15 +2,10 @@
  * Checks which isolation levels a history of register transactions satisfies. The values written to each key must be
  * unique. A write does not reveal which version it overwrites, so the checker has to search for the version order.
  */
-import type { HistoryEvent, Operation, Value } from '../../../history/operation.ts';
+import type { Operation, Value } from '../../../history/operation.ts';
 import { isList } from '../../../history/value.ts';
-import { EventColumns } from '../../../intake/event-columns.ts';
-import {
-  type TransactionAnalysis,
-  type TransactionOptions,
-  type TransactionVerdict,
-  withoutRealTime,
-} from '../../analysis.ts';
+import type { EventColumns } from '../../../intake/event-columns.ts';
+import type { IsolationResult, TransactionVerdict } from '../../analysis.ts';
 import { transactionModels, type TransactionModel } from '../../models.ts';
 import { knownHistory, levelPositions } from '../known-history.ts';
 import {
@@ -25,29 +20,21 @@ import { judgeRegisters } from './judge-registers.ts';
 import { RegisterAnomalies } from './register-anomalies.ts';
 import { RegisterOrders } from './register-orders.ts';
 import { RegisterSources } from './register-sources.ts';
-import { type RegisterHistory, RegisterTransactions } from './register-transactions.ts';
+import type { RegisterHistory, RegisterTransactions } from './register-transactions.ts';
 
-/** Returns undefined if the history has no transactions, or has operations that this checker does not support. */
-export function checkRegisterTransactions(
-  events: readonly HistoryEvent[],
-  options: TransactionOptions,
-): TransactionAnalysis | undefined {
-  const started = performance.now();
-  const registers = new RegisterTransactions(options.initial ?? null);
-  const columns = new EventColumns(events, { ties: options.ties ?? 'concurrent' }, registers);
-  columns.advance(Infinity);
-  return checkRegisterColumns(registers, columns, options, started);
+/** The levels for which the checker searches for a version order, and until when. */
+interface Search {
+  readonly deadline: number;
+  readonly levels: readonly IsolationLevel[];
 }
 
-/**
- * Like `checkRegisterTransactions`, for events that `registers` has already read. The time limit counts from `started`.
- */
+/** Returns undefined if the history has no transactions, or has operations that this checker does not support. */
 export function checkRegisterColumns(
   registers: RegisterTransactions,
   columns: EventColumns,
-  { initial = null, milliseconds = 60_000, levels = isolationLevels }: TransactionOptions,
-  started: number,
-): TransactionAnalysis | undefined {
+  initial: Value,
+  search: Search,
+): IsolationResult | undefined {
   // An object specifies initial values per key, which this checker does not support.
   if (typeof initial === 'object' && initial !== null && !isList(initial)) return undefined;
   if (registers.unsupported !== undefined || !columns.has('txn')) return undefined;
@@ -55,17 +42,15 @@ export function checkRegisterColumns(
     { registers, positions: levelPositions(columns) },
     initial,
     (one) => columns.operation(one),
-    { deadline: started + milliseconds, levels },
+    search,
   );
   const isAmbiguous = sources.isAmbiguous.includes(1);
-  const analysis = {
+  return {
     verdicts: new Map(transactionModels.map((model) => [model, registerVerdict(model, isolation, isAmbiguous)])),
     transactions: sources.happened.reduce((sum, one) => sum + one, 0),
-    milliseconds: performance.now() - started,
     isolation,
     hasHiddenWriteOrder: true,
   };
-  return columns.hasRealTime ? analysis : withoutRealTime(analysis);
 }
 
 /**
@@ -75,7 +60,7 @@ export function registerIsolation(
   { registers, positions }: RegisterHistory,
   initial: Value,
   operation: (transaction: number) => Operation,
-  search?: { readonly deadline: number; readonly levels: readonly IsolationLevel[] },
+  search?: Search,
 ): { readonly isolation: IsolationAnalysis; readonly sources: RegisterSources } {
   const known = knownHistory(registers.columns, positions);
   const sources = new RegisterSources(registers, known);

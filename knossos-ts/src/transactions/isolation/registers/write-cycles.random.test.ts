@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { HistoryEvent } from '../../../history/operation.ts';
 import { sampleSize } from '../../../testing/sample-size.ts';
 import { below, pick, seeded, type Random } from '../../../testing/seeded.ts';
-import { checkRegisterTransactions } from './check-register-transactions.ts';
+import { checkTransactions } from '../../check-transactions.ts';
 
 const runs = sampleSize(1_500, 3_000, 100_000);
 const seed = Number(process.env['KNOSSOS_SEED'] ?? Date.now() % 2 ** 31);
@@ -74,7 +74,7 @@ test(`read uncommitted agrees with brute force on ${runs} histories with dirty r
     const plain = hasOrder(transactions, (one, other) => overwrites(other, one));
     const strong = hasOrder(transactions, (one, other) => overwrites(other, one) || one.end < other.start);
 
-    const { levels, anomalies = [] } = checkRegisterTransactions(eventsOf(transactions), {})?.isolation ?? {};
+    const { levels, anomalies = [] } = checkTransactions(eventsOf(transactions)).isolation ?? {};
 
     const cycles = anomalies.filter(({ level }) => level.endsWith('read-uncommitted'));
     expect({

@@ -204,3 +204,31 @@ const permutations = <T>(all: readonly T[]): readonly (readonly T[])[] =>
   all.length < 2
     ? [all]
     : all.flatMap((first) => permutations(all.filter((one) => one !== first)).map((rest) => [first, ...rest]));
+
+/**
+ * Decides read atomic for a history that satisfies read committed, by the axioms of Cerone et al. (2015): in some order,
+ * each transaction reads from a set of earlier transactions, with all their writes. A list also shows the earlier
+ * appends of transactions outside that set.
+ */
+export function isReadAtomic({ transactions, keys }: TinyHistory, shape: Shape): boolean {
+  const needed = certain(transactions);
+  const apply = (state: State, one: number): State =>
+    execute({ ...transactions[one]!, type: 'info' }, state, shape) as State;
+  const snapshot = (order: readonly number[], visible: number): State => {
+    const states = order.reduce((all, one) => [...all, apply(all.at(-1)!, one)], [initial(keys)]);
+    return initial(keys).map((_, key) => {
+      const writes = (one: number): boolean =>
+        transactions[one]!.parts.some((part) => part.isWrite && part.key === key);
+      return states[order.findLastIndex((one) => has(visible, one) && writes(one)) + 1]![key]!;
+    });
+  };
+  const search = (order: readonly number[], done: number): boolean =>
+    (done & needed) === needed ||
+    transactions.some((transaction, one) => {
+      if (has(done, one) || transaction.type === 'fail') return false;
+      const subsets = Array.from({ length: done + 1 }, (_, set) => set).filter((set) => (set & ~done) === 0);
+      const isLegal = subsets.some((visible) => execute(transaction, snapshot(order, visible), shape) !== undefined);
+      return isLegal && search([...order, one], done | bit(one));
+    });
+  return search([], 0);
+}

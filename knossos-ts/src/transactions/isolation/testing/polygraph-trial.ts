@@ -3,7 +3,7 @@
  * alone: each key has two blind writers, and each written value has a random reader.
  */
 import { below, type Random } from '../../../testing/seeded.ts';
-import { checkRegisterTransactions } from '../registers/check-register-transactions.ts';
+import { checkTransactions } from '../../check-transactions.ts';
 import { isSerializable } from './level-oracle.ts';
 import { eventsOfSessions } from './session-history.ts';
 import type { TinyTransaction } from './tiny-histories.ts';
@@ -37,7 +37,7 @@ export function tryPolygraph(random: Random): string {
     all.map(() => 0),
     'register',
   );
-  const verdict = checkRegisterTransactions(events, {})!.verdicts.get('serializable')!;
+  const verdict = checkTransactions(events).verdicts.get('serializable')!;
   if (verdict.valid !== expected || (!verdict.valid && !verdict.counterexample.verified))
     throw new Error(`serializable is ${expected}, found ${JSON.stringify(verdict)} in ${JSON.stringify(all)}`);
   return verdict.valid ? 'valid' : verdict.counterexample.anomaly;

@@ -2,14 +2,14 @@
 import { checkSync } from '../../../check/check.ts';
 import type { Random } from '../../../testing/seeded.ts';
 import { isolationLevels, isSerializable } from '../levels.ts';
-import { checkRegisterTransactions } from '../registers/check-register-transactions.ts';
+import { checkTransactions } from '../../check-transactions.ts';
 import { isAllowed } from './level-trial.ts';
 import { tinyHistory } from './tiny-histories.ts';
 
 /** Returns the weakest level that is ruled out, or `valid`. @throws Error when the check and brute force disagree. */
 export function tryRegisterLevels(random: Random): string {
   const history = tinyHistory(random, 'register');
-  const { levels, anomalies, breaks } = checkRegisterTransactions(history.events, {})!.isolation!;
+  const { levels, anomalies, breaks } = checkTransactions(history.events).isolation!;
   const fail = (what: string): never => {
     const lines = history.events.map(
       ({ index, process, type, value }) => `${index} p${process} ${type} ${JSON.stringify(value)}`,
