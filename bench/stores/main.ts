@@ -65,7 +65,7 @@ function runOnce(args: readonly string[]): Promise<Pick<CaseResult, 'rows' | 'lo
   return new Promise((resolve) =>
     execFile(
       join(root, 'bin/harness'),
-      [...args, '--store', resultsFolder, '--reporter', `json=${record}`],
+      [...args, '--store', resultsFolder, `--json=${record}`],
       { timeout: 600_000, maxBuffer: 2 ** 26 },
       (error, _output, stderr) => {
         const hasVerdict = error === null || error.code === 1 || error.code === 2;

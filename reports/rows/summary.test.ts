@@ -3,7 +3,7 @@ import type { RunSummary } from '../../src/report/run-summary.ts';
 import { crashed, shrunkViolation, stuck } from '../testing/incident-runs.ts';
 import { inconclusive, missed, older, valid, violated } from '../testing/runs.ts';
 import { briefText, formatSentence } from './brief.ts';
-import { extractPlan, extractSettings, summarizeRun } from './summary.ts';
+import { summarizeRun } from './summary.ts';
 
 const brief = (make: typeof valid): readonly string[] => briefText(summarizeRun(make().run), 'reports').split('\n');
 
@@ -104,12 +104,31 @@ test('output from a store stays on one printable line', () => {
   );
 });
 
-test('the plan is the repeat command without its program, seed and results folder', () => {
-  const command = String.raw`npx harness test --system ./my.mjs --set keys=10 --set 'note=a '\''b'\'' c' --env sim --seed 7 --store 'my store'`;
-  expect(extractSettings(command)).toBe("keys=10, note=a 'b' c");
-  expect(extractPlan(command)).toBe(String.raw`--system ./my.mjs --set keys=10 --set 'note=a '\''b'\'' c' --env sim`);
-  expect(extractPlan('./bin/harness test --system raft --env sim --seed 7')).toBe('--system raft --env sim');
-  expect(extractSettings('./bin/harness test --system quorum --set system.read=1 --seed 7')).toBe('read=1');
+test('a row takes its identity from the report, whatever the command', () => {
+  const identity = { plan: '--system raft --set keys=2 --env sim', set: 'keys=2' };
+  expect(summarizeRun({ ...valid().run, identity, command: 'anything' })).toMatchObject(identity);
+});
+
+test.each([
+  [
+    String.raw`npx harness test --system ./my.mjs --set keys=10 --set 'note=a '\''b'\'' c' --env sim --seed 7 --store 'my store'`,
+    String.raw`--system ./my.mjs --set keys=10 --set 'note=a '\''b'\'' c' --env sim`,
+    "keys=10, note=a 'b' c",
+  ],
+  ['harness test --system quorum --set system.read=1 --seed 7', '--system quorum --set system.read=1', 'read=1'],
+  [
+    'harness test --system raft --strikes 1 --shifts 4 --seed 7',
+    '--system raft --fault-pattern churn,timeout=1,changes=4',
+    '',
+  ],
+  ['harness test --system raft --fault-bursts 1 --seed 7', '--system raft --fault-pattern bursts,timeout=1', ''],
+  [
+    'harness test --system raft --fault-pattern mixed --fault-bursts 2 --seed 7',
+    '--system raft --fault-pattern mixed,timeout=2',
+    '',
+  ],
+])('an older report gets its identity from its command: %s', (command, plan, set) => {
+  expect(summarizeRun({ ...valid().run, command })).toMatchObject({ plan, set });
 });
 
 test('the duration of a simulated run excludes virtual time', () => {

@@ -2,12 +2,13 @@
 import { computeFigures } from '../../src/report/figures.ts';
 import { type Evidence, type Incident, type RoleChange, rolesByGroup } from '../../src/report/incident.ts';
 import { modelNoun } from '../../src/report/labels.ts';
-import type { RunOutcome, RunPlanSummary, RunReport } from '../../src/report/run-report.ts';
+import type { PlanIdentity, RunOutcome, RunReport } from '../../src/report/run-report.ts';
 import type { RunSummary, ShrunkSummary } from '../../src/report/run-summary.ts';
 import { groupSuffix } from '../groups.ts';
 import { endedBefore, getIncidents, getIncidentFaults, incidentTime, isNeeded } from '../incidents.ts';
 import { getReasons, getVerdict } from '../verdict.ts';
 import { formatDuration, faultName, formatTime } from '../wording.ts';
+import { parseIdentity } from './older-identity.ts';
 
 /**
  * Returns the exit code of a row. A row with a planted bug tests whether the harness finds the bug, so a pass counts as
@@ -52,10 +53,15 @@ export function summarizeShrunkRun(run: RunReport, folder: string): ShrunkSummar
 }
 
 /** A script is a plan of its own, so that its result is not compared with runs of the same options. */
-function identifyReport({ plan, command, planCommand }: RunReport): Identity {
-  const identity = identifyRun({ ...plan, nemesis: plan.nemeses.join(',') }, planCommand ?? command);
+function identifyReport(run: RunReport): Identity {
+  const { plan, command, planCommand } = run;
+  const identity = identifyRun(
+    { ...plan, nemesis: plan.nemeses.join(',') },
+    run.identity ?? parseIdentity(run),
+    command,
+  );
   if (planCommand === undefined) return identity;
-  return { ...identity, title: `${identity.title}, script`, plan: `${scriptPrefix}${identity.plan}`, repeat: command };
+  return { ...identity, title: `${identity.title}, script`, plan: `${scriptPrefix}${identity.plan}` };
 }
 
 const scriptPrefix = 'replay ';
@@ -67,10 +73,7 @@ export type Identity = Pick<
   'title' | 'system' | 'bug' | 'set' | 'workload' | 'nemesis' | 'environment' | 'plan' | 'repeat'
 >;
 
-/**
- * Returns the fields of a row that identify what was tested. `command` is the command that repeats the run. The flags
- * that a planted bug implies are left out, so that a matrix cell remains one plan with or without the bug.
- */
+/** Returns the fields of a row that identify what was tested. `repeat` is the command that repeats the run. */
 export function identifyRun(
   {
     system,
@@ -78,13 +81,12 @@ export function identifyRun(
     workload,
     environment,
     nemesis,
-    bugDefaults = [],
-  }: Pick<RunSummary, 'system' | 'bug' | 'workload' | 'environment' | 'nemesis'> & Pick<RunPlanSummary, 'bugDefaults'>,
-  command: string,
+  }: Pick<RunSummary, 'system' | 'bug' | 'workload' | 'environment' | 'nemesis'>,
+  { plan, set }: PlanIdentity,
+  repeat: string,
 ): Identity {
-  const short = bugDefaults.reduce((rest, flag) => rest.replace(` ${flag} `, ' '), command);
-  const tested = { system, bug, set: extractSettings(short), workload, nemesis: nemesis === '' ? 'none' : nemesis };
-  return { ...tested, title: formatTitle(tested), environment, plan: extractPlan(short), repeat: command };
+  const tested = { system, bug, set, workload, nemesis: nemesis === '' ? 'none' : nemesis };
+  return { ...tested, title: formatTitle(tested), environment, plan, repeat };
 }
 
 type Titled = Pick<RunSummary, 'system' | 'bug' | 'set' | 'workload' | 'nemesis'>;
@@ -167,20 +169,3 @@ function describeLeaders(at: number, roles: readonly RoleChange[]): string {
     ...others.map(({ node }) => `${node} still acts as leader`),
   ].join(', ');
 }
-
-/** Matches `--set` and its value, which is either a plain word or a single-quoted string that may contain `'\''`. */
-const settings = /(?<= )--set ('(?:[^']|'\\'')*'|\S+)/g;
-
-/**
- * Returns the `--set` options of a repeat command, such as `reads=local, keys=10`. The command includes only options
- * that differ from the defaults.
- */
-export const extractSettings = (command: string): string =>
-  [...command.matchAll(settings)].map(([, word = '']) => unquote(word).replace(/^system\./, '')).join(', ');
-
-/** Strips the program, seed and results folder from a repeat command. The result is the same for all runs of a plan. */
-export const extractPlan = (command: string): string =>
-  command.replace(/^.*? test (?=--)/s, '').replace(/ --seed \d+(?: --store (?:'(?:[^']|'\\'')*'|\S+))?$/, '');
-
-const unquote = (word: string): string =>
-  word.startsWith("'") ? word.slice(1, -1).replaceAll(String.raw`'\''`, "'") : word;

@@ -14,6 +14,8 @@ export interface Seeds {
    * hide a violation. The totals then list any other failure first, followed by the first exit.
    */
   readonly looksPastExits?: boolean;
+  /** Once it returns true, no further seed starts. The first seed always runs. */
+  readonly isOutOfTime?: (() => boolean) | undefined;
 }
 
 /** The search past exits ends this many seeds after the first one, or if this many seeds, and at least half, have one. */
@@ -81,6 +83,7 @@ export async function runSeeds(
 
   const work = async (run: RunSeed): Promise<void> => {
     while (next < end && !signal.aborted && errors.length === 0) {
+      if (next > seeds.first && seeds.isOutOfTime?.() === true) return;
       if (next - due >= maxAhead) {
         await progress;
         continue;

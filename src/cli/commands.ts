@@ -29,13 +29,23 @@ import type { Terminal } from './terminal.ts';
 
 export interface Command {
   readonly summary: string;
+  /** An older name, which help and completion leave out. */
   readonly alias?: string;
   readonly positional?: Positional;
   readonly flags: (choices: Choices) => Flags | Promise<Flags>;
+  /** Set if the command has too many flags for `--help`. `--help-all` shows them all. */
+  readonly shortHelp?: ShortHelp;
   /** Example command lines, without the program name. */
   readonly examples: readonly (readonly [line: string, comment: string])[];
   /** Resolves to the exit code. */
   readonly run: (flags: FlagValues, terminal: Terminal) => Promise<number>;
+}
+
+interface ShortHelp {
+  /** The names of the flags that most users need, separated by spaces. */
+  readonly flags: string;
+  /** Lines of up to 80 characters that say what the other flags are for. */
+  readonly others: readonly string[];
 }
 
 interface Positional {
@@ -52,6 +62,16 @@ const testing: Commands = {
   test: {
     summary: 'run a system under faults and check its history',
     flags: testFlags,
+    shortHelp: {
+      flags:
+        'system bin workload set bug claim nemesis time-limit concurrency rate env node-count seeds seed store json',
+      others: [
+        'fault timing and schedules, such as --nemesis-interval TIME or --liveness checks',
+        'client timeouts: --attempt-timeout TIME and --operation-timeout TIME',
+        'container limits: --node-memory SIZE and --node-cpus N',
+        'the simulated network, running clusters, node programs and CI',
+      ],
+    },
     examples: [
       ['test --system raft --nemesis partition', 'One minute in containers, or in local processes without Docker'],
       ['test --system raft --nemesis partition,kill --env sim --seeds 500 --seed 1', '500 simulated runs'],
@@ -62,8 +82,18 @@ const testing: Commands = {
   explore: {
     summary: 'simulate many seeds, each with random faults, cluster size, network and load',
     flags: exploreFlags,
+    shortHelp: {
+      flags: 'system bin workload set bug claim nemesis node-count seeds for seed jobs keep-going store json',
+      others: [
+        'fixed faults, such as --nemesis-interval TIME, or no --liveness phase',
+        'a fixed load: --time-limit TIME, --concurrency N and --rate N',
+        'client timeouts: --attempt-timeout TIME and --operation-timeout TIME',
+        '--check-determinism N, other searches, node programs, shards and CI',
+      ],
+    },
     examples: [
       ['explore --system raft --seeds 10000', 'Run until a seed fails, then shrink that run'],
+      ['explore --system raft --for 8h --jobs 4', 'Search for a night, on four CPUs'],
       ['explore --system raft --nemesis kill --bug no-fsync --keep-going --seed 1', 'List all failing seeds'],
       ['explore --bin ./raft --workload lin-kv', 'Search for a bug in a node program'],
       ['explore --system etcd --nemesis all', 'Search for a bug in the installed etcd'],
@@ -74,6 +104,10 @@ const testing: Commands = {
   matrix: {
     summary: 'run every combination of systems, options and faults, and print one table',
     flags: matrixFlags,
+    shortHelp: {
+      flags: 'system bin workload set claim nemesis time-limit env node-count seeds seed jobs resume store json',
+      others: ['fault timing, load, the simulated network, running clusters, shards and CI'],
+    },
     examples: [
       ['matrix --env sim', 'All systems under all faults, 20 seeds each'],
       ['matrix --system raft,quorum --nemesis partition,kill --env docker --time-limit 20', 'Four cells in containers'],
@@ -99,6 +133,11 @@ const testing: Commands = {
       isVariadic: true,
     },
     flags: async () => (await import('./commands/maelstrom-flags.ts')).maelstromFlags,
+    shortHelp: {
+      flags:
+        'bin workload consistency-models availability nemesis time-limit concurrency rate env node-count latency topology test-count seed log-stderr',
+      others: ['fault timing, transactions, node names, message logs and the results folder'],
+    },
     examples: [
       ['maelstrom test -w echo --bin ./echo --node-count 1 --time-limit 10', 'The first Gossip Glomers challenge'],
       ['maelstrom test -w broadcast --bin ./node.py --nemesis partition --env sim', 'Partitions, on virtual time'],
@@ -109,9 +148,9 @@ const testing: Commands = {
 };
 
 const results: Commands = {
-  analyze: {
+  check: {
     summary: 'check a history file, or recheck a saved run',
-    alias: 'check',
+    alias: 'analyze',
     positional: {
       name: 'path',
       placeholder: 'PATH',
@@ -119,17 +158,17 @@ const results: Commands = {
         'run folder, history file, folder with a history file, or - for standard input (default: the latest run)',
     },
     flags: async () => {
-      const { historyFileFlags, maelstromFlags } = await import('./commands/analyze-flags.ts');
+      const { historyFileFlags, maelstromFlags } = await import('./commands/check-flags.ts');
       return { ...savedRunFlags, ...historyFileFlags, ...maelstromFlags };
     },
     examples: [
-      ['analyze', 'The latest run'],
-      ['analyze history.edn', 'A Jepsen history; its data type is detected'],
-      ['analyze history.edn --html history.html', 'The same, and a page that shows the history'],
-      ['analyze history.edn --model cas-register --init 0', 'The same, with a data type and an initial value'],
-      ['analyze history.edn --workload broadcast', 'A history that Maelstrom recorded'],
+      ['check', 'The latest run'],
+      ['check history.edn', 'A Jepsen history; its data type is detected'],
+      ['check history.edn --html history.html', 'The same, and a page that shows the history'],
+      ['check history.edn --model cas-register --init 0', 'The same, with a data type and an initial value'],
+      ['check history.edn --workload broadcast', 'A history that Maelstrom recorded'],
     ],
-    run: async (flags, terminal) => (await import('./commands/analyze.ts')).analyzeCommand(flags, terminal),
+    run: async (flags, terminal) => (await import('./commands/check.ts')).checkCommand(flags, terminal),
   },
   replay: {
     summary: 'repeat a saved run or a script: step for step in simulation, with the same faults on real nodes',
@@ -142,7 +181,7 @@ const results: Commands = {
     examples: [
       ['replay store/raft-register-kill/20261122T084501.210Z', 'Repeat this run with the current code'],
       ['replay tests/stale-read.json', 'A regression test: exit code 1 with the bug, 0 after the fix'],
-      ['replay --test-count 10', 'Count how often a failure on real nodes recurs'],
+      ['replay --repeat 10', 'Count how often a failure on real nodes recurs'],
     ],
     run: async (flags, terminal) => (await import('./commands/replay.ts')).replayCommand(flags, terminal),
   },

@@ -11,7 +11,7 @@ const bugs = Object.values(catalogue.systems).flatMap((system) => system.bugs.ma
 
 const cases: readonly (readonly [line: string, offers: readonly string[]])[] = [
   ['harness te', ['test']],
-  ['./bin/harness c', ['clean', 'completion']],
+  ['./bin/harness c', ['check', 'clean', 'completion']],
   ['harness -', ['--help', '--version']],
   ['harness help ex', ['explore']],
   ['harness tets --sys', []],

@@ -1,7 +1,7 @@
 /** Shell completion. Loads the catalogue only if a name has to be completed. */
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import type { Catalogue } from '../run/plan/catalogue.ts';
-import { currentFlagName } from '../core/aliases.ts';
+import { currentFlagName, faultPatternSettings } from '../core/aliases.ts';
 import { commands, findCommand } from './commands.ts';
 import { noChoices, visibleFlags } from './flag-definitions.ts';
 
@@ -77,6 +77,16 @@ const valueCompleters: { readonly [flag: string]: (context: CompletionContext) =
     if (command === 'matrix') return all.flatMap(({ name, bugs }) => bugs.map((bug) => `${name}:${bug.name}`));
     const chosen = all.filter(({ name }) => words.includes(name) || words.includes(`--system=${name}`));
     return [...new Set((chosen.length === 0 ? all : chosen).flatMap(({ bugs }) => bugs.map(({ name }) => name)))];
+  },
+  'fault-pattern': async ({ name, value }) => {
+    const { faultPatterns } = await import('../run/schedule/real/pattern.ts');
+    if (name === 'explore') return ['timeout='];
+    return value.includes(',')
+      ? completeList(
+          value,
+          [...faultPatternSettings.values()].map((key) => `${key}=`),
+        )
+      : faultPatterns;
   },
   claim: async () => (await import('../protocol/system.ts')).anyConsistencyModels,
   pull: async () => (await import('../environments/docker/images/pull-policy.ts')).pullPolicies,

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { UsageError, messageOf } from '../core/errors.ts';
 import { stores } from '../../systems/stores/index.ts';
-import { currentFlagName } from '../core/aliases.ts';
+import { currentFlagName, faultPatternSettings } from '../core/aliases.ts';
 import { upgradeNemesis } from '../nemesis/nemesis.ts';
 import type { Catalogue } from '../run/plan/catalogue.ts';
 import { type Source, defaultConfigFiles } from '../run/plan/plan.ts';
@@ -132,11 +132,17 @@ function describeSource(
   return config === undefined ? undefined : { flag: 'config', path: resolve(config), defaults };
 }
 
-/** Explicit flags override the defaults. `--nodes` also discards the defaults that conflict with it. */
+/** Whether a flag of the command line replaces the default of another flag. */
+function isReplaced(flag: string, given: FlagValues): boolean {
+  if (faultPatternSettings.has(flag)) return readString(given, 'fault-pattern')?.includes('=') === true;
+  return given['nodes'] !== undefined && ['node-count', 'env'].includes(flag);
+}
+
+/** Explicit flags override the defaults. */
 const withDefaults = (given: FlagValues, { defaults = {} }: Configuration): FlagValues => ({
   ...Object.fromEntries(
     Object.entries(defaults)
-      .filter(([flag]) => given['nodes'] === undefined || !['node-count', 'env'].includes(flag))
+      .filter(([flag]) => !isReplaced(currentFlagName(flag), given))
       .map(([flag, value]) => [currentFlagName(flag), typeof value === 'number' ? String(value) : value]),
   ),
   ...Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)),

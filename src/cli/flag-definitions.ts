@@ -6,6 +6,10 @@ export interface Flag {
   readonly description: string;
   /** The letter of the short form, such as `w` for `-w`. */
   readonly short?: string;
+  /** An older name that only this command accepts. */
+  readonly alias?: string;
+  /** Marks a switch that also takes the form `--NAME=FILE`. The file is stored under `NAME-file`. */
+  readonly takesFile?: true;
   /** The heading under which the help lists the flag. */
   readonly group?: string;
   readonly isRepeatable?: true;
@@ -48,6 +52,10 @@ export const visibleFlags = (flags: Flags): readonly (readonly [spelling: string
     .filter(([, { isHidden }]) => isHidden !== true)
     .map(([name, flag]) => [flag.isOnByDefault === true ? `--no-${name}` : `--${name}`, flag]);
 
+/** Formats a visible flag with the placeholder of its value, as in `-w, --workload NAME`. */
+export const formatUsage = (spelling: string, { short, value, takesFile }: Flag): string =>
+  `${short === undefined ? '' : `-${short}, `}${spelling}${takesFile === true ? '[=FILE]' : ''}${value === undefined ? '' : ` ${value}`}`;
+
 export const withValue = (value: string, description: string): Flag => ({ value, description });
 
 export const toggle = (description: string): Flag => ({ description });
@@ -55,15 +63,23 @@ export const toggle = (description: string): Flag => ({ description });
 export const inGroup = (group: string, flags: Flags): Flags =>
   Object.fromEntries(Object.entries(flags).map(([name, flag]) => [name, { ...flag, group }]));
 
+/** Released flags for which another flag now says the same, with the placeholders of their values. */
+const replaced = (flags: { readonly [name: string]: string }): Flags =>
+  Object.fromEntries(Object.entries(flags).map(([name, value]) => [name, { value, description: '', isHidden: true }]));
+
 const store = withValue('DIR', 'results folder (default ./store)');
 const json = toggle('print the result as JSON');
+const jsonOrFile: Flag = {
+  ...toggle('print the result as JSON; --json=FILE instead saves the record of the command in FILE (docs/ci.md)'),
+  takesFile: true,
+};
 const pastResults = withValue(
   'DIR',
   'folder that carries results from one CI job to the next, so that a job can report what changed (docs/ci.md)',
 );
 const reporter = withValue(
   'NAMES',
-  'log format: console, brief or github; add junit or json to also write a file, as in brief,junit=out.xml (default console; in CI, github or brief)',
+  'log format: console, brief or github; add junit to also write a JUnit file, as in brief,junit=out.xml (default console; in CI, github or brief)',
 );
 const pull = withValue(
   'POLICY',
@@ -80,10 +96,11 @@ const program: Flags = {
     "test this executable, which speaks Maelstrom's protocol, instead of a system (docs/node-programs.md)",
   ),
   'bin-arg': {
-    ...withValue('ARG', 'with --bin: an argument for the program; write --bin-arg=-x for a flag'),
+    ...withValue('ARG', 'an argument for the program; write --bin-arg=-x for a flag'),
     isRepeatable: true,
   },
 };
+const programGroup = (others: Flags = {}): Flags => inGroup('Node programs', { ...program, ...others });
 const claim = withValue(
   'MODEL',
   "consistency model to check under every fault, in place of the system's own claim; harness list WORKLOAD shows the models",
@@ -96,34 +113,31 @@ const set: Flag = {
   isRepeatable: true,
 };
 const bug = withValue('NAME', 'enable a planted bug; harness list SYSTEM shows them');
-const faultBursts = withValue(
-  'TIME',
-  "inject short faults in quick succession, mostly at the leader; TIME is the system's longest timeout, or the time that a store takes to fail over, such as 1s",
-);
 const network = withValue(
   'PROFILE',
-  'simulated network conditions, as in delay=1-20,loss=0.01. Probabilities: loss, duplicate, slow, hold, late-duplicate, late-request, replay. ' +
+  'network conditions of the simulation or of node programs, as in delay=100 or delay=1-20,loss=0.01. Probabilities: loss, duplicate, slow, hold, late-duplicate, late-request, replay. ' +
     'Milliseconds: delay, client, exponential, slow-max, hold-max, late-duplicate-max, late-request-max, replay-max-age (docs/simulation.md)',
 );
 export const latencyFlags: Flags = {
-  latency: withValue('MS', 'mean delay of the messages between nodes, in milliseconds (node programs and simulation)'),
+  latency: withValue('MS', 'mean delay of the messages between nodes, in milliseconds'),
   'latency-dist': withValue(
     'NAME',
     'distribution of that delay: constant, uniform (up to twice the mean) or exponential (default constant)',
   ),
 };
+const networkFlags: Flags = { network, ...replaced({ latency: 'MS', 'latency-dist': 'NAME' }) };
 export const availability: Flag = withValue(
   'total|FRACTION',
   'fail unless all calls, or this fraction of them, succeed (default: no requirement)',
 );
 export const topology: Flag = withValue(
   'NAME',
-  'with --bin: neighbors that the broadcast workload suggests: grid, line, total, tree, tree2, tree3 or tree4 (default grid)',
+  'neighbors that the broadcast workload suggests: grid, line, total, tree, tree2, tree3 or tree4 (default grid)',
 );
 export const logFlags: Flags = {
-  'log-stderr': toggle("with --bin: print the nodes' standard error during the run"),
-  'log-net-send': toggle('with --bin: print each message that a node sends'),
-  'log-net-recv': toggle('with --bin: print each message that a node receives'),
+  'log-stderr': toggle("print the nodes' standard error during the run"),
+  'log-net-send': toggle('print each message that a node sends'),
+  'log-net-recv': toggle('print each message that a node receives'),
 };
 const firstSeed = withValue('N', 'first random seed (default: chosen at random and printed)');
 const shard = withValue(
@@ -149,18 +163,11 @@ const faultTiming: Flags = {
     'average length of a fault, and of the pause between faults (default 5s; in simulation 2s)',
   ),
   'fault-pattern': withValue(
-    'NAME',
-    'timing of faults on processes and containers: long, bursts, churn or mixed (default long; with --nemesis all, churn if the time limit allows)',
+    'PATTERN',
+    'timing of faults: long; bursts of short faults, mostly at the leader; churn, which keeps only a bare majority working; or, on real nodes, mixed (default long; on real nodes with --nemesis all, churn if the time limit allows). ' +
+      "Settings follow, as in churn,timeout=1s,changes=40: timeout is the system's longest timeout; in simulation, changes limits the quorum changes, and profile aims them (docs/simulation.md)",
   ),
-  'fault-bursts': faultBursts,
-  'quorum-churn': withValue(
-    'N',
-    'with --fault-bursts: keep only a bare majority working and change its members; the main phase ends after N changes, such as 40',
-  ),
-  'churn-profile': withValue(
-    'NAME',
-    'with --quorum-churn: the situations to aim for, such as elections, stale-reads or catch-up; docs/simulation.md lists them all (default: chosen by the seed)',
-  ),
+  ...replaced({ 'fault-bursts': 'TIME', 'quorum-churn': 'N', 'churn-profile': 'NAME' }),
   liveness: toggle('at the end, keep some nodes healthy, fail the others permanently, and require progress'),
 };
 
@@ -177,8 +184,7 @@ const environment: Flags = inGroup('Environment', {
     'docker: containers; local: processes on this machine; sim: deterministic simulation; attached: a running cluster, see --nodes (default docker if available, otherwise local)',
   ),
   'node-count': withValue('N', 'number of nodes (default 5 for most systems)'),
-  network,
-  ...latencyFlags,
+  ...networkFlags,
   nodes: withValue('HOST:PORT,...', 'test a running cluster at these client addresses'),
   'fault-script': withValue(
     'FILE',
@@ -194,7 +200,13 @@ const keepData = withValue(
   "when to keep the nodes' data files: failed (unless the run passes without a warning), always or never; logs are always kept (default failed)",
 );
 
-const output: Flags = inGroup('Output', { store, 'keep-data': keepData, 'past-results': pastResults, reporter, json });
+const output: Flags = inGroup('Output', {
+  store,
+  'keep-data': keepData,
+  'past-results': pastResults,
+  reporter,
+  json: jsonOrFile,
+});
 
 const schedule = withValue(
   'FILE',
@@ -205,7 +217,6 @@ const stopEarly = toggle('stop a run at its first violation; does not affect the
 export const testFlags = ({ systems, stores, workloads, nemeses }: Choices): Flags => ({
   ...inGroup('What to test', {
     system: withValue('NAME', `system to test: ${[...systems, ...stores].join(', ')}`),
-    ...program,
     workload: withValue('NAME', `client workload: ${workloads.join(', ')} (default: usually register)`),
     set,
     bug,
@@ -227,17 +238,17 @@ export const testFlags = ({ systems, stores, workloads, nemeses }: Choices): Fla
   }),
   ...load,
   ...environment,
-  ...inGroup('Environment', {
-    'node-names': withValue('NAMES', 'with --bin: names of the nodes, separated by commas (default n0, n1 and so on)'),
+  ...programGroup({
+    'node-names': withValue('NAMES', 'names of the nodes, separated by commas (default n0, n1 and so on)'),
     topology,
+    ...logFlags,
   }),
   ...inGroup('Runs', {
-    seeds: withValue('N', "number of runs, with consecutive seeds (default 1); same as Jepsen's --test-count N"),
+    seeds: withValue('N', 'number of runs, with consecutive seeds (default 1); Jepsen calls it --test-count N'),
     seed: firstSeed,
     'stop-early': stopEarly,
   }),
   ...output,
-  ...inGroup('Output', logFlags),
 });
 
 const perSeed = '(default: varies by seed)';
@@ -245,7 +256,6 @@ const perSeed = '(default: varies by seed)';
 export const exploreFlags = ({ systems, workloads, nemeses }: Choices): Flags => ({
   ...inGroup('What to test', {
     system: withValue('NAME', `system to test: ${systems.join(', ')}`),
-    ...program,
     workload: withValue('NAME', `client workload: ${workloads.join(', ')} (default: usually register)`),
     set,
     bug,
@@ -267,7 +277,11 @@ export const exploreFlags = ({ systems, workloads, nemeses }: Choices): Flags =>
       'focused: mostly quorum churn, tuned to find bugs soonest; mixed: long faults, fault bursts and quorum churn; bursts: long faults and fault bursts; classic: long faults only, which reproduces the seeds of version 0.1.0 (default focused)',
     ),
     'nemesis-interval': withValue('TIME', `average length of a fault, and of the pause between faults ${perSeed}`),
-    'fault-bursts': faultBursts,
+    'fault-pattern': withValue(
+      'timeout=TIME',
+      "give every seed fault bursts or quorum churn, timed by the system's longest timeout, or by the time that a store takes to fail over",
+    ),
+    ...replaced({ 'fault-bursts': 'TIME' }),
     liveness: {
       ...toggle('never add --liveness to a run; by default, some runs end with a liveness phase'),
       isOnByDefault: true,
@@ -283,13 +297,14 @@ export const exploreFlags = ({ systems, workloads, nemeses }: Choices): Flags =>
   ...inGroup('Environment', {
     env: simulationOnly,
     'node-count': withValue('N', `number of nodes ${perSeed}`),
-    network,
-    ...latencyFlags,
-    topology,
+    ...networkFlags,
   }),
+  ...programGroup({ topology }),
   ...inGroup('Runs', {
     seeds: withValue('N', 'number of runs, with consecutive seeds (default 1000; with --bin, 200; for a store, 100)'),
+    for: withValue('TIME', 'start new seeds for this long, such as 8h; with --seeds, stop at whichever ends first'),
     seed: firstSeed,
+    jobs: withValue('N', 'seeds to run at once, at most one per CPU (default: one per CPU)'),
     shard,
     'keep-going': toggle('continue after a failure, and list all failing seeds'),
     shrink: {
@@ -310,7 +325,6 @@ export const matrixFlags = ({ systems, stores, workloads, nemeses }: Choices): F
       'NAMES',
       `systems to test, separated by commas: ${[...systems, ...stores].join(', ')} (default: all except third-party stores)`,
     ),
-    ...program,
     workload: withValue('NAMES', `client workloads: ${workloads.join(', ')} (default: each system's usual one)`),
     set: {
       ...set,
@@ -333,6 +347,7 @@ export const matrixFlags = ({ systems, stores, workloads, nemeses }: Choices): F
   }),
   ...load,
   ...environment,
+  ...programGroup(),
   ...inGroup('Runs', {
     seeds: withValue(
       'N',
@@ -422,7 +437,10 @@ const otherProgram: Flags = {
 };
 
 export const replayFlags: Flags = {
-  'test-count': withValue('N', 'on real nodes: number of runs, all with the same faults and seed (default 1)'),
+  repeat: {
+    ...withValue('N', 'on real nodes: number of runs, all with the same faults and seed (default 1)'),
+    alias: 'test-count',
+  },
   bug: withValue('none', "turn the run's planted bug off, but keep the options that it set"),
   record: withValue('FILE', 'in simulation: write the whole run to this file as a script'),
   pull,
@@ -465,7 +483,7 @@ export const mergeFlags: Flags = {
   'fail-on-skip': failOnSkip,
   'past-results': pastResults,
   reporter,
-  json: toggle('print the merged result as JSON, or a list of results if the shards ran several commands'),
+  json: { ...jsonOrFile, description: `${jsonOrFile.description}; prints a list if the shards ran several commands` },
 };
 
 export const listFlags: Flags = {

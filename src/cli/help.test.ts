@@ -10,7 +10,11 @@ test('the help of the program and of every command', async () => {
   // A placeholder keeps the snapshot independent of the registry. The reference page has the real names.
   const choices = { ...(await loadChoices()), systems: ['SYSTEMS'] };
   const pages = await Promise.all(
-    Object.entries(commands).map(([name, command]) => formatCommandHelp(name, command, 100, choices)),
+    Object.entries(commands).flatMap(([name, command]) =>
+      (command.shortHelp === undefined ? [false] : [false, true]).map((showsAll) =>
+        formatCommandHelp(name, command, { width: 100, choices, showsAll }),
+      ),
+    ),
   );
   const all = [formatProgramHelp(100), ...pages].join(`\n\n${'-'.repeat(100)}\n\n`);
   await expect(`${withPlainPaths(all)}\n`).toMatchFileSnapshot('testdata/help.txt');

@@ -1,8 +1,9 @@
 /** The output of `--help`. */
+import { invariant } from '../core/errors.ts';
 import { capitalize } from '../core/format.ts';
 import { type Section, formatSections, wrap } from './columns.ts';
 import { type Command, commandGroups } from './commands.ts';
-import { type Choices, type Flag, visibleFlags } from './flag-definitions.ts';
+import { type Choices, type Flag, type Flags, formatUsage, visibleFlags } from './flag-definitions.ts';
 import { resolveDocLinks } from './program.ts';
 
 const generalFlags: Section = {
@@ -34,31 +35,41 @@ export function formatProgramHelp(width: number): string {
 
 const heading = ({ group = 'Flags' }: Flag): string => `${group}:`;
 
+/** `showsAll` is true for `--help-all`. */
 export async function formatCommandHelp(
   name: string,
   command: Command,
-  width: number,
-  choices: Choices,
+  { width, choices, showsAll }: { readonly width: number; readonly choices: Choices; readonly showsAll: boolean },
 ): Promise<string> {
-  const { summary, alias, positional, examples } = command;
-  const flags = visibleFlags(await command.flags(choices));
+  const { summary, positional, examples } = command;
+  const short = showsAll ? undefined : command.shortHelp;
+  const all = await command.flags(choices);
+  const flags = visibleFlags(short === undefined ? all : selectFlags(all, short.flags.split(' ')));
   const groups = [...new Set(flags.map(([, flag]) => heading(flag)))].map((title): Section => ({
     title,
     rows: flags
       .filter(([, flag]) => heading(flag) === title)
-      .map(([spelling, { short, value, description }]) => [
-        `${short === undefined ? '' : `-${short}, `}${spelling}${value === undefined ? '' : ` ${value}`}`,
-        resolveDocLinks(description),
-      ]),
+      .map(([spelling, flag]) => [formatUsage(spelling, flag), resolveDocLinks(flag.description)]),
   }));
   const rows = positional === undefined ? [] : [[positional.placeholder, positional.description] as const];
   const hasDuration = flags.some(([, { value }]) => value === 'TIME');
+  const others = `harness ${name} --help-all shows ${visibleFlags(all).length - flags.length} more flags, for:`;
   return [
-    ['Usage: harness', name, ...rows.map(([placeholder]) => `[${placeholder}]`), '[flags]'].join(' ') +
-      (alias === undefined ? '' : `\nAlias: harness ${alias}`),
+    ['Usage: harness', name, ...rows.map(([placeholder]) => `[${placeholder}]`), '[flags]'].join(' '),
     wrap(`${capitalize(summary)}.`, 0, width).join('\n'),
     ...formatSections([{ title: 'Arguments:', rows }, ...groups, generalFlags], width),
+    ...(short === undefined ? [] : [[others, ...short.others].join('\n  ')]),
     ...(hasDuration ? ['TIME is a number of seconds, or has a unit: 250ms, 30s, 5m, 1h30m.'] : []),
     ['Examples:', ...examples.flatMap(([line, comment]) => [`  # ${comment}`, `  harness ${line}`])].join('\n'),
   ].join('\n\n');
 }
+
+/** Returns the flags with these names, in that order and without their groups. */
+const selectFlags = (flags: Flags, names: readonly string[]): Flags =>
+  Object.fromEntries(
+    names.map((name) => {
+      const flag = flags[name];
+      invariant(flag !== undefined, () => `the short help names the unknown flag ${name}`);
+      return [name, { ...flag, group: 'Common flags' }];
+    }),
+  );

@@ -60,11 +60,14 @@ async function dispatch(argv: readonly string[], screen: Terminal): Promise<numb
   const found = findCommand(name);
   const args = words.filter((_, other) => other !== index);
   const ownArgs = beforeSeparator(args);
-  if (ownArgs.includes('--help') || ownArgs.includes('-h') || args.join(' ') === 'help') {
+  const showsAll = ownArgs.includes('--help-all');
+  if (showsAll || ownArgs.includes('--help') || ownArgs.includes('-h') || args.join(' ') === 'help') {
     const { formatCommandHelp, formatProgramHelp } = await import('./help.ts');
     const width = terminalWidth();
     screen.print(
-      found === undefined ? formatProgramHelp(width) : await formatCommandHelp(...found, width, await loadChoices()),
+      found === undefined
+        ? formatProgramHelp(width)
+        : await formatCommandHelp(...found, { width, choices: await loadChoices(), showsAll }),
     );
     return 0;
   }

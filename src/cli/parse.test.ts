@@ -18,6 +18,8 @@ test.each([
   ['explore --test-count 3 --workloads set --env sim', 'explore --seeds 3 --workload set --env sim'],
   ['matrix --systems raft --nemeses kill --workloads set', 'matrix --system raft --nemesis kill --workload set'],
   ['bugs --twin-runs 1', 'bugs --control-runs 1'],
+  ['replay --test-count 3', 'replay --repeat 3'],
+  ['analyze --json', 'check --json'],
   ['runs --history h', 'runs --past-results h'],
 ])('harness %s is the same as harness %s', async (aliased, current) => {
   expect(await parse(aliased)).toEqual(await parse(current));
@@ -31,12 +33,22 @@ test('positional arguments stay strings, even a dash or a number', async () => {
 
 test.each([
   ['serve --weather x', 'Unknown flag of harness serve "--weather".'],
-  ['test --system', '--system needs a value. See harness test --help.'],
-  ['test --set', '--set needs a value. See harness test --help.'],
-  ['test --json=yes', '--json takes no value. Write --json or --no-json.'],
+  ['test --system', '--system needs a value. See harness test --help-all.'],
+  ['test --set', '--set needs a value. See harness test --help-all.'],
+  ['test --seed --json', '--seed needs a value.'],
+  ['test --no-system', 'Unknown flag of harness test "--no-system".'],
+  ['test -x', 'Unknown flag of harness test "-x".'],
+  ['test -5x', 'Unknown flag of harness test "-5".'],
+  ['test --constructor', 'Unknown flag of harness test "--constructor".'],
+  ['runs --json=yes', '--json takes no value. Write --json or --no-json.'],
   ['replay a b', 'Unexpected argument "b". See harness replay --help.'],
 ])('harness %s is rejected', async (line, message) => {
   await expect(parse(line)).rejects.toThrow(message);
+});
+
+test('--json prints, saves a file, or does both', async () => {
+  expect(await parse('merge --json=a.json --json b')).toEqual({ stores: ['b'], json: true, 'json-file': 'a.json' });
+  expect(await parse('merge --json=false')).toEqual({ stores: [], json: false });
 });
 
 test('every example in the help parses', async () => {

@@ -4,7 +4,7 @@ import { UsageError } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
 import { currentFlagName } from '../core/aliases.ts';
 import type { Command } from './commands.ts';
-import { type Flag, type Flags, visibleFlags } from './flag-definitions.ts';
+import { type Flag, type Flags, toggle, visibleFlags } from './flag-definitions.ts';
 import type { FlagValues } from './flag-values.ts';
 
 interface Syntax {
@@ -22,8 +22,13 @@ export function parseFlags(args: readonly string[], syntax: Syntax): FlagValues 
   const { name, flags, positional } = syntax;
   const ownArgs = beforeSeparator(args);
   const words = ownArgs.map((word) => resolveAlias(expandShortFlag(word, flags), flags));
-  for (const word of words) rejectSwitchValue(word, flags);
-  const { _: rest, $0: _program, ...values } = parseWithYargs([...words, ...args.slice(ownArgs.length)], syntax);
+  const accepted = { ...flags, ...listFileFlags(flags), verbose: toggle('') };
+  const spelled = words.map((word) => spellFileFlag(word, flags));
+  for (const [index, word] of spelled.entries()) validateWord(word, spelled[index + 1], { name, flags: accepted });
+  const { _: rest, $0: _program, ...values } = parseLeniently([...spelled, ...args.slice(ownArgs.length)], accepted);
+  // A word such as -5x is a value after a flag, and otherwise a group of short flags.
+  const unknown = Object.keys(values).find((key) => !Object.hasOwn(accepted, key));
+  if (unknown !== undefined) throw unknownFlag(`-${unknown}`, syntax);
   const [extra] = positional?.isVariadic === true ? [] : rest.slice(positional === undefined ? 0 : 1);
   if (extra !== undefined) throw new UsageError(`Unexpected argument "${extra}". See harness ${name} --help.`);
   if (positional === undefined) return values;
@@ -41,37 +46,40 @@ const expandShortFlag = (word: string, flags: Flags): string => {
 
 /** Resolves an alias only if this command has the flag, so that errors quote unknown flags as they were typed. */
 const resolveAlias = (word: string, flags: Flags): string =>
-  word.replace(/(?<=^--)[^=]+/, (flag) => (Object.hasOwn(flags, currentFlagName(flag)) ? currentFlagName(flag) : flag));
-
-/** Yargs would silently read any value except `true` as false. */
-function rejectSwitchValue(word: string, flags: Flags): void {
-  const flag = /^--([^=]+)=(?!(?:true|false)$)/.exec(word)?.[1];
-  if (flag !== undefined && Object.hasOwn(flags, flag) && flags[flag]?.value === undefined)
-    throw new UsageError(`--${flag} takes no value. Write --${flag} or --no-${flag}.`);
-}
-
-function parseWithYargs(words: readonly string[], syntax: Syntax) {
-  const options = Object.entries(syntax.flags).map(([name, flag]) => [name, toYargsOption(flag)] as const);
-  return (
-    yargs([...words])
-      // `explainFailure` matches the English messages.
-      .locale('en')
-      .parserConfiguration({
-        'camel-case-expansion': false,
-        'dot-notation': false,
-        'parse-numbers': false,
-        'parse-positional-numbers': false,
-      })
-      .help(false)
-      .version(false)
-      .options({ ...Object.fromEntries(options), verbose: { type: 'boolean' } })
-      .strictOptions()
-      .exitProcess(false)
-      .fail((message: string | null, error: Error | undefined) => {
-        throw error instanceof UsageError ? error : explainFailure(message ?? error?.message ?? '', syntax);
-      })
-      .parseSync()
+  word.replace(/(?<=^--)[^=]+/, (typed) =>
+    Object.hasOwn(flags, currentFlagName(typed))
+      ? currentFlagName(typed)
+      : (Object.keys(flags).find((name) => flags[name]?.alias === typed) ?? typed),
   );
+
+const listFileFlags = (flags: Flags): Flags =>
+  Object.fromEntries(
+    Object.entries(flags)
+      .filter(([, { takesFile }]) => takesFile === true)
+      .map(([name]) => [`${name}-file`, { value: 'FILE', description: '', isHidden: true }]),
+  );
+
+/** Turns `--json=FILE` into `--json-file=FILE`, because yargs has no flag with an optional value. */
+const spellFileFlag = (word: string, flags: Flags): string =>
+  word.replace(/(?<=^--)[^=]+(?==(?!(?:true|false)$))/, (name) =>
+    flags[name]?.takesFile === true ? `${name}-file` : name,
+  );
+
+/** Ignores the errors of yargs, which are only sentences. `validateWord` finds them instead. */
+function parseLeniently(words: readonly string[], flags: Flags) {
+  return yargs([...words])
+    .parserConfiguration({
+      'camel-case-expansion': false,
+      'dot-notation': false,
+      'parse-numbers': false,
+      'parse-positional-numbers': false,
+    })
+    .help(false)
+    .version(false)
+    .options(Object.fromEntries(Object.entries(flags).map(([name, flag]) => [name, toYargsOption(flag)])))
+    .exitProcess(false)
+    .fail(() => {})
+    .parseSync();
 }
 
 function toYargsOption({ value, isRepeatable, isOnByDefault }: Flag): Options {
@@ -79,12 +87,26 @@ function toYargsOption({ value, isRepeatable, isOnByDefault }: Flag): Options {
   return isRepeatable === true ? { type: 'string', array: true, nargs: 1 } : { type: 'string', requiresArg: true };
 }
 
-/** Rewords an error message from yargs. For an unknown flag, suggests the closest known one. */
-function explainFailure(message: string, { name, flags }: Syntax): UsageError {
-  const incomplete = /^Not enough arguments following: (.+)$/.exec(message)?.[1];
-  if (incomplete !== undefined) return new UsageError(`--${incomplete} needs a value. See harness ${name} --help.`);
-  const unknown = /^Unknown arguments?: ([^,]+)/.exec(message)?.[1];
-  if (unknown === undefined) return new UsageError(message);
-  const known = [...visibleFlags(flags).map(([spelling]) => spelling), '--verbose', '--help'];
-  return unknownName(`flag of harness ${name}`, `--${unknown}`, known);
+/** A lone dash and a negative number are values. */
+const isFlag = (word: string): boolean => /^-(?!$|\.?\d)/.test(word);
+
+/** @throws UsageError if `word` is an unknown flag, lacks its value, or has one that it does not take. */
+function validateWord(word: string, next: string | undefined, syntax: Omit<Syntax, 'positional'>): void {
+  if (!isFlag(word)) return;
+  const [, typed = '', given] = /^([^=]*)(?:=(.*))?$/s.exec(word) ?? [];
+  const find = (spell: (name: string) => string): Flag | undefined =>
+    Object.entries(syntax.flags).find(([name]) => spell(name) === typed)?.[1];
+  const negated = find((name) => `--no-${name}`);
+  if (negated !== undefined && negated.value === undefined && given === undefined) return;
+  const flag = find((name) => `--${name}`);
+  if (flag === undefined) throw unknownFlag(typed, syntax);
+  if (flag.value === undefined && !['true', 'false', undefined].includes(given))
+    throw new UsageError(`${typed} takes no value. Write ${typed} or --no-${typed.slice(2)}.`);
+  if (flag.value !== undefined && given === undefined && (next === undefined || isFlag(next)))
+    throw new UsageError(`${typed} needs a value. See harness ${syntax.name} --help-all.`);
+}
+
+function unknownFlag(typed: string, { name, flags }: Omit<Syntax, 'positional'>): UsageError {
+  const known = new Set([...visibleFlags(flags).map(([spelling]) => spelling), '--verbose', '--help', '--help-all']);
+  return unknownName(`flag of harness ${name}`, typed, [...known]);
 }

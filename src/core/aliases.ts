@@ -23,6 +23,13 @@ const renamedFlags = aliases({
 /** Synonyms that are not rewritten in stored flags, because a matrix record stores its lists under the plural names. */
 const flagSynonyms = aliases({ 'test-count': 'seeds', systems: 'system', workloads: 'workload', nemeses: 'nemesis' });
 
+/** The flags that became settings of `--fault-pattern`, in the order in which commands list them. */
+export const faultPatternSettings: Aliases = aliases({
+  'fault-bursts': 'timeout',
+  'quorum-churn': 'changes',
+  'churn-profile': 'profile',
+});
+
 const networkKeys = aliases({
   slowest: 'slow-max',
   old: 'late-duplicate',
@@ -130,6 +137,27 @@ export function upgradeTitle(title: string): string {
 
 /** A flag and its value, if it has one. The value is a plain word, or in single quotes and may then contain `'\''`. */
 const flagWithValue = /(?<=^| )--([\w-]+)( '(?:[^']|'\\'')*'| (?!--)\S+)?/g;
+
+/** The flags that an older `test` command has in place of one `--fault-pattern`. */
+const separatePatternFlags =
+  /(?: --fault-pattern (\w+))? --fault-bursts (\S+)(?: --quorum-churn (\d+))?(?: --churn-profile (\S+))?/;
+
+/** Upgrades the arguments of a stored `test` command. */
+export const upgradeTestCommand = (command: string, tested: Tested): string =>
+  upgradeCommand(command, tested).replace(
+    separatePatternFlags,
+    (_match, name?: string, timeout?: string, changes?: string, profile?: string) =>
+      ` --fault-pattern ${formatFaultPattern(name ?? (changes === undefined ? 'bursts' : 'churn'), { timeout, changes, profile })}`,
+  );
+
+/** Formats the value of `--fault-pattern`. */
+export const formatFaultPattern = (
+  name: string,
+  settings: { readonly [key: string]: string | number | undefined },
+): string =>
+  [name, ...Object.entries(settings).flatMap(([key, value]) => (value === undefined ? [] : `${key}=${value}`))].join(
+    ',',
+  );
 
 /** Upgrades a stored command line. */
 export const upgradeCommand = (command: string, tested: Tested): string =>

@@ -41,6 +41,8 @@ export interface RunReport {
    * repeat the run.
    */
   readonly planCommand?: string;
+  /** Missing in older reports. */
+  readonly identity?: PlanIdentity;
   readonly outcome: RunOutcome;
   /** The failures of the run: violated claims first, then by time. Missing in older reports. */
   readonly incidents?: readonly Incident[];
@@ -369,4 +371,12 @@ export interface FindingReport {
   readonly text: string;
   /** For missed availability: the calls that did not succeed, one line per function, node and outcome. */
   readonly details?: readonly string[];
+}
+
+/** The fields that all runs of a plan have in common, whatever their seed. */
+export interface PlanIdentity {
+  /** The flags of the `test` command, without the seed and the results folder. */
+  readonly plan: string;
+  /** The options that differ from the defaults: `reads=local, keys=10`. */
+  readonly set: string;
 }

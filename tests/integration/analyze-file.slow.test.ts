@@ -1,4 +1,4 @@
-/** Tests `harness analyze` on history files from other tools. */
+/** Tests `harness check` on history files from other tools. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { execa } from 'execa';

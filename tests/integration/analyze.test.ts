@@ -1,4 +1,4 @@
-/** Tests `harness analyze` on intact and damaged run folders. */
+/** Tests `harness check` on intact and damaged run folders. */
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { TempProject } from './temp-project.ts';

@@ -24,15 +24,15 @@ describe('bad arguments', () => {
   const cases: readonly (readonly [readonly string[], string])[] = [
     [
       [],
-      'Choose a command: test, explore, matrix, bugs, maelstrom, analyze, replay, shrink, runs, serve, merge, list, init, doctor, images, clean, completion. See harness --help.',
+      'Choose a command: test, explore, matrix, bugs, maelstrom, check, replay, shrink, runs, serve, merge, list, init, doctor, images, clean, completion. See harness --help.',
     ],
     [
       ['tets'],
-      'Unknown command "tets". Did you mean test? Known: analyze, bugs, clean, completion, doctor, explore, images, init, list, maelstrom, matrix, merge, replay, runs, serve, shrink, test.',
+      'Unknown command "tets". Did you mean test? Known: bugs, check, clean, completion, doctor, explore, images, init, list, maelstrom, matrix, merge, replay, runs, serve, shrink, test.',
     ],
     [
-      ['anlyze', 'history.jsonl'],
-      'Unknown command "anlyze". Did you mean analyze? Known: analyze, bugs, clean, completion, doctor, explore, images, init, list, maelstrom, matrix, merge, replay, runs, serve, shrink, test.',
+      ['chek', 'history.jsonl'],
+      'Unknown command "chek". Did you mean check? Known: bugs, check, clean, completion, doctor, explore, images, init, list, maelstrom, matrix, merge, replay, runs, serve, shrink, test.',
     ],
     [
       ['list', 'rfat'],
@@ -44,7 +44,7 @@ describe('bad arguments', () => {
       '--measured always measures all systems. Remove either raft or --measured.',
     ],
     [['check', 'a', 'b'], 'Unexpected argument "b". See harness check --help.'],
-    [['test', '--system'], '--system needs a value. See harness test --help.'],
+    [['test', '--system'], '--system needs a value. See harness test --help-all.'],
     [
       ['test', '--env', 'sim'],
       `Choose a system to test: --system ${allSystems.join(' | ')}. For a node program, use --bin FILE.`,
@@ -153,7 +153,7 @@ describe('bad arguments', () => {
     ],
     [
       ['test', '--system', 'raft', '--env', 'local', '--network', 'loss=0.1'],
-      '--network and --latency work only in simulation and for node programs. Add --env sim, or remove the flag.',
+      '--network works only in simulation and for node programs. Add --env sim, or remove the flag.',
     ],
     [explore('--env smi'), 'Unknown environment "smi". Did you mean sim? Known: sim.'],
     [explore('--seeds 0'), '--seeds must be a whole number from 1 to 1000000000000; got 0.'],

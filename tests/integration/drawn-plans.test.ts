@@ -63,7 +63,7 @@ it('the focused search adds clock faults to quorum churn only if they are select
 it('the command that repeats a seed keeps its churn profile and --no-assertions', () => {
   const commands = drawPlans({ assertions: false }, 'focused').map((test) => repeatCommand(test, 'harness'));
   expect(commands.filter((command) => !command.includes(' --no-assertions'))).toEqual([]);
-  expect(commands).toContainEqual(expect.stringContaining('--churn-profile elections'));
+  expect(commands).toContainEqual(expect.stringContaining(',profile=elections'));
 });
 
 it('fault bursts are valid plans even if the longest timeout is a millisecond', () => {
@@ -96,11 +96,11 @@ it('only the selected nemeses are drawn, and late messages require the packets n
 it.each([
   [
     { nodeCount: 2, nemesis: 'kill' },
-    '--quorum-churn needs at least 3 nodes, so that the majority can change. Raise --node-count.',
+    '--fault-pattern churn needs at least 3 nodes, so that the majority can change. Raise --node-count.',
   ],
   [
     { nemesis: 'membership' },
-    '--quorum-churn needs a nemesis that can remove nodes from the quorum. Add partition, pause, kill or packets.',
+    '--fault-pattern churn needs a nemesis that can remove nodes from the quorum. Add partition, pause, kill or packets.',
   ],
 ])('quorum churn is rejected if it is impossible: %j', (given, message) => {
   expect(() =>

@@ -53,7 +53,7 @@ describe('harness explore', () => {
     expect(readdirSync(project.path('one/raft-register-partition'))).toContain('latest');
     const command = failure?.command ?? '';
     expect(command).toMatch(
-      /^\S*harness test --system raft --bug stale-read .*--quorum-churn \d+.* --env sim --seed \d+$/,
+      /^\S*harness test --system raft --bug stale-read .*--fault-pattern churn,\S*changes=\d+.* --env sim --seed \d+$/,
     );
     const again = await project.harness(...command.split(' ').slice(1), '--store', 'two', '--json');
     expect(again.code).toBe(1);

@@ -40,8 +40,19 @@ describe('plans', () => {
       expect(long.plan).not.toHaveProperty('faultPattern');
   });
 
-  test('--fault-bursts implies bursts', () => {
+  test('a timeout implies bursts', () => {
     expect(plan({ faultBursts: 2 }).plan.faultPattern).toBe('bursts');
+  });
+
+  test.each([
+    [{ faultPattern: 'bursts' }, /--fault-pattern bursts,timeout=[\d.]+ /],
+    [{ faultPattern: 'churn' }, /--fault-pattern churn,timeout=[\d.]+,changes=40 /],
+    [
+      { faultBursts: 2, quorumChurn: 5, churnProfile: 'elections' },
+      /--fault-pattern churn,timeout=2,changes=5,profile=elections /,
+    ],
+  ])('in simulation, %j is printed as one flag with all its settings', (request, flag) => {
+    expect(repeatCommand(plan(request, 'sim'), 'harness')).toMatch(flag);
   });
 
   test.each([
@@ -49,8 +60,8 @@ describe('plans', () => {
     [{ faultPattern: 'churn', nodeCount: 2 }, 'needs at least 3 nodes'],
     [{ faultPattern: 'bursts', nemesis: 'packets' }, 'needs partition, kill, pause or power'],
     [{ faultPattern: 'bursts', nemesis: 'kill:all' }, 'Use kill instead of kill:all'],
-    [{ faultPattern: 'long', faultBursts: 1 }, 'has no fault bursts'],
-    [{ quorumChurn: 5, faultBursts: 1 }, 'use --fault-pattern churn'],
+    [{ faultPattern: 'long', faultBursts: 1 }, 'takes no timeout'],
+    [{ quorumChurn: 5, faultBursts: 1 }, 'only in simulation'],
   ])('rejects %j', (request, message) => {
     expect(() => plan(request)).toThrow(message);
   });

@@ -11,7 +11,7 @@ it('a run with fault bursts replays exactly, and its schedule works with another
   using project = new TempProject();
   const first = await project.inProcess(
     'test',
-    ...`${short} --nemesis kill,partition --fault-bursts 0.5 --seed 3`.split(' '),
+    ...`${short} --nemesis kill,partition --fault-pattern bursts,timeout=0.5 --seed 3`.split(' '),
   );
   const events = /trace {7}([\d,]+) events/.exec(first.out)?.[1];
   const again = await project.inProcess('replay');
@@ -53,7 +53,7 @@ it('an invalid schedule is rejected', async () => {
 
 it('a run with quorum churn and replayed messages ends after its last move, and replays exactly', async () => {
   using project = new TempProject();
-  const words = '--time-limit 1000 --fault-bursts 1 --quorum-churn 8 --network replay=0.9,replay-max-age=9000';
+  const words = '--time-limit 1000 --fault-pattern churn,timeout=1,changes=8 --network replay=0.9,replay-max-age=9000';
   const system = '--env sim --system raft --node-count 3 --nemesis kill,partition,packets,membership --seed 3';
   const first = await project.inProcess('test', ...`${system} ${words}`.split(' '));
   const { command, durations, trace } = JSON.parse(
@@ -64,17 +64,6 @@ it('a run with quorum churn and replayed messages ends after its last move, and 
   expect(durations.run).toBeLessThan(100);
   const again = await project.inProcess('replay');
   expect(again.out).toContain(`steps       the same ${trace?.events.toLocaleString('en')} events as before`);
-});
-
-it('--quorum-churn without --fault-bursts is rejected', async () => {
-  using project = new TempProject();
-  const { code, err } = await project.inProcess('test', ...`${short} --nemesis kill --quorum-churn 8`.split(' '));
-  expect([code, err]).toMatchInlineSnapshot(`
-    [
-      254,
-      "--quorum-churn requires --fault-bursts with the longest timeout of the system in seconds. Add --fault-bursts 1, for example.",
-    ]
-  `);
 });
 
 it('a replay omits the nemesis variants that the system does not support', async () => {
@@ -103,7 +92,7 @@ it('a run is inconclusive if no write succeeded during quorum churn', async () =
   const { code, out } = await project.inProcess('test', ...words.split(' '));
   expect(code).toBe(2);
   expect(/No write succeeded.*/.exec(out)?.[0]).toMatchInlineSnapshot(
-    `"No write succeeded during quorum churn. Raise --quorum-churn, or check the node logs."`,
+    `"No write succeeded during quorum churn. Raise the changes of --fault-pattern, or check the node logs."`,
   );
 });
 

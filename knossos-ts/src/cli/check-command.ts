@@ -1,4 +1,4 @@
-/** Implements `knossos-ts check`. `harness analyze` calls the same code for a history file. */
+/** Implements `knossos-ts check`. `harness check` calls the same code for a history file. */
 import { existsSync, statSync } from 'node:fs';
 import { modelsAndLevels } from '../consistency/options.ts';
 import { overallVerdict } from '../consistency/verdict.ts';

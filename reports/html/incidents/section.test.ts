@@ -106,15 +106,15 @@ test('further incidents are collapsed to one line each', () => {
   );
 });
 
-test('anomalies that the claim allows are not called violations, and an older report suggests harness analyze', () => {
+test('anomalies that the claim allows are not called violations, and an older report suggests harness check', () => {
   const root = section(weakerClaim());
   expect(texts(root, 'h2')).toMatchInlineSnapshot(`
     [
       "Allowed anomalies",
     ]
   `);
-  expect(textOf(root)).toContain('Run harness analyze on the folder of this run to add the node logs and roles.');
-  expect(textOf(section(violated()))).not.toContain('harness analyze');
+  expect(textOf(root)).toContain('Run harness check on the folder of this run to add the node logs and roles.');
+  expect(textOf(section(violated()))).not.toContain('harness check');
 });
 
 test("the summary labels the store's likely cause as a hint, and escapes it", () => {

@@ -29,7 +29,7 @@ export function incidentsSection(run: RunReport, history: readonly HistoryEvent[
     <div class="section-head">
       <div>
         <h2 id="incidents-title">${incidentsTitle(run)}</h2>
-        ${run.incidents === undefined && html`<p>This report was written by an earlier version. Run harness analyze on the folder of this run to add the node logs and roles.</p>`}
+        ${run.incidents === undefined && html`<p>This report was written by an earlier version. Run harness check on the folder of this run to add the node logs and roles.</p>`}
       </div>
     </div>
     <article class="card" data-incident aria-label="${formatTitle(first)}">

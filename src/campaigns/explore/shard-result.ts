@@ -20,6 +20,8 @@ export interface ShardResult {
   readonly checksDeterminism: boolean;
   readonly seconds: number;
   readonly totals: SeedTotals;
+  /** Whether the shard ran for the whole time of `--for`. Missing in older results. */
+  readonly isOutOfTime?: boolean;
   /** The commands that repeat the failures, by seed. */
   readonly commands: { readonly [seed: string]: string };
 }
@@ -38,9 +40,11 @@ export function readShardResult(store: string, record: string): ShardResult | nu
   return part?.schema === 1 ? { ...part, asked: upgradeFlags(part.asked) } : null;
 }
 
-/** Returns how many seeds the shard has yet to run. A shard that stopped at a failure has none left. */
-export function countRemainingSeeds({ totals, wanted, keepGoing }: ShardResult, shard: Shard): number {
-  return !keepGoing && totals.failures.length > 0 ? 0 : seedRange(shard, wanted).count - totals.count;
+/** Returns how many seeds the shard has yet to run. A shard that stopped at a failure, or at the end of its time, has none left. */
+export function countRemainingSeeds({ totals, wanted, keepGoing, isOutOfTime }: ShardResult, shard: Shard): number {
+  return isOutOfTime === true || (!keepGoing && totals.failures.length > 0)
+    ? 0
+    : seedRange(shard, wanted).count - totals.count;
 }
 
 export type MergedResults = Pick<ShardResult, 'totals' | 'seconds' | 'commands'>;

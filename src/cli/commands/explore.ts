@@ -14,6 +14,7 @@ import { faultNemesisNames, randomPrimaryRemarks } from '../../run/plan/plan.ts'
 import { formatShard, seedRange } from '../../run/plan/shard.ts';
 import { type Seeds, isOnlyExit, pastExits } from '../../campaigns/run-seeds.ts';
 import { type SeedResult, isFailing } from '../../campaigns/seed-result.ts';
+import type { SeedTotals } from '../../campaigns/seed-totals.ts';
 import type { RunSummary, Shard } from '../../report/run-summary.ts';
 import { type Campaign, type CampaignResult, type SavedRun, logProgress, runCampaign } from '../execution/campaign.ts';
 import {
@@ -28,6 +29,9 @@ import {
 import { catalogue as own } from '../catalogue.ts';
 import { type Configured, configure } from '../configuration.ts';
 import { simulated } from '../execution/environments.ts';
+import { readFaultPattern } from '../execution/fault-pattern-flag.ts';
+import { readNetwork } from '../execution/latency.ts';
+import { type TimeBudget, judgeWithinBudget, readTimeBudget, seedsPerMachine } from '../execution/time-budget.ts';
 import { readKeepData } from '../execution/keep-data.ts';
 import { type FlagValues, readCount, defaultResultsFolder, readString } from '../flag-values.ts';
 import { describeOmittedFaults } from '../execution/omitted-faults.ts';
@@ -70,21 +74,15 @@ export async function exploreCommand(given: FlagValues, terminal: Terminal): Pro
   requireFolder(command.store, '--store');
   const system = catalogue.systems[request.system];
   const kind = system?.kind ?? 'protocol';
-  const wanted = readCount(flags, 'seeds', defaultSeeds[kind], undefined, maxSeeds);
+  const { wanted, first, count, shard, budget } = readSeeds(flags, request.seed, defaultSeeds[kind]);
   const twice = readCount(flags, 'check-determinism', 0);
-  if (request.seed > Number.MAX_SAFE_INTEGER - wanted + 1)
-    throw new UsageError(`--seed ${request.seed} is too large for ${wanted} seeds. Use a smaller one.`);
-  const shard = parseShardFlag(flags);
-  const { skipped, count } = shard === null ? { skipped: 0, count: wanted } : seedRange(shard, wanted);
-  const first = request.seed + skipped;
+  const jobs = readCount(flags, 'jobs', availableParallelism());
   const swarmFor = (base: PlanRequest, storeTimeout?: number) =>
     createSwarm(base, command.chosen, catalogue, parseSearch(flags), storeTimeout);
   // Validate the arguments before anything is printed or run.
   const uncalibrated = swarmFor(request);
   const announce = json ? terminal.note : (text: string) => rows.print(text);
-  announce(
-    `Exploring ${request.system} in simulation: ${pluralize(count, 'seed')}, starting at ${first}${shard === null ? '' : ` (shard ${formatShard(shard)})`}.`,
-  );
+  announce(`Exploring ${request.system} in simulation: ${describeSeeds(flags, { first, count, shard, budget })}.`);
   const omitted = describeOmittedFaults(command);
   if (omitted !== null) announce(omitted);
   if (system?.leadership === 'leaderless')
@@ -92,13 +90,15 @@ export async function exploreCommand(given: FlagValues, terminal: Terminal): Pro
       announce(remark);
   for (const remark of campaignRemarks(planTest({ ...command, request: uncalibrated(first) }, first))) announce(remark);
   const options: Omit<ExploreOptions, 'draw'> = {
-    seeds: { first, count, keepGoing: flags['keep-going'] === true },
+    seeds: { first, count, keepGoing: flags['keep-going'] === true, isOutOfTime: budget?.isUsed },
     totalSeeds: wanted,
     shard,
+    budget,
+    jobs,
     determinismSeeds: twice,
     isSupervised: kind !== 'protocol',
     // A file that `--system` names has to stay in the printed commands.
-    workFlags: selectWorkFlags({ ...given, env: undefined }),
+    workFlags: selectWorkFlags({ ...given, ...withoutAliases(given), env: undefined }),
     shrinks: flags['shrink'] !== false,
     verbose: flags['verbose'] === true || rows.isQuiet,
   };
@@ -115,11 +115,46 @@ export async function exploreCommand(given: FlagValues, terminal: Terminal): Pro
   return interruptible(terminal.note, work, 'Interrupted: reporting the results so far.');
 }
 
+interface SeedRange extends Pick<ExploreOptions, 'shard' | 'budget'>, Pick<Seeds, 'first' | 'count'> {}
+
+/** Returns the seeds of this machine. `wanted` is the number of seeds over all shards. */
+function readSeeds(flags: FlagValues, seed: number, fallback: number): SeedRange & { readonly wanted: number } {
+  const [shard, budget] = [parseShardFlag(flags), readTimeBudget(flags)];
+  const unlimited = Math.min(maxSeeds, seedsPerMachine * (shard?.count ?? 1));
+  const wanted = readCount(flags, 'seeds', budget === null ? fallback : unlimited, undefined, maxSeeds);
+  if (seed > Number.MAX_SAFE_INTEGER - wanted + 1)
+    throw new UsageError(`--seed ${seed} is too large for ${wanted} seeds. Use a smaller one.`);
+  const { skipped, count } = shard === null ? { skipped: 0, count: wanted } : seedRange(shard, wanted);
+  return { wanted, first: seed + skipped, count, shard, budget };
+}
+
+function describeSeeds(flags: FlagValues, { first, count, shard, budget }: SeedRange): string {
+  const seeds = pluralize(count, 'seed');
+  const amount =
+    budget === null ? seeds : `${flags['seeds'] === undefined ? 'new seeds' : `up to ${seeds}`} for ${budget.text}`;
+  return `${amount}, starting at ${first}${shard === null ? '' : ` (shard ${formatShard(shard)})`}`;
+}
+
+/** Returns the overrides with which printed commands use `--network` and `--fault-pattern` instead of their aliases. */
+const withoutAliases = (flags: FlagValues): FlagValues => ({
+  network: readNetwork(flags),
+  latency: undefined,
+  'latency-dist': undefined,
+  ...(flags['fault-bursts'] === undefined
+    ? {}
+    : { 'fault-pattern': `timeout=${readString(flags, 'fault-bursts')}`, 'fault-bursts': undefined }),
+});
+
 /** The other defaults of the configuration are meant for `test`. They would pin the options that each seed draws. */
 const configurableFlags = ['system', 'workload', 'reporter', 'keep-data'];
 
 async function configureExploration(given: FlagValues): Promise<Configured> {
   requireSimulation(given);
+  const { name, settings } = readFaultPattern(given);
+  if (name !== undefined || Object.keys(settings).some((key) => key !== 'fault-pattern timeout'))
+    throw new UsageError(
+      'In harness explore, each seed draws its own pattern, so --fault-pattern takes only timeout=TIME. To change the mix, use --search.',
+    );
   const configured = await configure(given, own);
   const { catalogue, flags } = configured;
   // A store may work only with the configured number of nodes.
@@ -139,6 +174,9 @@ interface ExploreOptions {
   /** The number of seeds over all shards. */
   readonly totalSeeds: number;
   readonly shard: Shard | null;
+  readonly budget: TimeBudget | null;
+  /** The maximum number of seeds that run at once. */
+  readonly jobs: number;
   /** How many seeds are run twice, counted from the first seed of the first shard. */
   readonly determinismSeeds: number;
   /** Whether the system is a node program or a store. Its first seed and every failure are then run twice. */
@@ -154,15 +192,22 @@ interface ExploreOptions {
 
 async function explore(command: TestCommand, options: ExploreOptions, signal: AbortSignal): Promise<number> {
   const { terminal, json, chosen, rows } = command;
-  const { seeds, totalSeeds, shard, determinismSeeds, draw, workFlags, shrinks, verbose } = options;
+  const { seeds, shard, budget, determinismSeeds, draw, workFlags, shrinks, verbose } = options;
   const fullCommand = (seed: number): string =>
     repeatCommand(planTest({ ...command, request: draw(seed) }, seed), programName());
   const summary: string[] = [];
   const willShrink = ({ failing }: Exploration): boolean => shrinks && failing !== null;
+  const isCutShort = ({ count }: SeedTotals): boolean => signal.aborted && count < seeds.count;
   const campaign: Campaign<Exploration> = {
     seeds,
     requestFor: draw,
-    judge: (totals) => judgeExploration(totals, seeds.count),
+    judge: (totals) =>
+      budget === null
+        ? judgeExploration(totals, seeds.count)
+        : judgeWithinBudget(
+            totals,
+            isCutShort(totals) ? `The search was interrupted before the end of --for ${budget.text}.` : null,
+          ),
     determinism: checkDeterminism(command, options),
     selectSeedsToSave: ({ failures }) => failures.slice(0, maxSavedRuns),
     onResult: followSeeds(command, seeds),
@@ -176,9 +221,10 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
     },
     printSummary: verbose && !json ? (text) => void summary.push(text) : null,
   };
-  await using pool = new SeedPool(chosen.reason, availableParallelism());
+  await using pool = new SeedPool(chosen.reason, options.jobs);
   const result = await runCampaign(command, campaign, pool, signal);
   const { report, totals, seconds } = result;
+  const isOutOfTime = budget?.isUsed() === true && !isCutShort(totals);
   const shrunk = shrinks ? await shrinkFirst(command, draw, result.saved, pool, signal) : null;
   const shrunkRun = locateShrunkRun(command.store, shrunk?.summary);
   if (json && willShrink(report)) terminal.print(formatJson(report, seconds, fullCommand, shrunkRun));
@@ -191,7 +237,14 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
       fullCommand,
       shortCommand: (seed: number) => singleSeedCommand(workFlags, seed),
     };
-    const details = { exploration: report, requested: seeds.count, seconds, checksDeterminism, verbose, saved };
+    const details = {
+      exploration: report,
+      requested: budget === null ? seeds.count : totals.count,
+      seconds,
+      checksDeterminism,
+      verbose,
+      saved,
+    };
     rows.print(
       formatDetails({ ...details, ...commands, summary: (verbose ? shrunk?.text : undefined) ?? summary.join('\n') }),
     );
@@ -199,18 +252,14 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
   for (const warning of result.saved.flatMap(formatSaveWarnings)) terminal.note(warning);
   if (report.outcome.exitCode === 0) noteUnusedNemeses(command, totals.nemeses);
   rows.add(summarize(command, options, { ...result, shrunk: shrunk?.summary }, fullCommand));
-  if (shard !== null) {
-    const commands = Object.fromEntries(totals.failures.map(({ seed }) => [seed, fullCommand(seed)]));
-    const settings = { asked: workFlags, wanted: totalSeeds, keepGoing: seeds.keepGoing, checksDeterminism };
-    saveShardResult(command, { schema: 1, ...settings, seconds, totals, commands });
-  }
+  if (shard !== null) saveShardResult(command, options, { seconds, totals, isOutOfTime }, fullCommand);
   const record = await rows.end(report.outcome.exitCode, (whole) => (shard === null ? whole : { ...whole, shard }));
   return record.exitCode;
 }
 
 /** Returns an `onResult` callback that logs the progress, and explains why the search goes on after an exit. */
 function followSeeds({ terminal, rows }: TestCommand, seeds: Seeds): (result: SeedResult) => void {
-  const log = logProgress(terminal.note, rows.progressEvery, seeds.count);
+  const log = logProgress(terminal.note, rows.progressEvery, seeds.isOutOfTime === undefined ? seeds.count : null);
   let explains = seeds.looksPastExits === true && seeds.keepGoing !== true;
   return (result) => {
     log(result);
@@ -270,7 +319,7 @@ function noteUnusedNemeses(command: TestCommand, used: readonly string[]): void 
 /** Returns the row that represents the exploration in the command record. */
 function summarize(
   command: TestCommand,
-  { seeds: { first, count }, shard, workFlags }: ExploreOptions,
+  { seeds: { first, count }, shard, budget, workFlags }: ExploreOptions,
   result: CampaignResult<Exploration> & Pick<RunSummary, 'shrunk'>,
   fullCommand: (seed: number) => string,
 ): RunSummary {
@@ -281,7 +330,7 @@ function summarize(
     ...identifyTest(test, repeatCommand(test, programName()), nemesis),
     repeat: fullCommand(totals.count === 0 ? first : representativeSeed(report, totals)),
   };
-  const missing = count - totals.count;
+  const missing = budget === null ? count - totals.count : 0;
   const rest = shard === null ? { seed: first + totals.count, seeds: missing } : { shard: formatShard(shard) };
   const left = missing === 0 ? null : { count: missing, why: '', repeat: formatCommand('explore', workFlags, rest) };
   const kept = savedRunRow(saved.find(({ run }) => run !== null)?.run ?? null);
@@ -290,9 +339,21 @@ function summarize(
 }
 
 /** A write error is reported rather than thrown, so that the shard still shows its verdict. */
-function saveShardResult({ store, rows }: TestCommand, result: ShardResult): void {
+function saveShardResult(
+  { store, rows }: TestCommand,
+  { workFlags, totalSeeds, seeds, determinismSeeds }: ExploreOptions,
+  measured: Pick<ShardResult, 'seconds' | 'totals' | 'isOutOfTime'>,
+  fullCommand: (seed: number) => string,
+): void {
+  const commands = Object.fromEntries(measured.totals.failures.map(({ seed }) => [seed, fullCommand(seed)]));
+  const settings = {
+    asked: workFlags,
+    wanted: totalSeeds,
+    keepGoing: seeds.keepGoing,
+    checksDeterminism: determinismSeeds > 0,
+  };
   try {
-    writeShardResult(store, rows.id, result);
+    writeShardResult(store, rows.id, { schema: 1, ...settings, ...measured, commands });
   } catch (error) {
     rows.lose(
       'result of this shard',

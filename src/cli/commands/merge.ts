@@ -42,6 +42,7 @@ import { resumeCommand, showMatrix } from './matrix-run.ts';
 import { formatRunCommand } from '../execution/run-test.ts';
 import { createCommandRows } from '../results/row-reporters.ts';
 import type { Terminal } from '../terminal.ts';
+import { judgeWithinBudget } from '../execution/time-budget.ts';
 import { formatCommand, singleSeedCommand } from '../execution/work-flags.ts';
 import { requireFolder } from '../results/writable.ts';
 
@@ -123,6 +124,8 @@ const matrixWork = ({ asked, left }: NonNullable<CommandRecord['matrix']>): Work
   left: left.length === 0 ? null : pluralize(left.length, 'cell'),
 });
 
+const hasTimeBudget = ({ asked }: ShardResult): boolean => asked['for'] !== undefined;
+
 function explorationWork(store: string, { id, shard }: StoredShard['record']): Work {
   const part = readShardResult(store, id);
   if (part === null)
@@ -131,7 +134,7 @@ function explorationWork(store: string, { id, shard }: StoredShard['record']): W
         'rerun the shard.',
     );
   const left = countRemainingSeeds(part, shard);
-  return { asked: part.asked, left: left === 0 ? null : pluralize(left, 'seed') };
+  return { asked: part.asked, left: left === 0 ? null : hasTimeBudget(part) ? 'some time' : pluralize(left, 'seed') };
 }
 
 /**
@@ -224,9 +227,12 @@ async function judgeExplorationShards(
   const undecided = shards.find(({ record }) => record.exitCode === 2);
   const row = (deciding ?? undecided ?? shards[0])?.record.rows[0];
   if (part === undefined || row === undefined) return 2;
-  const { wanted, checksDeterminism } = part;
+  const { checksDeterminism } = part;
+  const isTimed = hasTimeBudget(part);
+  const wanted = isTimed ? totals.count : part.wanted;
+  const remaining = remainingShards(group, part, totals.count);
   const fullCommand = (seed: number): string => commands[seed] ?? '';
-  const explored = judgeExploration(totals, wanted);
+  const explored = isTimed ? judgeWithinBudget(totals, remaining?.why ?? null) : judgeExploration(totals, wanted);
   const all = shards.flatMap(({ record }) => record.rows);
   const folders = all.flatMap(({ folder, others = [] }) => [...(folder === null ? [] : [folder]), ...others]);
   const kept = deciding === undefined ? null : row;
@@ -242,7 +248,7 @@ async function judgeExplorationShards(
     rows.print(formatVerdict(explored));
     rows.print(formatDetails({ ...details, summary: '', runCommand, shortCommand, fullCommand }));
   } else json(formatJson(explored, seconds, fullCommand, shrunk));
-  const left = remainingShards(group, part, totals.count);
+  const left = isTimed ? null : remaining;
   const { startedAt } = timing;
   const runs = { kept, shrunk: kept?.shrunk, folders };
   rows.add(campaignRow({ identity: row, startedAt, seconds, report: explored, totals, left, ...runs }));

@@ -35,13 +35,11 @@ export function readFaultSchedule(saved: SavedRun): FaultSchedule {
   const file = scheduleFile(saved);
   if (!existsSync(file))
     throw new UsageError(
-      `${path} has no schedule.json, so its faults are unknown. To write the file: ${programName()} analyze ${quote(path)}`,
+      `${path} has no schedule.json, so its faults are unknown. To write the file: ${programName()} check ${quote(path)}`,
     );
   const schedule = readSavedSchedule(file, plan.liveness);
   if (schedule.timesFrom === undefined && schedule.faults.length > 0)
-    throw new UsageError(
-      `${file} is from an older version. To update the file: ${programName()} analyze ${quote(path)}`,
-    );
+    throw new UsageError(`${file} is from an older version. To update the file: ${programName()} check ${quote(path)}`);
   const faults = injectedFaults({ schedule, timeLimit: plan.timeLimit }, instant(0));
   return { faults, timeLimit: plan.timeLimit, liveness: plan.liveness };
 }

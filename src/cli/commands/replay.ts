@@ -29,7 +29,7 @@ import { findChangedBinaries, formatBinariesRow } from './changed-binaries.ts';
 import { type SavedRun, findOriginal, openSavedRun, resolveSimulated } from './saved-run.ts';
 
 export async function replayCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
-  const count = readCount(flags, 'test-count', 1);
+  const count = readCount(flags, 'repeat', 1);
   const original = await openSavedRun(flags);
   const saved = { ...original, plan: planReplay(original, readString(flags, 'bug')) };
   if (saved.plan.environment !== 'sim') {

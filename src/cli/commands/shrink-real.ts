@@ -63,7 +63,7 @@ export async function shrinkOnRealNodes(
     const saved = await save(original, shrunk.run, toShrinkage(original, before, shrunk));
     await showRun({ terminal, reports: original.reports, json }, saved);
     linkShrunkRun(original.store, saved, note);
-    const replay = `${formatRunCommand('replay', saved.folder?.path ?? '', original)} --test-count 10`;
+    const replay = `${formatRunCommand('replay', saved.folder?.path ?? '', original)} --repeat 10`;
     const lines = [
       ...describeNextSteps(saved, original.store),
       '',

@@ -34,7 +34,7 @@ function requireFailure(saved: SavedRun): FailedRun {
   const { path, report } = saved;
   if (report === null)
     throw new UsageError(
-      `${path} has no readable results.json, so its failure is unknown. Check it first: ${programName()} analyze ${quote(path)}`,
+      `${path} has no readable results.json, so its failure is unknown. Check it first: ${programName()} check ${quote(path)}`,
     );
   const failure = findFailure(report);
   if (failure === null)

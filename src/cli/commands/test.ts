@@ -174,7 +174,7 @@ async function runSingle(command: TestCommand, test: Test, signal: AbortSignal):
     await showRun({ ...command, skipped: skipsPages ? ['plots', 'html'] : [] }, finished);
     if (skipsPages && folder !== null)
       command.terminal.note(
-        `The page and the plots were skipped. To write them: ${formatRunCommand('analyze', folder.path, command)}`,
+        `The page and the plots were skipped. To write them: ${formatRunCommand('check', folder.path, command)}`,
       );
     command.rows.add({ ...summarizeRun(report, folder?.name ?? null), seconds: (performance.now() - start) / 1000 });
     if (finished.saveError !== null) command.rows.lose('run', finished.saveError);

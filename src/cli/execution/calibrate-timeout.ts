@@ -72,5 +72,5 @@ function describeStoreTimeout({ timeout, evidence }: Calibration, { system, plan
         : 'the store does not define status';
   const source =
     evidence === 'elections' ? 'the time of a failover in a calibration run' : `a default, because ${reason}`;
-  return `Timeout of the store: ${timeout} ms, ${source}. To change it, use --fault-bursts SECONDS.`;
+  return `Timeout of the store: ${timeout} ms, ${source}. To change it, use --fault-pattern timeout=TIME.`;
 }

@@ -226,11 +226,11 @@ async function runOnRealNodes(
   };
 }
 
-/** Returns an `onResult` callback that logs the progress of `total` seeds at most every `interval` milliseconds. */
+/** Returns an `onResult` callback that logs the progress of `total` seeds at most every `interval` milliseconds. `total` is null if it is unknown. */
 export function logProgress(
   note: (text: string) => void,
   interval: number,
-  total: number,
+  total: number | null,
 ): (result: SeedResult) => void {
   const start = performance.now();
   let next = start + interval;
@@ -242,6 +242,8 @@ export function logProgress(
     const now = performance.now();
     if (now < next) return;
     next = now + interval;
-    note(`${done} of ${total} seeds, ${formatSeedRate((1000 * done) / (now - start))}, ${failed} failed`);
+    note(
+      `${done}${total === null ? '' : ` of ${total}`} seeds, ${formatSeedRate((1000 * done) / (now - start))}, ${failed} failed`,
+    );
   };
 }

@@ -6,6 +6,7 @@ import { durationLimits } from '../../run/plan/plan.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { topologyNames } from '../../protocol/maelstrom/topologies.ts';
 import { type FlagValues, readNumber, readSeconds, readString } from '../flag-values.ts';
+import { readFaultPattern } from './fault-pattern-flag.ts';
 import { readNetwork } from './latency.ts';
 
 /** Returns undefined if `--nodes` was not given. */
@@ -31,6 +32,7 @@ export function readRequest(flags: FlagValues, systems: readonly string[]): Plan
   if (nodeNames !== undefined && flags['node-count'] !== undefined)
     throw new UsageError('--node-names already determines the number of nodes. Remove --node-count.');
   const topology = readTopology(flags);
+  const pattern = readFaultPattern(flags);
   return {
     system,
     bug: readString(flags, 'bug'),
@@ -44,10 +46,10 @@ export function readRequest(flags: FlagValues, systems: readonly string[]): Plan
     rate: readNumber(flags, 'rate'),
     timeLimit: readDuration(flags, 'time-limit'),
     nemesisInterval: readDuration(flags, 'nemesis-interval'),
-    faultBursts: readDuration(flags, 'fault-bursts'),
-    faultPattern: readString(flags, 'fault-pattern'),
-    quorumChurn: readNumber(flags, 'quorum-churn'),
-    churnProfile: readString(flags, 'churn-profile'),
+    faultBursts: readDuration(pattern.settings, 'fault-pattern timeout'),
+    faultPattern: pattern.name,
+    quorumChurn: readNumber(pattern.settings, 'fault-pattern changes'),
+    churnProfile: readString(pattern.settings, 'fault-pattern profile'),
     assertions: flags['assertions'] !== false,
     attemptTimeout: readDuration(flags, 'attempt-timeout'),
     operationTimeout: readDuration(flags, 'operation-timeout'),

@@ -5,7 +5,7 @@ import type { Progress } from '../../run/drive/phases.ts';
 import { defaultCheckLimits } from '../../run/judge/model-reports.ts';
 import { noClaimReason } from '../../run/judge/outcome.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
-import { bugDefaults, quote, repeatCommand } from '../../run/plan/command.ts';
+import { bugDefaults, identifyPlan, quote, repeatCommand } from '../../run/plan/command.ts';
 import { expand, type PlanRequest } from '../../run/plan/expand.ts';
 import { type Test, claimsNothing } from '../../run/plan/plan.ts';
 import { writeReports, type FinishedRun, type RunSettings, run } from '../../run/run.ts';
@@ -42,7 +42,7 @@ export const planTest = (
 
 /** Returns the fields of a row that identify the test. `command` is its repeat command. */
 export const identifyTest = (test: Test, command: string, nemesis: string = test.plan.nemeses.join(',')): Identity =>
-  identifyRun({ ...test.plan, nemesis, bugDefaults: bugDefaults(test) }, command);
+  identifyRun({ ...test.plan, nemesis }, identifyPlan(test), command);
 
 /** Returns the remarks to print before many seeds run: defaults that the planted bug changed, and a missing claim. */
 export const campaignRemarks = (test: Test): readonly string[] => [

@@ -28,7 +28,7 @@ export function createSwarm(
   storeTimeout?: number,
 ): (seed: number) => PlanRequest {
   if (!searches[search].hasBursts && request.faultBursts !== undefined)
-    throw new UsageError(`--search ${search} does not use fault bursts. Remove either --search or --fault-bursts.`);
+    throw new UsageError(`--search ${search} does not use fault bursts. Remove either --search or --fault-pattern.`);
   const choice = { ...chosen.environment, reason: chosen.reason };
   const widest = expandWidest(request, (one) => expand(one, choice, catalogue));
   const nodeCount = request.nodeCount ?? widest.bug?.nodeCount;

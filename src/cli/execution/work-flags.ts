@@ -11,6 +11,7 @@ const incidentalFlags = new Set([
   'store',
   'past-results',
   'json',
+  'json-file',
   'reporter',
   'resume',
   'jobs',
@@ -52,7 +53,7 @@ export function formatCommand(command: string, workFlags: FlagValues, overrides:
 
 /** Returns the `explore` command that runs only `seed`. The same flags and seed draw the same options. */
 export const singleSeedCommand = (flags: FlagValues, seed: number): string =>
-  formatCommand('explore', flags, { seed, seeds: 1, 'keep-going': undefined });
+  formatCommand('explore', flags, { seed, seeds: 1, for: undefined, 'keep-going': undefined });
 
 /** Reads `--shard`. Throws a UsageError without `--seed`, because each shard would then pick its own first seed. */
 export function parseShardFlag(flags: FlagValues): Shard | null {

@@ -108,8 +108,8 @@ test('the result file of an earlier command is removed at the start', () => {
 
 test('invalid names and paths are rejected before anything runs', () => {
   const refusal = (reporter: string) => () => createCommandRows('test', { store, reporter }, console as never, laptop);
-  expect(refusal('jsom')).toThrow('Unknown reporter "jsom". Did you mean json?');
+  expect(refusal('junti')).toThrow('Unknown reporter "junti". Did you mean junit?');
   expect(refusal('brief=x')).toThrow('The reporter brief does not write a file. Use --reporter brief.');
-  expect(refusal('json=')).toThrow('--reporter json=FILE must be a file');
+  expect(refusal('json=')).toThrow('--json=FILE must be a file');
   expect(refusal('console,brief')).toThrow('--reporter takes only one log format. Keep console or brief.');
 });

@@ -45,7 +45,11 @@ export function createCommandRows(
   };
   const history = readString(flags, 'past-results');
   if (history !== undefined) requireFolder(history, '--past-results');
-  const chosen = chooseReporters(readString(flags, 'reporter'), json, host);
+  const jsonFile = readString({ json: flags['json-file'] }, 'json');
+  const chosen = [
+    ...chooseReporters(readString(flags, 'reporter'), json, host),
+    ...(jsonFile === undefined ? [] : [parseReporter(`json=${jsonFile}`)]),
+  ];
   return new CommandRows({
     command,
     store,
@@ -79,12 +83,20 @@ function chooseReporters(given: string | undefined, json: boolean, host: Host): 
 function parseReporter(word: string): Choice {
   const [, name = '', file] = /^([^=]*)(?:=(.*))?$/s.exec(word) ?? [];
   const kind = Object.entries(rowReporters).find(([known]) => known === name)?.[1];
-  if (kind === undefined) throw unknownName('reporter', name, Object.keys(rowReporters));
+  if (kind === undefined)
+    throw unknownName(
+      'reporter',
+      name,
+      Object.keys(rowReporters).filter((known) => known !== 'json'),
+    );
   if (file !== undefined && kind.kind === 'log')
     throw new UsageError(`The reporter ${name} does not write a file. Use --reporter ${name}.`);
-  if (file !== undefined) requireFile(file, `--reporter ${name}=FILE`);
+  if (file !== undefined) requireFile(file, fileFlag(name));
   return { name, kind, file };
 }
+
+/** `--reporter json` is an alias of `--json=FILE`. */
+const fileFlag = (name: string): string => (name === 'json' ? '--json=FILE' : `--reporter ${name}=FILE`);
 
 function defaultLog(json: boolean, { variables, isTerminal }: Host): string | null {
   if (variables['GITHUB_ACTIONS'] === 'true') return 'github';
@@ -101,7 +113,7 @@ function prepareResultFile(
   const path = file ?? join(store, defaultFile);
   // Remove the previous file, so that it is not mistaken for the result if this command ends early.
   rmSync(path, { force: true });
-  const destination = { path, alternative: `choose another file with --reporter ${name}=FILE` };
+  const destination = { path, alternative: `choose another file with ${fileFlag(name)}` };
   return {
     name: `${name} file`,
     write(record) {

@@ -1,4 +1,4 @@
-/** Updates the records and the results index after `harness analyze` has rechecked a run, or `harness shrink` has shrunk one. */
+/** Updates the records and the results index after `harness check` has rechecked a run, or `harness shrink` has shrunk one. */
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { listGaps, outcomeLabels, summarizeRun, summarizeShrunkRun } from '../../../reports/index.ts';

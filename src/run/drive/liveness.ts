@@ -55,7 +55,7 @@ interface Requirement {
 const firstFaultId = 1_000_001;
 const prepareLimit = seconds(60);
 const quiet = milliseconds(1500);
-/** The fault-free period after the phase. It is shorter if `--fault-bursts` indicates that the system is fast. */
+/** The fault-free period after the phase. It is shorter if the timeout of `--fault-pattern` indicates that the system is fast. */
 const quietTime = ({ faultBursts }: RunPlan): Duration => Math.min(quiet, 2 * (faultBursts ?? quiet)) as Duration;
 
 /** The recovery time to assume if none is claimed. */

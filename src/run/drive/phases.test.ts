@@ -10,7 +10,7 @@ const after = (events: number) => ({ trace: () => ({ events, hash: '' }) });
 test('only a run with quorum churn is stopped for exceeding its step budget', () => {
   expect(checkStepBudget(withChurn, 'main', none, after(280_000))).toBeNull();
   expect(checkStepBudget(withChurn, 'main', none, after(280_001))).toMatchInlineSnapshot(
-    `"The run was stopped after more than 280,000 steps, far more than its quorum changes and operations should need. If this many messages are expected, raise --quorum-churn"`,
+    `"The run was stopped after more than 280,000 steps, far more than its quorum changes and operations should need. If this many messages are expected, raise the changes of --fault-pattern"`,
   );
   expect(checkStepBudget(plan, 'main', none, after(1e9))).toBeNull();
 });

@@ -52,7 +52,7 @@ export function checkStepBudget(
   const budget =
     steps.base + nodes.length * (steps.perTransition * quorumChurn + steps.perOperation * (ok + fail + info));
   if ((cluster.trace()?.events ?? 0) <= budget) return null;
-  return `The run was stopped after more than ${budget.toLocaleString('en')} steps, far more than its quorum changes and operations should need. If this many messages are expected, raise --quorum-churn`;
+  return `The run was stopped after more than ${budget.toLocaleString('en')} steps, far more than its quorum changes and operations should need. If this many messages are expected, raise the changes of --fault-pattern`;
 }
 
 /** The minimum delay of a tick that counts as a stall. */

@@ -186,7 +186,7 @@ export function wroteDuringChurn(
   return {
     name,
     met: false,
-    text: 'No write succeeded during quorum churn. Raise --quorum-churn, or check the node logs.',
+    text: 'No write succeeded during quorum churn. Raise the changes of --fault-pattern, or check the node logs.',
   };
 }
 

@@ -49,10 +49,10 @@ it('ignores short faults, faults on followers, and systems that report no leader
   expect(remark(...during(pause, 1, 5))).toBeNull();
 });
 
-it('advises --fault-bursts for short faults', () => {
+it('advises a longer timeout for short faults', () => {
   const marks = [[0, leader('n1')] as const, ...during(pause, 1, 5)];
   const events = marks.map(([second, mark], index) => ({ index, at: second * 1e9, mark }));
   expect(failoverRemark(faultLog(events), events, nodes, { pattern: 'churn', pace: 1e9 })).toContain(
-    '(--fault-pattern churn --fault-bursts TIME, with a TIME above 1 s)',
+    '(--fault-pattern churn,timeout=TIME, with a TIME above 1 s)',
   );
 });

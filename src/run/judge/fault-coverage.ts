@@ -224,7 +224,7 @@ export function failoverRemark(
   const flags =
     shortFaults === undefined
       ? '--nemesis-interval, or endAt in a schedule'
-      : `--fault-pattern ${shortFaults.pattern} --fault-bursts TIME, with a TIME above ${formatSeconds(shortFaults.pace)}`;
+      : `--fault-pattern ${shortFaults.pattern},timeout=TIME, with a TIME above ${formatSeconds(shortFaults.pace)}`;
   return `Failover was not tested${where}: ${hit} ${(Math.max(...lengths) / 1e9).toFixed(1)} s, but no other node took over. If you expect a failover, make the faults longer (${flags}).`;
 }
 

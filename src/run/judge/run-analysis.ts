@@ -9,7 +9,7 @@ import type { MessageCounters } from '../../protocol/wire.ts';
 import type { Counts, FindingReport, FunctionReport, RunPlanSummary, RunReport } from '../../report/run-report.ts';
 import { storedOptions } from '../../core/aliases.ts';
 import { byzantineNodes, honestNodes, optionsWithByzantine } from '../plan/byzantine.ts';
-import { bugDefaults, repeatCommand, replayCommand } from '../plan/command.ts';
+import { bugDefaults, identifyPlan, repeatCommand, replayCommand } from '../plan/command.ts';
 import { activePattern, realPace } from '../plan/fault-pattern.ts';
 import {
   type RunPlan,
@@ -256,11 +256,12 @@ const identifyRun = ({
   name,
   startedAt,
   versions,
-}: Recording): Pick<RunReport, 'name' | 'startedAt' | 'versions' | 'plan'> => ({
+}: Recording): Pick<RunReport, 'name' | 'startedAt' | 'versions' | 'plan' | 'identity'> => ({
   name,
   startedAt,
   versions,
   plan: summarizePlan(test.plan, bugDefaults(test)),
+  identity: identifyPlan(test),
 });
 
 function describeRepeat({

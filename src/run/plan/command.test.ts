@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { seconds } from '../../core/time.ts';
 import { defaultsForSystem } from './plan.ts';
-import { bugDefaults, repeatCommand } from './command.ts';
+import { bugDefaults, identifyPlan, repeatCommand } from './command.ts';
 import type { PlanRequest } from './expand.ts';
 import { fakeTest } from '../testing/fake-test.ts';
 
@@ -135,4 +135,9 @@ it('lengthens the defaults for a client that follows failovers itself', () => {
     nemesisInterval: 12,
   });
   expect(repeatCommand({ ...test, system }, 'harness')).toContain('--attempt-timeout 1 --operation-timeout 5');
+});
+
+it('the identity of a plan has neither the seed nor the defaults of its planted bug', () => {
+  expect(identifyPlan(fakeTest({ bug: 'blot', seed: 8 }))).toEqual(identifyPlan(fakeTest({ bug: 'blot', seed: 9 })));
+  expect([[], ['pages=3']].map((set) => identifyPlan(fakeTest({ bug: 'blot', set })).set)).toEqual(['', 'pages=3']);
 });

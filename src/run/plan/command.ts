@@ -6,7 +6,8 @@ import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { inSeconds } from '../../core/time.ts';
 import type { OptionValues } from '../../generators/workload.ts';
-import { currentFlagName } from '../../core/aliases.ts';
+import { currentFlagName, formatFaultPattern } from '../../core/aliases.ts';
+import type { PlanIdentity } from '../../report/run-report.ts';
 import { type Test, defaultConfigFiles, defaultNodeCount, defaultsForSystem, defaultsOf } from './plan.ts';
 import { withFallbacks, workloadFallbacks } from './options.ts';
 import { activePattern } from './fault-pattern.ts';
@@ -15,19 +16,40 @@ import { defaultNodes } from './nodes.ts';
 
 /** `program` is how the user invokes the harness, such as `./bin/harness`. */
 export function repeatCommand(test: Test, program: string, resultsFolder?: string): string {
-  const { plan, system, bug, workload } = test;
+  const store = resultsFolder === undefined ? [] : ['--store', quote(resultsFolder)];
+  return [program, 'test', ...planFlags(test), '--seed', test.plan.seed, ...store].join(' ');
+}
+
+/**
+ * Returns what all runs of a plan have in common. The flags that a planted bug implies are left out, so that a matrix
+ * cell remains one plan with or without the bug.
+ */
+export function identifyPlan(test: Test): PlanIdentity {
+  const implied = bugDefaults(test);
+  const settings = changedSettings(test).filter((setting) => !implied.includes(formatSetFlag(setting)));
+  return {
+    plan: planFlags(test)
+      .filter((flag) => !implied.includes(flag))
+      .join(' '),
+    set: settings.map((setting) => setting.replace(/^system\./, '')).join(', '),
+  };
+}
+
+/** Returns the flags of the repeat command that do not depend on the seed, each with its value. */
+function planFlags(test: Test): readonly string[] {
+  const { plan, system, bug } = test;
   const defaults = defaultsForSystem(plan.environment, system);
-  const args = [program, 'test', ...systemArgs(plan)];
+  const args = [...systemArgs(plan)];
   const addIfChanged = (flag: string, value: string, fallback: string, ofBug?: string | number): void => {
     const isDefault = value === fallback && value === String(ofBug ?? fallback);
     if (!isDefault || plan.source?.defaults.map(currentFlagName).includes(flag.slice(2)) === true)
-      args.push(flag, quote(value));
+      args.push(`${flag} ${quote(value)}`);
   };
-  if (plan.bug !== null) args.push('--bug', quote(plan.bug));
+  if (plan.bug !== null) args.push(`--bug ${quote(plan.bug)}`);
   addIfChanged('--workload', plan.workload, defaults.workload, bug?.workload ?? system.workload);
   addIfChanged('--nemesis', plan.nemeses.join(','), defaults.nemesis);
   if (system.kind === 'program' && plan.nodes.join() !== defaultNodes(system, plan.nodes.length).join())
-    args.push('--node-names', quote(plan.nodes.join()));
+    args.push(`--node-names ${quote(plan.nodes.join())}`);
   else if (plan.cluster === undefined)
     addIfChanged('--node-count', String(plan.nodes.length), String(defaultNodeCount(system)), bug?.nodeCount);
   addIfChanged('--concurrency', formatConcurrency(plan.concurrency, plan.nodes.length), defaults.concurrency);
@@ -36,38 +58,48 @@ export function repeatCommand(test: Test, program: string, resultsFolder?: strin
   addIfChanged('--time-limit', String(inSeconds(plan.timeLimit)), plan.schedule ? '' : String(defaults.timeLimit));
   const interval = String(inSeconds(plan.nemesisInterval));
   addIfChanged('--nemesis-interval', interval, String(defaults.nemesisInterval), bug?.nemesisInterval);
-  if (plan.faultBursts === undefined || plan.environment !== 'sim')
-    addIfChanged('--fault-pattern', activePattern(plan), 'long');
-  if (plan.faultBursts !== undefined) args.push('--fault-bursts', String(inSeconds(plan.faultBursts)));
-  if (plan.quorumChurn !== undefined) args.push('--quorum-churn', String(plan.quorumChurn));
-  if (plan.churnProfile !== undefined) args.push('--churn-profile', plan.churnProfile);
-  if (plan.schedule !== undefined) args.push('--schedule', quote(plan.schedule.file));
+  addIfChanged('--fault-pattern', describePattern(plan), 'long');
+  if (plan.schedule !== undefined) args.push(`--schedule ${quote(plan.schedule.file)}`);
   if (plan.schedule?.matchesRoles === true) args.push('--match-roles');
   addIfChanged('--attempt-timeout', String(inSeconds(plan.attemptTimeout)), String(defaults.attemptTimeout));
   addIfChanged('--operation-timeout', String(inSeconds(plan.operationTimeout)), String(defaults.operationTimeout));
   addIfChanged('--network', formatNetwork(plan.network), '');
   const { memory, cpus } = plan.nodeLimits;
-  if (memory !== null) args.push('--node-memory', formatMemory(memory));
-  if (cpus !== null) args.push('--node-cpus', String(cpus));
+  if (memory !== null) args.push(`--node-memory ${formatMemory(memory)}`);
+  if (cpus !== null) args.push(`--node-cpus ${cpus}`);
   if (plan.assertions === false) args.push('--no-assertions');
   if (plan.liveness) args.push('--liveness');
   if (plan.stopsEarly === true) args.push('--stop-early');
-  if (plan.claim !== undefined) args.push('--claim', plan.claim);
+  if (plan.claim !== undefined) args.push(`--claim ${plan.claim}`);
   if (plan.availability !== undefined)
-    args.push('--availability', plan.availability === 1 ? 'total' : String(plan.availability));
-  const systemDefaults = withFallbacks(system.options);
-  args.push(
-    ...setFlags(test, 'system', plan.systemOptions, [systemDefaults, { ...systemDefaults, ...bug?.options }]),
-    ...setFlags(test, 'workload', plan.workloadOptions, [workloadFallbacks(workload, system)]),
-  );
-  if (plan.cluster === undefined) args.push('--env', plan.environment);
-  else args.push('--nodes', quote(plan.cluster.nodes));
+    args.push(`--availability ${plan.availability === 1 ? 'total' : String(plan.availability)}`);
+  args.push(...changedSettings(test).map(formatSetFlag));
+  if (plan.cluster === undefined) args.push(`--env ${plan.environment}`);
+  else args.push(`--nodes ${quote(plan.cluster.nodes)}`);
   const script = plan.cluster?.faults ?? null;
-  if (script !== null) args.push('--fault-script', quote(script));
-  args.push('--seed', String(plan.seed));
-  if (resultsFolder !== undefined) args.push('--store', quote(resultsFolder));
-  return args.join(' ');
+  if (script !== null) args.push(`--fault-script ${quote(script)}`);
+  return args;
 }
+
+function describePattern(plan: Test['plan']): string {
+  const { faultBursts, quorumChurn, churnProfile, environment } = plan;
+  if (faultBursts === undefined) return activePattern(plan);
+  const name = environment !== 'sim' ? activePattern(plan) : quorumChurn === undefined ? 'bursts' : 'churn';
+  return name === 'long'
+    ? name
+    : formatFaultPattern(name, { timeout: inSeconds(faultBursts), changes: quorumChurn, profile: churnProfile });
+}
+
+function changedSettings(test: Test): readonly string[] {
+  const { plan, system, bug, workload } = test;
+  const systemDefaults = withFallbacks(system.options);
+  return [
+    ...listSettings(test, 'system', plan.systemOptions, [systemDefaults, { ...systemDefaults, ...bug?.options }]),
+    ...listSettings(test, 'workload', plan.workloadOptions, [workloadFallbacks(workload, system)]),
+  ];
+}
+
+const formatSetFlag = (setting: string): string => `--set ${quote(setting)}`;
 
 /**
  * Explains why a simulated run of a node program or a store did not repeat. Returns null for a protocol, which is required to be
@@ -92,8 +124,8 @@ export function replayCommand(name: string, program: string, resultsFolder?: str
   return `${program} replay ${path}${resultsFolder === undefined ? '' : ` --store ${quote(resultsFolder)}`}`;
 }
 
-/** Returns a `--set` flag for each value that differs from any of `defaults`. */
-function setFlags(
+/** Returns `name=value` for each value that differs from any of `defaults`. */
+function listSettings(
   { system, workload }: Test,
   owner: 'system' | 'workload',
   values: OptionValues,
@@ -104,7 +136,7 @@ function setFlags(
     .filter(([name, value]) => defaults.some((fallbacks) => fallbacks[name] !== value))
     .map(([name, value]) => {
       const isAmbiguous = names.filter((other) => other === name).length > 1;
-      return `--set ${quote(`${isAmbiguous ? `${owner}.` : ''}${name}=${value}`)}`;
+      return `${isAmbiguous ? `${owner}.` : ''}${name}=${value}`;
     });
 }
 
@@ -126,7 +158,7 @@ export function bugDefaults(test: Test): readonly string[] {
     ...flags
       .filter(([, value, fallback, ofBug]) => value === ofBug && value !== fallback)
       .map(([flag, value]) => `${flag} ${quote(String(value))}`),
-    ...setFlags(test, 'system', Object.fromEntries(options), [withFallbacks(system.options)]),
+    ...listSettings(test, 'system', Object.fromEntries(options), [withFallbacks(system.options)]).map(formatSetFlag),
   ];
 }
 

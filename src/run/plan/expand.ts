@@ -57,15 +57,15 @@ export interface PlanRequest {
   readonly timeLimit?: number | undefined;
   /** In seconds. */
   readonly nemesisInterval?: number | undefined;
-  /** The value of `--fault-bursts`, in seconds. */
+  /** The `timeout` of `--fault-pattern`, in seconds. */
   readonly faultBursts?: number | undefined;
-  /** The value of `--churn-profile`. */
+  /** The `profile` of `--fault-pattern`. */
   readonly churnProfile?: string | undefined;
   /** Whether the system checks its assertions. Default: true. */
   readonly assertions?: boolean | undefined;
-  /** The value of `--quorum-churn`. */
+  /** The `changes` of `--fault-pattern`. */
   readonly quorumChurn?: number | undefined;
-  /** The value of `--fault-pattern`. */
+  /** The name in `--fault-pattern`. */
   readonly faultPattern?: string | undefined;
   readonly schedule?: PlannedSchedule | undefined;
   /** In seconds. */
@@ -168,11 +168,11 @@ function readShortFaults({
   const preset = churnPresets.find((name) => name === churnProfile);
   if (churnProfile !== undefined && preset === undefined)
     throw unknownName('churn profile', churnProfile, churnPresets);
-  if (preset !== undefined && quorumChurn === undefined)
-    throw new UsageError('--churn-profile requires --quorum-churn. Add --quorum-churn 40.');
   return {
-    ...(faultBursts === undefined ? {} : { faultBursts: seconds(checkDuration('fault-bursts', faultBursts)) }),
-    ...(quorumChurn === undefined ? {} : { quorumChurn: checkInteger('--quorum-churn', quorumChurn, 1, 100_000) }),
+    ...(faultBursts === undefined ? {} : { faultBursts: seconds(checkDuration('fault-pattern timeout', faultBursts)) }),
+    ...(quorumChurn === undefined
+      ? {}
+      : { quorumChurn: checkInteger('--fault-pattern changes', quorumChurn, 1, 100_000) }),
     ...(preset === undefined ? {} : { churnProfile: preset }),
   };
 }
@@ -371,7 +371,7 @@ function validate(test: Test, environment: EnvironmentChoice): void {
     );
   if (environment.name !== 'sim' && system.kind !== 'program' && Object.keys(plan.network).length > 0)
     throw new UsageError(
-      '--network and --latency work only in simulation and for node programs. Add --env sim, or remove the flag.',
+      '--network works only in simulation and for node programs. Add --env sim, or remove the flag.',
     );
   if (system.kind === 'service' && plan.network.clientDelay !== undefined)
     throw new UnsupportedError('The clients of a store cannot be delayed. Remove client from --network.');
@@ -410,31 +410,26 @@ function validateOperations({ plan, system, workload }: Test): void {
 /** Throws a UsageError if fault bursts or quorum churn conflict with the rest of the plan. */
 function validateFaultBursts({ plan, selections }: Test): void {
   const isSimulated = plan.environment === 'sim';
-  if (plan.quorumChurn !== undefined && !isSimulated)
-    throw new UsageError('--quorum-churn works only in simulation. On real nodes, use --fault-pattern churn.');
-  if (plan.faultBursts === undefined && plan.quorumChurn !== undefined)
-    throw new UsageError(
-      '--quorum-churn requires --fault-bursts with the longest timeout of the system in seconds. Add --fault-bursts 1, for example.',
-    );
   if (plan.faultBursts === undefined && plan.faultPattern === undefined) return;
   const capable = selections
     .filter((one) => (isSimulated ? one.nemesis.shortFault !== undefined : hasRealShortFaults(one)))
     .map(({ nemesis }) => nemesis.name);
   if (capable.length === 0)
     throw new UsageError(
-      'No selected nemesis supports --fault-bursts. Select partition, pause, kill or packets, for example.',
+      'No selected nemesis supports short faults. Select partition, pause, kill or packets, for example.',
     );
   if (!isSimulated && plan.faultPattern === undefined && plan.schedule === undefined)
     throw new UsageError(
-      'For node programs and running clusters, --fault-bursts works only in simulation. Add --env sim, or remove --fault-bursts.',
+      'For node programs and running clusters, --fault-pattern works only in simulation. Add --env sim, or remove it.',
     );
   const hasChurn = plan.quorumChurn !== undefined || plan.faultPattern === 'churn';
-  const churnFlag = isSimulated ? '--quorum-churn' : '--fault-pattern churn';
   if (hasChurn && plan.nodes.length < 3)
-    throw new UsageError(`${churnFlag} needs at least 3 nodes, so that the majority can change. Raise --node-count.`);
+    throw new UsageError(
+      '--fault-pattern churn needs at least 3 nodes, so that the majority can change. Raise --node-count.',
+    );
   if (hasChurn && !selections.some(({ nemesis }) => nemesis.churn?.sideline !== undefined))
     throw new UsageError(
-      `${churnFlag} needs a nemesis that can remove nodes from the quorum. Add partition, pause, kill or packets.`,
+      '--fault-pattern churn needs a nemesis that can remove nodes from the quorum. Add partition, pause, kill or packets.',
     );
   const variant = plan.nemeses.find((name) => capable.some((one) => name.startsWith(`${one}:`)));
   if (variant !== undefined)
@@ -449,7 +444,7 @@ function validateSchedule({ plan, selections }: Test): void {
   const { file, faults } = plan.schedule;
   if (plan.faultBursts !== undefined)
     throw new UsageError(
-      '--schedule cannot be combined with --fault-bursts, because it lists every fault. Remove --fault-bursts.',
+      '--schedule cannot be combined with --fault-pattern, because it lists every fault. Remove --fault-pattern.',
     );
   const names = selections.map(({ nemesis }) => nemesis.name);
   const unselected = faults.find(({ nemesis }) => !names.includes(nemesis));

@@ -1,4 +1,4 @@
-/** Chooses and validates the fault pattern of a run on processes or containers. */
+/** Chooses and validates the fault pattern of a run. */
 import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type Duration, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
@@ -12,15 +12,18 @@ const supportsPatterns = ({ plan, system }: Test): boolean =>
 /** Returns the test with the requested pattern, or with the default. `isAll` means `--nemesis all`. */
 export function withFaultPattern(test: Test, requested: string | undefined, isAll: boolean): Test {
   const { plan } = test;
-  const faultPattern = requested === undefined ? defaultPattern(test, isAll) : findPattern(requested);
-  if (faultPattern === 'long' && requested !== undefined && plan.faultBursts !== undefined)
-    throw new UsageError('--fault-pattern long has no fault bursts. Remove --fault-bursts, or choose another pattern.');
+  const named = requested === undefined ? undefined : findPattern(requested);
+  const hasChurnSettings = plan.quorumChurn !== undefined || plan.churnProfile !== undefined;
+  if (named === 'long' && plan.faultBursts !== undefined)
+    throw new UsageError('--fault-pattern long takes no timeout. Remove it, or choose another pattern.');
+  if (hasChurnSettings && (plan.environment !== 'sim' || (named ?? 'churn') !== 'churn'))
+    throw new UsageError(
+      'Only --fault-pattern churn takes changes and a profile, and only in simulation. Remove them.',
+    );
+  if (plan.environment === 'sim') return withSimulatedPattern(test, hasChurnSettings ? 'churn' : named);
+  const faultPattern = named ?? defaultPattern(test, isAll);
   // A matrix passes the same flags to its run without faults.
   if (faultPattern === 'long' || !isFaulty(test)) return test;
-  if (plan.environment === 'sim')
-    throw new UsageError(
-      '--fault-pattern is for processes and containers. In simulation, use --fault-bursts, --quorum-churn or harness explore.',
-    );
   if (!supportsPatterns(test))
     throw new UsageError(
       `--fault-pattern ${faultPattern} does not support node programs or running clusters. Remove it, or use harness explore.`,
@@ -34,6 +37,21 @@ export function withFaultPattern(test: Test, requested: string | undefined, isAl
       `--fault-pattern ${faultPattern} needs partition, kill, pause or power, within the assumptions of the system's claims. Add one of them to --nemesis, or use --fault-pattern long.`,
     );
   return { ...test, plan: { ...plan, faultPattern } };
+}
+
+const defaultQuorumChanges = 40;
+
+/** A simulated plan has no name for its pattern: a timeout selects bursts, and a number of changes selects churn. */
+function withSimulatedPattern(test: Test, pattern: FaultPattern | undefined): Test {
+  const { plan } = test;
+  if (pattern === undefined || pattern === 'long') return test;
+  if (!isFaulty(test)) return { ...test, plan: { ...plan, quorumChurn: undefined, churnProfile: undefined } };
+  if (pattern === 'mixed')
+    throw new UsageError(
+      '--fault-pattern mixed is for real nodes. In simulation, use bursts, churn or harness explore.',
+    );
+  const churn = pattern === 'churn' ? { quorumChurn: plan.quorumChurn ?? defaultQuorumChanges } : {};
+  return { ...test, plan: { ...plan, faultBursts: realPace(test), ...churn } };
 }
 
 /** Quorum churn found the most violations in the comparison of docs/fault-patterns.md. */
@@ -59,7 +77,7 @@ export const activePattern = ({ faultPattern = 'long', environment, schedule }: 
   environment === 'sim' || schedule !== undefined ? 'long' : faultPattern;
 
 /**
- * The unit of time of short faults on real nodes: an estimate of the system's longest timeout. A failover takes about
+ * The unit of time of short faults: by default, an estimate of the system's longest timeout. A failover takes about
  * two timeouts, and a long fault about five.
  */
 export function realPace({ plan, system }: Test): Duration {

@@ -43,8 +43,8 @@ describe('a network profile', () => {
     ['loss=2', '--network loss must be a probability from 0 to 1; got "2". Example: --network delay=1-20,loss=0.01'],
     ['loss=0,loss=0', '--network sets loss twice. Keep one.'],
     [
-      'delay=5',
-      '--network delay must be a range such as 1-20, in milliseconds, up to 60000. Example: --network delay=1-20,loss=0.01',
+      'delay=5-',
+      '--network delay must be a time, or a range such as 1-20, in milliseconds, up to 60000. Example: --network delay=1-20,loss=0.01',
     ],
     [
       'delay=5-1',

@@ -136,7 +136,7 @@ export function formatNetwork(network: PlannedNetwork): string {
 }
 
 function parseRange(name: string, value: string): readonly [Duration, Duration] {
-  const [, min = '', max = ''] = /^([\d.]+)-([\d.]+)$/.exec(value) ?? [];
+  const [, min = '', max = min] = /^([\d.]+)(?:-([\d.]+))?$/.exec(value) ?? [];
   const [from, to] = [parseTime(name, min), parseTime(name, max)];
   if (from <= to) return [from, to];
   throw new UsageError(`--network ${name} must have the shorter time first; got "${value}". ${example}`);
@@ -145,7 +145,7 @@ function parseRange(name: string, value: string): readonly [Duration, Duration] 
 function parseTime(name: string, value: string): Duration {
   const count = number(value);
   if (count >= 0 && count <= maxDelay) return milliseconds(count);
-  const wanted = name === 'delay' ? 'a range such as 1-20,' : 'a time';
+  const wanted = name === 'delay' ? 'a time, or a range such as 1-20,' : 'a time';
   throw new UsageError(`--network ${name} must be ${wanted} in milliseconds, up to ${maxDelay}. ${example}`);
 }
 

@@ -59,18 +59,18 @@ export interface RunPlan {
   /** The mean pause between two faults. */
   readonly nemesisInterval: Duration;
   /**
-   * `--fault-bursts`: if set, faults are short and come in quick succession. The value is the system's longest timeout,
+   * `--fault-pattern timeout`: if set, faults are short and come in quick succession. The value is the system's longest timeout,
    * from which all fault timings are derived.
    */
   readonly faultBursts?: Duration | undefined;
   /**
-   * `--quorum-churn`: if set, the short faults do not come in bursts, but leave a bare majority running and keep
+   * `--fault-pattern changes`: if set, the short faults do not come in bursts, but leave a bare majority running and keep
    * changing its members. The main phase ends after this many changes, or at its time limit.
    */
   readonly quorumChurn?: number | undefined;
   /** `--fault-pattern`: the timing of faults on processes and containers. Default: long faults. */
   readonly faultPattern?: FaultPattern | undefined;
-  /** `--churn-profile`. Default: the seed chooses one. */
+  /** `--fault-pattern profile`. Default: the seed chooses one. */
   readonly churnProfile?: ChurnPreset | undefined;
   /** `--no-assertions`: only what clients observe can fail the run. */
   readonly assertions?: false | undefined;
@@ -261,7 +261,7 @@ export const rateLimits = [0.1, 1_000_000] as const;
 export const durationLimits = {
   'time-limit': [0.1, 86_400],
   'nemesis-interval': [0.01, 86_400],
-  'fault-bursts': [0.01, 3_600],
+  'fault-pattern timeout': [0.01, 3_600],
   'attempt-timeout': [0.01, 3_600],
   'operation-timeout': [0.01, 3_600],
 } as const;

@@ -37,10 +37,10 @@ it('reports a run folder without a history', () => {
 
 it('suggests analyzing the history file that remains', () => {
   expect(refused({ 'test.json': plan, 'history.edn': '' })).toThrow(
-    `${again} To check only the history: harness analyze ${folder}/history.edn`,
+    `${again} To check only the history: harness check ${folder}/history.edn`,
   );
   expect(refused({ 'test.json': plan.slice(0, 100), 'history.jsonl': '' })).toThrow(
-    new RegExp(`test\\.json is damaged: .*\\. ${again} To check only the history: harness analyze .*/history\\.jsonl$`),
+    new RegExp(`test\\.json is damaged: .*\\. ${again} To check only the history: harness check .*/history\\.jsonl$`),
   );
 });
 

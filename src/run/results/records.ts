@@ -7,7 +7,7 @@ import { readFileSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import * as v from 'valibot';
 import type { CommandRecord, Shard } from '../../report/run-summary.ts';
-import { upgradeCommand, upgradeFlags, upgradeSettings } from '../../core/aliases.ts';
+import { upgradeCommand, upgradeFlags, upgradeSettings, upgradeTestCommand } from '../../core/aliases.ts';
 import { maxShards } from '../plan/shard.ts';
 import { writeAtomically } from './atomic-write.ts';
 import { formatFolderTime } from './run-folders.ts';
@@ -196,7 +196,7 @@ const upgradeRecord = (stored: CommandRecord): CommandRecord => ({
     ...summary,
     title: upgradeSettings(summary.title, summary),
     set: upgradeSettings(summary.set, summary),
-    plan: upgradeCommand(summary.plan, summary),
+    plan: upgradeTestCommand(summary.plan, summary),
     repeat: upgradeCommand(summary.repeat, summary),
   })),
   ...(stored.matrix && { matrix: { ...stored.matrix, asked: upgradeFlags(stored.matrix.asked) } }),

@@ -197,7 +197,7 @@ function toPlanFile({ plan, ...rest }: StoredPlan, folder: string, script: PlanF
 export function repairAdvice(folder: string): string {
   const history = ['history.jsonl', 'history.edn'].map((name) => join(folder, name)).find((file) => existsSync(file));
   const again = 'Copy the whole folder again, or repeat the run.';
-  return history === undefined ? again : `${again} To check only the history: harness analyze ${history}`;
+  return history === undefined ? again : `${again} To check only the history: harness check ${history}`;
 }
 
 /** Reads a run's test.json. Throws a UsageError that names the file and the problem. */

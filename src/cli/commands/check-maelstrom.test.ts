@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { RunReport } from '../../report/run-report.ts';
 import type { FlagValues } from '../flag-values.ts';
-import { analyzeCommand } from './analyze.ts';
+import { checkCommand } from './check.ts';
 
 // Loads the modules of the command here, so that the first test does not have to.
-await import('./analyze-maelstrom.ts');
+await import('./check-maelstrom.ts');
 
 const root = mkdtempSync(join(tmpdir(), 'maelstrom-'));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -20,7 +20,7 @@ async function check(workload: string, events: readonly string[], flags: FlagVal
   writeFileSync(join(path, 'history.edn'), lines.join(''));
   let output = '';
   const terminal = { print: (text: string) => void (output += text), note: () => {}, colour: false };
-  const exitCode = await analyzeCommand({ path, json: true, ...flags }, terminal);
+  const exitCode = await checkCommand({ path, json: true, ...flags }, terminal);
   return { exitCode, ...(JSON.parse(output) as Partial<RunReport>) };
 }
 
@@ -149,7 +149,7 @@ test('history.txt is read with --workload, and that flag is suggested if no mode
   const notes: string[] = [];
   const terminal = { print: () => {}, note: (text: string) => void notes.push(text), colour: false };
 
-  expect(await analyzeCommand({ path }, terminal)).toBe(2);
+  expect(await checkCommand({ path }, terminal)).toBe(2);
   expect(notes.at(-1)).toBe('If Maelstrom recorded this history, use --workload unique-ids.');
-  expect(await analyzeCommand({ path, workload: 'unique-ids' }, terminal)).toBe(1);
+  expect(await checkCommand({ path, workload: 'unique-ids' }, terminal)).toBe(1);
 });

@@ -1,5 +1,5 @@
 /**
- * `harness analyze`: rechecks a saved run, or checks a history file. The exit codes are the same as for `harness test`.
+ * `harness check`: rechecks a saved run, or checks a history file. The exit codes are the same as for `harness test`.
  */
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -7,21 +7,21 @@ import { UsageError } from '../../core/errors.ts';
 import { latestRun } from '../../run/results/run-folders.ts';
 import { type FlagValues, defaultResultsFolder, readString } from '../flag-values.ts';
 import type { Terminal } from '../terminal.ts';
-import { historyFileFlags, maelstromFlags } from './analyze-flags.ts';
+import { historyFileFlags, maelstromFlags } from './check-flags.ts';
 
 /** Imports the code for runs lazily, because loading it takes longer than checking most history files. */
-export async function analyzeCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
+export async function checkCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
   const given = readString(flags, 'path');
   const isLatest = given === undefined || (given === 'latest' && !existsSync(given));
   const path = isLatest ? latestRun(readString(flags, 'store') ?? defaultResultsFolder) : given;
   if (path !== '-' && !isStandaloneHistory(path))
-    return (await import('./analyze-run.ts')).analyzeRun(path, flags, terminal);
+    return (await import('./check-run.ts')).checkRun(path, flags, terminal);
   if (flags['config'] !== undefined)
     throw new UsageError(`--config applies only to a run folder. Remove it: ${path} is a history file without a plan.`);
   const workload = await findMaelstromWorkload(path, flags);
   if (workload !== undefined)
-    return (await import('./analyze-maelstrom.ts')).analyzeMaelstrom(path, workload, flags, terminal);
-  return (await import('./analyze-history.ts')).analyzeHistory(path, flags, terminal);
+    return (await import('./check-maelstrom.ts')).checkMaelstrom(path, workload, flags, terminal);
+  return (await import('./check-history.ts')).checkHistory(path, flags, terminal);
 }
 
 /** Whether the path is a file, a pipe, or a folder that is not a run folder. */

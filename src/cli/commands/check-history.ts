@@ -11,10 +11,10 @@ import { type FlagValues, readSeconds, readString } from '../flag-values.ts';
 import type { Terminal } from '../terminal.ts';
 
 /** Prints the result and returns the exit code. A `path` of `-` means standard input. */
-export async function analyzeHistory(path: string, flags: FlagValues, terminal: Terminal): Promise<number> {
+export async function checkHistory(path: string, flags: FlagValues, terminal: Terminal): Promise<number> {
   const pagePath = readString(flags, 'html');
   // Loading the code of the page takes longer than most checks.
-  const page = pagePath === undefined ? undefined : { path: pagePath, ...(await import('./analyze-page.ts')) };
+  const page = pagePath === undefined ? undefined : { path: pagePath, ...(await import('./check-page.ts')) };
   page?.requirePageFile(page.path, path);
   const context = {
     maxEvents: page?.maxPageEvents,

@@ -11,7 +11,7 @@ import { programName } from '../program.ts';
 import type { Terminal } from '../terminal.ts';
 
 /** Prints the result and returns the exit code. A `path` of `-` means standard input. */
-export async function analyzeMaelstrom(
+export async function checkMaelstrom(
   path: string,
   name: string,
   flags: FlagValues,

@@ -10,7 +10,7 @@ import type { RunFolder } from '../../run/results/run-folders.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { catalogue as own } from '../catalogue.ts';
 import { configureForSavedRun } from '../configuration.ts';
-import { historyFileFlags, maelstromFlags } from './analyze-flags.ts';
+import { historyFileFlags, maelstromFlags } from './check-flags.ts';
 import { readRunSource } from '../../run/results/stored-plan.ts';
 import { type FlagValues, defaultResultsFolder, readString } from '../flag-values.ts';
 import { updateVerdict } from '../results/update-verdict.ts';
@@ -18,7 +18,7 @@ import { programName } from '../program.ts';
 import type { Terminal } from '../terminal.ts';
 import { customResultsFolder, showRun } from '../execution/run-test.ts';
 
-export async function analyzeRun(path: string, flags: FlagValues, terminal: Terminal): Promise<number> {
+export async function checkRun(path: string, flags: FlagValues, terminal: Terminal): Promise<number> {
   if (flags['html'] !== undefined && existsSync(path))
     throw new UsageError(
       `--html applies only to a history file. Remove it: ${path} is a run, and its page is index.html.`,
