@@ -84,6 +84,7 @@ export {
   impliesLevel,
   isolationLevels,
   levelOf,
+  weakestAnomalies,
   type IsolationLevel,
   type LevelVerdict,
 } from './transactions/isolation/levels.ts';
@@ -92,6 +93,7 @@ export type {
   Analysis,
   Counterexample,
   EngineName,
+  Evidence,
   ForcedOrder,
   KeyVerdict,
   OrderStep,
@@ -109,7 +111,14 @@ export {
 export type { Edge, EdgeRule, ModelCounterexample } from './consistency/evidence/edges.ts';
 export { isolationVerdict } from './consistency/level-verdicts.ts';
 export { linearizability } from './consistency/linearizability.ts';
-export { consistencyModels, implies, maximal, weakerThan, type ConsistencyModel } from './consistency/models.ts';
+export {
+  consistencyModels,
+  implies,
+  maximal,
+  weakerThan,
+  weakest,
+  type ConsistencyModel,
+} from './consistency/models.ts';
 export { modelsAndLevels, type ModelsOptions } from './consistency/options.ts';
 export { deltaAtomicity, type DeltaAtomicity, type LinearizabilityDecision } from './consistency/staleness/delta.ts';
 export { staleReads, type StaleRead } from './consistency/staleness/staleness.ts';

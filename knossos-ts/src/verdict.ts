@@ -35,13 +35,43 @@ export interface Analysis {
   readonly milliseconds: number;
 }
 
-/** A small set of operations that has no legal order, with an explanation. */
-export interface Counterexample {
-  readonly key: Value;
+/** The evidence for a violation of any model or level. `Step` is the type of an edge of the cycle. */
+export interface Evidence<Step> {
   /** One English sentence that says which process observed what, and why that is impossible. */
   readonly sentence: string;
-  /** The operations involved, sorted by invocation. Together they have no legal order. */
+  /** The operations involved, sorted by invocation. */
   readonly operations: readonly Operation[];
+  /**
+   * The id of the first impossible operation, which is one of `operations`. Once it returns, the history is violated,
+   * regardless of how the pending operations end. If the search for it timed out, this may be a later operation.
+   */
+  readonly impossible?: number;
+  /**
+   * Each edge starts where the previous edge ends, and the last edge leads back to the first. Empty if the violation is
+   * not a cycle.
+   */
+  readonly cycle: readonly Step[];
+  /** Whether a verifier that is independent of the checker confirmed the violation from the operations alone. */
+  readonly verified: boolean;
+}
+
+/** Restates evidence for another model, whose edges cannot express its cycle. The sentence lists the steps. */
+export const withoutCycle = ({
+  sentence,
+  operations,
+  verified,
+  impossible,
+}: Omit<Evidence<never>, 'cycle'>): Evidence<never> => ({
+  sentence,
+  operations,
+  cycle: [],
+  verified,
+  ...(impossible === undefined ? {} : { impossible }),
+});
+
+/** A small set of operations that has no legal order, with an explanation. */
+export interface Counterexample extends Omit<Evidence<never>, 'cycle'> {
+  readonly key: Value;
   /**
    * The id of the first impossible operation, which is one of `operations`. The history up to its return has a legal
    * order only if its result is ignored. If the budget ran out or `shortage` is set, this may be a later operation.
@@ -58,8 +88,6 @@ export interface Counterexample {
   readonly forced: readonly ForcedOrder[];
   /** Other orders that a reader might try, and why each is illegal. */
   readonly alternatives: readonly { readonly title: string; readonly why: string }[];
-  /** Whether an independent check confirmed that the operations have no legal order. */
-  readonly verified: boolean;
   /**
    * The ids of operations that the proof treats as plain writes. There is no legal order whatever value they observed,
    * so the sources of those values are omitted. Absent if there are none.

@@ -2,7 +2,7 @@
  * The data contract between a run and its reporters, and the content of results.json. Reporters receive only this and
  * the history. `schema` is incremented when the meaning of a field changes.
  */
-import type { Anomaly, Counterexample, DataTypeName, Edge, Operation, TransactionEdge } from 'knossos-ts';
+import type { Anomaly, Counterexample, DataTypeName, Edge, Evidence, TransactionEdge } from 'knossos-ts';
 import type { Json } from '../core/json.ts';
 import type { ClockOffset, FalseSuspicion, Incident, RoleChange } from './incident.ts';
 import type { MessageTrace } from './message-trace.ts';
@@ -198,22 +198,13 @@ export interface ModelReport {
 }
 
 /** Operations that contradict the model. */
-export interface Refutation {
-  readonly sentence: string;
+export interface Refutation extends Evidence<Edge | TransactionEdge> {
   /** The checker's name for a transaction anomaly. Missing for other models, and in older reports. */
   readonly anomaly?: Anomaly;
   /** The name of the anomaly, such as `duplicate id`. Set only for a property that the workload checks itself. */
   readonly name?: string;
   /** Set if only the final phase of a run can show this anomaly. */
   readonly needsFinalPhase?: true;
-  /** Sorted by invocation. */
-  readonly operations: readonly Operation[];
-  /** The edges of the cycle, in order. Empty if the violation is not explained by a cycle. */
-  readonly cycle: readonly (Edge | TransactionEdge)[];
-  /** Whether an independent second check confirmed the violation. */
-  readonly verified: boolean;
-  /** The id of the offending operation: the history is valid until it completes. Missing if unknown. */
-  readonly impossible?: number;
 }
 
 /** Consistency models are only partially ordered, so there may be several strongest or weakest models. */

@@ -10,7 +10,7 @@ import { isList } from '../history/value.ts';
 import type { TieRule } from '../intake/time-ties.ts';
 import type { TransactionAnalysis } from '../transactions/analysis.ts';
 import { peek } from '../transactions/history-kind.ts';
-import type { Analysis } from '../verdict.ts';
+import { withoutCycle, type Analysis } from '../verdict.ts';
 import { Deciders } from './deciders.ts';
 import { buildCounterexample, impossibleCounterexample } from './evidence/counterexample.ts';
 import { preferDoubleSwap, type SearchContext, useFirstCounterexamples } from './first-counterexample.ts';
@@ -274,8 +274,7 @@ export class ModelsCheck {
     }
     // The history may still be linearizable if events with equal timestamps count as concurrent.
     if (ties === 'ordered' && this.#hasTies) return;
-    const { sentence, operations, verified, impossible } = verdict.counterexample;
-    const counterexample = { model: 'linearizable', sentence, operations, cycle: [], verified, impossible } as const;
+    const counterexample = { model: 'linearizable', ...withoutCycle(verdict.counterexample) } as const;
     this.#verdicts.set('linearizable', { valid: false, counterexample });
   }
 

@@ -13,6 +13,7 @@ import {
   usesRealTime,
   type IsolationLevel,
 } from '../transactions/isolation/levels.ts';
+import { withoutCycle } from '../verdict.ts';
 import { notForTransactions } from './transactional.ts';
 import { type IsolationVerdict, type LevelCounterexample, type ModelsAnalysis, Verdicts } from './verdict.ts';
 
@@ -58,8 +59,7 @@ function knownVerdicts(models: Verdicts, transactions: TransactionAnalysis | und
   return all.flatMap(([level, verdict]): Known => {
     if (verdict === undefined || verdict === notForTransactions) return [];
     if (verdict.valid !== false) return [[level, verdict]];
-    const { sentence, operations, verified } = verdict.counterexample;
-    return [[level, { valid: false, counterexample: { level, sentence, operations, cycle: [], verified } }]];
+    return [[level, { valid: false, counterexample: { level, ...withoutCycle(verdict.counterexample) } }]];
   });
 }
 

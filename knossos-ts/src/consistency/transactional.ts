@@ -10,6 +10,7 @@ import type { TransactionAnalysis, TransactionOptions, TransactionVerdict } from
 import { checkIsolation, checkTransactions } from '../transactions/check-transactions.ts';
 import { hasCompare, peek } from '../transactions/history-kind.ts';
 import { isolationLevels } from '../transactions/isolation/levels.ts';
+import { withoutCycle } from '../verdict.ts';
 import type { ConsistencyModel } from './models.ts';
 import { requestedLevels, requestedModels, type ModelsOptions } from './options.ts';
 import type { ModelVerdict, Verdicts } from './verdict.ts';
@@ -55,14 +56,7 @@ export function addVerdicts(verdicts: Verdicts, analysis: TransactionAnalysis): 
 
 function asModel(model: ConsistencyModel, verdict: Exclude<TransactionVerdict, { valid: 'unknown' }>): ModelVerdict {
   if (verdict.valid) return { valid: true };
-  const { sentence, operations, verified, impossible } = verdict.counterexample;
-  // `cycle` stays empty, because its edges can describe only single operations, not transactions. The sentence already
-  // lists the steps of the cycle.
-  const counterexample = { model, sentence, operations, cycle: [], verified };
-  return {
-    valid: false,
-    counterexample: impossible === undefined ? counterexample : { ...counterexample, impossible },
-  };
+  return { valid: false, counterexample: { model, ...withoutCycle(verdict.counterexample) } };
 }
 
 export const notForTransactions: ModelVerdict = {

@@ -153,9 +153,13 @@ export class Verdicts {
 
   /** Returns the requested verdicts, along with the strongest models that hold and the weakest that are violated. */
   summary(wanted: ReadonlySet<ConsistencyModel>): Pick<ModelsAnalysis, 'verdicts' | 'holds' | 'breaks'> {
-    const verdicts = this.of(wanted);
-    const which = (valid: boolean): ConsistencyModel[] =>
-      [...verdicts].flatMap(([model, verdict]) => (verdict.valid === valid ? [model] : []));
-    return { verdicts, holds: maximal(which(true)), breaks: weakest(which(false)) };
+    return summarize(this.of(wanted));
   }
+}
+
+/** Adds the strongest models that hold and the weakest that are violated. */
+export function summarize(verdicts: ModelsAnalysis['verdicts']): Pick<ModelsAnalysis, 'verdicts' | 'holds' | 'breaks'> {
+  const which = (valid: boolean): ConsistencyModel[] =>
+    [...verdicts].flatMap(([model, verdict]) => (verdict.valid === valid ? [model] : []));
+  return { verdicts, holds: maximal(which(true)), breaks: weakest(which(false)) };
 }

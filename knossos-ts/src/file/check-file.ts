@@ -8,7 +8,6 @@ import { StreamCheck } from '../check/check.ts';
 import { hasColumns } from '../check/router.ts';
 import { buildAnalysis } from '../check/summary.ts';
 import { renamer } from '../data-types/function-names.ts';
-import { count } from '../text/format.ts';
 import { HistoryError } from '../history/history-error.ts';
 import {
   initialProblem,
@@ -20,19 +19,27 @@ import {
 } from '../invariants/catalogue.ts';
 import { InvariantCheck } from '../invariants/invariant-check.ts';
 import { undecided } from '../invariants/invariant.ts';
-import type { Value } from '../history/operation.ts';
-import type { Analysis, UnknownReason } from '../verdict.ts';
+import type { HistoryEvent, Value } from '../history/operation.ts';
 import { keepCertainViolations, type Rechecks } from './certain-violations.ts';
 import { checkModelsFile } from './check-models-file.ts';
 import { UnwrittenReadFinder } from './unwritten-read.ts';
 import { ChangeFinder, isOfClient, rewriteReading, type ClientEvent } from './variants.ts';
 import { confirmAnalysis, unlessUntested } from './downgrade.ts';
 import { ObservationTracker } from './observations.ts';
-import { withTime, type CheckFileOptions, type FileAnalysis, type FileOptions } from './file-options.ts';
-import { judgeInOrder } from './check-in-order.ts';
+import type { CheckFileOptions, FileAnalysis, FileOptions } from './file-options.ts';
+import {
+  describeFile,
+  readPass,
+  whyUnread,
+  withTimeLeft,
+  type FileFacts,
+  type Pass,
+  type Undecided,
+} from './file-pass.ts';
+import { judgeInOrder, scanInOrder } from './check-in-order.ts';
 import { ModelChoice, type Judged } from './model-choice.ts';
 import type { Reading } from './ordered-file.ts';
-import { columnsFitInMemory, heapLimit, readEvents, type ReadLimits, type ReadCounts } from './read-events.ts';
+import { columnsFitInMemory, heapLimit } from './read-events.ts';
 import { checkParts, partitionByKey } from './partitioned-file.ts';
 import { withPlainFile } from './plain-file.ts';
 import { withCopy } from './temporary-file.ts';
@@ -64,25 +71,18 @@ function createRechecks(path: string, options: CheckFileOptions, { model }: File
       .keys;
   const rename = renamer(vocabularyOf(model));
   /** Passes the client events to a new consumer, and returns that consumer unless reading stops early. */
-  const scan = <Consumer extends { add: (event: ClientEvent) => void }>(create: (initial: Value) => Consumer) => {
-    const pace = { deadline: performance.now() + (options.budget?.milliseconds ?? Infinity), signal: options.signal };
-    const limits = { pace, limit: heapLimit() / 32, temporaryFolder: options.temporaryFolder };
-    return judgeInOrder<{ readonly consumer?: Consumer }>(path, options, limits, {
-      judge: async (open, _, ofFormat = null) => {
-        const consumer = create(options.initial === undefined ? ofFormat : options.initial);
-        const { stopped } = await readEvents(open(), { ...pace, maxHeap: heapLimit() * 0.7 }, (event) => {
-          if (isOfClient(event)) consumer.add(rename(event));
-        });
-        return stopped === undefined ? { consumer } : {};
-      },
-      unread: () => ({}),
-      isViolated: () => false,
-      confirmed: (result) => result,
+  const scan = <Consumer extends { add: (event: ClientEvent) => void }>(create: (initial: Value) => Consumer) =>
+    scanInOrder(path, options, async (pass) => {
+      const consumer = create(pass.initial);
+      const keep = (event: HistoryEvent): void => {
+        if (isOfClient(event)) consumer.add(rename(event));
+      };
+      const { stopped } = await readPass(pass, keep, heapLimit() * 0.7);
+      return stopped === undefined ? consumer : undefined;
     });
-  };
   return {
     async rewritten(createRewrite) {
-      const { consumer } = await scan(() => new ChangeFinder(createRewrite()));
+      const consumer = await scan(() => new ChangeFinder(createRewrite()));
       if (consumer?.hasChanged === false) return undefined;
       return recheck({ model, rewrite: (reading) => rewriteReading(reading, rename, createRewrite()) });
     },
@@ -92,7 +92,7 @@ function createRechecks(path: string, options: CheckFileOptions, { model }: File
       return levels?.get('read-uncommitted');
     },
     async unwrittenRead() {
-      const { consumer } = await scan((initial) => new UnwrittenReadFinder(initial, model !== 'key-value'));
+      const consumer = await scan((initial) => new UnwrittenReadFinder(initial, model !== 'key-value'));
       return consumer?.verdict() ?? undecided('stopped while reading the file');
     },
   };
@@ -107,32 +107,28 @@ function checkModel(path: string, options: InternalOptions, choice: ModelChoice,
   const { rewrite = (reading: Reading) => reading, ...plain } = options;
   const { size } = statSync(path);
   const limit = options.bytesAtOnce ?? (size <= maxSmallFileBytes ? minHeapBytes : heapLimit()) / 8;
-  const deadline = startedAt + (options.budget?.milliseconds ?? Infinity);
-  const pace: ReadLimits = { deadline, signal: options.signal };
-  const limits = { pace, limit: limit / 4, temporaryFolder: options.temporaryFolder };
-  return judgeInOrder<Judged>(path, options, limits, {
-    judge: (openRecorded, timeLimit = Infinity, initial = null) => {
-      const open = (): Reading => rewrite(openRecorded());
-      const task = {
-        choice,
-        pace: { ...pace, deadline: Math.min(deadline, performance.now() + timeLimit) },
-        startedAt,
-      };
-      return choice.settle(async (model) => {
-        if (isInvariant(model)) return checkInvariant(open(), plain, task);
-        // Read the whole file before rejecting the initial value, because a later operation may change the detected
-        // model.
-        if (options.model === undefined && initialProblem(model, options.initial ?? null) !== undefined)
-          await readEvents(open(), task.pace, choice.watcher());
-        validateInitial(model, options);
-        return checkLinearizable(open, { ...task, options: { initial, ...plain, model }, limit, size });
-      });
+  return judgeInOrder<Judged>(
+    path,
+    options,
+    { startedAt, limit: limit / 4 },
+    {
+      judge: (recorded) => {
+        const pass = { ...recorded, open: () => rewrite(recorded.open()) };
+        return choice.settle(async (model) => {
+          if (isInvariant(model)) return checkInvariant(pass, plain, choice);
+          // Read the whole file before rejecting the initial value, because a later operation may change the detected
+          // model.
+          if (options.model === undefined && initialProblem(model, options.initial ?? null) !== undefined)
+            await readPass(pass, choice.watcher());
+          validateInitial(model, options);
+          return checkLinearizable(pass, { choice, options: { ...plain, initial: pass.initial, model }, limit, size });
+        });
+      },
+      unread: (verdict, facts) => unreadAnalysis(verdict, facts, 0),
+      isViolated: ({ verdict }) => verdict.valid === false,
+      confirmed: (one, other, doubt) => ({ ...one, ...confirmAnalysis(one, other, doubt) }),
     },
-    unread: (reading, counts, reason) =>
-      withFileFacts(unreadAnalysis(counts, reason), reading, counts, { startedAt, read: performance.now(), parts: 0 }),
-    isViolated: ({ verdict }) => verdict.valid === false,
-    confirmed: (one, other, doubt) => ({ ...one, ...confirmAnalysis(one, other, doubt) }),
-  });
+  );
 }
 
 function validateInitial(model: FileModel, { initial = null }: CheckFileOptions): void {
@@ -144,11 +140,7 @@ function validateInitial(model: FileModel, { initial = null }: CheckFileOptions)
  * Checks an invariant while reading the file. If no model was specified, all that detection can choose are checked at once, because
  * the right choice may not be known until the last read.
  */
-async function checkInvariant(
-  reading: Reading,
-  options: CheckFileOptions,
-  { choice, pace, startedAt }: Omit<Task, 'options'>,
-): Promise<Judged> {
+async function checkInvariant(pass: Pass, options: CheckFileOptions, choice: ModelChoice): Promise<Judged> {
   const guess = choice.model as InvariantName;
   const isDetected = options.model === undefined;
   const lenient = { allowNegativeBalances: isDetected, ...options };
@@ -159,20 +151,31 @@ async function checkInvariant(
   const seen = new ObservationTracker(guess);
   const rename = renamer(vocabularyOf(guess));
   const watch = choice.watcher();
-  const counts = await readEvents(reading, { ...pace, maxHeap: heapLimit() * 0.7 }, (recorded) => {
+  const keep = (recorded: HistoryEvent): void => {
     const event = watch(recorded);
     seen.add(rename(event));
     for (const { check } of checks) check.add(event);
-  });
-  const times = { startedAt, read: performance.now(), parts: 1 };
-  if (counts.stopped !== undefined)
-    return withFileFacts(unreadAnalysis(counts, counts.stopped), reading, counts, times);
+  };
+  const { facts, stopped } = await readPass(pass, keep, heapLimit() * 0.7);
+  if (stopped !== undefined) return unreadAnalysis(stopped, facts, 1);
   validateInitial(choice.model, options);
   const { check } = checks.find(({ name }) => name === choice.model) as (typeof checks)[number];
-  return { ...withFileFacts(check.judge(), reading, counts, times), ...seen.summary() };
+  return { ...check.judge(), ...facts, parts: 1, ...seen.summary() };
 }
 
-async function checkLinearizable(open: () => Reading, task: LargeTask): Promise<Judged> {
+interface Task {
+  readonly choice: ModelChoice;
+  readonly options: FileOptions;
+  /** The maximum number of bytes of the file to hold in memory. */
+  readonly limit: number;
+  /** The size of the file in bytes. */
+  readonly size: number;
+}
+
+/** The approximate number of bytes that the two events of an operation take in a file. */
+const bytesPerOperation = 200;
+
+async function checkLinearizable(pass: Pass, task: Task): Promise<Judged> {
   const { options, limit, size } = task;
   // Registers and lists are stored in columns, without an object per operation, so a file above the limit may still fit
   // in memory.
@@ -180,90 +183,44 @@ async function checkLinearizable(open: () => Reading, task: LargeTask): Promise<
     options.bytesAtOnce === undefined && hasColumns(options.model) && columnsFitInMemory(size);
   const whole =
     size <= limit
-      ? await checkWhole(open(), task)
-      : mayFit() && (await checkWhole(open(), { ...task, maxSearched: limit / bytesPerOperation }));
-  return whole || checkPartitioned(open, task);
+      ? await checkWhole(pass, task, Infinity)
+      : mayFit() && (await checkWhole(pass, task, limit / bytesPerOperation));
+  return whole || checkPartitioned(pass, task);
 }
 
-interface Task {
-  readonly choice: ModelChoice;
-  readonly options: FileOptions;
-  readonly pace: ReadLimits;
-  readonly startedAt: number;
-}
-
-/** The approximate number of bytes that the two events of an operation take in a file. */
-const bytesPerOperation = 200;
-
-interface WholeTask extends Task {
-  /** The maximum number of operation objects to create. Default: no limit. */
-  readonly maxSearched?: number;
-}
-
-/** Checks the file as a whole. Returns undefined if the history does not fit in memory. */
-async function checkWhole(
-  reading: Reading,
-  { choice, options, pace, startedAt, maxSearched = Infinity }: WholeTask,
-): Promise<Judged | undefined> {
+/**
+ * Checks the file as a whole, with at most `maxSearched` operation objects. Returns undefined if the history does not
+ * fit in memory.
+ */
+async function checkWhole(pass: Pass, { choice, options }: Task, maxSearched: number): Promise<Judged | undefined> {
   const check = new StreamCheck(options);
   const seen = new ObservationTracker(options.model);
-  const limits: ReadLimits = maxSearched === Infinity ? pace : { ...pace, maxHeap: heapLimit() / 3 };
   const watch = choice.watcher();
-  const counts = await readEvents(reading, limits, (recorded) => {
+  const keep = (recorded: HistoryEvent): void => {
     const event = watch(recorded);
     seen.add(event);
     check.add(event);
-  });
-  if (counts.stopped === 'memory') return undefined;
-  const read = performance.now();
-  if (counts.stopped !== undefined)
-    return withFileFacts(unreadAnalysis(counts, counts.stopped), reading, counts, { startedAt, read, parts: 1 });
-  const analysis = await check.judgeWithin(withTime(options, pace.deadline - read), maxSearched);
-  if (analysis === undefined) return undefined;
-  return { ...withFileFacts(analysis, reading, counts, { startedAt, read, parts: 1 }), ...seen.summary() };
+  };
+  const { facts, stopped } = await readPass(pass, keep, maxSearched === Infinity ? Infinity : heapLimit() / 3);
+  if (stopped !== undefined) return stopped.reason === 'memory' ? undefined : unreadAnalysis(stopped, facts, 1);
+  const analysis = await check.judgeWithin(withTimeLeft(options, pass.pace), maxSearched);
+  return analysis && { ...analysis, ...facts, parts: 1, ...seen.summary() };
 }
 
-interface LargeTask extends Task {
-  readonly limit: number;
-  readonly size: number;
-}
-
-async function checkPartitioned(open: () => Reading, task: LargeTask): Promise<Judged> {
-  const { choice, options, pace, startedAt, limit, size } = task;
+async function checkPartitioned({ open, pace, startedAt }: Pass, task: Task): Promise<Judged> {
+  const { choice, options, limit, size } = task;
   const reading = open();
   using sorted = await partitionByKey(reading, open, { watch: choice.watcher(), options, pace, limit, size });
-  const read = performance.now();
   const { counts } = sorted;
-  if (counts.stopped !== undefined)
-    return withFileFacts(unreadAnalysis(counts, counts.stopped), reading, counts, { startedAt, read, parts: 0 });
+  const facts = describeFile(reading, counts, startedAt);
+  if (counts.stopped !== undefined) return unreadAnalysis(whyUnread(counts, counts.stopped), facts, 0);
   const keys = await checkParts(sorted, { options, pace, limit });
-  const analysis = buildAnalysis(keys, sorted.tied, 0);
-  const times = { startedAt, read, parts: sorted.parts.length };
-  return { ...withFileFacts(analysis, reading, counts, times), ...sorted.seen.summary() };
+  return { ...buildAnalysis(keys, sorted.tied, 0), ...facts, parts: sorted.parts.length, ...sorted.seen.summary() };
 }
 
-function unreadAnalysis({ events }: ReadCounts, reason: UnknownReason): Analysis {
-  const summary = `undecided: stopped while reading the file, after ${count(events)} events`;
-  return { verdict: { valid: 'unknown', reason, detail: summary }, keys: [], summary, tied: 0, milliseconds: 0 };
-}
-
-function withFileFacts(
-  analysis: Analysis,
-  { format, independent, torn }: Reading,
-  { events, operations }: ReadCounts,
-  { startedAt, read, parts }: { readonly startedAt: number; readonly read: number; readonly parts: number },
-): Judged {
-  return {
-    ...analysis,
-    milliseconds: performance.now() - startedAt,
-    format,
-    independent,
-    events,
-    operations,
-    parts,
-    readMilliseconds: read - startedAt,
-    ...(torn === undefined ? {} : { torn }),
-  };
+function unreadAnalysis(stopped: Undecided, facts: FileFacts, parts: number): Judged {
+  const summary = `undecided: ${stopped.detail}`;
+  return { verdict: { ...stopped, detail: summary }, keys: [], summary, tied: 0, milliseconds: 0, ...facts, parts };
 }
 
 /**

@@ -6,24 +6,21 @@
  * different client clocks. A violation in timestamp order is therefore reported only if it also occurs in line order,
  * or if no order at all explains the operations.
  */
+import type { Budget } from '../check/options.ts';
 import { filePieces } from '../formats/history-file.ts';
 import { readHistory, type HistoryReading, type ReadOptions } from '../formats/read-history.ts';
 import { BrokenRule } from '../formats/well-formed.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
-import type { UnknownReason } from '../verdict.ts';
 import type { ReadingFacts } from './file-options.ts';
-import { orderFile, type OrderedFile, type Reading, type SortLimits, inLineOrder } from './ordered-file.ts';
-import type { ReadCounts } from './read-events.ts';
+import { describeFile, whyUnread, type FileFacts, type Pass, type Undecided } from './file-pass.ts';
+import { orderFile, type OrderedFile, type Reading, inLineOrder } from './ordered-file.ts';
+import { heapLimit } from './read-events.ts';
 
 /** The check to run on the ordered events, and how to combine its results. */
 export interface HistoryCheck<Result> {
-  /**
-   * Runs the check. `open` reads the events from the start, `milliseconds` is the time limit, and `initial` is every
-   * key's initial value if the format defines one.
-   */
-  readonly judge: (open: () => Reading, milliseconds?: number, initial?: Value) => Promise<Result>;
+  readonly judge: (pass: Pass) => Promise<Result>;
   /** Returns the result for a file that could not be read completely. */
-  readonly unread: (reading: Reading, counts: ReadCounts, reason: UnknownReason) => Result;
+  readonly unread: (verdict: Undecided, facts: FileFacts) => Result;
   readonly isViolated: (result: Result) => boolean;
   /**
    * Downgrades a violation in `result` to `unknown` unless `other` confirms it. If `doubt.holds` is `doubted`, valid
@@ -45,26 +42,49 @@ const readingFacts = ({ hasRealTime, ignoredFields }: HistoryReading): ReadingFa
   ...(ignoredFields.length === 0 ? {} : { ignoredFields }),
 });
 
+export interface SourceOptions extends ReadOptions {
+  readonly initial?: Value;
+  readonly budget?: Partial<Budget>;
+  readonly signal?: AbortSignal;
+  readonly temporaryFolder?: string;
+}
+
+/** `judge` takes the events in some order, and an additional time limit in milliseconds. */
+interface OrderCheck<Result> extends Pick<HistoryCheck<Result>, 'isViolated' | 'confirmed'> {
+  readonly judge: (open: () => Reading, milliseconds?: number) => Promise<Result>;
+}
+
+/** The time budget counts from `startedAt`. `limit` is the maximum number of characters to sort in memory. */
 export async function judgeInOrder<Result extends object>(
   path: string,
-  options: ReadOptions,
-  limits: SortLimits,
-  check: HistoryCheck<Result>,
+  options: SourceOptions,
+  { startedAt, limit = heapLimit() / 32 }: { readonly startedAt: number; readonly limit?: number },
+  { judge, unread, ...combination }: HistoryCheck<Result>,
 ): Promise<Result & ReadingFacts> {
+  const pace = { deadline: startedAt + (options.budget?.milliseconds ?? Infinity), signal: options.signal };
   const lines = (): HistoryReading => readHistory(filePieces(path), options);
   let first = lines();
-  const unread = [first];
+  const unused = [first];
+  const { initial = first.initial ?? null } = options;
+  const check: OrderCheck<Result> = {
+    ...combination,
+    judge(open, milliseconds = Infinity) {
+      const deadline = Math.min(pace.deadline, performance.now() + milliseconds);
+      return judge({ open, pace: { ...pace, deadline }, initial, startedAt });
+    },
+  };
   let broken: BrokenRule;
   try {
-    const open = (): Reading => inLineOrder((first = unread.pop() ?? lines()));
-    return { ...(await check.judge(open, Infinity, first.initial)), ...readingFacts(first) };
+    const open = (): Reading => inLineOrder((first = unused.pop() ?? lines()));
+    return { ...(await check.judge(open)), ...readingFacts(first) };
   } catch (error) {
     if (!(error instanceof BrokenRule) || first.order === undefined) throw error;
     broken = error;
   }
-  using file = await orderFile(path, options, limits);
+  using file = await orderFile(path, options, { pace, limit, temporaryFolder: options.temporaryFolder });
   const { counts, by, disorder } = file;
-  if (counts.stopped !== undefined) return check.unread(file.open(), counts, counts.stopped);
+  if (counts.stopped !== undefined)
+    return unread(whyUnread(counts, counts.stopped), describeFile(file.open(), counts, startedAt));
   if (by === undefined) throw broken;
   if (by === 'index') return { ...(await check.judge(file.open)), ...readingFacts(first) };
   // If the lines are already in timestamp order, the error can only come from the order of events with equal
@@ -73,10 +93,30 @@ export async function judgeInOrder<Result extends object>(
   return disorder === undefined ? result : { ...result, disorder };
 }
 
+/** Passes the ordered events to `read`, which gives no verdict. Returns undefined if sorting the file was stopped. */
+export async function scanInOrder<Result>(
+  path: string,
+  options: SourceOptions,
+  read: (pass: Pass) => Promise<Result>,
+): Promise<Result | undefined> {
+  const { result } = await judgeInOrder<{ readonly result?: Result }>(
+    path,
+    options,
+    { startedAt: performance.now() },
+    {
+      judge: async (pass) => ({ result: await read(pass) }),
+      unread: () => ({}),
+      isViolated: () => false,
+      confirmed: (found) => found,
+    },
+  );
+  return result;
+}
+
 async function judgeByTime<Result>(
   file: OrderedFile,
   lines: () => Reading,
-  check: HistoryCheck<Result>,
+  check: OrderCheck<Result>,
   firstError: BrokenRule | undefined,
 ): Promise<Result> {
   const byTime = await unlessBroken(() => check.judge(file.open));
@@ -98,7 +138,7 @@ async function judgeByTime<Result>(
 async function judgeByLines<Result>(
   { isConcatenated: isJoined }: OrderedFile,
   lines: () => Reading,
-  check: HistoryCheck<Result>,
+  check: OrderCheck<Result>,
   broken: BrokenRule,
 ): Promise<Result> {
   const byLines = await unlessBroken(() => check.judge(lines));
@@ -127,7 +167,7 @@ async function unlessBroken<Result>(judge: () => Promise<Result>): Promise<Resul
  */
 const unorderedTimeLimit = 5_000;
 
-const judgeUnordered = <Result>(open: () => Reading, check: HistoryCheck<Result>): Promise<Result> =>
+const judgeUnordered = <Result>(open: () => Reading, check: OrderCheck<Result>): Promise<Result> =>
   check.judge(() => withoutOrder(open), unorderedTimeLimit);
 
 /** Returns the history with all operations made concurrent. Each operation gets its own process. */

@@ -4,11 +4,10 @@ import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
 import { pairWithTies } from '../history/pair-operations.ts';
 import type { TieRule } from '../intake/time-ties.ts';
 import { isInvariant } from '../invariants/catalogue.ts';
-import { judgeInOrder } from './check-in-order.ts';
+import { scanInOrder } from './check-in-order.ts';
 import type { ModelsFileAnalysis } from './check-models-file.ts';
 import type { CheckFileOptions, FileAnalysis } from './file-options.ts';
 import { ModelDetector } from './model-choice.ts';
-import { heapLimit } from './read-events.ts';
 
 export interface CheckedHistory {
   readonly analysis: FileAnalysis | ModelsFileAnalysis;
@@ -22,8 +21,6 @@ export interface CheckedHistory {
   readonly initial: Value;
 }
 
-type Loaded = Pick<CheckedHistory, 'events' | 'initial'>;
-
 /** Reads the plain file at `path` again, as far as its check did, and keeps the first `maxEvents` events. */
 export async function loadCheckedHistory(
   path: string,
@@ -31,22 +28,12 @@ export async function loadCheckedHistory(
   analysis: CheckedHistory['analysis'],
   maxEvents: number,
 ): Promise<CheckedHistory> {
-  const { ties = 'concurrent', budget, signal } = options;
-  const pace = { deadline: performance.now() + (budget?.milliseconds ?? Infinity), signal };
-  const { events, initial } = await judgeInOrder<Loaded>(
-    path,
-    options,
-    { pace, limit: heapLimit() / 32 },
-    {
-      judge: async (open, _, ofFormat = null) => ({
-        events: firstEvents(open(), analysis.events ?? 0, maxEvents),
-        initial: options.initial === undefined ? ofFormat : options.initial,
-      }),
-      unread: () => ({ events: [], initial: null }),
-      isViolated: () => false,
-      confirmed: (loaded) => loaded,
-    },
-  );
+  const { ties = 'concurrent' } = options;
+  const loaded = await scanInOrder(path, options, async ({ open, initial }) => ({
+    events: firstEvents(open(), analysis.events ?? 0, maxEvents),
+    initial,
+  }));
+  const { events, initial } = loaded ?? { events: [], initial: null };
   const model = 'model' in analysis ? analysis.model : detectModel(events);
   const { operations } = pairWithTies(events, ties);
   return { analysis, events, operations, ties, dataType: isInvariant(model) ? null : model, initial };

@@ -3,8 +3,8 @@
  * uncertain, or if the history could not have revealed a violation.
  */
 import { buildAnalysis } from '../check/summary.ts';
-import { maximal, realTimeModels, weakest, type ConsistencyModel } from '../consistency/models.ts';
-import type { ModelsAnalysis, ModelVerdict, IsolationVerdict } from '../consistency/verdict.ts';
+import { realTimeModels, type ConsistencyModel } from '../consistency/models.ts';
+import { summarize, type ModelsAnalysis, type ModelVerdict, type IsolationVerdict } from '../consistency/verdict.ts';
 import type { Value } from '../history/operation.ts';
 import { isList, valueKey, type ValueKey } from '../history/value.ts';
 import {
@@ -78,9 +78,7 @@ export function confirmModels<Models extends ModelsAnalysis>(
   for (const model of doubted) left.set(model, { valid: 'unknown', reason: 'error', detail: doubt.detail });
   return {
     ...models,
-    verdicts: left,
-    holds: maximal([...left].flatMap(([model, { valid }]) => (valid === true ? [model] : []))),
-    breaks: weakest([...left].flatMap(([model, { valid }]) => (valid === false ? [model] : []))),
+    ...summarize(left),
     linearizability:
       linearizability && other.linearizability && confirmAnalysis(linearizability, other.linearizability, doubt),
   };

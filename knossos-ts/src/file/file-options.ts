@@ -89,9 +89,3 @@ export interface FileAnalysis extends ReadingFacts, Analysis {
   /** The portion of `milliseconds` spent reading the file and, if necessary, partitioning it by key. */
   readonly readMilliseconds: number;
 }
-
-/** Returns the options with a time budget of `milliseconds`. Infinity leaves the budget unchanged. */
-export const withTime = (options: FileOptions, milliseconds: number): FileOptions =>
-  milliseconds === Infinity
-    ? options
-    : { ...options, budget: { ...options.budget, milliseconds: Math.max(milliseconds, 0) } };

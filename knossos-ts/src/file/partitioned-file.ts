@@ -14,7 +14,8 @@ import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
 import { valueKey, type ValueKey } from '../history/value.ts';
 import type { KeyVerdict } from '../verdict.ts';
 import { ObservationTracker } from './observations.ts';
-import { withTime, type FileOptions } from './file-options.ts';
+import type { FileOptions } from './file-options.ts';
+import { withTimeLeft } from './file-pass.ts';
 import { readEvents, type ReadLimits, type ReadCounts } from './read-events.ts';
 import { Spill } from './spill.ts';
 
@@ -256,7 +257,7 @@ async function checkPart(
     }
   });
   if (stopped === undefined) {
-    const { keys } = await check.judge(withTime(options, pace.deadline - performance.now()));
+    const { keys } = await check.judge(withTimeLeft(options, pace));
     if (keys.length > 0) return keys;
   }
   // The time ran out before the part was read.

@@ -4,7 +4,7 @@
  */
 import type { Operation } from '../history/operation.ts';
 import { reportsNoEffect } from '../history/results.ts';
-import { pluralize } from '../text/format.ts';
+import { duration, pluralize } from '../text/format.ts';
 import type { Verdict } from '../verdict.ts';
 import { minQuietPeriod, type FinalPhase } from './final-phase.ts';
 import { undecided, type KeyChecker } from './invariant.ts';
@@ -172,7 +172,7 @@ export class LastReads {
   }
 }
 
-const finalReadAdvice = `if the read is final, use --final-reads, or else end the test with a read on every node, after a pause of ${minQuietPeriod / 1e9} s or flagged with :final? true`;
+const finalReadAdvice = `if the read is final, use --final-reads, or else end the test with a read on every node, after a pause of ${duration(minQuietPeriod)} or flagged with :final? true`;
 
 /** Returns the first read with the best score, unless that is the first of all. Oscillating values are no progress. */
 function lastImprovement(reads: readonly Operation[], progress: (read: Operation) => number): Operation | undefined {

@@ -3,7 +3,7 @@
  * it.
  */
 import type { ModelsAnalysis } from '../consistency/verdict.ts';
-import { count, pluralize, duration, listed } from './format.ts';
+import { count, pluralize, formatElapsed, listed } from './format.ts';
 import type { FileAnalysis } from '../file/file-options.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { printable, printableLines } from '../history/printable.ts';
@@ -190,9 +190,6 @@ function decidedBy(analysis: Analysis | FileAnalysis): string {
   const judging = formatElapsed(milliseconds - readMilliseconds);
   return `${by}${pluralize(operations, 'operation')}${ok} (${format}) read in ${formatElapsed(readMilliseconds)} and checked${inParts} in ${judging}.`;
 }
-
-/** Formats the time that a check took, to the nearest millisecond. */
-export const formatElapsed = (milliseconds: number): string => duration(Math.round(milliseconds) * 1e6);
 
 /**
  * Returns indented JSON with invisible characters escaped. Large integers become strings, and Infinity (the end of an

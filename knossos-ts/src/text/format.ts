@@ -13,6 +13,9 @@ export function duration(nanoseconds: number): string {
   return milliseconds < 999.5 ? `${threeDigits(milliseconds)} ms` : `${threeDigits(milliseconds / 1e3)} s`;
 }
 
+/** Formats the time that a check took, to the nearest millisecond. */
+export const formatElapsed = (milliseconds: number): string => duration(Math.round(milliseconds) * 1e6);
+
 function threeDigits(number: number): string {
   return formatted(number, number >= 99.95 ? 0 : number >= 9.995 ? 1 : number >= 0.9995 ? 2 : 3);
 }

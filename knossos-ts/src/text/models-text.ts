@@ -8,9 +8,8 @@ import type { ModelVerdict, IsolationVerdict, LevelCounterexample } from '../con
 import type { ModelsFileAnalysis } from '../file/check-models-file.ts';
 import { printable } from '../history/printable.ts';
 import type { TransactionEdge } from '../transactions/anomalies.ts';
-import type { IsolationAnalysis, IsolationAnomaly, IsolationLevel } from '../transactions/isolation/levels.ts';
-import { formatElapsed } from './analysis-text.ts';
-import { pluralize, listed } from './format.ts';
+import { weakestAnomalies, type IsolationAnalysis, type IsolationLevel } from '../transactions/isolation/levels.ts';
+import { formatElapsed, listed, pluralize } from './format.ts';
 
 const maxEdges = 12;
 
@@ -94,10 +93,6 @@ const endpointName = (end: number | 'initial'): string =>
   end === 'initial' ? 'the initial value' : `operation ${end}`;
 
 const maxSteps = 12;
-
-/** Returns the anomalies that rule out the weakest levels. */
-const weakestAnomalies = ({ breaks, anomalies }: IsolationAnalysis): readonly IsolationAnomaly[] =>
-  breaks.flatMap((level) => anomalies.find((one) => one.level === level) ?? []);
 
 /**
  * Formats the strongest levels that hold, the undecided levels, and the weakest levels ruled out with their anomalies.

@@ -2,7 +2,7 @@
  * Transaction anomalies, named as in Adya ("Weak Consistency", MIT 1999) and Elle (VLDB 2020), and their
  * counterexamples.
  */
-import type { Operation } from '../history/operation.ts';
+import type { Evidence } from '../verdict.ts';
 import type { TransactionModel } from './models.ts';
 
 export type DirectAnomaly =
@@ -67,26 +67,9 @@ export interface TransactionEdge {
   readonly why: string;
 }
 
-export interface TransactionCounterexample {
+export interface TransactionCounterexample extends Evidence<TransactionEdge> {
   readonly model: TransactionModel;
   readonly anomaly: Anomaly;
-  /** One English sentence. */
-  readonly sentence: string;
-  /** The operations involved in the anomaly, ordered by invocation. */
-  readonly operations: readonly Operation[];
-  /**
-   * The id of the first offending operation, which is among `operations`. Once that operation has returned, the history
-   * violates the model regardless of the outcome of pending operations. If the search for the first offending operation
-   * timed out, this may be the id of a later operation.
-   */
-  readonly impossible?: number;
-  /**
-   * The dependency cycle. Each edge starts where the previous edge ends, and the last edge leads back to the start.
-   * Empty for an anomaly without a cycle.
-   */
-  readonly cycle: readonly TransactionEdge[];
-  /** Whether an independent verifier confirmed the counterexample from the operations alone. */
-  readonly verified: boolean;
 }
 
 /**

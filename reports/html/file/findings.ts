@@ -8,6 +8,7 @@ import {
   type Value,
   type Verdict,
   overallVerdict,
+  weakestAnomalies,
 } from 'knossos-ts';
 import { capitalize } from '../../../src/core/format.ts';
 import { type Evidence, keyEvidence } from '../../../src/report/incident.ts';
@@ -116,15 +117,15 @@ function isolationFindings({ levels, transactions }: ModelsFileAnalysis): {
       [...levels].flatMap(([level, one]) => (one.valid === valid ? level : []));
     return { holds: named(true), breaks: named(false), refuted: [...levels.values()].flatMap(refutationOf) };
   }
-  const { holds = [], breaks = [], anomalies = [] } = transactions?.isolation ?? {};
-  return { holds, breaks, refuted: breaks.flatMap((level) => anomalies.find((one) => one.level === level) ?? []) };
+  const isolation = transactions?.isolation;
+  if (isolation === undefined) return { holds: [], breaks: [], refuted: [] };
+  return { ...isolation, refuted: weakestAnomalies(isolation) };
 }
 
 function cycleViolation(refuted: Refuted): Violation {
-  const { sentence, operations, cycle, verified } = refuted;
-  const reasons = cycle.map(({ from, to, why, rule }) => ({ before: from, after: to, why, rule }));
   // An anomaly of an isolation level does not single out one transaction.
-  const impossible = ('impossible' in refuted ? refuted.impossible : undefined) ?? -1;
+  const { sentence, operations, cycle, verified, impossible = -1 } = refuted;
+  const reasons = cycle.map(({ from, to, why, rule }) => ({ before: from, after: to, why, rule }));
   const title =
     'model' in refuted
       ? `Violation of ${modelNoun(refuted.model)}`

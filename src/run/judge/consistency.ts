@@ -7,7 +7,6 @@ import {
   type Analysis,
   type ConsistencyModel,
   type Counterexample,
-  HistoryError,
   type HistoryEvent,
   type DataTypeName,
   type ModelVerdict,
@@ -15,15 +14,14 @@ import {
   consistencyModels,
   dataTypeNames,
   maximal,
-  weakerThan,
+  weakest,
 } from 'knossos-ts';
-import { messageOf } from '../../core/errors.ts';
 import { formatCount, pluralize } from '../../core/format.ts';
 import type { Workload } from '../../generators/workload.ts';
 import { type AnyConsistencyModel, anyTransactionModels, isAnyTransactionModel } from '../../protocol/system.ts';
 import { modelNoun } from '../../report/labels.ts';
 import type { ModelReport } from '../../report/run-report.ts';
-import { type ModelResult, noKeys, undecided, checkMemory } from './model-result.ts';
+import { type ModelResult, checkMemory, crashed, held, noKeys, refuted, undecided } from './model-result.ts';
 import { findDecider, findBoundaryLevels, checkTransactionModels } from './transactions.ts';
 
 export interface CheckBudget {
@@ -119,8 +117,7 @@ async function checkLinearizability(
       await check(events, { model: dataType, ties: 'ordered', budget: { milliseconds, bytes }, ...threads }),
     );
   } catch (error) {
-    if (error instanceof HistoryError) throw error;
-    return undecided(`the checker failed: ${messageOf(error)}`);
+    return crashed(error);
   }
 }
 
@@ -157,8 +154,7 @@ async function checkWeakerModels(
     const { verdicts } = await check(events, { models, ties: 'ordered', budget: { milliseconds, bytes } });
     return [...verdicts].map(([model, verdict]) => [model, toModelResult(verdict)] as const);
   } catch (error) {
-    if (error instanceof HistoryError) throw error;
-    return models.map((model) => [model, undecided(`the checker failed: ${messageOf(error)}`)] as const);
+    return models.map((model) => [model, crashed(error)] as const);
   }
 }
 
@@ -168,15 +164,14 @@ function toModelResult(verdict: ModelVerdict): ModelResult {
   const implied = impliedBy === undefined ? {} : { impliedBy };
   if (verdict.valid) {
     const summary = impliedBy === undefined ? 'no anomalies found' : `implied by ${modelNoun(impliedBy)}`;
-    return { valid: true, summary, keys: noKeys, counterexamples: [], ...implied };
+    return { ...held(summary), ...implied };
   }
-  const { sentence, operations, cycle, verified, impossible } = verdict.counterexample;
+  const { model: _, ...refutation } = verdict.counterexample;
   const summary =
     impliedBy === undefined
-      ? `counterexample with ${pluralize(operations.length, 'operation')}`
+      ? `counterexample with ${pluralize(refutation.operations.length, 'operation')}`
       : `it requires ${modelNoun(impliedBy)}, which does not hold`;
-  const refutation = { sentence, operations, cycle, verified, ...(impossible === undefined ? {} : { impossible }) };
-  return { valid: false, summary, keys: noKeys, counterexamples: [], refutation, ...implied };
+  return { ...refuted(summary, refutation), ...implied };
 }
 
 /**
@@ -189,10 +184,9 @@ export function findBoundaryModels(reports: readonly Pick<ModelReport, 'model' |
 } {
   const which = <Model extends string>(models: readonly Model[], valid: boolean): readonly Model[] =>
     models.filter((model) => reports.some((report) => report.model === model && report.valid === valid));
-  const broken = which(consistencyModels, false);
   const { holds, breaks } = findBoundaryLevels(which(anyTransactionModels, true), which(anyTransactionModels, false));
   return {
     holds: [...holds, ...maximal(which(consistencyModels, true))],
-    breaks: [...breaks, ...broken.filter((model) => !broken.some((other) => weakerThan(model).has(other)))],
+    breaks: [...breaks, ...weakest(which(consistencyModels, false))],
   };
 }

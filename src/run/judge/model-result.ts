@@ -1,7 +1,8 @@
 /** The result of checking one consistency model, and the memory guard that the checks share. */
 import { getHeapStatistics } from 'node:v8';
-import type { HistoryEvent } from 'knossos-ts';
-import type { ModelReport } from '../../report/run-report.ts';
+import { HistoryError, type HistoryEvent } from 'knossos-ts';
+import { messageOf } from '../../core/errors.ts';
+import type { ModelReport, Refutation } from '../../report/run-report.ts';
 
 export type ModelResult = Pick<
   ModelReport,
@@ -10,12 +11,27 @@ export type ModelResult = Pick<
 
 export const noKeys: ModelReport['keys'] = { proven: 0, violated: 0, undecided: 0 };
 
-export const undecided = (reason: string): ModelResult => ({
-  valid: 'unknown',
-  summary: reason,
+const result = (valid: ModelResult['valid'], summary: string): ModelResult => ({
+  valid,
+  summary,
   keys: noKeys,
   counterexamples: [],
 });
+
+export const undecided = (reason: string): ModelResult => result('unknown', reason);
+
+export const held = (summary: string): ModelResult => result(true, summary);
+
+export const refuted = (summary: string, refutation: Refutation): ModelResult => ({
+  ...result(false, summary),
+  refutation,
+});
+
+/** Returns the result of a check that threw. @throws HistoryError if the history is at fault. */
+export function crashed(error: unknown): ModelResult {
+  if (error instanceof HistoryError) throw error;
+  return undecided(`the checker failed: ${messageOf(error)}`);
+}
 
 /** The estimated heap usage per operation in a whole-history check. */
 const bytesPerOperation = 1_000;

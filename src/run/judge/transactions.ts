@@ -1,6 +1,5 @@
 /** Checks a run's history against transactional consistency models and isolation levels. */
 import {
-  HistoryError,
   type HistoryEvent,
   type IsolationLevel,
   type TransactionAnalysis,
@@ -12,7 +11,6 @@ import {
   levelOf,
   transactionModels,
 } from 'knossos-ts';
-import { messageOf } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import type { Workload } from '../../generators/workload.ts';
 import {
@@ -21,7 +19,7 @@ import {
   isAnyTransactionModel,
   type AnyTransactionModel,
 } from '../../protocol/system.ts';
-import { checkMemory, type ModelResult, noKeys, undecided } from './model-result.ts';
+import { checkMemory, crashed, held, type ModelResult, refuted, undecided } from './model-result.ts';
 
 /** The data types whose transactions can be checked against every isolation level. */
 const isolationDataTypes: readonly string[] = ['list-append', 'key-value'];
@@ -47,8 +45,7 @@ export function checkTransactionModels(
     const analysis = checkTransactions(events.map(withPlainResult), { milliseconds, ties: 'ordered', levels });
     return new Map(decidable.map((model) => [model, toResult(model, analysis)]));
   } catch (error) {
-    if (error instanceof HistoryError) throw error;
-    return new Map(decidable.map((model) => [model, undecided(`the checker failed: ${messageOf(error)}`)]));
+    return new Map(decidable.map((model) => [model, crashed(error)]));
   }
 }
 
@@ -64,17 +61,16 @@ function toResult(model: AnyTransactionModel, analysis: TransactionAnalysis): Mo
   const own = isTransactionModel(model) ? verdicts.get(model) : undefined;
   const verdict = own ?? isolationVerdict(analysis, levelFor(model));
   if (verdict.valid === 'unknown') return undecided(verdict.detail);
-  const none = { keys: noKeys, counterexamples: [] };
   if (verdict.valid) {
-    const held = `no ${own === undefined ? 'anomalies' : 'cycles'} in ${pluralize(transactions, 'transaction')}`;
+    const summary = `no ${own === undefined ? 'anomalies' : 'cycles'} in ${pluralize(transactions, 'transaction')}`;
     const isPartial = model === 'read-uncommitted' && hasHiddenWriteOrder;
-    return { valid: true, summary: isPartial ? `${held}; ${uncheckedCycles}` : held, ...none };
+    return held(isPartial ? `${summary}; ${uncheckedCycles}` : summary);
   }
   const { anomaly = 'no-order', sentence, operations, cycle, verified } = verdict.counterexample;
   if (operations.length === 0) return undecided('the checker found no counterexample in time');
   const rest = isolation === undefined ? '' : `; ${describeHeldLevels(isolation.holds)}`;
   const summary = `${anomaly} anomaly in ${pluralize(operations.length, 'operation')}${rest}`;
-  return { valid: false, summary, refutation: { sentence, anomaly, operations, cycle, verified }, ...none };
+  return refuted(summary, { sentence, anomaly, operations, cycle, verified });
 }
 
 const uncheckedCycles = 'most write cycles were not checked, because registers hide the order of writes';
@@ -112,11 +108,11 @@ export const findDecider = (
 
 /** Returns the strongest levels that hold and the weakest levels that are violated. */
 export function findBoundaryLevels(
-  held: readonly AnyTransactionModel[],
+  holding: readonly AnyTransactionModel[],
   violated: readonly AnyTransactionModel[],
 ): { readonly holds: readonly AnyTransactionModel[]; readonly breaks: readonly AnyTransactionModel[] } {
   return {
-    holds: held.filter((one) => !held.some((other) => impliesTransactionModel(other, one))),
+    holds: holding.filter((one) => !holding.some((other) => impliesTransactionModel(other, one))),
     breaks: violated.filter((one) => !violated.some((other) => impliesTransactionModel(one, other))),
   };
 }

@@ -4,7 +4,7 @@
  * edge can be verified independently. `initial` stands for the write of the initial value, which precedes all
  * operations.
  */
-import type { Operation } from '../../history/operation.ts';
+import type { Evidence } from '../../verdict.ts';
 import type { ConsistencyModel } from '../models.ts';
 
 export type EdgeRule =
@@ -44,23 +44,6 @@ export interface Edge {
   readonly because: readonly Edge[];
 }
 
-export interface ModelCounterexample {
+export interface ModelCounterexample extends Evidence<Edge> {
   readonly model: ConsistencyModel;
-  /** A one-sentence explanation of the violation. */
-  readonly sentence: string;
-  /** The operations involved in the violation, sorted by invocation. */
-  readonly operations: readonly Operation[];
-  /**
-   * The id of the first impossible operation, which is one of `operations`. Once this operation returns, the history
-   * violates the model, regardless of how the pending operations end. If the search timed out, an earlier operation may
-   * be impossible too.
-   */
-  readonly impossible?: number;
-  /**
-   * The edges of the cycle. Each edge starts where the previous edge ends, and the last edge leads back to the first.
-   * Empty if the violation is not a cycle, as when a single operation is impossible.
-   */
-  readonly cycle: readonly Edge[];
-  /** Whether every edge was rederived from its rule by code that is independent of the checker. */
-  readonly verified: boolean;
 }

@@ -5,7 +5,7 @@
  * serializability. Read atomic lies between read committed and snapshot isolation, and has only the plain form.
  */
 
-import type { Operation } from '../../history/operation.ts';
+import type { Evidence } from '../../verdict.ts';
 import type { Anomaly, TransactionEdge } from '../anomalies.ts';
 import type { TransactionModel } from '../models.ts';
 
@@ -107,21 +107,17 @@ export function withLevels(
   return { levels, holds: boundaryLevels(levels, true), breaks: boundaryLevels(levels, false), ...open, anomalies };
 }
 
-export interface IsolationAnomaly {
+export interface IsolationAnomaly extends Evidence<TransactionEdge> {
   readonly anomaly: Anomaly;
   /** The weakest level that the anomaly rules out. */
   readonly level: IsolationLevel;
-  /** One English sentence. */
-  readonly sentence: string;
-  /** The operations involved, ordered by invocation. */
-  readonly operations: readonly Operation[];
-  /** The shortest cycle. Each edge starts where the previous edge ends. Empty for an anomaly without a cycle. */
-  readonly cycle: readonly TransactionEdge[];
   /**
    * The cycle for the opposite write order. Present only if `cycle` assumes that one of two transactions wrote a key
    * first. In both cycles, the edge descriptions state the assumed order.
    */
   readonly otherwise?: readonly TransactionEdge[];
-  /** Whether an independent verifier confirmed the anomaly from the operations alone. */
-  readonly verified: boolean;
 }
+
+/** Returns the anomalies that rule out the weakest levels. */
+export const weakestAnomalies = ({ breaks, anomalies }: IsolationAnalysis): readonly IsolationAnomaly[] =>
+  breaks.flatMap((level) => anomalies.find((one) => one.level === level) ?? []);

@@ -1,0 +1,72 @@
+/** One pass over the ordered events of a file, and what every check reports about it. */
+import type { Budget } from '../check/options.ts';
+import type { HistoryEvent, Value } from '../history/operation.ts';
+import { count } from '../text/format.ts';
+import type { UnknownReason, Verdict } from '../verdict.ts';
+import type { FileAnalysis } from './file-options.ts';
+import type { Reading } from './ordered-file.ts';
+import { readEvents, type ReadCounts, type ReadLimits } from './read-events.ts';
+
+export interface Pass {
+  /** Reads the events from the start. */
+  readonly open: () => Reading;
+  readonly pace: ReadLimits;
+  /** Every key's initial value: that of the options, or else that of the format, or else null. */
+  readonly initial: Value;
+  /** The start of the whole check, on the `performance.now` clock. */
+  readonly startedAt: number;
+}
+
+export type FileFacts = Pick<
+  FileAnalysis,
+  'format' | 'independent' | 'events' | 'operations' | 'torn' | 'readMilliseconds'
+>;
+
+export type Undecided = Extract<Verdict, { readonly valid: 'unknown' }>;
+
+export interface ReadResult {
+  readonly facts: FileFacts;
+  /** The verdict on every question, if reading stopped before the end of the file. */
+  readonly stopped?: Undecided;
+}
+
+/** Passes each event to `keep` until the file ends, or until a limit of the pass or `maxHeap` is reached. */
+export async function readPass(
+  pass: Pass,
+  keep: (event: HistoryEvent) => void,
+  maxHeap: number = Infinity,
+): Promise<ReadResult> {
+  const reading = pass.open();
+  const pace = maxHeap === Infinity ? pass.pace : { ...pass.pace, maxHeap };
+  const counts = await readEvents(reading, pace, keep);
+  const facts = describeFile(reading, counts, pass.startedAt);
+  return counts.stopped === undefined ? { facts } : { facts, stopped: whyUnread(counts, counts.stopped) };
+}
+
+export const describeFile = (
+  { format, independent, torn }: Reading,
+  { events, operations }: ReadCounts,
+  startedAt: number,
+): FileFacts => ({
+  format,
+  independent,
+  events,
+  operations,
+  ...(torn === undefined ? {} : { torn }),
+  readMilliseconds: performance.now() - startedAt,
+});
+
+export const whyUnread = ({ events }: ReadCounts, reason: UnknownReason): Undecided => ({
+  valid: 'unknown',
+  reason,
+  detail: `stopped while reading the file, after ${count(events)} events`,
+});
+
+/** Limits the time budget of the options to the time that is left. Without a deadline, the default budget applies. */
+export const withTimeLeft = <Options extends { readonly budget?: Partial<Budget> }>(
+  options: Options,
+  { deadline }: ReadLimits,
+): Options =>
+  deadline === Infinity
+    ? options
+    : { ...options, budget: { ...options.budget, milliseconds: Math.max(deadline - performance.now(), 0) } };
