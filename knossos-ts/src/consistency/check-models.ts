@@ -12,7 +12,7 @@ import type { TransactionAnalysis } from '../transactions/analysis.ts';
 import { peek } from '../transactions/history-kind.ts';
 import { withoutCycle, type Analysis } from '../verdict.ts';
 import { Deciders } from './deciders.ts';
-import { buildCounterexample, impossibleCounterexample } from './evidence/counterexample.ts';
+import { impossibleCounterexample } from './evidence/counterexample.ts';
 import { preferDoubleSwap, type SearchContext, useFirstCounterexamples } from './first-counterexample.ts';
 import { buildIndex } from './index/build-index.ts';
 import type { HistoryIndex, Indexed } from './index/history-index.ts';
@@ -20,7 +20,6 @@ import { normalizeResults } from './index/normalize-results.ts';
 import { levelsSummary, levelVerdict } from './level-verdicts.ts';
 import { consistencyModels, realTimeModels, type ConsistencyModel } from './models.ts';
 import { type ModelsOptions, requestedLevels, requestedModels, wantsRealTime } from './options.ts';
-import { shrinkToCounterexample } from './sequential/shrink.ts';
 import { addVerdicts, judgeTransactional, notForTransactions, transactionOptions } from './transactional.ts';
 import { type ModelsAnalysis, type ModelVerdict, Verdicts, withoutSessions } from './verdict.ts';
 
@@ -198,25 +197,18 @@ export class ModelsCheck {
       this.#verdicts.set(model, this.#time.late('time ran out before this check started'));
       return;
     }
-    this.#verdicts.set(model, this.#computeVerdict(model, deciders, index, this.#operations));
+    this.#verdicts.set(model, this.#computeVerdict(model, deciders, index));
   }
 
   #computeVerdict(
     model: Exclude<ConsistencyModel, 'linearizable'>,
     deciders: Deciders,
     index: HistoryIndex,
-    operations: readonly Operation[],
   ): ModelVerdict {
     try {
       const outcome = deciders.decide(model);
       if (outcome.valid === 'unknown') return outcome;
-      if (!outcome.valid) {
-        const counterexample =
-          outcome.cycle.length > 0
-            ? buildCounterexample(model, outcome.cycle, index, operations)
-            : shrinkToCounterexample(index, operations, this.#time.isLate);
-        return { valid: false, counterexample };
-      }
+      if (!outcome.valid) return { valid: false, counterexample: deciders.explain(model, outcome) };
       if (model === 'sequential' || index.absences.length === 0) return outcome;
       const [absence] = index.absences;
       const detail = `a failed cas of process ${absence?.operation.process} did not report the current value, so it only shows that the expected value was absent`;
@@ -321,12 +313,7 @@ export class ModelsCheck {
       const verdict: ModelVerdict =
         built.kind === 'impossible'
           ? { valid: false, counterexample: impossibleCounterexample('regular', built.impossible, operations, initial) }
-          : this.#computeVerdict(
-              'regular',
-              new Deciders(built.index, operations, { isLate, bytes: 0 }),
-              built.index,
-              operations,
-            );
+          : this.#computeVerdict('regular', new Deciders(built.index, operations, { isLate, bytes: 0 }), built.index);
       this.#verdicts.set('regular', verdict);
       yield* useFirstCounterexamples(this.#verdicts, ['regular'], operations, this.#searchContext());
     } catch (error) {

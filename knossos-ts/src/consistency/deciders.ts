@@ -7,12 +7,16 @@ import { checkCausalLists } from './causal/lists.ts';
 import { checkViewsOfLists } from './causal/list-views.ts';
 import { checkMemoryOfRegisters } from './causal/memory.ts';
 import { checkCausalRegisters, circularCausality, type CausalOutcomes } from './causal/registers.ts';
+import { type Decision, SourceSearch } from './deletes/source-search.ts';
+import { buildCounterexample } from './evidence/counterexample.ts';
+import type { ModelCounterexample } from './evidence/edges.ts';
 import { isList, type HistoryIndex } from './index/history-index.ts';
 import type { ConsistencyModel } from './models.ts';
 import { checkRegular } from './regular.ts';
 import { holds, type Outcome } from './verdict.ts';
 import { hasOrder } from './sequential/fast-path.ts';
 import { checkSequential } from './sequential/sequential.ts';
+import { shrinkToCounterexample } from './sequential/shrink.ts';
 import {
   checkMonotonicReadsOfLists,
   checkMonotonicWritesOfLists,
@@ -39,6 +43,7 @@ export class Deciders {
   #clocks: ClocksResult | undefined;
   #causal: CausalOutcomes | undefined;
   #hasOrder: boolean | undefined;
+  #sources: SourceSearch | undefined;
 
   constructor(index: HistoryIndex, history: readonly Operation[], options: DecidersOptions) {
     this.#index = index;
@@ -58,7 +63,27 @@ export class Deciders {
   }
 
   /** Checks one model. For sequential consistency this skips the fast path, so call `hasOrder` first. @throws TimeUp */
-  decide(model: Exclude<ConsistencyModel, 'linearizable'>): Outcome {
+  decide(model: Exclude<ConsistencyModel, 'linearizable'>): Decision {
+    const outcome = this.#decideIndexed(model);
+    // A cycle that needs no read of null is the simpler counterexample.
+    if (!this.#index.isPartial || (outcome.valid === false && outcome.cycle.length > 0)) return outcome;
+    this.#sources ??= new SourceSearch(this.#history, this.#index.initial, this.#watch);
+    const { isLate, bytes } = this.#options;
+    return this.#sources.decide(model, (index, operations) => {
+      const deciders = new Deciders(index, operations, { isLate, bytes });
+      return model === 'sequential' && deciders.hasOrder() ? holds : deciders.#decideIndexed(model);
+    });
+  }
+
+  /** Builds the counterexample for a violation that `decide` has returned. */
+  explain(model: ConsistencyModel, { cycle, counterexample }: Decision & { valid: false }): ModelCounterexample {
+    if (counterexample !== undefined) return counterexample;
+    return cycle.length > 0
+      ? buildCounterexample(model, cycle, this.#index, this.#history)
+      : shrinkToCounterexample(this.#index, this.#history, this.#options.isLate);
+  }
+
+  #decideIndexed(model: Exclude<ConsistencyModel, 'linearizable'>): Outcome {
     const index = this.#index;
     const list = isList(index);
     const watch = this.#watch;

@@ -3,14 +3,13 @@ import { firstRefuted, type Refuted } from '../explain/first-violated.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { TimeUp, createWatch } from '../check/watch.ts';
 import { Deciders } from './deciders.ts';
-import { buildCounterexample, impossibleCounterexample } from './evidence/counterexample.ts';
+import { impossibleCounterexample } from './evidence/counterexample.ts';
 import type { ModelCounterexample } from './evidence/edges.ts';
 import { flattenEdges } from './evidence/verify.ts';
 import { buildIndex } from './index/build-index.ts';
 import type { HistoryIndex } from './index/history-index.ts';
 import type { ConsistencyModel } from './models.ts';
 import { findDoubleSwap } from './sequential/double-swap.ts';
-import { shrinkToCounterexample } from './sequential/shrink.ts';
 import type { Verdicts } from './verdict.ts';
 import { MalformedOperation } from '../data-types/malformed.ts';
 
@@ -75,14 +74,15 @@ function refute(
       const involved = [operation, ...others].map(({ id }) => id);
       return { involved, explain: () => impossibleCounterexample(model, built.impossible, history, initial) };
     }
-    const { index } = built;
-    const outcome = new Deciders(index, history, { isLate, bytes }).decide(model);
+    const deciders = new Deciders(built.index, history, { isLate, bytes });
+    const outcome = deciders.decide(model);
     if (outcome.valid !== false) return undefined;
-    const { cycle } = outcome;
-    if (cycle.length === 0)
-      return { involved: undefined, explain: () => shrinkToCounterexample(index, history, isLate) };
-    const involved = flattenEdges(cycle).flatMap(({ from, to, read = from }) => [from, to, read]);
-    return { involved, explain: () => buildCounterexample(model, cycle, index, history) };
+    const { cycle, counterexample } = outcome;
+    const involved =
+      cycle.length > 0
+        ? flattenEdges(cycle).flatMap(({ from, to, read = from }) => [from, to, read])
+        : counterexample?.operations.map(({ id }) => id);
+    return { involved, explain: () => deciders.explain(model, outcome) };
   } catch (error) {
     if (!(error instanceof TimeUp || error instanceof MalformedOperation)) throw error;
     // The check timed out, or the prefix contains an unsupported operation that did not matter for the whole history.

@@ -25,7 +25,7 @@ export function buildCounterexample(
     sentence: explainCycle(cycle, byId),
     operations: operations.toSorted((one, other) => one.called - other.called),
     cycle,
-    verified: verifyCycle(model, cycle, history, index.kind === 'list' ? null : index.initial),
+    verified: verifyCycle(model, cycle, history, index.kind === 'list' ? null : index.initial, index.assumed),
   };
 }
 

@@ -5,26 +5,56 @@
 import { observedValue, expectedValue, refusal, producedValue } from '../../data-types/register-values.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { sameValue, isList, valueKey, type ValueKey } from '../../history/value.ts';
-import type { Impossible } from '../index/history-index.ts';
+import type { Assumed, Impossible, Source } from '../index/history-index.ts';
 import { type ConsistencyModel, realTimeModels } from '../models.ts';
 import type { Edge } from './edges.ts';
 
-/** True if every edge follows from its rule and the cycle violates the model. `initial` is null for lists. */
+/**
+ * True if every edge follows from its rule and the cycle violates the model, provided that the reads in `assumed` have
+ * those sources. `initial` is null for lists.
+ */
 export function verifyCycle(
   model: ConsistencyModel,
   cycle: readonly Edge[],
   history: readonly Operation[],
   initial: Value,
+  assumed: Assumed = new Map(),
 ): boolean {
-  return new Verification(history, initial).holds(model, cycle);
+  return new Verification(history, initial, assumed).holds(model, cycle);
+}
+
+/** The maximum number of partial choices that `verifyCases` visits. */
+const maxSplits = 100_000;
+
+/** True if, whichever write each read of null saw, all assumptions of some case hold. */
+export function verifyCases(cases: readonly Assumed[], history: readonly Operation[], initial: Value): boolean {
+  const sources = new Sources(history);
+  const byId = new Map(history.map((operation) => [operation.id, operation]));
+  let splits = 0;
+  const covers = (open: readonly Assumed[], chosen: ReadonlySet<number>): boolean => {
+    const missing = open.map((one) => [...one.keys()].filter((id) => !chosen.has(id)));
+    if (missing.some(({ length }) => length === 0)) return true;
+    const read = byId.get(missing.flat().reduce((first, id) => Math.min(first, id), Infinity));
+    if (read === undefined || observedValue(read) !== null || ++splits > maxSplits) return false;
+    const possible: Source[] = sources.writers(read.key, null).map(({ id }) => id);
+    return [...possible, ...(initial === null ? (['initial'] as const) : [])].every((source) =>
+      covers(
+        open.filter((one) => (one.get(read.id) ?? source) === source),
+        new Set([...chosen, read.id]),
+      ),
+    );
+  };
+  return covers(cases, new Set());
 }
 
 class Verification {
   readonly #byId: ReadonlyMap<number, Operation>;
   readonly #sources: Sources;
   readonly #initial: Value;
+  readonly #assumed: Assumed;
 
-  constructor(history: readonly Operation[], initial: Value) {
+  constructor(history: readonly Operation[], initial: Value, assumed: Assumed) {
+    this.#assumed = assumed;
     this.#sources = new Sources(history);
     this.#initial = initial;
     this.#byId = new Map(history.map((operation) => [operation.id, operation]));
@@ -74,12 +104,14 @@ class Verification {
   }
 
   /**
-   * Whether `reader` observed the value that `writer` wrote, and no other operation could have written that value. An
-   * undefined `writer` stands for the initial value.
+   * Whether `reader` observed the value that `writer` wrote, and no other operation could have written that value or
+   * that source is assumed. An undefined `writer` stands for the initial value.
    */
   #sees(reader: Operation, writer: Operation | undefined): boolean {
     const seen = observedValue(reader);
     if (seen === undefined || reader.type === 'fail') return false;
+    const assumed = this.#assumed.get(reader.id);
+    if (assumed !== undefined) return assumed === (writer?.id ?? 'initial');
     const writers = this.#sources.writers(reader.key, seen);
     if (writer === undefined) return writers.length === 0 && sameValue(seen, this.#initial);
     return writers.length === 1 && writers[0] === writer && !sameValue(seen, this.#initial);

@@ -1,12 +1,14 @@
 /** Builds the history index: which operations took effect, which writes they observed, and their sessions. */
 import { unwatched, type Watch } from '../../check/watch.ts';
 import { renameHint } from '../../data-types/function-names.ts';
+import { effectsOf } from '../../data-types/effects.ts';
 import { casInput, casResult } from '../../data-types/register-values.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { isList, sameValue, showKey, showValue, valueKey, type ValueKey } from '../../history/value.ts';
 import {
   nothing,
   type Absence,
+  type Assumed,
   type HistoryIndex,
   type Indexed,
   type Versions,
@@ -16,9 +18,14 @@ import {
 import { MalformedOperation } from '../../data-types/malformed.ts';
 
 /** `operations` must be sorted by invocation, as `pairOperations` returns them. @throws TimeUp */
-export function buildIndex(operations: readonly Operation[], initial: Value = null, watch: Watch = unwatched): Indexed {
+export function buildIndex(
+  operations: readonly Operation[],
+  initial: Value = null,
+  watch: Watch = unwatched,
+  assumed: Assumed = new Map(),
+): Indexed {
   try {
-    return { kind: 'indexed', index: new IndexBuilder(operations, initial, watch).index() };
+    return { kind: 'indexed', index: new IndexBuilder(operations, initial, watch, assumed).index() };
   } catch (error) {
     if (error instanceof IndexingAborted) return error.found;
     throw error;
@@ -36,8 +43,11 @@ class IndexBuilder {
   /** For each draft, the number of the write or list version that the draft observed. */
   readonly #observed: Int32Array;
   readonly #effective: Uint8Array;
+  readonly #assumed: Assumed;
+  #isPartial = false;
 
-  constructor(operations: readonly Operation[], initial: Value, watch: Watch) {
+  constructor(operations: readonly Operation[], initial: Value, watch: Watch, assumed: Assumed) {
+    this.#assumed = assumed;
     this.#initial = initial;
     this.#watch = watch;
     this.#isList = isListHistory(operations);
@@ -74,6 +84,8 @@ class IndexBuilder {
       versions,
       absences: this.#absences(vertexOf),
       initial: this.#isList ? [] : this.#initial,
+      assumed: this.#assumed,
+      isPartial: this.#isPartial,
     };
   }
 
@@ -99,7 +111,8 @@ class IndexBuilder {
         this.#observed[number] = this.#versions.read(draft, reach);
         continue;
       }
-      const producer = this.#producers.of(draft, draft.observed);
+      const producer = this.#producers.of(draft, draft.observed, this.#assumed);
+      this.#isPartial ||= producer === nothing;
       this.#observed[number] = producer;
       reach(producer);
     }
@@ -267,11 +280,12 @@ function toDraft(operation: Operation, keys: KeyNumbers, isOfLists: boolean): Dr
   }
   const key = keys.of(operation.key);
   if (f === 'read') return { operation, key, observed: operation.output, produced: undefined, absent: undefined };
-  if (f === 'write' || f === 'append') {
-    return { operation, key, observed: undefined, produced: operation.input, absent: undefined };
+  if (f === 'write' || f === 'append' || f === 'delete') {
+    const produced = f === 'delete' ? null : operation.input;
+    return { operation, key, observed: undefined, produced, absent: undefined };
   }
   if (f === 'cas') return casToDraft(operation, key);
-  const known = 'read, write, cas or append';
+  const known = 'read, write, delete, cas or append';
   throw new MalformedOperation(`Expected ${known}, found ${f} in operation ${operation.id}${renameHint(f, known)}`);
 }
 
@@ -310,6 +324,10 @@ export class Producers {
   readonly #initial: ValueKey | undefined;
   readonly #drafts: readonly Draft[];
   readonly #failed: readonly Operation[];
+  /** The draft numbers of the operations that write null, by id. */
+  readonly #deletes = new Map<number, number>();
+  /** The keys on which a cas writes null. Assuming that it was seen would also assume the source of its own read. */
+  readonly #swappedToNull = new Set<number>();
 
   /**
    * `initial` is undefined for lists, which start empty. `failed` is used only to explain a read of a value that was
@@ -319,8 +337,10 @@ export class Producers {
     this.#drafts = drafts;
     this.#failed = failed;
     this.#initial = initial === undefined ? undefined : valueKey(initial);
-    drafts.forEach(({ key, produced }, number) => {
+    drafts.forEach(({ operation, key, observed, produced }, number) => {
       if (produced === undefined) return;
+      if (produced === null) this.#deletes.set(operation.id, number);
+      if (produced === null && observed !== undefined) this.#swappedToNull.add(key);
       const values = (this.#byKey[key] ??= new Map<ValueKey, number>());
       const value = valueKey(produced);
       values.set(value, values.has(value) ? several : number);
@@ -328,12 +348,17 @@ export class Producers {
   }
 
   /**
-   * Returns the number of the draft that wrote the value, or `initially` for the initial value.
-   * @throws IndexingAborted if the value has no writer or several possible writers.
+   * Returns the number of the draft that wrote the value, or `initially` for the initial value. If `assumed` is
+   * given and a null has several possible writers, returns the assumed one, or else `nothing`.
+   * @throws IndexingAborted if the value has no writer or, in all other cases, several possible writers.
    */
-  of(observer: Draft, value: Value): number {
+  of(observer: Draft, value: Value, assumed?: Assumed): number {
     const found = this.#find(observer.key, value);
     if (found !== undefined && found !== several) return found;
+    if (found === several && value === null && assumed !== undefined && !this.#swappedToNull.has(observer.key)) {
+      const source = assumed.get(observer.operation.id);
+      return source === 'initial' ? initially : (this.#deletes.get(source ?? -1) ?? nothing);
+    }
     if (found === several) throw new IndexingAborted({ kind: 'ambiguous', detail: this.#ambiguity(observer, value) });
     throw this.#thinAir(observer, value);
   }
@@ -354,7 +379,9 @@ export class Producers {
     const name = valueKey(value);
     const sameKey = this.#drafts.find((draft) => draft.key === key)?.operation.key ?? operation.key;
     const failed = this.#failed.find(
-      (other) => valueKey(other.key) === valueKey(sameKey) && writtenBy(other).some((one) => valueKey(one) === name),
+      (other) =>
+        valueKey(other.key) === valueKey(sameKey) &&
+        effectsOf(other).attempts.some((one) => valueKey(one.value) === name),
     );
     const observation = `Process ${operation.process} observed ${showValue(value)} on key ${showKey(operation.key)}`;
     if (failed === undefined) {
@@ -363,11 +390,6 @@ export class Producers {
     const sentence = `${observation}, but the only write of that value, by process ${failed.process}, failed.`;
     return impossible('thin-air', operation, [failed], sentence);
   }
-}
-
-function writtenBy({ f, input }: Operation): Value[] {
-  if (f === 'write' || f === 'append') return [input];
-  return f === 'cas' ? [(input as readonly Value[])[1] ?? null] : [];
 }
 
 // Stores the lists that were read in a prefix tree (trie), with one root per key. Each node is a version of a list. If

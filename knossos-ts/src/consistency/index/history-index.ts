@@ -8,7 +8,7 @@
  * The index omits `fail` operations, which did not take effect, indeterminate reads, which carry no information, and
  * indeterminate writes that were never observed. Omitting those writes is sound because each value is written once (as
  * Bouajjani et al. 2017 assume): an observed value identifies its writer, and an unobserved writer need not have taken
- * effect.
+ * effect. Only null may be written repeatedly; see `deletes/source-search.ts`.
  */
 import type { Operation, Value } from '../../history/operation.ts';
 
@@ -16,6 +16,12 @@ import type { Operation, Value } from '../../history/operation.ts';
 export const initially = -1;
 /** The source of an operation that observes nothing. */
 export const nothing = -2;
+
+/** The id of the write that a read saw. */
+export type Source = number | 'initial';
+
+/** The sources that are assumed for reads of null, by the id of the read. */
+export type Assumed = ReadonlyMap<number, Source>;
 
 export interface HistoryIndex {
   readonly kind: 'register' | 'list';
@@ -59,6 +65,12 @@ export interface HistoryIndex {
    */
   readonly absences: readonly Absence[];
   readonly initial: Value;
+  readonly assumed: Assumed;
+  /**
+   * Whether some read of null has several possible sources, none of which was assumed. Such a read counts as observing
+   * nothing, so the index can refute a model but not prove it.
+   */
+  readonly isPartial: boolean;
 }
 
 export interface Versions {

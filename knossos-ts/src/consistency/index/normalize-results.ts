@@ -15,7 +15,7 @@ export function normalizeResults(operations: readonly Operation[]): readonly Ope
     operations.every(({ type, f }) => f === 'read' || (type === 'fail' && !functions.has(f)))
   )
     throw new MalformedOperation(
-      `Expected read, write, cas or append, found ${unsupported.f} in operation ${unsupported.id}`,
+      `Expected read, write, delete, cas or append, found ${unsupported.f} in operation ${unsupported.id}`,
     );
   const isList = isListHistory(operations);
   if (isList && operations.some(({ f }) => f !== 'append' && f !== 'read')) return operations;
@@ -27,11 +27,11 @@ export function normalizeResults(operations: readonly Operation[]): readonly Ope
 }
 
 /** The operation types (`f`) that the index supports. Any other type is an error. */
-const functions: ReadonlySet<string> = new Set(['read', 'write', 'cas', 'append']);
+const functions: ReadonlySet<string> = new Set(['read', 'write', 'delete', 'cas', 'append']);
 
-/** If a write was rejected and reported the current value, converts the write into a read of that value. */
+/** If a write or delete was rejected and reported the current value, converts it into a read of that value. */
 function rejectedWriteAsRead(operation: Operation): Operation {
-  if (operation.f !== 'write') return operation;
+  if (operation.f !== 'write' && operation.f !== 'delete') return operation;
   const { current } = refusal(operation) ?? {};
   return current === undefined ? operation : { ...operation, f: 'read', input: null, output: current };
 }

@@ -42,6 +42,7 @@ export function isLegalOrder(order: readonly Operation[], history: readonly Oper
 /** Applies an operation to a register. Returns undefined if its result is impossible in this state. */
 function step(state: Value, operation: Operation): Value | undefined {
   if (operation.f === 'write') return operation.input;
+  if (operation.f === 'delete') return null;
   if (operation.f === 'read')
     return operation.type === 'info' || sameValue(state, operation.output) ? state : undefined;
   const [from, to] = casInput(operation);

@@ -34,6 +34,8 @@ interface Key {
   /** For each observation, the index of the write that it saw, or -1 for the initial value. */
   readonly seen: number[];
   readonly producers: Map<ValueKey, number>;
+  /** The writes of null. `freshest` is the index of the write that returned last among this delete and the earlier ones. */
+  readonly deletes: { readonly called: number; readonly freshest: number }[];
 }
 
 const several = -2;
@@ -58,8 +60,14 @@ function measureKey(operations: readonly Operation[], initial: Value, visit: Rea
     if (operation.type !== 'ok') continue;
     const seen = seenBy(operation, key);
     if (seen === undefined) continue;
-    const write = seen === emptyList ? -1 : (key.producers.get(seen) ?? (seen === valueKey(initial) ? -1 : several));
     const isMixed = key.isWritten && key.isAppendedTo;
+    const freshest = seen === valueKey(null) && !isMixed ? freshestDelete(key, operation, initial) : undefined;
+    if (freshest !== undefined) {
+      key.observations.push(operation);
+      key.seen.push(freshest);
+      continue;
+    }
+    const write = seen === emptyList ? -1 : (key.producers.get(seen) ?? (seen === valueKey(initial) ? -1 : several));
     if (isMixed || write === several || (write >= 0 && seen === valueKey(initial))) {
       undecided++;
       continue;
@@ -74,6 +82,16 @@ function measureKey(operations: readonly Operation[], initial: Value, visit: Rea
   }
   measureObservations(key, visit);
   return undecided;
+}
+
+/**
+ * If a null has several possible sources, returns the one that makes the read least stale: the delete that returned
+ * last among those invoked in time, or -1 for the initial value.
+ */
+function freshestDelete({ deletes }: Key, read: Operation, initial: Value): number | undefined {
+  if (deletes.length + Number(initial === null) < 2) return undefined;
+  const last = deletes[firstAfter(deletes, read.returned) - 1];
+  return last === undefined ? (initial === null ? -1 : undefined) : last.freshest;
 }
 
 /**
@@ -98,6 +116,7 @@ function collectWrites(operations: readonly Operation[]): Key {
     observations: [],
     seen: [],
     producers: new Map(),
+    deletes: [],
   };
   for (const operation of operations) {
     if (operation.type === 'fail') continue;
@@ -108,6 +127,11 @@ function collectWrites(operations: readonly Operation[]): Key {
     const value = valueKey(produced);
     key.producers.set(value, key.producers.has(value) ? several : key.writes.length);
     const { called, returned, completedAt } = operation;
+    if (produced === null && operation.f !== 'append') {
+      const before = key.deletes.at(-1)?.freshest ?? -1;
+      const isFreshest = returned >= (key.writes[before]?.returned ?? -1);
+      key.deletes.push({ called, freshest: isFreshest ? key.writes.length : before });
+    }
     key.writes.push({ called, returned, completedAt, effectiveBy: returned, rank: 0 });
   }
   return key;
@@ -150,12 +174,12 @@ function measureObservations({ writes, observations, seen }: Key, visit: ReadVis
 }
 
 /** Returns the index of the first write invoked after `position`. */
-function firstAfter(byCall: readonly Write[], position: number): number {
+function firstAfter(byCall: readonly Pick<Write, 'called'>[], position: number): number {
   let low = 0;
   let high = byCall.length;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if ((byCall[middle] as Write).called > position) high = middle;
+    if ((byCall[middle]?.called ?? 0) > position) high = middle;
     else low = middle + 1;
   }
   return low;

@@ -7,14 +7,13 @@ import type { Operation, Value } from '../../history/operation.ts';
 import { isList, showValue } from '../../history/value.ts';
 import type { Random } from '../../testing/seeded.ts';
 import { Deciders } from '../deciders.ts';
-import { buildCounterexample, impossibleCounterexample } from '../evidence/counterexample.ts';
-import type { Edge, ModelCounterexample } from '../evidence/edges.ts';
+import { impossibleCounterexample } from '../evidence/counterexample.ts';
+import type { ModelCounterexample } from '../evidence/edges.ts';
 import { flattenEdges } from '../evidence/verify.ts';
 import { firstCounterexample } from '../first-counterexample.ts';
 import { buildIndex } from '../index/build-index.ts';
-import type { HistoryIndex, Indexed } from '../index/history-index.ts';
+import type { Indexed } from '../index/history-index.ts';
 import { consistencyModels, type ConsistencyModel } from '../models.ts';
-import { shrinkToCounterexample } from '../sequential/shrink.ts';
 import { createOracle, type Oracle } from './oracle.ts';
 import { smallAbsences, smallLists, smallOverlaps, smallRegisters } from './small-histories.ts';
 import { twoViews } from './two-views.ts';
@@ -72,7 +71,7 @@ export class Trial {
     if (hasAbsences && outcome.valid === 'unknown' && outcome.reason === 'absence') return ['undecided'];
     if (outcome.valid !== expected) throw failure(`is ${expected}, found ${outcome.valid}`, model, this.#operations);
     if (outcome.valid) return [hasAbsences && model !== 'sequential' ? 'undecided' : 'kept'];
-    return this.#verifyCounterexample(model, outcome.cycle, built.index);
+    return this.#verifyCounterexample(model, this.#deciders!.explain(model, outcome));
   }
 
   /**
@@ -114,23 +113,16 @@ export class Trial {
       return impossibleCounterexample(model, built.impossible, this.#operations, this.#initial);
     if (built.kind === 'ambiguous') return undefined;
     const outcome = this.#deciders!.decide(model);
-    return outcome.valid === false ? this.#explain(model, outcome.cycle, built.index) : undefined;
+    return outcome.valid === false ? this.#deciders!.explain(model, outcome) : undefined;
   }
 
-  #explain(model: DecidedModel, cycle: readonly Edge[], index: HistoryIndex): ModelCounterexample {
-    return cycle.length === 0
-      ? shrinkToCounterexample(index, this.#operations, () => false)
-      : buildCounterexample(model, cycle, index, this.#operations);
-  }
-
-  #verifyCounterexample(model: DecidedModel, found: readonly Edge[], index: HistoryIndex): readonly string[] {
-    const isExhausted = found.length === 0;
-    const { verified, sentence, operations, cycle } = this.#explain(model, found, index);
+  #verifyCounterexample(model: DecidedModel, found: ModelCounterexample): readonly string[] {
+    const { verified, sentence, operations, cycle } = found;
     const why = verified
       ? createOracle(operations, this.#initial)(model) && 'satisfies the model'
       : `fails verification: ${JSON.stringify(cycle)}`;
     if (why !== false) throw failure(`has a counterexample that ${why}: ${sentence}`, model, this.#operations);
-    return isExhausted ? ['exhausted'] : [...new Set(flattenEdges(cycle).map(({ rule }) => rule))];
+    return cycle.length === 0 ? ['exhausted'] : [...new Set(flattenEdges(cycle).map(({ rule }) => rule))];
   }
 }
 

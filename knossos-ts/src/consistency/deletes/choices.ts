@@ -1,0 +1,107 @@
+/**
+ * Chooses a source for each read such that no known conflict applies: a constraint solver that learns from conflicts
+ * (Ginsberg, "Dynamic Backtracking", 1993, but no conflict is ever forgotten). Reads and sources are operation ids.
+ */
+import type { Watch } from '../../check/watch.ts';
+import type { Assumed, Source } from '../index/history-index.ts';
+
+/** A combination of choices that is impossible. `proof` lists the cases from which that follows. */
+export interface Conflict<Case> {
+  readonly choices: Assumed;
+  readonly proof: ReadonlySet<Case>;
+}
+
+/** A possible source of a read. Cheaper candidates are tried first. */
+export interface Candidate {
+  readonly source: Source;
+  readonly cost: number;
+}
+
+export class Choices<Case> {
+  readonly #current: Map<number, Source>;
+  readonly #candidatesOf: (read: number) => readonly Candidate[];
+  readonly #watch: Watch;
+  /** The conflicts in which each read takes part. */
+  readonly #conflicts = new Map<number, Conflict<Case>[]>();
+
+  /** `current` holds the first guess, and is updated in place. `candidatesOf` sorts by cost. */
+  constructor(current: Map<number, Source>, candidatesOf: (read: number) => readonly Candidate[], watch: Watch) {
+    this.#current = current;
+    this.#candidatesOf = candidatesOf;
+    this.#watch = watch;
+  }
+
+  /**
+   * Learns a conflict among the current choices, and changes them so that no conflict applies. If that is impossible,
+   * returns the cases that prove it.
+   * @throws TimeUp
+   */
+  avoid(conflict: Conflict<Case>): ReadonlySet<Case> | undefined {
+    this.#learn(conflict);
+    return this.#changeOne(conflict) ? undefined : this.#backtrack(conflict);
+  }
+
+  /** Makes the cheapest change of a single choice that resolves the conflict and causes no other. */
+  #changeOne({ choices }: Conflict<Case>): boolean {
+    let best: (Candidate & { readonly read: number }) | undefined;
+    for (const read of choices.keys()) {
+      const excluded = this.#exclusions(read, Infinity);
+      const free = this.#candidatesOf(read).find(({ source }) => !excluded.has(source));
+      if (free !== undefined && free.cost < (best?.cost ?? Infinity)) best = { ...free, read };
+    }
+    if (best !== undefined) this.#current.set(best.read, best.source);
+    return best !== undefined;
+  }
+
+  /**
+   * Changes the last read of each conflict, considering only the choices of earlier reads. This terminates, because a
+   * read returns to an excluded source only after an earlier read has changed.
+   */
+  #backtrack(first: Conflict<Case>): ReadonlySet<Case> | undefined {
+    const open = [first];
+    for (let conflict = open.pop(); conflict !== undefined; conflict = open.pop()) {
+      this.#watch();
+      if (conflict.choices.size === 0) return conflict.proof;
+      if (![...conflict.choices].every(([read, source]) => this.#current.get(read) === source)) continue;
+      const read = [...conflict.choices.keys()].reduce((last, one) => Math.max(last, one));
+      const excluded = this.#exclusions(read, read);
+      const free = this.#candidatesOf(read).find(({ source }) => !excluded.has(source));
+      if (free === undefined) open.push(conflict, this.#resolve(read, [...excluded.values()]));
+      else {
+        this.#current.set(read, free.source);
+        for (const other of this.#conflicts.get(read) ?? []) open.push(other);
+      }
+    }
+    return undefined;
+  }
+
+  /** Returns the sources of a read that conflict with the current choices of other reads, up to the read `last`. */
+  #exclusions(read: number, last: number): Map<Source, Conflict<Case>> {
+    const excluded = new Map<Source, Conflict<Case>>();
+    for (const conflict of this.#conflicts.get(read) ?? []) {
+      const { choices } = conflict;
+      const own = choices.get(read) as Source;
+      if ((excluded.get(own)?.choices.size ?? Infinity) <= choices.size) continue;
+      if ([...choices].every(([one, source]) => one === read || (one <= last && this.#current.get(one) === source)))
+        excluded.set(own, conflict);
+    }
+    return excluded;
+  }
+
+  /** Every source of the read has a conflict, so the other choices in those conflicts are impossible together. */
+  #resolve(read: number, conflicts: readonly Conflict<Case>[]): Conflict<Case> {
+    const choices = new Map(conflicts.flatMap((conflict) => [...conflict.choices]));
+    choices.delete(read);
+    const resolved = { choices, proof: new Set(conflicts.flatMap(({ proof }) => [...proof])) };
+    this.#learn(resolved);
+    return resolved;
+  }
+
+  #learn(conflict: Conflict<Case>): void {
+    for (const read of conflict.choices.keys()) {
+      const known = this.#conflicts.get(read);
+      if (known === undefined) this.#conflicts.set(read, [conflict]);
+      else known.push(conflict);
+    }
+  }
+}
