@@ -47,6 +47,8 @@ test.each<[string, readonly Value[], string | undefined]>([
   ['write 1, write 2 info, read 2, read 1 !', [1], 'stale read'],
   ['write 1, write 2, read 1 !', [1, 1], 'lost write'],
   ['write 1, read null !', [null], 'lost write'],
+  ['write 1, read null !, write null', [null], 'stale read'],
+  ['write 1, delete null, read 1 !', [1], 'lost write'],
   ['write 1, write 2, read 1 !, cas [1,3]', [3], 'lost write'],
   ['write 1, cas [1,2], cas [1,3] !', [], 'lost update'],
   ['write 1, write 2, cas [1,3] !, read 2', [], undefined],
