@@ -19,6 +19,7 @@ function store(): (call: Call) => Outcome {
     const current = held.get(key) ?? null;
     if (f === 'read') return ok(current);
     if (f === 'write') return (held.set(key, value), ok());
+    if (f === 'delete') return (held.delete(key), ok());
     const [from, to] = value as readonly [number, number];
     if (from !== current) return ok({ swapped: false, current });
     held.set(key, to);
@@ -69,6 +70,17 @@ function issued(events: readonly PlayedEvent[]): Map<string, number[]> {
   }
   return values;
 }
+
+test('keys are deleted only if delete has a weight, which older plans do not list', () => {
+  const { delete: _, ...older } = defaults;
+  expect(register.functions(older)).toEqual(['read', 'write', 'cas']);
+  expect(fraction(run({}), 'delete')).toBe(0);
+  // Half of the clients only read.
+  expect(fraction(mainCalls(run({ values: { delete: 25 } })), 'delete')).toBeCloseTo(0.1, 1);
+  expect(() => register.check?.({ ...defaults, write: 0, cas: 0, delete: 25 })).toThrow(
+    'delete needs a written value to remove. Set the weight of write above 0.',
+  );
+});
 
 test('no value is issued twice for a key, not even after failures, and none is null', () => {
   let turn = 0;

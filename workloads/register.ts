@@ -1,5 +1,5 @@
 /**
- * One register per key, with read, write and cas. This is Maelstrom's lin-kv (maelstrom.workload.lin-kv), except that
+ * One register per key, with read, write, cas and optionally delete. This is Maelstrom's lin-kv (maelstrom.workload.lin-kv), except that
  * values are unique per key, so a read identifies the write that it saw. A cas expects the last observed value of its
  * key, because otherwise it would rarely succeed; one in five deliberately expects a wrong value.
  */
@@ -34,6 +34,7 @@ const options: readonly OptionDefinition[] = [
   weightOption('read', 50, ', not counting read-only clients. With 0, only the final phase reads'),
   weightOption('write', 25),
   weightOption('cas', 25),
+  weightOption('delete', 0),
   {
     name: 'hot-key-fraction',
     summary: 'Fraction of the operations that go to one hot key. The rest are spread evenly over all keys.',
@@ -47,6 +48,7 @@ interface Weights {
   readonly read: number;
   readonly write: number;
   readonly cas: number;
+  readonly delete: number;
 }
 
 const number = (values: OptionValues, name: string): number => Number(values[name]);
@@ -55,6 +57,8 @@ const parseWeights = (values: OptionValues): Weights => ({
   read: number(values, 'read'),
   write: number(values, 'write'),
   cas: number(values, 'cas'),
+  // Older stored plans lack this option.
+  delete: Number(values['delete'] ?? 0),
 });
 
 /**
@@ -69,7 +73,7 @@ export const countReaders = ({ concurrency, nodeCount }: Pick<WorkloadPlan, 'con
 interface Register {
   /** The last value issued. Values count up from 1. */
   readonly issued: number;
-  /** The last observed value, or null if none has been observed. */
+  /** The last observed value, or null if none has been observed since the last delete. */
   readonly seen: number | null;
 }
 
@@ -104,7 +108,7 @@ class RegisterCalls implements Generator {
   update(event: GeneratorEvent): Generator {
     if (event.kind !== 'complete' || event.outcome.type !== 'ok') return this;
     const seen = observedValue(event.call, event.outcome.value);
-    if (seen === null) return this;
+    if (seen === null && event.call.f !== 'delete') return this;
     const keys = this.#keys.learn(event.call.key, (state) =>
       state.seen === seen ? state : { issued: state.issued, seen },
     );
@@ -112,18 +116,14 @@ class RegisterCalls implements Generator {
   }
 }
 
-function drawFunction({ read, write, cas }: Weights, random: Random): 'read' | 'write' | 'cas' {
-  const drawn = random.unit() * (read + write + cas);
-  return drawn < read ? 'read' : drawn < read + write ? 'write' : 'cas';
+function drawFunction({ read, write, cas, delete: deletes }: Weights, random: Random): keyof Weights {
+  const drawn = random.unit() * (read + write + cas + deletes);
+  if (drawn < read + write) return drawn < read ? 'read' : 'write';
+  return drawn < read + write + cas ? 'cas' : 'delete';
 }
 
-function makeCall(
-  f: 'read' | 'write' | 'cas',
-  key: string,
-  state: Register,
-  random: Random,
-): { call: Call; state: Register } {
-  if (f === 'read') return { call: { f, key, value: null }, state };
+function makeCall(f: keyof Weights, key: string, state: Register, random: Random): { call: Call; state: Register } {
+  if (f === 'read' || f === 'delete') return { call: { f, key, value: null }, state };
   const value = state.issued + 1;
   const next = { issued: value, seen: state.seen };
   // A cas needs an expected value, so write instead until a value has been observed.
@@ -140,7 +140,7 @@ function drawWrongValue({ issued }: Register, seen: number, random: Random): num
 
 /** Returns the value of the key as revealed by a successful operation, or null if it reveals none. */
 function observedValue({ f, value: input }: Call, output: Json): number | null {
-  if (f === 'write') return input as number;
+  if (f === 'write' || f === 'delete') return input as number | null;
   if (f === 'read') return output as number | null;
   const { swapped, current } = output as { readonly swapped: boolean; readonly current?: number | null };
   return swapped ? (input as readonly [number, number])[1] : (current ?? null);
@@ -148,16 +148,19 @@ function observedValue({ f, value: input }: Call, output: Json): number | null {
 
 export const register: Workload = {
   name: 'register',
-  summary: 'Reads, writes and compare-and-sets of single keys. Keys are replaced as the run goes on.',
+  summary: 'Reads, writes, compare-and-sets and optional deletes of single keys. Keys are replaced as the run goes on.',
   options,
-  functions: (values) => ['read', ...(['write', 'cas'] as const).filter((f) => parseWeights(values)[f] > 0)],
+  functions: (values) => ['read', ...(['write', 'cas', 'delete'] as const).filter((f) => parseWeights(values)[f] > 0)],
   accepts: callsWith({
     read: noInput,
     write: integerInput,
+    delete: noInput,
     cas: (pair) => Array.isArray(pair) && pair.length === 2 && pair.every(integerInput),
   }),
   check(values) {
-    const { read, write, cas } = parseWeights(values);
+    const { read, write, cas, delete: deletes } = parseWeights(values);
+    if (deletes > 0 && write === 0)
+      throw new UsageError('delete needs a written value to remove. Set the weight of write above 0.');
     if (read + write + cas === 0)
       throw new UsageError(
         'The weights of read, write and cas are all 0, so there is nothing to run. Set at least one above 0.',
@@ -168,7 +171,7 @@ export const register: Workload = {
   decides: consistencyModels.map((model) => ({
     model,
     dataModel: 'cas-register',
-    operations: ['read', 'write', 'cas'],
+    operations: ['read', 'write', 'cas', 'delete'],
   })),
   generator(plan) {
     const { values } = plan;

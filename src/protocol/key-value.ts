@@ -1,8 +1,8 @@
 /**
  * The messages of a key-value store: how a call is encoded as a request and how the reply is interpreted. The
  * operations are those of Maelstrom's lin-kv (doc/workloads.md). An error that reveals the state (codes 20, 21 and 22)
- * counts as a result. Two operations are our own: `insert` writes a key that does not exist yet, and `txn` runs several
- * operations atomically.
+ * counts as a result. Three operations are our own: `delete` removes a key whether or not it exists, `insert` writes a
+ * key that does not exist yet, and `txn` runs several operations atomically.
  */
 import { invariant } from '../core/errors.ts';
 import type { Json } from '../core/json.ts';
@@ -17,7 +17,7 @@ import type { RequestBody, ResponseBody } from './wire.ts';
  * txn has no key, and its `value` is the list of its parts.
  */
 export function requestOf({ f, key, value }: Call): RequestBody {
-  if (f === 'read') return { type: f, key };
+  if (f === 'read' || f === 'delete') return { type: f, key };
   if (f === 'txn') return { type: f, txn: value };
   if (f !== 'cas') return { type: f, key, value };
   invariant(Array.isArray(value) && value.length === 2, () => `cas takes [from, to], not ${JSON.stringify(value)}`);

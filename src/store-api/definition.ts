@@ -114,6 +114,8 @@ export interface StoreClient {
   /** Returns the value, or null if the key does not exist. */
   read?(key: string): Promise<Json>;
   write?(key: string, value: Json): Promise<unknown>;
+  /** Removes the key, and succeeds even if it does not exist. Called only with `--set delete=WEIGHT`. */
+  delete?(key: string): Promise<unknown>;
   /** Compare-and-set. Returns whether the value was swapped. */
   cas?(key: string, from: Json, to: Json): Promise<boolean>;
   /** Writes the value if the key does not exist. Returns whether it was written. */

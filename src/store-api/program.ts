@@ -17,7 +17,7 @@ import { functionNames } from './store-connection.ts';
  * Functions whose response may omit `value`. For the others, a missing value could be a zero that the program's
  * serializer dropped.
  */
-const valueIsOptional: ReadonlySet<string> = new Set(['write', 'add', 'enqueue', 'increment']);
+const valueIsOptional: ReadonlySet<string> = new Set(['write', 'delete', 'add', 'enqueue', 'increment']);
 
 /**
  * Creates the `client` of a store from a program: `client: program('./client.py')`. Each client of a run has its own

@@ -26,6 +26,10 @@ const functions: {
     checkHttpStatus(await client.write?.(key as string, value as Json));
     return { type: 'write_ok' };
   },
+  async delete(client, { key }) {
+    checkHttpStatus(await client.delete?.(key as string));
+    return { type: 'delete_ok' };
+  },
   async cas(client, { key, from, to }, numbers) {
     const swapped = validateBoolean('cas', await client.cas?.(key as string, from as Json, to as Json));
     if (typeof from === 'number') {

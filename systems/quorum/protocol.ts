@@ -161,11 +161,15 @@ interface Step {
  * Validates and dispatches a client request. The API is Maelstrom's lin-kv without cas, except that a write carries the
  * stamp returned by a `stamp` request. Any stamp is accepted: a write with an outdated stamp behaves as if it had been
  * overwritten immediately.
+ *
+ * A delete writes a tombstone: a version whose value is null. Tombstones are kept forever, because a replica that
+ * missed the delete would otherwise bring the old value back.
  */
 function onRequest(coordinator: Coordinator, id: RequestId, body: RequestBody, step: Step): void {
-  const { type, key, value } = body;
+  const { type, key } = body;
+  const value = type === 'delete' ? null : body['value'];
   const refuse = (error: ErrorBody): void => step.effects.reply(id, error);
-  const unsupported = checkSupported('quorum', body, ['read', 'stamp', 'write']);
+  const unsupported = checkSupported('quorum', body, ['read', 'stamp', 'write', 'delete']);
   if (unsupported !== null) return refuse(unsupported);
   if (typeof key !== 'string') return refuse(malformed(type, 'a string key'));
   if (type === 'stamp') return coordinator.onStamp(id, key, step);
@@ -173,7 +177,7 @@ function onRequest(coordinator: Coordinator, id: RequestId, body: RequestBody, s
   const stamp = parseStamp(body['stamp']);
   if (value === undefined) return refuse(malformed(type, 'a value'));
   if (stamp === null) return refuse(malformed(type, 'the stamp returned by a stamp request'));
-  coordinator.onWrite(id, { key, stamp, value }, step);
+  coordinator.onWrite(id, { key, stamp, value }, { type: `${type}_ok` }, step);
 }
 
 interface QueryRound {
@@ -240,7 +244,7 @@ class Coordinator {
     this.#query('read', request, key, step);
   }
 
-  onWrite(request: RequestId, version: Version, step: Step): void {
+  onWrite(request: RequestId, version: Version, answer: ResponseBody, step: Step): void {
     const { settings, self } = this.#node;
     const needed = settings.bugs.has('ack-before-quorum') ? 1 : settings.w;
     const failure = errorBody(
@@ -249,7 +253,7 @@ class Coordinator {
     );
     const storedOn = new Set([self]);
     this.#node.replica.store(version, step.effects);
-    this.#store({ request, answer: { type: 'write_ok' }, failure, version, storedOn, needed }, step);
+    this.#store({ request, answer, failure, version, storedOn, needed }, step);
   }
 
   onQueryReply(from: NodeId, { round, version }: QueryReply, step: Step): void {
@@ -355,7 +359,7 @@ class Coordinator {
       step.effects.reply(request, response);
     };
     if (version === null) return respond(readResponse(key, undefined));
-    const answer = readResponse(key, version.value);
+    const answer = readResponse(key, version.value ?? undefined);
     const storedOn = findReplicasWith(version, answers);
     if (storedOn.size >= w || !writeBack || bugs.has('no-write-back')) {
       respond(answer);

@@ -220,7 +220,7 @@ test('malformed and unsupported requests are rejected without effect', () => {
   ].map((body) => cluster.ask('n1', body));
 
   expect(refused.map((answer) => [answer?.['code'], answer?.['text']])).toEqual([
-    [10, 'quorum does not support cas. Supported: read, stamp, write'],
+    [10, 'quorum does not support cas. Supported: read, stamp, write, delete'],
     [12, 'read needs a string key'],
     [12, 'write needs a value'],
     [12, 'write needs the stamp returned by a stamp request'],

@@ -58,15 +58,21 @@ test('an operation must succeed while enough nodes are healthy for its quorums',
     return [1, 2, 3, 4, 5].map((count) => claim?.live(nodes.slice(0, count), nodes).join(' '));
   };
 
-  expect(live({})).toEqual(['', '', 'read write', 'read write', 'read write']);
-  expect(live({ read: 1, write: 1 })).toEqual(Array.from({ length: 5 }, () => 'read write'));
-  expect(live({ read: 2, write: 4, writeBack: 'off' })).toEqual(['', 'read', 'read', 'read write', 'read write']);
+  expect(live({})).toEqual(['', '', 'read write delete', 'read write delete', 'read write delete']);
+  expect(live({ read: 1, write: 1 })).toEqual(Array.from({ length: 5 }, () => 'read write delete'));
+  expect(live({ read: 2, write: 4, writeBack: 'off' })).toEqual([
+    '',
+    'read',
+    'read',
+    'read write delete',
+    'read write delete',
+  ]);
   expect(live({ read: 4, write: 2, versions: 'wall-clock' })).toEqual([
     '',
-    'write',
-    'write',
-    'read write',
-    'read write',
+    'write delete',
+    'write delete',
+    'read write delete',
+    'read write delete',
   ]);
 });
 

@@ -7,17 +7,17 @@ import type { QuorumTypes } from './messages.ts';
 import { quorumProtocol } from './protocol.ts';
 import { bugs, options, quorumsOverlap, parseSettings, type Settings } from './settings.ts';
 
-const operations = ['read', 'write'];
+const operations = ['read', 'write', 'delete'];
 
 /**
  * Returns the operations that must succeed with a given set of healthy nodes. A read needs R replicas, and W for its
- * write-back. A write needs W replicas, and R for its stamp.
+ * write-back. A write or delete needs W replicas, and R for its stamp.
  */
 const liveOperations =
   ({ r, w, versions, writeBack }: Settings): Claim['live'] =>
   (healthy: readonly NodeId[]) => {
     const needed = { read: writeBack ? Math.max(r, w) : r, write: versions === 'stamp' ? Math.max(r, w) : w };
-    return (['read', 'write'] as const).filter((f) => healthy.length >= needed[f]);
+    return operations.filter((f) => healthy.length >= needed[f === 'read' ? f : 'write']);
   };
 
 /** The number of times a message may have to be sent on a lossy network. */

@@ -9,7 +9,7 @@ type ParsedRequest =
   | { readonly kind: 'transfer'; readonly to: NodeId }
   | { readonly kind: 'change'; readonly type: ChangeType; readonly server: NodeId };
 
-const types = ['read', 'write', 'cas', 'txn', 'open_session', 'transfer', 'add_server', 'remove_server'];
+const types = ['read', 'write', 'cas', 'delete', 'txn', 'open_session', 'transfer', 'add_server', 'remove_server'];
 
 /** Validates the request of a client, or of an operator: `transfer`, `add_server` or `remove_server`. */
 export function parseRequest(nodes: readonly NodeId[], body: RequestBody): ParsedRequest | ErrorBody {

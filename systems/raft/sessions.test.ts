@@ -150,7 +150,7 @@ test('an invalid request is rejected before anything is written', () => {
   const { cluster } = setUp();
   cluster.takeTrace();
 
-  expect(cluster.ask('n1', { type: 'delete', key: 'a' })).toMatchObject({ code: 10 });
+  expect(cluster.ask('n1', { type: 'rename', key: 'a' })).toMatchObject({ code: 10 });
   expect(cluster.ask('n1', { type: 'read' })).toMatchObject({ code: 12 });
   expect(cluster.ask('n1', { type: 'write', key: 'a', session: 2, sequence: 1 })).toMatchObject({ code: 12 });
   expect(cluster.ask('n1', { type: 'write', key: 'a', value: 1 })).toMatchObject({ code: 12 });

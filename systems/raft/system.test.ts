@@ -13,8 +13,8 @@ const given = (values: SystemOptions['values']) => ({ bug: null, values });
 test('raft claims linearizability under all faults, and progress while a majority is healthy', () => {
   const [claim, transactions] = raft.claims(given({}), nodes);
 
-  expect(claim).toMatchObject({ model: 'linearizable', operations: ['read', 'write', 'cas'], assumes: {} });
-  expect(claim?.live(nodes.slice(0, 3), nodes)).toEqual(['read', 'write', 'cas']);
+  expect(claim).toMatchObject({ model: 'linearizable', operations: ['read', 'write', 'cas', 'delete'], assumes: {} });
+  expect(claim?.live(nodes.slice(0, 3), nodes)).toEqual(['read', 'write', 'cas', 'delete']);
   expect(claim?.live(nodes.slice(0, 2), nodes)).toEqual([]);
   expect(claim?.live(nodes.slice(0, 2), nodes.slice(0, 4))).toEqual([]);
   expect(transactions).toMatchObject({ model: 'strict-serializable', operations: ['read', 'txn'], assumes: {} });
@@ -71,7 +71,7 @@ test('the convergence bound allows for two snapshot transfers', () => {
 test('writes are live only with a large enough session table', () => {
   const live = (maxSessions: number) => raft.claims(given({ maxSessions }), nodes)[0]?.live(nodes.slice(0, 3), nodes);
 
-  expect(live(24)).toEqual(['read', 'write', 'cas']);
+  expect(live(24)).toEqual(['read', 'write', 'cas', 'delete']);
   expect(live(23)).toEqual(['read']);
   const { explored = [] } = raft.options.find(({ name }) => name === 'maxSessions') ?? {};
   expect(Math.min(...explored.map(Number))).toBeGreaterThanOrEqual(24);

@@ -9,7 +9,7 @@ import type { RaftDialect } from './messages.ts';
 import { raftProtocol } from './protocol.ts';
 import { bugs, options, parseSettings, type Settings } from './settings.ts';
 
-const single = ['read', 'write', 'cas'];
+const single = ['read', 'write', 'cas', 'delete'];
 const transactional = ['read', 'txn'];
 
 /** The minimum range of election timeouts that makes split votes rare. */

@@ -11,7 +11,10 @@ import { type RegisterUpdate, executeUpdate, readResponse } from './register.ts'
 import { type Session, type SessionItem, SessionTable } from './sessions.ts';
 
 /** A transaction is applied atomically at its position in the log, even if it is read-only. */
-export type Operation = RegisterUpdate | { readonly type: 'txn'; readonly parts: readonly TransactionPart[] };
+export type Operation =
+  | RegisterUpdate
+  | { readonly type: 'delete'; readonly key: string }
+  | { readonly type: 'txn'; readonly parts: readonly TransactionPart[] };
 
 export type Command =
   /** Opens a session whose ID is the position of this command in the log. */
@@ -24,9 +27,10 @@ export type SnapshotItem = { readonly kind: 'value'; readonly key: string; reado
 export const keysOf = (operation: Operation): readonly string[] =>
   operation.type === 'txn' ? operation.parts.map(([, key]) => key) : [operation.key];
 
-/** Computes the writes and the response of an operation on these values. */
+/** Computes the writes and the response of an operation on these values. A delete writes null. */
 export function executeOperation(operation: Operation, values: ReadonlyMap<string, Json>): TransactionEffect {
   if (operation.type === 'txn') return executeTransaction(operation.parts, (key) => values.get(key) ?? null);
+  if (operation.type === 'delete') return { changed: new Map([[operation.key, null]]), answer: { type: 'delete_ok' } };
   const { next, response } = executeUpdate(operation, values.get(operation.key));
   return { changed: new Map(next === undefined ? [] : [[operation.key, next]]), answer: response };
 }
@@ -97,7 +101,8 @@ export class KeyValueMachine {
 
   protected execute(operation: Operation): ResponseBody {
     const { changed, answer } = executeOperation(operation, this.#values);
-    for (const [key, value] of changed) this.#values.set(key, value);
+    if (operation.type === 'delete') this.#values.delete(operation.key);
+    else for (const [key, value] of changed) this.#values.set(key, value);
     return answer;
   }
 
@@ -120,6 +125,7 @@ export class KeyValueMachine {
 /** Describes an operation for a node's log: `write 3 to k1`. */
 export function formatOperation(operation: Operation): string {
   if (operation.type === 'write') return `write ${brief(operation.value)} to ${operation.key}`;
+  if (operation.type === 'delete') return `delete ${operation.key}`;
   if (operation.type === 'cas') return `cas ${operation.key} from ${brief(operation.from)} to ${brief(operation.to)}`;
   const parts = operation.parts.map(([f, key, element]) =>
     f === 'read' ? `read ${key}` : `${f} ${brief(element)} to ${key}`,

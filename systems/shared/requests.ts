@@ -32,16 +32,20 @@ export function parseRegisterRequest(body: RequestBody): RegisterRequest | Error
   return { type: 'cas', key, from, to, ...(body['create_if_not_exists'] === true ? { creates: true } : {}) };
 }
 
-/** Parses a request whose type is `open_session`, `read`, `write`, `cas` or `txn`. */
+/** Parses a request whose type is `open_session`, `read`, `write`, `cas`, `delete` or `txn`. */
 export function parseSessionRequest(body: RequestBody): SessionRequest | ErrorBody {
   const { type, after, session, sequence } = body;
   if (type === 'open_session') return { kind: 'open-session' };
-  const operation = type === 'txn' ? parseTransaction(body) : parseRegisterRequest(body);
+  const operation =
+    type === 'txn' ? parseTransaction(body) : type === 'delete' ? parseDelete(body) : parseRegisterRequest(body);
   if (isError(operation)) return operation;
   if (operation.type === 'read') return { kind: 'read', key: operation.key, after: isCount(after) ? after : 0 };
   if (!isCount(session) || !isCount(sequence)) return malformed(type, 'positive integers for session and sequence');
   return { kind: 'operation', session, sequence, operation };
 }
+
+const parseDelete = ({ type, key }: RequestBody): Operation | ErrorBody =>
+  typeof key === 'string' ? { type: 'delete', key } : malformed(type, 'a string key');
 
 /** Parses a request whose type is `txn`. */
 export function parseTransaction({ type, txn }: RequestBody): Operation | ErrorBody {

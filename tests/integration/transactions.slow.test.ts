@@ -64,11 +64,11 @@ it('a workload is rejected if the system does not support its operations', async
     [
       [
         254,
-        "The workload txn-bank uses txn, which quorum does not support (it supports read, write). Choose another workload.",
+        "The workload txn-bank uses txn, which quorum does not support (it supports read, write, delete). Choose another workload.",
       ],
       [
         254,
-        "The workload insert uses insert, which raft does not support (it supports read, write, cas, txn over list-append and key-value, add, elements, increment, count, enqueue, dequeue, drain, acquire, release). Choose another workload.",
+        "The workload insert uses insert, which raft does not support (it supports read, write, cas, delete, txn over list-append and key-value, add, elements, increment, count, enqueue, dequeue, drain, acquire, release). Choose another workload.",
       ],
     ]
   `);

@@ -111,7 +111,7 @@ function replayChanges(committed: readonly Entry[], maxSessions: number): Map<st
     const { operation } = command;
     if (operation.type === 'txn') continue;
     const ofKey = changes.get(operation.key) ?? [];
-    const value = operation.type === 'write' ? operation.value : operation.to;
+    const value = operation.type === 'write' ? operation.value : operation.type === 'cas' ? operation.to : null;
     if (operation.type === 'cas' && ofKey.at(-1)?.value !== operation.from) continue;
     changes.set(operation.key, [...ofKey, { index, value }]);
   }

@@ -69,6 +69,7 @@ function formatCommand(command: Command): string {
 
 function formatOperation(operation: Operation): string {
   if (operation.type === 'write') return `${operation.key}=${JSON.stringify(operation.value)}`;
+  if (operation.type === 'delete') return `delete ${operation.key}`;
   if (operation.type === 'cas')
     return `${operation.key}:${JSON.stringify(operation.from)}>${JSON.stringify(operation.to)}`;
   return operation.parts

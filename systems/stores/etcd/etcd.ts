@@ -41,7 +41,7 @@ export const etcd: ServiceSystem = defineStore({
       summary: 'Seconds until a lock expires if its owner does not renew the lease.',
     },
   },
-  functions: ['read', 'write', 'cas', 'insert', 'add', 'elements', 'acquire', 'release', 'txn'],
+  functions: ['read', 'write', 'cas', 'delete', 'insert', 'add', 'elements', 'acquire', 'release', 'txn'],
   locksExpire: true,
   transactions: ['list-append', 'key-value'],
   claim: ({ reads }) => (reads === 'serializable' ? 'sequential' : 'linearizable'),
@@ -70,6 +70,7 @@ export const etcd: ServiceSystem = defineStore({
       connection,
       read: async (key) => decode(await get(key)),
       write: async (key, value) => await connection.put(key).value(encode(value)),
+      delete: async (key) => await connection.delete().key(key),
       async cas(key, from, to) {
         const swap = connection.if(key, 'Value', '==', encode(from)).then(connection.put(key).value(encode(to)));
         return (await swap.commit()).succeeded;

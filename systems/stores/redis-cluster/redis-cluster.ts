@@ -57,6 +57,7 @@ export const redisCluster: ServiceSystem = defineStore({
       server,
       read: (key: string) => plain.read(tag(key)).catch(classify),
       write: (key, value) => plain.write(tag(key), value).catch(classify),
+      delete: (key) => plain.delete(tag(key)).catch(classify),
       cas: (key, from, to) => plain.cas(tag(key), from, to).catch(classify),
       add: (key, element) => plain.add(tag(key), element).catch(classify),
       elements: (key) => plain.elements(tag(key)).catch(classify),

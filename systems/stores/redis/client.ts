@@ -9,7 +9,7 @@ export const decode = (text: string | null): Json => (text === null ? null : (JS
 
 const swap = `if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end redis.call('set', KEYS[1], ARGV[2]) return 1`;
 
-export const functions = ['read', 'write', 'cas', 'add', 'elements'] as const;
+export const functions = ['read', 'write', 'cas', 'delete', 'add', 'elements'] as const;
 
 /** Opens a connection that never reconnects, because a resent command could take effect twice. */
 export async function connect(address: StoreAddress): Promise<Redis> {
@@ -38,6 +38,7 @@ export function operations(server: Redis, wait: number): Required<Pick<StoreClie
   return {
     read: async (key) => decode(await server.get(key)),
     write: (key, value) => replicated(server.set(key, encode(value))),
+    delete: (key) => replicated(server.del(key)),
     cas: async (key, from, to) => (await replicated(server.eval(swap, 1, key, encode(from), encode(to)))) === 1,
     add: (key, element) => replicated(server.sadd(key, encode(element))),
     elements: async (key) => (await server.smembers(key)).map(decode),
