@@ -139,6 +139,8 @@ export interface Bug<NemesisName extends string = string> {
   readonly nemeses: readonly (NemesisName | `${NemesisName}:${string}`)[];
   /** The options needed to reveal the bug. The correct variant is tested with the same options. */
   readonly options: SystemOptions['values'];
+  /** The workload options needed to reveal the bug, such as a weight for `delete`. */
+  readonly workloadOptions?: SystemOptions['values'];
   /** The number of nodes needed, if the bug does not show with every cluster size. */
   readonly nodeCount?: number;
   /** Seconds between faults, if the bug shows only when faults follow each other quickly. */

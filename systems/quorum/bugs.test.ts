@@ -133,6 +133,19 @@ const scripts: readonly BugScript<TestCluster>[] = [
     right: [2, 2, 2],
     wrong: [1, 2, 1],
   },
+  {
+    bug: 'lost-tombstone',
+    claim: 'a deleted key comes back after the replicas restart',
+    script(cluster) {
+      cluster.write('n1', 1);
+      const answer = cluster.ask('n1', { ...cluster.bodyWith(cluster.ask('n1', stamp), 0), type: 'delete' });
+      const deleted = cluster.read('n2');
+      for (const node of ['n1', 'n2', 'n3']) cluster.restart(node);
+      return [answer?.type ?? null, deleted, cluster.read('n2')];
+    },
+    right: ['delete_ok', 'code 20', 'code 20'],
+    wrong: ['delete_ok', 'code 20', 1],
+  },
 ];
 
 testBugScripts(quorum, scripts, { Cluster: TestCluster, savesTraces: true });

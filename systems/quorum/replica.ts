@@ -109,7 +109,9 @@ export class Replica {
   #replace(version: Version, disk: Disk<QuorumRecord>): void {
     if (!this.#versions.has(version.key)) this.#keys.add(version.key);
     disk.log?.(formatStore(version, this.get(version.key)));
-    this.#write({ kind: 'version', ...version }, disk);
+    const record = { kind: 'version', ...version } as const;
+    if (version.value === null && this.#settings.bugs.has('lost-tombstone')) this.#apply(record);
+    else this.#write(record, disk);
   }
 
   #hintsFor(to: NodeId): Map<string, KeyStamp> {

@@ -102,6 +102,11 @@ export const bugs = {
     summary: 'Stamps use only the node name as their id, so two writes can get the same stamp.',
     nemeses: ['partition', 'kill'],
   },
+  'lost-tombstone': {
+    summary: 'Tombstones are not persisted, so a deleted key comes back after a restart.',
+    nemeses: ['kill'],
+    workloadOptions: { delete: 25 },
+  },
 } as const;
 
 type Switch = 'writeBack' | 'readRepair' | 'handoff' | 'antiEntropy';

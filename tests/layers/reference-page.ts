@@ -191,8 +191,8 @@ const bugTable = (bugs: readonly Bug[]): string =>
     listRequiredFlags(bug).map(code).join(' '),
   ]);
 
-function listRequiredFlags({ workload, nodeCount, nemesisInterval, options }: Bug): readonly string[] {
-  const settings = Object.entries(options).map(([name, value]) => `--set ${name}=${value}`);
+function listRequiredFlags({ workload, nodeCount, nemesisInterval, options, workloadOptions }: Bug): readonly string[] {
+  const settings = Object.entries({ ...options, ...workloadOptions }).map(([name, value]) => `--set ${name}=${value}`);
   return [
     ...(workload === undefined ? [] : [`--workload ${workload}`]),
     ...(nodeCount === undefined ? [] : [`--node-count ${nodeCount}`]),

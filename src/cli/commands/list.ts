@@ -82,6 +82,7 @@ function buildListing({ catalogue: { systems, workloads, nemeses }, reports }: A
         nemeses: bug.nemeses,
         options: bug.options,
         workload: bug.workload,
+        workloadOptions: bug.workloadOptions,
       })),
     })),
     workloads: Object.values(workloads).map(listWorkload),

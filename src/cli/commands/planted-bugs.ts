@@ -39,7 +39,10 @@ export function plantedBugs({
     .flatMap(({ name, bugs }) =>
       bugs.map((bug): PlantedBugRequest => {
         const { nemeses, workload, nodeCount, nemesisInterval } = bug;
-        const set = Object.entries(bug.options).map(([option, value]) => `system.${option}=${value}`);
+        const set = [
+          ...Object.entries(bug.options).map(([option, value]) => `system.${option}=${value}`),
+          ...Object.entries(bug.workloadOptions ?? {}).map(([option, value]) => `workload.${option}=${value}`),
+        ];
         const broken = nemesis ?? nemeses.join(',');
         return {
           system: name,

@@ -9,7 +9,7 @@ import type { OptionValues } from '../../generators/workload.ts';
 import { currentFlagName, formatFaultPattern } from '../../core/aliases.ts';
 import type { PlanIdentity } from '../../report/run-report.ts';
 import { type Test, defaultConfigFiles, defaultNodeCount, defaultsForSystem, defaultsOf } from './plan.ts';
-import { withFallbacks, workloadFallbacks } from './options.ts';
+import { withFallbacks, workloadFallbacks, workloadOptionsOf } from './options.ts';
 import { activePattern } from './fault-pattern.ts';
 import { formatNetwork } from './network.ts';
 import { defaultNodes } from './nodes.ts';
@@ -93,9 +93,13 @@ function describePattern(plan: Test['plan']): string {
 function changedSettings(test: Test): readonly string[] {
   const { plan, system, bug, workload } = test;
   const systemDefaults = withFallbacks(system.options);
+  const workloadDefaults = workloadFallbacks(workload, system);
   return [
     ...listSettings(test, 'system', plan.systemOptions, [systemDefaults, { ...systemDefaults, ...bug?.options }]),
-    ...listSettings(test, 'workload', plan.workloadOptions, [workloadFallbacks(workload, system)]),
+    ...listSettings(test, 'workload', plan.workloadOptions, [
+      workloadDefaults,
+      { ...workloadDefaults, ...workloadOptionsOf(bug, workload) },
+    ]),
   ];
 }
 
@@ -140,12 +144,16 @@ function listSettings(
     });
 }
 
+/** Returns the options of a planted bug that still have its value. */
+const kept = (ofBug: OptionValues, values: OptionValues): OptionValues =>
+  Object.fromEntries(Object.entries(ofBug).filter(([name, value]) => values[name] === value));
+
 /**
  * Returns the flags whose defaults the planted bug changed, as they appear in the repeat command. Omits flags that the
  * user set to another value.
  */
 export function bugDefaults(test: Test): readonly string[] {
-  const { plan, system, bug } = test;
+  const { plan, system, workload, bug } = test;
   if (bug === null) return [];
   const defaults = defaultsOf(plan.environment);
   const flags = [
@@ -153,12 +161,16 @@ export function bugDefaults(test: Test): readonly string[] {
     ['--node-count', plan.nodes.length, defaultNodeCount(system), bug.nodeCount],
     ['--nemesis-interval', inSeconds(plan.nemesisInterval), defaults.nemesisInterval, bug.nemesisInterval],
   ] as const;
-  const options = Object.entries(bug.options).filter(([name, value]) => plan.systemOptions[name] === value);
   return [
     ...flags
       .filter(([, value, fallback, ofBug]) => value === ofBug && value !== fallback)
       .map(([flag, value]) => `${flag} ${quote(String(value))}`),
-    ...listSettings(test, 'system', Object.fromEntries(options), [withFallbacks(system.options)]).map(formatSetFlag),
+    ...listSettings(test, 'system', kept(bug.options, plan.systemOptions), [withFallbacks(system.options)]).map(
+      formatSetFlag,
+    ),
+    ...listSettings(test, 'workload', kept(workloadOptionsOf(bug, workload), plan.workloadOptions), [
+      workloadFallbacks(workload, system),
+    ]).map(formatSetFlag),
   ];
 }
 

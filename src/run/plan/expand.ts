@@ -21,7 +21,7 @@ import { type Catalogue, find, systemFor } from './catalogue.ts';
 import { withFaultPattern } from './fault-pattern.ts';
 import { parseNetwork } from './network.ts';
 import { checkNodeNames, defaultNodes } from './nodes.ts';
-import { parseSettings, withFallbacks, workloadFallbacks } from './options.ts';
+import { parseSettings, withFallbacks, workloadFallbacks, workloadOptionsOf } from './options.ts';
 import {
   durationLimits,
   type PlannedSchedule,
@@ -117,7 +117,11 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
   // Throws a UsageError if the system rejects this combination of options.
   const claims = system.claims(options, nodes);
   const restricted = restrictTo(system, options);
-  const workloadOptions = { ...workloadFallbacks(workload, restricted), ...set.workload };
+  const workloadOptions = {
+    ...workloadFallbacks(workload, restricted),
+    ...workloadOptionsOf(bug, workload),
+    ...set.workload,
+  };
   const claim = request.claim === undefined ? undefined : findModel(request.claim);
   const nemesis = request.nemesis ?? nemesesInSchedule(request.schedule) ?? defaults.nemesis;
   const judged = claim === undefined ? claimsAbout(workload.functions(workloadOptions), claims) : [];
@@ -401,9 +405,12 @@ function validateOperations({ plan, system, workload }: Test): void {
   const weighted = workload.options.find(({ shareOf = '' }) => missing.includes(shareOf))?.shareOf;
   const isRestricted = system.restrictOperations?.({ bug: plan.bug, values: plan.systemOptions }) !== undefined;
   const advice = weighted === undefined ? '' : `, or set the weight of ${weighted} to 0`;
+  const isOwnStore = system.kind === 'service' && plan.source !== null;
+  const hint =
+    isOwnStore && weighted !== undefined ? ` To test ${weighted}, add that function to the store's client.` : '';
   throw new UnsupportedError(
     `The workload ${workload.name} uses ${missing.join(', ')}, which ${system.name} does not support${isRestricted ? ' with these options' : ''} ` +
-      `(it supports ${supportedBy(system).join(', ')}). Choose another workload${advice}.`,
+      `(it supports ${supportedBy(system).join(', ')}). Choose another workload${advice}.${hint}`,
   );
 }
 

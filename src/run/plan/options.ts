@@ -3,7 +3,7 @@ import { UsageError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { unknownName } from '../../core/suggest.ts';
 import type { OptionValues, Workload } from '../../generators/workload.ts';
-import type { OptionDefinition, System, Claim } from '../../protocol/system.ts';
+import type { Bug, OptionDefinition, System, Claim } from '../../protocol/system.ts';
 import { currentOptionName } from '../../core/aliases.ts';
 import type { Test } from './plan.ts';
 
@@ -55,6 +55,12 @@ export const workloadFallbacks = (
         .filter(({ shareOf = '' }) => shareOf !== '' && !operations.includes(shareOf))
         .map(({ name }) => [name, 0]),
     ),
+  );
+
+/** The options that a planted bug needs, as far as this workload has them. */
+export const workloadOptionsOf = (bug: Bug | null, { options }: Pick<Workload, 'options'>): OptionValues =>
+  Object.fromEntries(
+    Object.entries(bug?.workloadOptions ?? {}).filter(([name]) => options.some((option) => option.name === name)),
   );
 
 function findOption(key: string, owners: readonly OptionOwner[]) {
