@@ -70,7 +70,7 @@ const replaced = (flags: { readonly [name: string]: string }): Flags =>
 const store = withValue('DIR', 'results folder (default ./store)');
 const json = toggle('print the result as JSON');
 const jsonOrFile: Flag = {
-  ...toggle('print the result as JSON; --json=FILE instead saves the record of the command in FILE (docs/ci.md)'),
+  ...toggle('--json prints the result as JSON; --json=FILE saves the record of the command in a file (docs/ci.md)'),
   takesFile: true,
 };
 const pastResults = withValue(

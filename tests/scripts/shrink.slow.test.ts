@@ -27,7 +27,7 @@ async function expectRegressionTest(plan: RunPlan | null, failure: Failure): Pro
   const { report } = await observeRun(resolve(plan, catalogue), false);
   expect([showsFailure(report, failure), report.trace?.hash]).toEqual([true, plan.shrunk?.trace]);
   // Without the bug, the failover may need a nearby schedule, which only the replay command tries.
-  const script = plan.script && { ...plan.script, needsFailover: undefined };
+  const script = plan.script && { ...plan.script, needsFailover: undefined, needsTakeover: undefined };
   const control = await observeRun(resolve({ ...plan, script, bug: null }, catalogue), false);
   expect(control.report.outcome).toMatchObject({ kind: 'valid' });
   return plan;

@@ -3,6 +3,7 @@
  * are campaigns. They differ only in the request of each seed, the verdict, and the runs that they save.
  */
 import { HarnessError, Interruption, UsageError, messageOf } from '../../core/errors.ts';
+import { pluralize } from '../../core/format.ts';
 import { MachineError } from '../../core/machine-error.ts';
 import type { DeterminismCheck } from '../../campaigns/explore/determinism.ts';
 import type { BatchReport } from '../../campaigns/batch.ts';
@@ -243,7 +244,7 @@ export function logProgress(
     if (now < next) return;
     next = now + interval;
     note(
-      `${done}${total === null ? '' : ` of ${total}`} seeds, ${formatSeedRate((1000 * done) / (now - start))}, ${failed} failed`,
+      `${total === null ? pluralize(done, 'seed') : `${done} of ${total} seeds`}, ${formatSeedRate((1000 * done) / (now - start))}, ${failed} failed`,
     );
   };
 }
