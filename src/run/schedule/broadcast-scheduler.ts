@@ -12,7 +12,7 @@ import { explainExcess } from '../../nemesis/bounds.ts';
 import { type ScheduleEffects, shortFaultVariant } from './fault-record.ts';
 import type { ShortFaultPlan } from './fault-rotation.ts';
 import { FaultTracker } from './fault-tracker.ts';
-import { type FaultScheduler, earlier } from './scheduler.ts';
+import { FaultScheduler } from './scheduler.ts';
 import type { SchedulerContext } from './scheduler-context.ts';
 
 /** `until` is the time at which the stage ends at the latest. `first` and `second` are kinds of broadcasts. */
@@ -27,10 +27,9 @@ type Stage = { readonly until: Instant } & (
 /** In multiples of the pace. `outage` lets the other nodes detect the crash by a timeout. */
 const times = { learning: 0.5, awaiting: 0.15, restart: 0.005, outage: 1.3, recovery: 0.1 };
 
-export class BroadcastScheduler implements FaultScheduler {
+export class BroadcastScheduler extends FaultScheduler<Stage> {
   readonly tracker: FaultTracker;
   readonly #plan: ShortFaultPlan;
-  readonly #context: SchedulerContext;
   readonly #random: Random;
   /** The probability that the first node of a burst restarts immediately. */
   readonly #quickRestarts: number;
@@ -38,43 +37,31 @@ export class BroadcastScheduler implements FaultScheduler {
   readonly #routine = new Set<string>();
   /** For each other kind, the routine kinds whose interruption it has followed. */
   readonly #causes = new Map<string, Set<string>>();
-  #stage: Stage | null;
 
   constructor(plan: ShortFaultPlan, context: SchedulerContext, random: Random) {
+    super(context);
     this.tracker = new FaultTracker(context);
     this.#plan = plan;
-    this.#context = context;
     this.#random = random;
     this.#quickRestarts = random.pick([0.3, 0.9, 1]);
-    this.#stage = { kind: 'starting', until: plan.first };
+    this.stage = { kind: 'starting', until: plan.first };
   }
 
-  get until(): Instant | null {
-    return earlier(this.tracker.until, this.#stage?.until ?? null);
+  protected endStage(now: Instant, stage: Stage, effects: ScheduleEffects): void {
+    this.stage = this.#advance(now, stage, effects);
   }
 
-  stop(now: Instant, effects: ScheduleEffects): void {
-    this.#stage = null;
-    this.tracker.stop(now, effects);
-  }
-
-  expire(now: Instant, effects: ScheduleEffects): void {
-    this.tracker.expire(now, effects);
-    const stage = this.#stage;
-    if (stage !== null && stage.until <= now) this.#stage = this.#advance(now, stage, effects);
-  }
-
-  onTrigger(now: Instant, trigger: Trigger): void {
-    const stage = this.#stage;
+  override onTrigger(now: Instant, trigger: Trigger): void {
+    const stage = this.stage;
     if (trigger.kind !== 'broadcast' || stage === null) return;
     const { node, name } = trigger;
     const until = plus(now, microseconds(1));
     if (stage.kind === 'learning') this.#routine.add(name);
     if (stage.kind === 'awaiting' && name === stage.first)
-      this.#stage = { kind: 'first-kill', first: name, node, until };
+      this.stage = { kind: 'first-kill', first: name, node, until };
     if (stage.kind !== 'recovering' || node === stage.node || this.#routine.has(name)) return;
     this.#causes.set(name, (this.#causes.get(name) ?? new Set<string>()).add(stage.first));
-    if (name === stage.second) this.#stage = { kind: 'second-kill', node, until };
+    if (name === stage.second) this.stage = { kind: 'second-kill', node, until };
   }
 
   /** Ends a stage and returns the next one, or null if no time is left. */
@@ -93,7 +80,7 @@ export class BroadcastScheduler implements FaultScheduler {
     // A node that restarts at once may reveal its decision before the others decide without it.
     const duration = random.chance(0.7) ? times.restart : times.outage;
     // A node without peers sends nothing, and is killed without a trigger.
-    this.#kill(now, stage.kind === 'second-kill' ? stage.node : random.pick(this.#context.nodes), duration, effects);
+    this.#kill(now, stage.kind === 'second-kill' ? stage.node : random.pick(this.context.nodes), duration, effects);
     return { kind: 'resting', until: this.#after(now, duration + times.recovery) };
   }
 
@@ -101,7 +88,7 @@ export class BroadcastScheduler implements FaultScheduler {
     const random = this.#random;
     const duration = random.chance(this.#quickRestarts) ? times.restart : times.outage;
     this.#kill(now, node, duration, effects);
-    const others = this.#context.nodes.filter((other) => other !== node);
+    const others = this.context.nodes.filter((other) => other !== node);
     // A node may also act on a timeout during the outage, without sending anything.
     if (duration === times.outage && others.length > 0 && random.chance(0.7))
       return { kind: 'second-kill', node: random.pick(others), until: this.#after(now, random.unit()) };
@@ -125,7 +112,7 @@ export class BroadcastScheduler implements FaultScheduler {
   }
 
   #kill(now: Instant, node: NodeId, duration: number, effects: ScheduleEffects): void {
-    const { active, assumes, nodes } = this.#context;
+    const { active, assumes, nodes } = this.context;
     const fault = { kind: 'kill', nodes: [node] } as const;
     if (explainExcess(assumes, [...[...active.values()].map((one) => one.fault), fault], nodes) !== null) return;
     const until = Math.min(this.#after(now, duration), this.#plan.until) as Instant;

@@ -4,19 +4,17 @@
  * times are multiples of `pace`, the longest timeout of the system.
  */
 import type { NodeId } from '../../core/ids.ts';
-import type { Inspection } from '../../core/inspection.ts';
 import type { Random } from '../../core/random.ts';
 import { type Duration, type Instant, nanoseconds, plus } from '../../core/time.ts';
-import type { Result } from '../../environments/faults.ts';
 import { type ScheduleEffects, shortFaultVariant } from './fault-record.ts';
 import { FaultRotation, type ShortFaultPlan, chooseTarget } from './fault-rotation.ts';
 import { FaultTracker } from './fault-tracker.ts';
 import type { NemesisView } from '../../nemesis/nemesis.ts';
-import { type FaultScheduler, earlier } from './scheduler.ts';
+import { FaultScheduler } from './scheduler.ts';
 import type { SchedulerContext } from './scheduler-context.ts';
 
 interface Stage {
-  readonly stage: 'pausing' | 'inspecting';
+  readonly kind: 'pausing' | 'inspecting';
   readonly until: Instant;
   readonly burst: Burst;
 }
@@ -57,55 +55,35 @@ const drawBurstProfile = (random: Random): BurstProfile => ({
   background: random.chance(0.5),
 });
 
-export class BurstScheduler implements FaultScheduler {
+export class BurstScheduler extends FaultScheduler<Stage> {
   readonly tracker: FaultTracker;
   readonly #plan: ShortFaultPlan;
-  readonly #context: SchedulerContext;
   readonly #random: Random;
   readonly #profile: BurstProfile;
   readonly #rotation: FaultRotation;
-  #next: Stage | null;
-  #round = 0;
   /** The round of the latest `awaitInput` request. */
   #inputRound = 0;
   #hasBackground = false;
-  #inspections = new Map<NodeId, Inspection>();
 
   constructor(plan: ShortFaultPlan, context: SchedulerContext, random: Random) {
+    super(context);
     this.#plan = plan;
-    this.#context = context;
     this.tracker = new FaultTracker(context);
     this.#random = random;
     this.#rotation = new FaultRotation(plan);
     this.#profile = drawBurstProfile(random.fork('style'));
-    this.#next = { stage: 'pausing', until: plan.first, burst: this.#newBurst() };
+    this.stage = { kind: 'pausing', until: plan.first, burst: this.#newBurst() };
   }
 
-  get until(): Instant | null {
-    return earlier(this.tracker.until, this.#next?.until ?? null);
-  }
-
-  stop(now: Instant, effects: ScheduleEffects): void {
-    this.#next = null;
-    this.tracker.stop(now, effects);
-  }
-
-  expire(now: Instant, effects: ScheduleEffects): void {
-    this.tracker.expire(now, effects);
-    const next = this.#next;
-    if (next === null || next.until > now) return;
-    if (next.stage === 'pausing') this.#inspect(now, next, effects);
-    else this.#injectNext(now, next, effects);
-  }
-
-  onInspection(_now: Instant, round: number, node: NodeId, result: Result<Inspection>): void {
-    if (round === this.#round && result.ok) this.#inspections.set(node, result.value);
+  protected endStage(now: Instant, stage: Stage, effects: ScheduleEffects): void {
+    if (stage.kind === 'pausing') this.#inspect(now, stage, effects);
+    else this.#injectNext(now, stage, effects);
   }
 
   /** Ends the current pause, so that the next fault starts now and is likely to target one of these nodes. */
-  onInput(now: Instant, round: number, nodes: readonly NodeId[]): void {
-    if (round !== this.#inputRound || this.#next?.stage !== 'pausing') return;
-    this.#next = { stage: 'pausing', until: now, burst: { ...this.#next.burst, relatedNodes: nodes } };
+  override onInput(now: Instant, round: number, nodes: readonly NodeId[]): void {
+    if (round !== this.#inputRound || this.stage?.kind !== 'pausing') return;
+    this.stage = { kind: 'pausing', until: now, burst: { ...this.stage.burst, relatedNodes: nodes } };
   }
 
   /**
@@ -113,16 +91,13 @@ export class BurstScheduler implements FaultScheduler {
    * delaying the fault.
    */
   #inspect(now: Instant, { burst }: Stage, effects: ScheduleEffects): void {
-    this.#round = this.#context.nextRound();
-    this.#inspections = new Map();
-    this.#next = { stage: 'inspecting', until: plus(now, this.#paces(0.002)), burst };
-    for (const node of this.#context.nodes) effects.inspect(this.#round, node);
+    this.stage = { kind: 'inspecting', until: plus(now, this.#paces(0.002)), burst };
+    this.round.open(effects);
   }
 
   #injectNext(now: Instant, { burst }: Stage, effects: ScheduleEffects): void {
-    const { active, nodes, assumes } = this.#context;
     const random = this.#random;
-    const view = { nodes, inspections: this.#inspections, active: [...active.values()], random, assumes };
+    const view = this.closeRound(random);
     if (!this.#hasBackground) this.#startBackground(now, view, effects);
     const drawn = this.#rotation.next(view, () => chooseTarget(view, burst.relatedNodes));
     if (drawn === null) return this.#pause(now, 0.2, this.#newBurst(), effects);
@@ -146,9 +121,9 @@ export class BurstScheduler implements FaultScheduler {
   /** Pauses before the next fault. Depending on the profile, a node input may end the pause early. */
   #pause(now: Instant, paces: number, burst: Burst, effects: ScheduleEffects): void {
     const until = plus(now, this.#paces(paces));
-    this.#next = until < this.#plan.until ? { stage: 'pausing', until, burst } : null;
-    if (this.#next === null || !this.#random.chance(this.#profile.onInput)) return;
-    this.#inputRound = this.#context.nextRound();
+    this.stage = until < this.#plan.until ? { kind: 'pausing', until, burst } : null;
+    if (this.stage === null || !this.#random.chance(this.#profile.onInput)) return;
+    this.#inputRound = this.context.nextRound();
     effects.awaitInput?.(this.#inputRound, this.#random.fork(`moment ${this.#inputRound}`));
   }
 

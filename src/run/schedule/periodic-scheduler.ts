@@ -12,14 +12,16 @@ import type { ScheduleEffects } from './fault-record.ts';
 import { FaultTracker } from './fault-tracker.ts';
 import { GroupRotation } from './group-rotation.ts';
 import type { NemesisVariant, NemesisView, PlannedFault } from '../../nemesis/nemesis.ts';
-import { type FaultScheduler, earlier } from './scheduler.ts';
+import { FaultScheduler } from './scheduler.ts';
 import type { SchedulerContext } from './scheduler-context.ts';
 import type { NemesisSelection } from './selection.ts';
 import { primary } from '../../nemesis/targets.ts';
 
-type Stage =
-  | { readonly kind: 'pausing'; readonly until: Instant }
-  | { readonly kind: 'inspecting'; readonly until: Instant; readonly round: number };
+/** There is no stage while a fault is active. */
+interface Stage {
+  readonly kind: 'pausing' | 'inspecting';
+  readonly until: Instant;
+}
 
 /**
  * Whether a fault that needs a running process targets a node that has been removed from the cluster. If removed nodes
@@ -35,94 +37,69 @@ const targetsRemovedNode = (faults: readonly Fault[]): boolean =>
       ),
   );
 
-export class PeriodicScheduler implements FaultScheduler {
+export class PeriodicScheduler extends FaultScheduler<Stage> {
   readonly tracker: FaultTracker;
-  readonly isExtendable = true;
-  readonly #context: SchedulerContext;
+  override readonly isExtendable = true;
   readonly #name: string;
   readonly #random: Random;
   readonly #bag: VariantBag;
   readonly #groups = new GroupRotation();
   readonly #isBounded: boolean;
-  /** Null while a fault is active, and after `stop`. */
-  #stage: Stage | null;
   #stopped = false;
-  /** The inspections received in the current round. */
-  #inspections = new Map<NodeId, Inspection>();
-  /** Number of nodes that have not responded in the current round. */
-  #missing = 0;
   /** Whether any inspection so far has shown that the system has leaders. */
   #hasLeaders = false;
   /** Whether any inspection so far has succeeded. */
   #isInspectable = false;
 
   constructor(selection: NemesisSelection, context: SchedulerContext, random: Random, first: Instant) {
-    this.#context = context;
+    super(context);
     this.#name = selection.nemesis.name;
     this.#random = random;
     this.#isBounded = selection.exceedsAssumptions !== true;
     this.#bag = new VariantBag(selection.variants, random.fork('bag'));
-    this.#stage = { kind: 'pausing', until: first };
+    this.stage = { kind: 'pausing', until: first };
     this.tracker = new FaultTracker(context, (now) => this.#pause(now, this.#jittered(context.interval)));
   }
 
-  get until(): Instant | null {
-    return earlier(this.tracker.until, this.#stage?.until ?? null);
-  }
-
-  stop(now: Instant, effects: ScheduleEffects): void {
+  override stop(now: Instant, effects: ScheduleEffects): void {
     this.#stopped = true;
-    this.#stage = null;
-    this.tracker.stop(now, effects);
+    super.stop(now, effects);
   }
 
-  expire(now: Instant, effects: ScheduleEffects): void {
-    this.tracker.expire(now, effects);
-    const stage = this.#stage;
-    if (stage === null || stage.until > now) return;
+  protected endStage(now: Instant, stage: Stage, effects: ScheduleEffects): void {
     if (stage.kind === 'inspecting') this.#plan(now, effects);
-    else if (this.#context.isQuiet?.(now) === true) this.#pause(now, this.#jittered(this.#retryPause));
+    else if (this.context.isQuiet?.(now) === true) this.#pause(now, this.#jittered(this.#retryPause));
     else this.#inspect(now, effects);
   }
 
-  onInspection(now: Instant, round: number, node: NodeId, result: Result<Inspection>, effects: ScheduleEffects): void {
-    if (this.#stage?.kind !== 'inspecting' || this.#stage.round !== round) return;
-    if (result.ok) this.#inspections.set(node, result.value);
+  protected override onResponse(
+    now: Instant,
+    _node: NodeId,
+    result: Result<Inspection>,
+    effects: ScheduleEffects,
+  ): void {
     this.#isInspectable ||= result.ok;
     this.#hasLeaders ||= result.ok && hasLeadership(result.value);
-    this.#missing -= 1;
-    if (this.#missing === 0) this.#plan(now, effects);
+    if (this.round.isComplete) this.#plan(now, effects);
   }
 
   #inspect(now: Instant, effects: ScheduleEffects): void {
-    const { nodes, inspectTimeout } = this.#context;
-    const round = this.#context.nextRound();
-    this.#inspections = new Map();
-    this.#missing = nodes.length;
-    this.#stage = { kind: 'inspecting', until: plus(now, inspectTimeout), round };
-    for (const node of nodes) effects.inspect(round, node);
+    this.stage = { kind: 'inspecting', until: plus(now, this.context.inspectTimeout) };
+    this.round.open(effects);
   }
 
   #plan(now: Instant, effects: ScheduleEffects): void {
-    const { nodes, active, assumes, clocks, interval } = this.#context;
-    const inspections = this.#inspections;
-    const unresponsive = this.#isInspectable ? nodes.filter((node) => !inspections.has(node)) : [];
-    const view = {
-      nodes,
-      inspections,
-      unresponsive,
-      active: [...active.values()],
-      random: this.#random,
-      assumes,
-      clocks,
-    };
+    const { nodes, clocks, interval } = this.context;
+    const seen = this.closeRound(this.#random);
+    const unresponsive = this.#isInspectable ? nodes.filter((node) => !seen.inspections.has(node)) : [];
+    const view = { ...seen, unresponsive, clocks };
     const dealt = this.#bag.deal((variant) =>
       this.#groups.next(variant, view, (turn) => this.#planWithin(variant, turn)),
     );
     if (dealt === null) return this.#pause(now, this.#retryPause);
     const { variant, planned } = dealt;
     const endTime = (startedAt: Instant): Instant => plus(startedAt, this.#jittered(interval));
-    this.#stage = null;
+    this.stage = null;
     this.tracker.start(now, { nemesis: this.#name, variant: variant.name, ...planned }, endTime, effects);
   }
 
@@ -135,23 +112,23 @@ export class PeriodicScheduler implements FaultScheduler {
     const planned = variant.plan(view);
     if (planned === null) return null;
     const together = [...view.active.map(({ fault }) => fault), planned.fault];
-    if (this.#context.stopsRemoved === true && targetsRemovedNode(together)) return null;
+    if (this.context.stopsRemoved === true && targetsRemovedNode(together)) return null;
     return !this.#isBounded || explainExcess(view.assumes, together, view.nodes) === null ? planned : null;
   }
 
   /** Whether the variant has to wait for a leader election. In a leaderless system it picks a random node instead. */
   #lacksLeader({ name }: NemesisVariant, view: NemesisView): boolean {
-    if (this.#context.awaitsLeader?.includes(`${this.#name}:${name}`) !== true) return false;
+    if (this.context.awaitsLeader?.includes(`${this.#name}:${name}`) !== true) return false;
     return primary(view) === null && (this.#hasLeaders || view.inspections.size === 0);
   }
 
   /** The pause before the next try, if no fault can be injected now. */
   get #retryPause(): Duration {
-    return nanoseconds(Math.ceil(this.#context.interval / 5));
+    return nanoseconds(Math.ceil(this.context.interval / 5));
   }
 
   #pause(now: Instant, duration: Duration): void {
-    if (!this.#stopped) this.#stage = { kind: 'pausing', until: plus(now, duration) };
+    if (!this.#stopped) this.stage = { kind: 'pausing', until: plus(now, duration) };
   }
 
   /** Returns 60% to 140% of the duration, so that the faults of different nemeses overlap in varying ways. */

@@ -225,12 +225,12 @@ function extendOverlapping(schedulers: readonly FaultScheduler[], id: FaultId, c
   }
 }
 
-const isExtendable = (scheduler: FaultScheduler): boolean => scheduler.isExtendable === true;
+const isExtendable = (scheduler: FaultScheduler): boolean => scheduler.isExtendable;
 
 function dispatch(scheduler: FaultScheduler, now: Instant, input: ScheduleInput, effects: ScheduleEffects): void {
   switch (input.kind) {
     case 'inspected':
-      return scheduler.onInspection?.(now, input.round, input.node, input.result, effects);
+      return scheduler.onInspection(now, input.round, input.node, input.result, effects);
     case 'nodeInput':
       return scheduler.onInput?.(now, input.round, input.nodes, effects);
     case 'triggered':

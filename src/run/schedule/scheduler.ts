@@ -1,29 +1,66 @@
-/**
- * The interface between a schedule and its fault schedulers. Each scheduler decides independently when to inject which
- * faults.
- */
+/** The base of all fault schedulers. Each scheduler of a schedule decides independently when to inject which faults. */
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
+import type { Random } from '../../core/random.ts';
 import type { Instant } from '../../core/time.ts';
 import type { Result, Trigger } from '../../environments/faults.ts';
 import type { ScheduleEffects } from './fault-record.ts';
 import type { FaultTracker } from './fault-tracker.ts';
-import type { PlannedFault } from '../../nemesis/nemesis.ts';
+import type { NemesisView, PlannedFault } from '../../nemesis/nemesis.ts';
+import { InspectionRound } from './inspection-round.ts';
+import type { SchedulerContext } from './scheduler-context.ts';
 
-export interface FaultScheduler {
+/** `Stage` is the scheduler's state between two calls. Its `until` is the time at which it ends at the latest. */
+export abstract class FaultScheduler<
+  Stage extends { readonly until: Instant | null } = { readonly until: Instant | null },
+> {
   /** Tracks this scheduler's faults. The schedule forwards the environment's results to it. */
-  readonly tracker: FaultTracker;
-  /**
-   * Whether the schedule may extend this scheduler's faults, so that faults on the same nodes overlap. Default: false.
-   */
-  readonly isExtendable?: true;
+  abstract readonly tracker: FaultTracker;
+  /** Whether the schedule may extend this scheduler's faults, so that faults on the same nodes overlap. */
+  readonly isExtendable: boolean = false;
+  protected readonly context: SchedulerContext;
+  protected readonly round: InspectionRound;
+  /** Null if nothing is due. */
+  protected stage: Stage | null = null;
+
+  constructor(context: SchedulerContext) {
+    this.context = context;
+    this.round = new InspectionRound(context);
+  }
+
   /** The time at which to call `expire`. Null once the scheduler has stopped and its faults have ended. */
-  readonly until: Instant | null;
+  get until(): Instant | null {
+    return earlier(this.tracker.until, this.stage?.until ?? null);
+  }
+
   /** Stops injecting faults and ends the active ones. */
-  stop(now: Instant, effects: ScheduleEffects): void;
-  expire(now: Instant, effects: ScheduleEffects): void;
+  stop(now: Instant, effects: ScheduleEffects): void {
+    this.stage = null;
+    this.round.close();
+    this.tracker.stop(now, effects);
+  }
+
+  expire(now: Instant, effects: ScheduleEffects): void {
+    this.tracker.expire(now, effects);
+    if (this.stage !== null && (this.stage.until ?? Infinity) <= now) this.endStage(now, this.stage, effects);
+  }
+
   /** Receives a node's response to `ScheduleEffects.inspect`. */
-  onInspection?(now: Instant, round: number, node: NodeId, result: Result<Inspection>, effects: ScheduleEffects): void;
+  onInspection(now: Instant, round: number, node: NodeId, result: Result<Inspection>, effects: ScheduleEffects): void {
+    if (this.round.record(round, node, result)) this.onResponse?.(now, node, result, effects);
+  }
+
+  /** Called when the time of a stage is up. */
+  protected abstract endStage(now: Instant, stage: Stage, effects: ScheduleEffects): void;
+  /** Called for each response in this scheduler's open round. */
+  protected onResponse?(now: Instant, node: NodeId, result: Result<Inspection>, effects: ScheduleEffects): void;
+
+  /** Ends the inspection round, and returns the view that a nemesis plans with. */
+  protected closeRound(random: Random): NemesisView {
+    const { nodes, active, assumes } = this.context;
+    return { nodes, inspections: this.round.close(), active: [...active.values()], random, assumes };
+  }
+
   /** Called when the node input requested with `ScheduleEffects.awaitInput` occurs. */
   onInput?(now: Instant, round: number, nodes: readonly NodeId[], effects: ScheduleEffects): void;
   /** Receives the triggers requested with `ScheduleEffects.watchTriggers` and `countSteps`. */

@@ -7,15 +7,15 @@
  * All times are multiples of `pace`, the time that the store takes to fail over.
  */
 import type { NodeId } from '../../core/ids.ts';
-import { type Inspection, isLeading } from '../../core/inspection.ts';
+import { isLeading } from '../../core/inspection.ts';
 import type { Random } from '../../core/random.ts';
 import { type Instant, microseconds, nanoseconds, plus } from '../../core/time.ts';
-import type { Result, Trigger } from '../../environments/faults.ts';
+import type { Trigger } from '../../environments/faults.ts';
 import { type ScheduleEffects, shortFaultVariant } from './fault-record.ts';
 import { FaultRotation, type ShortFaultPlan, chooseTarget } from './fault-rotation.ts';
 import { FaultTracker } from './fault-tracker.ts';
 import type { PlannedFault } from '../../nemesis/nemesis.ts';
-import { type CompletedOperation, type FaultScheduler, earlier } from './scheduler.ts';
+import { type CompletedOperation, FaultScheduler } from './scheduler.ts';
 import type { SchedulerContext } from './scheduler-context.ts';
 
 /**
@@ -45,7 +45,7 @@ const moments: { readonly [Position in 'first' | 'later']: readonly Moment[] } =
 type Stage = { readonly until: Instant } & (
   | { readonly kind: 'resting' }
   | { readonly kind: 'awaiting'; readonly moment: Moment }
-  | { readonly kind: 'inspecting'; readonly round: number; readonly triggerNodes: readonly NodeId[] }
+  | { readonly kind: 'inspecting'; readonly triggerNodes: readonly NodeId[] }
   /** The last fault of a burst is active. */
   | { readonly kind: 'holding' }
   | ({ readonly kind: 'reading' } & ReadBack)
@@ -65,43 +65,32 @@ const times = { restart: 0.05, minFault: 0.3, maxFault: 2.5, trigger: 2, firstBa
 /** The number of keys that are read back. */
 const maxKeys = 3;
 
-export class TriggeredScheduler implements FaultScheduler {
+export class TriggeredScheduler extends FaultScheduler<Stage> {
   readonly tracker: FaultTracker;
   readonly #plan: ShortFaultPlan;
-  readonly #context: SchedulerContext;
   readonly #random: Random;
   readonly #rotation: FaultRotation;
   /** The probability that a burst continues after a fault. */
   readonly #continues: number;
-  #stage: Stage | null;
-  #inspections = new Map<NodeId, Inspection>();
   /** The keys of the last acknowledged writes, latest first. */
   #written: readonly string[] = [];
 
   constructor(plan: ShortFaultPlan, context: SchedulerContext, random: Random) {
+    super(context);
     this.tracker = new FaultTracker(context);
     this.#plan = plan;
-    this.#context = context;
     this.#random = random;
     this.#rotation = new FaultRotation(plan);
     this.#continues = random.fork('style').pick([0, 0.2, 0.5]);
-    this.#stage = { kind: 'resting', until: plan.first };
+    this.stage = { kind: 'resting', until: plan.first };
   }
 
-  get until(): Instant | null {
-    return earlier(this.tracker.until, this.#stage?.until ?? null);
-  }
-
-  stop(now: Instant, effects: ScheduleEffects): void {
-    this.#stage = null;
+  override stop(now: Instant, effects: ScheduleEffects): void {
     effects.pauseClients(now);
-    this.tracker.stop(now, effects);
+    super.stop(now, effects);
   }
 
-  expire(now: Instant, effects: ScheduleEffects): void {
-    this.tracker.expire(now, effects);
-    const stage = this.#stage;
-    if (stage === null || stage.until > now) return;
+  protected endStage(now: Instant, stage: Stage, effects: ScheduleEffects): void {
     switch (stage.kind) {
       case 'resting':
         return this.#await(now, this.#random.pick(moments.first), effects);
@@ -120,22 +109,17 @@ export class TriggeredScheduler implements FaultScheduler {
     }
   }
 
-  onTrigger(now: Instant, trigger: Trigger, effects: ScheduleEffects): void {
-    if (this.#stage?.kind !== 'awaiting') return;
-    const { moment } = this.#stage;
+  override onTrigger(now: Instant, trigger: Trigger, effects: ScheduleEffects): void {
+    if (this.stage?.kind !== 'awaiting') return;
+    const { moment } = this.stage;
     if (moment === 'leader' && trigger.kind === 'turn' && isLeading(trigger.after))
       this.#inspect(now, [trigger.node], effects);
     if (isStep(moment) && trigger.kind === 'counted') this.#inspect(now, trigger.nodes.slice(0, 1), effects);
   }
 
-  onInspection(_now: Instant, round: number, node: NodeId, result: Result<Inspection>): void {
-    if (this.#stage?.kind === 'inspecting' && this.#stage.round === round && result.ok)
-      this.#inspections.set(node, result.value);
-  }
-
-  onOperation(now: Instant, { key, node, result }: CompletedOperation, effects: ScheduleEffects): void {
+  override onOperation(now: Instant, { key, node, result }: CompletedOperation, effects: ScheduleEffects): void {
     if (result === 'write-ok') this.#written = [...new Set([key, ...this.#written])].slice(0, maxKeys);
-    const stage = this.#stage;
+    const stage = this.stage;
     if (stage?.kind === 'awaiting' && stage.moment === 'acknowledgement' && result === 'write-ok')
       this.#inspect(now, node === undefined ? [] : [node], effects);
     // Any success counts, because the workload may be unable to read a key that it has retired.
@@ -147,45 +131,42 @@ export class TriggeredScheduler implements FaultScheduler {
   #await(now: Instant, moment: Moment, effects: ScheduleEffects): void {
     const random = this.#random;
     if (now >= this.#plan.until) {
-      this.#stage = null;
+      this.stage = null;
       return effects.pauseClients(now);
     }
-    this.#stage = { kind: 'awaiting', moment, until: this.#after(now, moment === 'leader' ? times.trigger : 0.5) };
+    this.stage = { kind: 'awaiting', moment, until: this.#after(now, moment === 'leader' ? times.trigger : 0.5) };
     effects.watchTriggers(0);
     if (isStep(moment)) effects.countSteps({ steps: random.pick([1, 1, 2, 4]), changesOf: null, name: moment });
-    if (moment !== 'leader') effects.sendRequest(random.pick(this.#context.nodes), 'write');
+    if (moment !== 'leader') effects.sendRequest(random.pick(this.context.nodes), 'write');
   }
 
   /** The simulation responds at once with the last known state of each running node. */
   #inspect(now: Instant, triggerNodes: readonly NodeId[], effects: ScheduleEffects): void {
-    const round = this.#context.nextRound();
-    this.#inspections = new Map();
-    this.#stage = { kind: 'inspecting', until: plus(now, microseconds(1)), round, triggerNodes };
-    for (const node of this.#context.nodes) effects.inspect(round, node);
+    this.stage = { kind: 'inspecting', until: plus(now, microseconds(1)), triggerNodes };
+    this.round.open(effects);
   }
 
   #inject(now: Instant, triggerNodes: readonly NodeId[], effects: ScheduleEffects): void {
-    const { active, nodes, assumes } = this.#context;
     const random = this.#random;
-    const view = { nodes, inspections: this.#inspections, active: [...active.values()], random, assumes };
+    const view = this.closeRound(random);
     const drawn = this.#rotation.next(view, () => chooseTarget(view, triggerNodes));
     if (drawn === null) {
-      this.#stage = { kind: 'holding', until: this.#after(now, times.minFault) };
+      this.stage = { kind: 'holding', until: this.#after(now, times.minFault) };
       return;
     }
     const { nemesis, planned } = drawn;
     const until = this.#after(now, this.#drawDuration(planned));
     // No call can succeed without a majority, and a write right after the restart would hide a lost one.
-    if (planned.fault.kind === 'kill' && 2 * planned.nodes.length > nodes.length)
+    if (planned.fault.kind === 'kill' && 2 * planned.nodes.length > view.nodes.length)
       effects.pauseClients(this.#plan.until);
     this.tracker.start(now, { nemesis, variant: shortFaultVariant, ...planned }, () => until, effects);
     if (random.chance(this.#continues)) this.#await(now, random.pick(moments.later), effects);
-    else this.#stage = { kind: 'holding', until };
+    else this.stage = { kind: 'holding', until };
   }
 
   /** Most killed nodes restart at once. Most other faults last long enough for a failover. */
   #drawDuration({ fault, nodes }: PlannedFault): number {
-    const isTotal = nodes.length === this.#context.nodes.length;
+    const isTotal = nodes.length === this.context.nodes.length;
     if (fault.kind === 'kill' && (isTotal || this.#random.chance(0.5))) return times.restart;
     return times.minFault + (times.maxFault - times.minFault) * this.#random.unit();
   }
@@ -194,11 +175,11 @@ export class TriggeredScheduler implements FaultScheduler {
   #readBack(now: Instant, { keys, deadline, backoff }: ReadBack, effects: ScheduleEffects): void {
     const [key] = keys;
     if (key === undefined || now >= deadline) {
-      this.#stage = { kind: 'resting', until: this.#after(now, 0.1 + 0.4 * this.#random.unit()) };
+      this.stage = { kind: 'resting', until: this.#after(now, 0.1 + 0.4 * this.#random.unit()) };
       return effects.pauseClients(now);
     }
-    this.#stage = { kind: 'reading', until: this.#after(now, backoff), keys, deadline, backoff };
-    effects.sendRequest(this.#random.pick(this.#context.nodes), 'read', key);
+    this.stage = { kind: 'reading', until: this.#after(now, backoff), keys, deadline, backoff };
+    effects.sendRequest(this.#random.pick(this.context.nodes), 'read', key);
   }
 
   #after(now: Instant, paces: number): Instant {

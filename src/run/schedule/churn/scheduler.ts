@@ -15,7 +15,7 @@ import type { Result, Trigger } from '../../../environments/faults.ts';
 import type { ScheduleEffects } from '../fault-record.ts';
 import type { FaultTracker } from '../fault-tracker.ts';
 import type { NemesisView } from '../../../nemesis/nemesis.ts';
-import { type FaultScheduler, type CompletedOperation, earlier } from '../scheduler.ts';
+import { type CompletedOperation, FaultScheduler } from '../scheduler.ts';
 import type { SchedulerContext } from '../scheduler-context.ts';
 import { ChurnFaults, type ChurnFaultsPlan, type ChurnState } from './transitions.ts';
 import { ClusterView } from './cluster-view.ts';
@@ -34,14 +34,9 @@ export interface ChurnOptions
 type Stage =
   /** Clients run at their normal rate, without faults. */
   | { readonly kind: 'warmup'; readonly until: Instant }
-  | {
-      readonly kind: 'inspecting';
-      readonly until: Instant;
-      readonly round: number;
-      readonly controller: ChurnController | null;
-    }
-  | { readonly kind: 'running'; readonly controller: ChurnController }
-  | { readonly kind: 'done' };
+  | { readonly kind: 'inspecting'; readonly until: Instant; readonly controller: ChurnController | null }
+  /** `until` follows the controller's next deadline. */
+  | { readonly kind: 'running'; readonly until: Instant | null; readonly controller: ChurnController };
 
 /**
  * The warmup ends after `writes` writes if every function has succeeded. Otherwise it ends after `maxWrites`, because
@@ -50,77 +45,62 @@ type Stage =
  */
 const warmup = { writes: 6, maxWrites: 40, timeout: 15 };
 
-export class ChurnScheduler implements FaultScheduler {
+export class ChurnScheduler extends FaultScheduler<Stage> {
+  readonly tracker: FaultTracker;
   readonly #plan: ChurnFaultsPlan & ChurnOptions;
-  readonly #context: SchedulerContext;
   readonly #random: Random;
   readonly #cluster: ClusterView;
   readonly #faults: ChurnFaults;
   readonly #pendingFunctions: Set<string>;
-  #inspections = new Map<NodeId, Inspection>();
   #writes = 0;
   /** Whether a write has succeeded since the warmup. */
   #hasWritten = false;
-  #stage: Stage;
 
   constructor(plan: ChurnFaultsPlan & ChurnOptions, context: SchedulerContext, random: Random) {
+    super(context);
     this.#plan = plan;
-    this.#context = context;
     this.#random = random;
     this.#cluster = new ClusterView(context.nodes);
     this.#faults = new ChurnFaults(plan, context, this.#cluster, random);
+    this.tracker = this.#faults.tracker;
     this.#pendingFunctions = new Set(plan.functions);
-    this.#stage = { kind: 'warmup', until: plus(plan.first, nanoseconds(warmup.timeout * plan.pace)) };
+    this.stage = { kind: 'warmup', until: plus(plan.first, nanoseconds(warmup.timeout * plan.pace)) };
   }
 
-  get tracker(): FaultTracker {
-    return this.#faults.tracker;
+  override stop(now: Instant, effects: ScheduleEffects): void {
+    effects.pauseClients(now);
+    super.stop(now, effects);
   }
 
-  get until(): Instant | null {
-    const stage = this.#stage;
-    if (stage.kind === 'done') return this.tracker.until;
-    return earlier(this.tracker.until, stage.kind === 'running' ? stage.controller.until : stage.until);
-  }
-
-  stop(now: Instant, effects: ScheduleEffects): void {
-    this.#end(now, effects);
-    this.tracker.stop(now, effects);
-  }
-
-  expire(now: Instant, effects: ScheduleEffects): void {
-    this.tracker.expire(now, effects);
-    const stage = this.#stage;
-    if (stage.kind === 'warmup' && stage.until <= now) this.#inspect(now, null, effects);
-    if (stage.kind === 'inspecting' && stage.until <= now) this.#advance(now, stage.controller, effects);
-    if (stage.kind !== 'running') return;
+  protected endStage(now: Instant, stage: Stage, effects: ScheduleEffects): void {
+    if (stage.kind === 'warmup') return this.#inspect(now, null, effects);
+    if (stage.kind === 'inspecting') return this.#advance(now, stage.controller, effects);
     stage.controller.expire(now, effects);
     if (stage.controller.due > now) return;
     // The few transitions of a simulated store may all pass before it recovers. Without a write, they tested nothing.
     const needsWrite = this.#plan.isStore === true && this.#plan.isReal !== true && !this.#hasWritten;
     if (needsWrite || stage.controller.transitionCount < this.#plan.transitions)
       return this.#inspect(now, stage.controller, effects);
-    this.#end(now, effects);
+    this.stage = null;
+    effects.pauseClients(now);
     effects.finished();
   }
 
-  onInspection(_now: Instant, round: number, node: NodeId, result: Result<Inspection>): void {
-    if (this.#stage.kind !== 'inspecting' || this.#stage.round !== round || !result.ok) return;
-    this.#inspections.set(node, result.value);
-    this.#cluster.observe(node, result.value);
+  protected override onResponse(_now: Instant, node: NodeId, result: Result<Inspection>): void {
+    if (result.ok) this.#cluster.observe(node, result.value);
   }
 
-  onTrigger(now: Instant, trigger: Trigger, effects: ScheduleEffects): void {
+  override onTrigger(now: Instant, trigger: Trigger, effects: ScheduleEffects): void {
     if (trigger.kind === 'turn') this.#cluster.observe(trigger.node, trigger.after);
-    if (this.#stage.kind === 'running') this.#stage.controller.onTrigger(now, trigger, effects);
+    if (this.stage?.kind === 'running') this.stage.controller.onTrigger(now, trigger, effects);
   }
 
-  onOperation(now: Instant, operation: CompletedOperation, effects: ScheduleEffects): void {
+  override onOperation(now: Instant, operation: CompletedOperation, effects: ScheduleEffects): void {
     const { f, node, result } = operation;
     if (result === 'read-ok' && node !== undefined) this.#cluster.recordRead(node);
-    this.#hasWritten ||= result === 'write-ok' && this.#stage.kind === 'running';
-    if (this.#stage.kind === 'running') return this.#stage.controller.onOperation(now, operation, effects);
-    if (this.#stage.kind !== 'warmup') return;
+    this.#hasWritten ||= result === 'write-ok' && this.stage?.kind === 'running';
+    if (this.stage?.kind === 'running') return this.stage.controller.onOperation(now, operation, effects);
+    if (this.stage?.kind !== 'warmup') return;
     if (result === 'write-ok') this.#writes++;
     if (result === 'write-ok' || result === 'read-ok') this.#pendingFunctions.delete(f);
     if (this.#writes >= (this.#pendingFunctions.size === 0 ? warmup.writes : warmup.maxWrites))
@@ -132,21 +112,20 @@ export class ChurnScheduler implements FaultScheduler {
    * delaying the transition.
    */
   #inspect(now: Instant, controller: ChurnController | null, effects: ScheduleEffects): void {
-    const round = this.#context.nextRound();
-    this.#inspections = new Map();
-    this.#stage = { kind: 'inspecting', until: plus(now, microseconds(1)), round, controller };
-    for (const node of this.#context.nodes) effects.inspect(round, node);
+    this.stage = { kind: 'inspecting', until: plus(now, microseconds(1)), controller };
+    this.round.open(effects);
   }
 
   #advance(now: Instant, existing: ChurnController | null, effects: ScheduleEffects): void {
     const controller = existing ?? new ChurnController(now, this.#plan, this.#faults, this.#cluster, this.#random);
     if (existing === null) controller.start(effects);
-    this.#stage = { kind: 'running', controller };
-    controller.advance(now, this.#inspections, effects);
-  }
-
-  #end(now: Instant, effects: ScheduleEffects): void {
-    this.#stage = { kind: 'done' };
-    effects.pauseClients(now);
+    this.stage = {
+      kind: 'running',
+      controller,
+      get until() {
+        return controller.until;
+      },
+    };
+    controller.advance(now, this.round.close(), effects);
   }
 }
