@@ -58,6 +58,7 @@ export { type Chunk, SnapshotReceiver, chunkAt } from '../systems/shared/state-t
 
 // Writing a workload.
 export { calls } from './generators/calls.ts';
+export { eachThread, limit, mix, phases, reserve, sequence, timeLimit } from './generators/combinators.ts';
 export { finalReads } from './generators/final-reads.ts';
 export type { Generator, GeneratorContext, GeneratorStep } from './generators/generator.ts';
 export { KeyRotation, keyName } from './generators/key-rotation.ts';
