@@ -64,6 +64,11 @@ const canaries: readonly (readonly [path: string, code: string, expected: string
     "import { a } from '../simulation/a.ts';",
     'src/environments/supervisor may not import src/environments/simulation/a.ts',
   ],
+  [
+    'src/environments/janitor/x.ts',
+    "import { a } from '../local/a.ts';",
+    'src/environments/janitor may not import src/environments/local/a.ts',
+  ],
   ['src/run/schedule/x.ts', "import { a } from '../drive/a.ts';", 'src/run/schedule may not import src/run/drive/a.ts'],
   [
     'src/campaigns/x.ts',

@@ -29,6 +29,7 @@ const implementations = ['simulation', 'local', 'docker', 'attached'].map((name)
 const real = 'src/environments/real';
 const nodeRuntime = `${real}/node`;
 const supervisor = 'src/environments/supervisor';
+const janitor = 'src/environments/janitor';
 const schedule = 'src/run/schedule';
 const engine = ['src/core', 'src/protocol', 'src/generators', 'src/nemesis', schedule, 'src/report', 'knossos-ts'];
 const testLibraries = ['vitest', 'fast-check', 'playwright-core'];
@@ -65,14 +66,16 @@ export const layers: readonly Layer[] = [
       real,
       nodeRuntime,
       supervisor,
+      janitor,
       `${path}/program-cluster.ts`,
     ],
     external: true,
   })),
+  { path: janitor, allowed: [real, 'src/environments/docker'], external: true },
   // Node programs on real time use the simulated network.
   {
     path: 'src/environments/local/program-cluster.ts',
-    allowed: ['src/environments', real, 'src/environments/local', 'src/environments/simulation'],
+    allowed: ['src/environments', real, janitor, 'src/environments/local', 'src/environments/simulation'],
     external: true,
   },
   { path: 'src/nemesis', allowed: ['src/core', 'src/environments/faults.ts'], external: false },

@@ -14,8 +14,8 @@ import {
   isOneWay,
   affectedNodes,
 } from '../faults.ts';
+import { ActiveFaults } from '../active-faults.ts';
 import type { Control } from '../real/control.ts';
-import type { NodeState } from '../real/real-node.ts';
 import { reportWithTimeout } from '../real/timeouts.ts';
 import { AttachedNode } from './attached-node.ts';
 import type { ScriptedFaults, ScriptedKind } from './fault-script.ts';
@@ -37,12 +37,13 @@ export class AttachedFaults implements Faults {
   readonly kinds: AttachedParts['kinds'];
   readonly #control: AttachedParts['control'];
   readonly #nodes: ReadonlyMap<NodeId, AttachedNode>;
-  readonly #active = new Map<FaultId, Fault>();
+  readonly #active: ActiveFaults;
 
   constructor(parts: AttachedParts) {
     const { nodes, control, kinds, script } = parts;
     this.kinds = kinds;
     this.#control = control;
+    this.#active = new ActiveFaults(parts.nodes);
     this.#nodes = new Map(
       [...nodes].map(([name, address]) => [
         name,
@@ -50,7 +51,7 @@ export class AttachedFaults implements Faults {
           name,
           address,
           script,
-          wanted: () => this.#wanted(name),
+          wanted: () => this.#active.stateOf(name),
           wantedCuts: () => this.#cutFrom(name),
           responds: () => parts.responds(name),
         }),
@@ -62,16 +63,15 @@ export class AttachedFaults implements Faults {
     if (!(this.kinds as ReadonlySet<string>).has(fault.kind))
       return done(failure(`the fault script does not support ${fault.kind}`));
     if (isOneWay(fault)) return done(failure('one-way partitions are not supported for stores'));
-    if (this.#active.has(id)) return done(failure(`fault ${id} is already active`));
-    this.#active.set(id, fault);
+    const added = this.#active.add(id, fault);
+    if (!added.ok) return done(added);
     reportWithTimeout(this.#settle(fault), timeoutMs, done);
   }
 
   heal(id: FaultId, done: Done<string>): void {
-    const fault = this.#active.get(id);
-    if (fault === undefined) return done(failure(`fault ${id} is not active`));
-    this.#active.delete(id);
-    reportWithTimeout(this.#settle(fault), timeoutMs, done);
+    const removed = this.#active.remove(id);
+    if (!removed.ok) return done(removed);
+    reportWithTimeout(this.#settle(removed.value), timeoutMs, done);
   }
 
   inspect(node: NodeId, done: Done<Inspection>): void {
@@ -105,17 +105,9 @@ export class AttachedFaults implements Faults {
     );
   }
 
-  #wanted(node: NodeId): NodeState {
-    const isUnder = (kind: 'kill' | 'pause'): boolean =>
-      [...this.#active.values()].some((fault) => fault.kind === kind && fault.nodes.includes(node));
-    if (isUnder('kill')) return 'down';
-    return isUnder('pause') ? 'stopped' : 'running';
-  }
-
   /** Returns the nodes whose packets this node must drop. */
   #cutFrom(node: NodeId): readonly AttachedNode[] {
-    const links = [...this.#active.values()].flatMap((fault) => (fault.kind === 'partition' ? fault.cut : []));
-    const senders = new Set(links.filter(([, to]) => to === node).map(([from]) => from));
+    const senders = new Set(this.#active.cuts.filter(([, to]) => to === node).map(([from]) => from));
     return [...senders].map((from) => this.#nodes.get(from) as AttachedNode);
   }
 }

@@ -5,8 +5,7 @@ import { execa } from 'execa';
 import { UsageError, HarnessError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
 import type { FaultKind } from '../faults.ts';
-import { Janitor } from '../real/janitor.ts';
-import type { JanitorMessage } from './janitor-program.ts';
+import { Janitor } from '../janitor/janitor.ts';
 
 export type ScriptedKind = Extract<FaultKind, 'kill' | 'pause' | 'partition'>;
 
@@ -114,7 +113,7 @@ function killGroup(pid: number | undefined): void {
  */
 export class ScriptedFaults {
   readonly #script: FaultScript;
-  readonly #janitor: Janitor = new Janitor(new URL('./janitor-program.js', import.meta.url));
+  readonly #janitor: Janitor = new Janitor();
 
   constructor(script: FaultScript) {
     this.#script = script;
@@ -140,8 +139,7 @@ export class ScriptedFaults {
   async heal(kind: ScriptedKind, node: string): Promise<string> {
     const args = ['end', kind, node];
     const output = this.#requireSuccess(args, await this.#script.call(args));
-    const name = faultKey(kind, node);
-    this.#janitor.forget(name, { kind: 'healed', name });
+    this.#janitor.forget(faultKey(kind, node));
     return output;
   }
 
@@ -151,15 +149,12 @@ export class ScriptedFaults {
   }
 
   #register(kind: ScriptedKind, node: string, pid: number | null): void {
-    const name = faultKey(kind, node);
-    const message: JanitorMessage = {
-      kind: 'injected',
-      name,
+    this.#janitor.register(faultKey(kind, node), {
+      kind: 'fault',
       script: this.#script.path,
       args: ['end', kind, node],
       pid,
-    };
-    this.#janitor.register(name, message);
+    });
   }
 
   #requireSuccess(args: readonly string[], { ok, output, how }: CallResult): string {

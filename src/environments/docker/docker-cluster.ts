@@ -17,7 +17,7 @@ import { ClockFaults } from '../real/clock-faults.ts';
 import { FirewalledLinks } from '../real/firewalled-links.ts';
 import { type CommonParts, type NodePlatform, RealCluster } from '../real/real-cluster.ts';
 import type { FaultHandler } from '../real/real-faults.ts';
-import { Janitor } from '../real/janitor.ts';
+import { Janitor } from '../janitor/janitor.ts';
 import { withTimeout } from '../real/timeouts.ts';
 import { ContainerFactory } from './container-factory.ts';
 import { ContainerLauncher } from './container-launcher.ts';
@@ -85,9 +85,9 @@ export class ContainerPlatform implements NodePlatform {
     this.#factory = new ContainerFactory({ parts, launch: this.#launch, run: this.run, labels: this.#labels });
     this.members = this.#launch.members;
     this.links = new FirewalledLinks(this.#sidecars, this.#launch.linkPorts);
-    this.janitor = new Janitor(new URL('./janitor-program.js', import.meta.url));
-    this.janitor.register(this.run, { kind: 'run', run: this.run, location: parts.engine.location });
-    this.janitor.register(this.folder, { kind: 'remove', path: this.folder });
+    this.janitor = new Janitor();
+    this.janitor.register(this.run, { kind: 'containers', run: this.run, location: parts.engine.location });
+    this.janitor.register(this.folder, { kind: 'path', path: this.folder });
     this.cleanupSteps = [
       // This comes first, so that no more sidecars start while the data is collected.
       () => (this.#closing = true),
@@ -294,7 +294,7 @@ export class ContainerPlatform implements NodePlatform {
     }
     if (failures.length > 0)
       throw new HarnessError(`${failures.join('; ')}. To remove the leftovers, run: harness clean`);
-    this.janitor.forget(this.run, { kind: 'gone', run: this.run });
+    this.janitor.forget(this.run);
   }
 }
 

@@ -6,10 +6,8 @@ import { existsSync, mkdirSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf } from '../../core/errors.ts';
 
-export const cgroupRoot = '/sys/fs/cgroup/';
-
 /** Uses cgroup v1, because its limits were observed to slow down syncs. */
-const root = `${cgroupRoot}blkio`;
+const root = '/sys/fs/cgroup/blkio';
 const limits = 'blkio.throttle.write_iops_device';
 
 let cachedReason: string | null | undefined;

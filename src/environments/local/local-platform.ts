@@ -9,7 +9,7 @@ import type { Deployment } from '../environment.ts';
 import { requireOpenFiles } from '../real/open-files.ts';
 import { identify } from '../real/process-table.ts';
 import type { NodePlatform } from '../real/real-cluster.ts';
-import { Janitor } from '../real/janitor.ts';
+import { Janitor } from '../janitor/janitor.ts';
 import { makeTemporary } from '../real/temporary-folder.ts';
 import { OwnerFile, folderPrefix } from './owners.ts';
 import { type ProcessOptions, ProcessLauncher } from './process-launcher.ts';
@@ -33,8 +33,8 @@ export abstract class LocalPlatform implements NodePlatform {
     this.deployment = deployment;
     this.folder = socketFolder(deployment.nodes);
     this.#owner = createOwnerFile(this.folder);
-    this.janitor = new Janitor(new URL('./janitor-program.js', import.meta.url));
-    for (const path of [this.folder, this.#owner.path]) this.janitor.register(path, { kind: 'remove', path });
+    this.janitor = new Janitor();
+    for (const path of [this.folder, this.#owner.path]) this.janitor.register(path, { kind: 'path', path });
     this.cleanupSteps = [
       () => (this.#isClosing = true),
       () => this.closeLinks(),
@@ -60,7 +60,7 @@ export abstract class LocalPlatform implements NodePlatform {
     const process = identify(pid);
     if (process === null) return;
     this.#owner.add(process);
-    this.janitor.register(String(pid), { kind: 'started', process });
+    this.janitor.register(String(pid), { kind: 'process', process });
   }
 
   protected launcher(name: NodeId, folder: string, launch: ProcessOptions['launch']): ProcessLauncher {
@@ -71,11 +71,11 @@ export abstract class LocalPlatform implements NodePlatform {
       launch,
       onStarted: (process) => {
         this.#owner.add(process);
-        this.janitor.register(String(process.pid), { kind: 'started', process });
+        this.janitor.register(String(process.pid), { kind: 'process', process });
       },
       onGone: (process) => {
         this.#owner.delete(process);
-        this.janitor.forget(String(process.pid), { kind: 'gone', process });
+        this.janitor.forget(String(process.pid));
       },
     });
     this.launchers.set(name, launcher);

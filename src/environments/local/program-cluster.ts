@@ -7,7 +7,7 @@ import type { ProgramLaunch } from '../program-process.ts';
 import type { Cluster, Deployment } from '../environment.ts';
 import { requireOpenFiles } from '../real/open-files.ts';
 import { findDescendants, identify, killProcess } from '../real/process-table.ts';
-import { Janitor } from '../real/janitor.ts';
+import { Janitor } from '../janitor/janitor.ts';
 import { SimulatedCluster } from '../simulation/cluster.ts';
 import type { ProgramLauncher } from '../simulation/program/programs.ts';
 
@@ -30,7 +30,7 @@ class ProcessTree extends PipedProcess {
 }
 
 class PipedLauncher implements ProgramLauncher {
-  readonly #janitor = new Janitor(new URL('./janitor-program.js', import.meta.url));
+  readonly #janitor = new Janitor();
   readonly #exits: Promise<void>[] = [];
 
   start(launch: ProgramLaunch, _seeds: unknown, wake: () => void): PipedProcess {
@@ -38,8 +38,8 @@ class PipedLauncher implements ProgramLauncher {
     const process = piped.identity;
     if (process === null) return piped;
     const name = String(process.pid);
-    this.#janitor.register(name, { kind: 'started', process });
-    this.#exits.push(piped.exited.then(() => this.#janitor.forget(name, { kind: 'gone', process })));
+    this.#janitor.register(name, { kind: 'process', process });
+    this.#exits.push(piped.exited.then(() => this.#janitor.forget(name)));
     return piped;
   }
 

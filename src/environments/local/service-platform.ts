@@ -123,7 +123,7 @@ export class ServicePlatform extends LocalPlatform {
   #createGroup(node: NodeId): IoGroup | null {
     if (whyNoIoLimits() !== null) return null;
     const group = new IoGroup(`${basename(this.folder)}-${node}`);
-    this.janitor.register(group.path, { kind: 'remove', path: group.path });
+    this.janitor.register(group.path, { kind: 'cgroup', path: group.path });
     return group;
   }
 

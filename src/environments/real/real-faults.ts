@@ -1,7 +1,4 @@
-/**
- * Faults on real nodes (processes or containers) and their links. The desired state of a node or link depends only on
- * the set of active faults, so overlapping faults can be healed in any order. Each result describes what was observed.
- */
+/** Faults on real nodes (processes or containers) and their links. Each result describes what was observed. */
 import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
@@ -15,10 +12,10 @@ import {
   type Faults,
   type Link,
   isOneWay,
-  affectedNodes,
   failure,
   success,
 } from '../faults.ts';
+import { ActiveFaults } from '../active-faults.ts';
 import { linkName, openLinks } from '../link-evidence.ts';
 import { reportWithTimeout } from './timeouts.ts';
 import type { Control } from './control.ts';
@@ -79,13 +76,14 @@ export interface RealParts {
 export class RealFaults implements Faults {
   readonly kinds: ReadonlySet<FaultKind>;
   readonly #parts: RealParts;
-  readonly #active = new Map<FaultId, Fault>();
+  readonly #active: ActiveFaults;
   readonly #ending = new Set<FaultId>();
   readonly #checker: LinkChecker;
   readonly #members: MembershipFaults;
 
   constructor(parts: RealParts) {
     this.#parts = parts;
+    this.#active = new ActiveFaults(parts.nodes);
     this.kinds = new Set([...basicFaultKinds, ...(parts.extraHandlers?.keys() ?? [])]);
     this.#members = parts.membership(this);
     this.#checker = new LinkChecker({
@@ -99,10 +97,7 @@ export class RealFaults implements Faults {
 
   /** Returns the desired state of a node under the active faults. */
   wanted(node: NodeId): NodeState {
-    const under = (kind: 'kill' | 'pause'): boolean =>
-      [...this.#active.values()].some((fault) => fault.kind === kind && fault.nodes.includes(node));
-    if (under('kill') || this.#downtimes.some((faults) => faults.isDown?.(node))) return 'down';
-    return under('pause') ? 'stopped' : 'running';
+    return this.#downtimes.some((faults) => faults.isDown?.(node)) ? 'down' : this.#active.stateOf(node);
   }
 
   /** Reports whether a fault explains an exit of the node. */
@@ -115,26 +110,26 @@ export class RealFaults implements Faults {
   }
 
   inject(id: FaultId, fault: Fault, done: Done<string>): void {
-    const unknownNode = affectedNodes(fault).find((node) => !this.#parts.nodes.has(node));
-    if (unknownNode !== undefined) return done(failure(`no node ${unknownNode} in this cluster`));
-    if (this.#active.has(id)) return done(failure(`fault ${id} is already active`));
     if (!this.#parts.takesProbes && isOneWay(fault)) return done(failure(noOneWay));
-    this.#active.set(id, fault);
+    const added = this.#active.add(id, fault);
+    if (!added.ok) return done(added);
     // Membership faults enforce their own deadline.
     if (fault.kind === 'membership') return this.#members.inject(fault, done);
     reportWithTimeout(this.#inject(id, fault), timeoutMs, done);
   }
 
   heal(id: FaultId, done: Done<string>): void {
-    const fault = this.#active.get(id);
-    if (fault === undefined || this.#ending.has(id)) return done(failure(`fault ${id} is not active`));
+    const found = this.#active.find(id);
+    if (!found.ok) return done(found);
+    if (this.#ending.has(id)) return done(failure(`fault ${id} is not active`));
+    const fault = found.value;
     this.#ending.add(id);
     const ended: Done<string> = (healed) => {
       this.#ending.delete(id);
       done(healed);
     };
     if (fault.kind !== 'membership') return reportWithTimeout(this.#checkAndHeal(id, fault), timeoutMs, ended);
-    this.#active.delete(id);
+    this.#active.remove(id);
     this.#members.heal(fault, ended);
   }
 
@@ -171,7 +166,7 @@ export class RealFaults implements Faults {
     const lasted = await this.#checkActive(id, fault).catch((error: unknown): Result<string> =>
       failure(messageOf(error)),
     );
-    this.#active.delete(id);
+    this.#active.remove(id);
     const healed = await this.#heal(id, fault);
     return lasted.ok ? healed : failure(`the fault ended early: ${lasted.error}`);
   }
@@ -227,18 +222,12 @@ export class RealFaults implements Faults {
     return this.#parts.extraHandlers?.get(kind);
   }
 
-  #cuts(): readonly Link[] {
-    return [...this.#active.values()].flatMap((fault): readonly Link[] =>
-      fault.kind === 'partition' ? fault.cut : [],
-    );
-  }
-
   #cutLinks(): ReadonlySet<string> {
-    return new Set(this.#cuts().map(linkName));
+    return new Set(this.#active.cuts.map(linkName));
   }
 
   async #applyCuts(): Promise<void> {
-    await this.#parts.links.cut(this.#cuts());
+    await this.#parts.links.cut(this.#active.cuts);
   }
 }
 

@@ -9,7 +9,7 @@ import { milliseconds, nanoseconds } from '../../core/time.ts';
 import type { Json } from '../../core/json.ts';
 import type { SimulatedNode } from './runtime/node.ts';
 import type { Countdown, Trigger, Done, Fault, FaultId, FaultKind, Faults } from '../faults.ts';
-import { affectedNodes } from '../faults.ts';
+import { ActiveFaults } from '../active-faults.ts';
 import type { Membership } from '../membership.ts';
 import { ClockFaults } from './clock-faults.ts';
 import { DiskFaults } from './disk-faults.ts';
@@ -37,7 +37,7 @@ const maxWriteLag = milliseconds(500);
 export class SimulatedFaults implements Faults {
   readonly kinds: ReadonlySet<FaultKind> = simulatedFaultKinds;
   readonly #parts: SimulatedParts;
-  readonly #active = new Map<FaultId, Fault>();
+  readonly #active: ActiveFaults;
   readonly #nodes: NodeFaults;
   /** Undefined unless the nodes are servers. */
   readonly #serverDisks: ServerDiskFaults | undefined;
@@ -45,6 +45,7 @@ export class SimulatedFaults implements Faults {
 
   constructor(parts: SimulatedParts, membership: (faults: Pick<Faults, 'inspect'>) => Membership) {
     this.#parts = parts;
+    this.#active = new ActiveFaults(parts.nodes);
     this.#nodes = new NodeFaults(parts);
     this.#serverDisks = parts.servers && new ServerDiskFaults(parts, parts.servers, this.#nodes);
     const members = membership({ inspect: (node, done) => this.#nodes.query(node, (it) => it.inspect(), done) });
@@ -63,18 +64,15 @@ export class SimulatedFaults implements Faults {
   }
 
   inject(id: FaultId, fault: Fault, done: Done<string>): void {
-    const unknownNode = affectedNodes(fault).find((node) => !this.#parts.nodes.has(node));
-    if (unknownNode !== undefined) return done({ ok: false, error: `no node ${unknownNode} in this cluster` });
-    if (this.#active.has(id)) return done({ ok: false, error: `fault ${id} is already active` });
-    this.#active.set(id, fault);
+    const added = this.#active.add(id, fault);
+    if (!added.ok) return done(added);
     this.#handlerFor(fault).inject(id, fault, done);
   }
 
   heal(id: FaultId, done: Done<string>): void {
-    const fault = this.#active.get(id);
-    this.#active.delete(id);
-    if (fault === undefined) return done({ ok: false, error: `fault ${id} is not active` });
-    this.#handlerFor(fault).heal(id, fault, done);
+    const removed = this.#active.remove(id);
+    if (!removed.ok) return done(removed);
+    this.#handlerFor(removed.value).heal(id, removed.value, done);
   }
 
   /** Must be called when a node's program has exited. Returns true if a fault explains that, and will restart it. */

@@ -1,6 +1,25 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
-import { compiledPath } from './compiled-path.ts';
+import { compiledPath } from '../real/compiled-path.ts';
+import type { EngineLocation } from '../docker/engine-location.ts';
+import type { ProcessIdentity } from '../real/process-table.ts';
+
+/** Something that must not outlive the harness. */
+export type Resource =
+  | { readonly kind: 'process'; readonly process: ProcessIdentity }
+  /** A file or folder. */
+  | { readonly kind: 'path'; readonly path: string }
+  | { readonly kind: 'cgroup'; readonly path: string }
+  /** The containers, networks and volumes of a run. Names the engine, because a new search might find another. */
+  | { readonly kind: 'containers'; readonly run: string; readonly location: EngineLocation }
+  /** A fault that `script` heals when called with `args`. `pid` is the call that injects it, which may still run. */
+  | { readonly kind: 'fault'; readonly script: string; readonly args: readonly string[]; readonly pid: number | null };
+
+/** Registers a resource under a name, or unregisters it if `resource` is null. */
+export interface JanitorMessage {
+  readonly name: string;
+  readonly resource: Resource | null;
+}
 
 /** How long to wait for a janitor to exit before killing it. */
 const timeoutMs = 2_000;
@@ -13,32 +32,25 @@ const maxRespawns = 100;
  * is registered with a one-line message. If the janitor dies, it is restarted.
  */
 export class Janitor {
-  readonly #program: string;
-  /** The registered messages by name. They are resent to a restarted janitor. */
-  readonly #registered = new Map<string, object>();
-  #process: ReturnType<typeof spawn>;
+  /** The resources by name. They are resent to a restarted janitor. */
+  readonly #registered = new Map<string, Resource>();
   #spawned = 1;
   #closing = false;
-
-  /** `program` reads messages from its standard input, and cleans up when the input ends. */
-  constructor(program: URL) {
-    this.#program = compiledPath(program);
-    this.#process = this.#spawn();
-  }
+  #process = this.#spawn();
 
   get pid(): number | undefined {
     return this.#process.pid;
   }
 
-  register(name: string, message: object): void {
-    this.#registered.set(name, message);
-    this.#write(message);
+  register(name: string, resource: Resource): void {
+    this.#registered.set(name, resource);
+    this.#write({ name, resource });
   }
 
   /** Unregisters a resource. Must be called once the resource is gone. */
-  forget(name: string, message: object): void {
+  forget(name: string): void {
     this.#registered.delete(name);
-    this.#write(message);
+    this.#write({ name, resource: null });
   }
 
   /** Stops the janitor by closing its input, as the death of the harness would. */
@@ -51,27 +63,27 @@ export class Janitor {
     this.#process.kill('SIGKILL');
   }
 
-  #write(message: object): void {
+  #write(message: JanitorMessage): void {
     this.#process.stdin.write(`${JSON.stringify(message)}\n`);
   }
 
   #spawn(): ReturnType<typeof spawn> {
-    const child = spawn(this.#program);
+    const child = spawn();
     // Writes to a process that has just died may fail. The messages are resent to its successor.
     child.stdin.on('error', () => {});
     void child.then(() => {
       if (this.#closing || this.#spawned >= maxRespawns) return;
       this.#spawned++;
       this.#process = this.#spawn();
-      for (const message of this.#registered.values()) this.#write(message);
+      for (const [name, resource] of this.#registered) this.#write({ name, resource });
     });
     return child;
   }
 }
 
 /** Starts the process in a separate process group, so that Ctrl-C in a terminal does not reach it. */
-const spawn = (program: string) =>
-  execa(process.execPath, [program], {
+const spawn = () =>
+  execa(process.execPath, [compiledPath(new URL('./janitor-program.js', import.meta.url))], {
     stdin: 'pipe',
     stdout: 'ignore',
     stderr: 'ignore',
