@@ -1,7 +1,7 @@
 /** Describes the clock error of a run whose system relies on a bound on it. */
+import { formatDuration } from '../src/core/time-format.ts';
 import type { ClockOffset } from '../src/report/incident.ts';
 import type { ClockErrorReport } from '../src/report/run-report.ts';
-import { formatDuration } from './wording.ts';
 
 const maxOffsets = 7;
 

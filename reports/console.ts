@@ -4,6 +4,7 @@
  */
 import { printable } from 'knossos-ts';
 import { styleText } from 'node:util';
+import { formatDuration, formatTime } from '../src/core/time-format.ts';
 import { formatCount, pluralize } from '../src/core/format.ts';
 import type { ReportFiles, Reporter } from '../src/report/reporter.ts';
 import type { Incident } from '../src/report/incident.ts';
@@ -20,9 +21,7 @@ import {
   describeBugDefaults,
   describeDelta,
   formatAvailability,
-  formatDuration,
   formatRequirement,
-  formatTime,
   tally,
   faultName,
   claimStatus,

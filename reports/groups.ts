@@ -1,9 +1,10 @@
 /** Wording for replication groups and lost writes, shared by the console and the page. */
 import { printable } from 'knossos-ts';
+import { formatTime } from '../src/core/time-format.ts';
 import { formatCount, pluralize } from '../src/core/format.ts';
 import type { Incident, RoleChange } from '../src/report/incident.ts';
 import type { ConvergenceReport, GroupReport } from '../src/report/run-report.ts';
-import { clip, formatKey, formatOperation, formatTime } from './wording.ts';
+import { clip, formatKey, formatOperation } from './wording.ts';
 
 export const groupName = (name: string): string => clip(printable(name), 40);
 

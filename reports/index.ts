@@ -31,7 +31,7 @@ export { buildListing } from './site/listing.ts';
 export { indexPage } from './site/page.ts';
 export type { Running, RunningTest } from './site/running-test.ts';
 export { latestPerPlan } from './site/status.ts';
-export { describeBugDefaults, formatDate, formatDuration, formatSeeds, formatVersion } from './wording.ts';
+export { describeBugDefaults, formatDate, formatSeeds, formatVersion } from './wording.ts';
 
 /**
  * The registry of reports, which are written in the order of its keys. The plots come first, because the other reports

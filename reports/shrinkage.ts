@@ -1,7 +1,7 @@
 /** Describes how much smaller shrinking made a run. */
+import { formatDuration } from '../src/core/time-format.ts';
 import { pluralize } from '../src/core/format.ts';
 import type { RunSize, Shrinkage } from '../src/report/shrinkage.ts';
-import { formatDuration } from './wording.ts';
 
 export const formatRunSize = (size: RunSize, hasDisturbances: boolean = size.disturbances > 0): string =>
   [

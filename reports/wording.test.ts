@@ -1,5 +1,6 @@
 import { type Operation, type Value, printable } from 'knossos-ts';
 import { describe, expect, test } from 'vitest';
+import { formatDuration, formatExactTime, formatTime } from '../src/core/time-format.ts';
 import { markNumber } from '../src/core/json.ts';
 import { formatCount, formatPercent } from '../src/core/format.ts';
 import {
@@ -7,9 +8,6 @@ import {
   clip,
   formatDate,
   describeDelta,
-  formatDuration,
-  formatExactTime,
-  formatTime,
   formatValue,
   formatKey,
   tally,
@@ -186,10 +184,12 @@ test('describes every kind of Delta-atomicity result', () => {
 });
 
 test('a fault is named by its nemesis, or by its kind in the liveness phase', () => {
-  expect(faultName({ nemesis: 'partition', kind: 'partition', targets: 'n1 | n2' })).toBe('partition n1 | n2');
-  expect(faultName({ nemesis: 'liveness', kind: 'kill', targets: 'n1 n2 for good' })).toMatchInlineSnapshot(
-    `"kill n1 n2, in the liveness phase"`,
+  expect(faultName({ nemesis: 'partition', kind: 'partition', targets: 'n1 | n2', nodes: [] })).toBe(
+    'partition n1 | n2',
   );
+  expect(
+    faultName({ nemesis: 'liveness', kind: 'kill', targets: 'n1 n2 for good', nodes: ['n1', 'n2'] }),
+  ).toMatchInlineSnapshot(`"kill n1 n2, in the liveness phase"`);
 });
 
 test('a model is claimed by the system, or required by the user', () => {

@@ -1,5 +1,6 @@
 /** Formats times, values and operations for reports. Text from the system under test is made printable. */
 import { type Operation, printable, type Value, effectsOf, phrase } from 'knossos-ts';
+import { formatDuration } from '../src/core/time-format.ts';
 import { capitalize, formatCount, formatPercentFloor } from '../src/core/format.ts';
 import { unmarkNumbers } from '../src/core/json.ts';
 import type { DeltaReport, FaultReport, ModelReport, RunPlanSummary, RunReport } from '../src/report/run-report.ts';
@@ -24,24 +25,6 @@ export function testedLines(rows: readonly Pick<RunSummary, 'system' | 'version'
   const texts = [...new Set(rows.map(formatVersion))].filter((text) => text !== '');
   return texts.length === 0 ? [] : [`Tested: ${texts.join('; ')}`];
 }
-
-/** Formats a duration with three significant digits: `431 ms`, `2.20 ms`, `8.00 s`. */
-export function formatDuration(nanoseconds: number): string {
-  if (!Number.isFinite(nanoseconds)) return 'no end';
-  if (nanoseconds < 1e3) return `${nanoseconds} ns`;
-  if (nanoseconds < 1e6) return `${threeDigits(nanoseconds / 1e3)} µs`;
-  if (nanoseconds < 1e9) return `${threeDigits(nanoseconds / 1e6)} ms`;
-  return `${threeDigits(nanoseconds / 1e9)} s`;
-}
-
-const threeDigits = (number: number): string =>
-  number >= 99.95 ? formatCount(Math.round(number)) : number >= 9.995 ? number.toFixed(1) : number.toFixed(2);
-
-/** Formats a time within the run: `18.93 s`. */
-export const formatTime = (nanoseconds: number): string => `${(nanoseconds / 1e9).toFixed(2)} s`;
-
-/** Formats a time precisely enough to order events and to find them in the history: `18.9340 s`. */
-export const formatExactTime = (nanoseconds: number): string => `${(nanoseconds / 1e9).toFixed(4)} s`;
 
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
@@ -89,10 +72,13 @@ export const modelTitle = (model: string): string => (acronyms.has(model) ? mode
  * Formats a fault as `partition n1 | n2 n3`. Faults of the liveness phase are named by their kind, and last until that
  * phase ends.
  */
-export const faultName = ({ nemesis, kind, targets }: Pick<FaultReport, 'nemesis' | 'kind' | 'targets'>): string =>
-  nemesis === 'liveness'
-    ? `${kind} ${targets.replace(/ for good$/, '')}, in the liveness phase`
-    : `${nemesis} ${targets}`;
+export const faultName = ({
+  nemesis,
+  kind,
+  targets,
+  nodes,
+}: Pick<FaultReport, 'nemesis' | 'kind' | 'targets' | 'nodes'>): string =>
+  nemesis === 'liveness' ? `${kind} ${nodes.join(' ')}, in the liveness phase` : `${nemesis} ${targets}`;
 
 /** Counts names in order of first appearance: `2 partition, 3 kill`. */
 export function tally(names: readonly string[]): string {

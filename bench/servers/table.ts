@@ -5,7 +5,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { formatDuration } from '../../reports/wording.ts';
+import { formatDuration } from '../../src/core/time-format.ts';
 import type { Diagnosis } from '../../src/cli/commands/doctor-system.ts';
 import { seconds } from '../../src/core/time.ts';
 import { markdownTable } from '../../src/campaigns/measure/markdown-table.ts';

@@ -1,10 +1,10 @@
 /** Generates docs/generated/real-stores.md from the results of all stores. */
+import { formatDuration } from '../../src/core/time-format.ts';
 import { formatCount, formatPercent } from '../../src/core/format.ts';
 import { markdownTable } from '../../src/campaigns/measure/markdown-table.ts';
 import { quote } from '../../src/run/plan/command.ts';
 import { combineFigures } from '../../src/report/figures.ts';
 import type { RunSummary } from '../../src/report/run-summary.ts';
-import { formatDuration } from '../../reports/wording.ts';
 import { type StoreCase, published } from './cases.ts';
 
 export interface CaseResult extends StoreCase {

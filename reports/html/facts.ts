@@ -1,8 +1,9 @@
 /** Key figures of a run: the system tested, the duration, and the operation counts. */
+import { formatDuration } from '../../src/core/time-format.ts';
 import { upgradeSettings } from '../../src/core/aliases.ts';
 import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { formatAvailability, formatDuration, formatRequirement } from '../wording.ts';
+import { formatAvailability, formatRequirement } from '../wording.ts';
 import { type Content, type Markup, html } from './markup.ts';
 
 export function facts(run: RunReport): Markup {

@@ -1,8 +1,9 @@
 /** The table of injected faults, with the confirmation of each and the availability while it was active. */
 import { type HistoryEvent, effectsOf } from 'knossos-ts';
+import { formatDuration } from '../../src/core/time-format.ts';
 import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
 import type { FaultReport, RunReport } from '../../src/report/run-report.ts';
-import { formatDuration, tally } from '../wording.ts';
+import { tally } from '../wording.ts';
 import { type FoldOn, fold } from './fold.ts';
 import { faultClass, mark, meter } from './marks.ts';
 import { type Markup, html } from './markup.ts';

@@ -1,10 +1,11 @@
 /** The models section: the verdict of each consistency model, followed by staleness and convergence. */
+import { formatDuration } from '../../src/core/time-format.ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import type { ConsistencyReport, Distribution, ModelReport, RunReport } from '../../src/report/run-report.ts';
 import { describeLosses } from '../groups.ts';
 import { getIncidents } from '../incidents.ts';
 import { notableModels } from '../notable-models.ts';
-import { clip, describeDelta, formatDuration, modelTitle, claimStatus } from '../wording.ts';
+import { clip, describeDelta, modelTitle, claimStatus } from '../wording.ts';
 import { fold } from './fold.ts';
 import { type Tone, mark, meter } from './marks.ts';
 import { type Content, type Markup, html } from './markup.ts';

@@ -1,10 +1,11 @@
 /** The plots section. The page script draws the plots from the operations that the page embeds for its list. */
+import { formatTime } from '../../src/core/time-format.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import type { RunOperations } from '../operations/run-operations.ts';
 import { latencyCaption, quantilesCaption, rateCaption } from '../plots/captions.ts';
 import { type Outline, type PlottedRun, type TimeSpan, plottedRun } from '../plots/plotted-run.ts';
 import { quantilesIn, ratesIn } from '../plots/summary.ts';
-import { clip, formatTime } from '../wording.ts';
+import { clip } from '../wording.ts';
 import { type Markup, dataElement, html } from './markup.ts';
 
 export function plotsSection(run: RunReport, all: RunOperations): Markup | false {

@@ -1,7 +1,8 @@
 /** Draws the successor pointers of a ring that did not stabilize. */
 import { printable } from 'knossos-ts';
+import { formatTime } from '../../src/core/time-format.ts';
 import type { BrokenRing, RunReport } from '../../src/report/run-report.ts';
-import { clip, formatTime } from '../wording.ts';
+import { clip } from '../wording.ts';
 import { type Content, type Markup, html } from './markup.ts';
 
 type Point = readonly [x: number, y: number];

@@ -1,9 +1,9 @@
 /** States what a shrunk run was reduced from, and which disturbances its failure depends on. */
+import { formatDuration, formatExactTime } from '../../src/core/time-format.ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import type { Disturbance } from '../../src/report/shrinkage.ts';
 import { formatSizes } from '../shrinkage.ts';
-import { formatDuration, formatExactTime } from '../wording.ts';
 import { type Content, html } from './markup.ts';
 import { isInFolder } from './paths.ts';
 

@@ -1,12 +1,13 @@
 /** The top of the page: the verdict, the claimed models, and the command that reproduces the run. */
 import { printable } from 'knossos-ts';
+import { formatTime } from '../../src/core/time-format.ts';
 import { capitalize } from '../../src/core/format.ts';
 import type { Incident } from '../../src/report/incident.ts';
 import type { ModelReport, RunReport } from '../../src/report/run-report.ts';
 import { describeGroup, groupName } from '../groups.ts';
 import { findDivergence, getIncidents } from '../incidents.ts';
 import { type Judged, type Verdict, getReasons, getVerdict } from '../verdict.ts';
-import { formatTime, modelTitle, claimStatus } from '../wording.ts';
+import { modelTitle, claimStatus } from '../wording.ts';
 import { formatNodes, runContext, incidentContext } from './incidents/context.ts';
 import { type Content, type Markup, html } from './markup.ts';
 import { type Tone, mark } from './marks.ts';

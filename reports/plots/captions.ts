@@ -1,10 +1,10 @@
 /** The captions that summarize each plot. */
+import { formatDuration, formatTime } from '../../src/core/time-format.ts';
 import { quantile } from '../../src/core/quantile.ts';
 import { formatPercent, pluralize } from '../../src/core/format.ts';
 import type { FaultReport } from '../../src/report/run-report.ts';
 import { type OperationColumns, outcomes } from '../operations/columns.ts';
 import type { FaultSpan } from '../operations/run-operations.ts';
-import { formatDuration, formatTime } from '../wording.ts';
 import { plottedFunctions } from './appearance.ts';
 import type { PlottedRun } from './plotted-run.ts';
 

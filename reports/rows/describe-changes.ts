@@ -1,8 +1,9 @@
 /** Describes how a run differs from earlier runs of its plan. */
+import { formatDuration } from '../../src/core/time-format.ts';
 import { formatPercent } from '../../src/core/format.ts';
 import type { Change, VerdictChange } from '../../src/report/changes.ts';
 import type { Drift } from '../../src/report/drift.ts';
-import { formatDate, formatDuration } from '../wording.ts';
+import { formatDate } from '../wording.ts';
 
 /** Returns `new`, `3 times in a row since 20 Nov`, `recovered`, or an empty string if the verdict is unremarkable. */
 export function describeVerdictChange(change: VerdictChange): string {

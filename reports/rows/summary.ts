@@ -1,4 +1,5 @@
 /** Summarizes a run as one row. */
+import { formatDuration, formatTime } from '../../src/core/time-format.ts';
 import { computeFigures } from '../../src/report/figures.ts';
 import { type Evidence, type Incident, type RoleChange, rolesByGroup } from '../../src/report/incident.ts';
 import { modelNoun } from '../../src/report/labels.ts';
@@ -7,7 +8,7 @@ import type { RunSummary, ShrunkSummary } from '../../src/report/run-summary.ts'
 import { groupSuffix } from '../groups.ts';
 import { endedBefore, getIncidents, getIncidentFaults, incidentTime, isNeeded } from '../incidents.ts';
 import { getReasons, getVerdict } from '../verdict.ts';
-import { formatDuration, faultName, formatTime } from '../wording.ts';
+import { faultName } from '../wording.ts';
 import { parseIdentity } from './older-identity.ts';
 
 /**

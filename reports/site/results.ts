@@ -2,6 +2,7 @@
  * The results section: all results by day, newest first. A matrix is shown as a grid with a row per system and option
  * set, and a column per nemesis.
  */
+import { formatDuration } from '../../src/core/time-format.ts';
 import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
 import type { CommandRecord, RunSummary } from '../../src/report/run-summary.ts';
 import { mark, faultClass } from '../html/marks.ts';
@@ -9,7 +10,7 @@ import { type Content, type Markup, html } from '../html/markup.ts';
 import { formatSentence } from '../rows/brief.ts';
 import { groupGaps, listNotRun } from '../rows/gaps.ts';
 import { formatRunSize } from '../shrinkage.ts';
-import { formatDate, formatDuration, formatSeeds, formatVersion } from '../wording.ts';
+import { formatDate, formatSeeds, formatVersion } from '../wording.ts';
 import { changeBadge } from './change-badge.ts';
 import { filterBar, filterAttributes } from './filter.ts';
 import type { ListedCommand, ListedRow, Listing } from './listing.ts';
@@ -60,7 +61,7 @@ function matrix({ record, rows }: ListedCommand): Markup {
       <h4>${title}</h4>
       <p class="sub">
         ${passed} of ${pluralize(rows.length + left.length, 'cell')} passed${record.isOpen === true && ' so far'}, in
-        ${formatElapsed(record.seconds)}
+        ${formatRunTime(record.seconds)}
       </p>
     </header>
     ${rows.length > 0 && grid(rows, title)}
@@ -168,7 +169,7 @@ function runRow(one: ListedRow): Markup {
 }
 
 /** Formats a duration: `45 s`, `18 min` or `2 h 5 min`. */
-function formatElapsed(seconds: number): string {
+function formatRunTime(seconds: number): string {
   const minutes = Math.round(seconds / 60);
   if (seconds < 100) return formatDuration(seconds * 1e9);
   return minutes < 100 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;

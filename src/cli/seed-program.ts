@@ -4,6 +4,7 @@
  */
 import { tmpdir } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
+import { capabilitiesOf } from '../protocol/system-capabilities.ts';
 import { stores } from '../../systems/stores/index.ts';
 import { UsageError, messageOf } from '../core/errors.ts';
 import { MachineError, inTemporary, isExhausted, machineError } from '../core/machine-error.ts';
@@ -70,8 +71,7 @@ async function runSeed({ request, record, needsHash = true }: SeedJob): Promise<
   const catalogue = await loadCatalogue(request.source);
   const plan = (): Test => expand(request, { ...environment, reason }, catalogue);
   const test = plan();
-  // The functions of a store may be known only once its client has connected.
-  const completed = (): Test => (test.system.kind === 'service' ? plan() : test);
+  const completed = (): Test => (capabilitiesOf(test.system).discoversOperations ? plan() : test);
   const settings = { test, completed, environment, resultsFolder: null, version: '', program: '', limits, signal };
   const finished = await run(needsHash ? settings : { ...settings, environment: seedEnvironment(test) });
   return { result: seedResult(finished, faultNemesisNames(test)), steps };

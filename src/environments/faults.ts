@@ -202,12 +202,6 @@ export const isOneWay = (fault: Fault): boolean =>
   fault.kind === 'partition' &&
   fault.cut.some(([from, to]) => !fault.cut.some(([source, target]) => source === to && target === from));
 
-/** Formats a time in nanoseconds with three significant digits, for the evidence of a fault: `125 ms`, `1.5 s`. */
-export function formatElapsed(time: number): string {
-  const ms = Number((time / 1e6).toPrecision(3));
-  return Math.abs(ms) < 1000 ? `${ms} ms` : `${ms / 1000} s`;
-}
-
 export const failure = (error: string): { readonly ok: false; readonly error: string } => ({ ok: false, error });
 
 export const success = <T>(value: T): Result<T> => ({ ok: true, value });

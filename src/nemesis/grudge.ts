@@ -51,3 +51,22 @@ export function majoritiesRing(ring: readonly NodeId[]): readonly Link[] {
     );
   });
 }
+
+/** Links that lead from every node of `from` to every node of `to`, and if `isSymmetric`, also back. */
+export interface Sides {
+  readonly from: readonly NodeId[];
+  readonly to: readonly NodeId[];
+  readonly isSymmetric: boolean;
+}
+
+/** Returns the two sides that the links connect, or null if they have another shape, such as a ring or a bridge. */
+export function findSides(links: readonly Link[]): Sides | null {
+  const [source, target] = links[0] ?? [];
+  const from = [...new Set(links.flatMap(([one, other]) => (other === target ? [one] : [])))];
+  const to = [...new Set(links.flatMap(([one, other]) => (one === source ? [other] : [])))];
+  const names = new Set(links.map(String));
+  const isExactly = (shape: readonly Link[]): boolean =>
+    shape.length === names.size && shape.every((link) => names.has(String(link)));
+  if (links.length > 0 && isExactly(oneWay(from, to))) return { from, to, isSymmetric: false };
+  return links.length > 0 && isExactly(between([from, to])) ? { from, to, isSymmetric: true } : null;
+}

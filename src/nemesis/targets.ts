@@ -145,7 +145,7 @@ export function describeNodes(nodes: readonly NodeId[], view: Inspected, affecte
   const groups = new Set(affected.flatMap((node) => view.inspections.get(node)?.groups ?? []).map(({ name }) => name));
   const describeNode = (node: NodeId): string => {
     const led = [...groups].filter((group) => primaries.get(group) === node);
-    // Reports parse the description, so a name must not contain its delimiters.
+    // target-label.ts reads the roles back, so a name must not contain its delimiters.
     const names = led.length > 2 ? `${led.length} groups` : led.join(' and ').replaceAll(/[()|\p{C}]/gu, '_');
     return led.length === 0 ? node : `${node} (primary of ${names})`;
   };

@@ -4,6 +4,7 @@
  */
 import { dirname, join } from 'node:path';
 import { type HistoryEvent, formatEdnLines } from 'knossos-ts';
+import { capabilitiesOf } from '../protocol/system-capabilities.ts';
 import type { Choices } from '../core/choices.ts';
 import { Interruption, messageOf } from '../core/errors.ts';
 import { MachineError, inResultsFolder } from '../core/machine-error.ts';
@@ -174,8 +175,7 @@ function applyKeepData(
 ): readonly string[] {
   const keeps = keepData === 'always' || (keepData === 'failed' && !isClean);
   if (keeps || folder === null || environment.name === 'attached') return [];
-  // A protocol logs only to node.log. Its file `data/log` holds its records.
-  const { files, errors } = deleteNodeData(folder.path, { keepsLogs: test.system.kind !== 'protocol' });
+  const { files, errors } = deleteNodeData(folder.path, { keepsLogs: capabilitiesOf(test.system).writesLogFiles });
   if (files > 0) log.write("deleted the nodes' data, except for logs; --keep-data always keeps it");
   const warnings = errors.slice(0, 1).map((error) => `Some node data could not be deleted: ${error}`);
   for (const warning of warnings) log.write(warning);

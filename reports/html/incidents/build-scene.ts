@@ -3,11 +3,12 @@
  * lack of progress, the drawing instead shows when each operation type succeeded and when it stopped succeeding.
  */
 import { type HistoryEvent, type Operation, printable } from 'knossos-ts';
+import { formatTime, formatDuration } from '../../../src/core/time-format.ts';
 import { pluralize } from '../../../src/core/format.ts';
 import type { Incident, Interval } from '../../../src/report/incident.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
 import { getIncidentFaults } from '../../incidents.ts';
-import { formatTime, clip, formatDuration } from '../../wording.ts';
+import { clip } from '../../wording.ts';
 import { functionClass } from '../marks.ts';
 import { faultBands, laneName, nodeLanes, addFinalValues, findWrites } from './node-lanes.ts';
 import { type DrawnEvidence, buildArrows, drawnOperations, operationLanes } from './operation-lanes.ts';

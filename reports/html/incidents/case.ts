@@ -3,10 +3,11 @@
  * incident has one case per key.
  */
 import type { HistoryEvent } from 'knossos-ts';
+import { formatExactTime } from '../../../src/core/time-format.ts';
 import { formatCount } from '../../../src/core/format.ts';
 import type { Evidence, Incident, OperationEvidence, Reason } from '../../../src/report/incident.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
-import { formatOperation, formatExactTime } from '../../wording.ts';
+import { formatOperation } from '../../wording.ts';
 import { functionClass } from '../marks.ts';
 import { type Content, type Markup, dataElement, html } from '../markup.ts';
 import { orderCards, counterexampleDetails } from './counterexample.ts';

@@ -1,5 +1,6 @@
 /** Summarizes the context of an incident: the nodes involved, the faults at the time, and the store's hint. */
 import { printable } from 'knossos-ts';
+import { formatDuration, formatTime } from '../../../src/core/time-format.ts';
 import { pluralize } from '../../../src/core/format.ts';
 import { isLifecycleLine } from '../../../src/core/log-lines.ts';
 import {
@@ -14,7 +15,7 @@ import type { FaultReport, RunReport } from '../../../src/report/run-report.ts';
 import { describeClockError, formatOffsets } from '../../clock-error.ts';
 import { groupName, lostWriteLines, groupSuffix } from '../../groups.ts';
 import { endedBefore, getIncidentFaults, incidentTime, isNeeded } from '../../incidents.ts';
-import { formatOperation, clip, formatDuration, formatTime, tally, faultName } from '../../wording.ts';
+import { formatOperation, clip, tally, faultName } from '../../wording.ts';
 import { faultClass } from '../marks.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 

@@ -1,11 +1,12 @@
 /** Merges the node logs around an incident into one table, with rows for the faults and for the failure itself. */
+import { formatTime } from '../../../src/core/time-format.ts';
 import { pluralize } from '../../../src/core/format.ts';
 import { maxLineLength } from '../../../src/core/log-lines.ts';
 import { logMessage } from '../../../src/core/log-message.ts';
 import type { Incident, LogLine } from '../../../src/report/incident.ts';
 import type { FaultReport, RunReport } from '../../../src/report/run-report.ts';
 import { getIncidentFaults } from '../../incidents.ts';
-import { formatOperation, clip, formatTime, faultName } from '../../wording.ts';
+import { formatOperation, clip, faultName } from '../../wording.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 import { faultClass } from '../marks.ts';
 import { reportsLostRecords } from './context.ts';

@@ -10,10 +10,11 @@ import {
   operationsIn,
   effectsOf,
 } from 'knossos-ts';
+import { formatTime } from '../../../src/core/time-format.ts';
 import type { Incident, RoleChange, Interval, Evidence } from '../../../src/report/incident.ts';
 import type { FaultReport, RunReport } from '../../../src/report/run-report.ts';
 import { getIncidentFaults } from '../../incidents.ts';
-import { clip, formatTime, faultName, formatValue, formatKey } from '../../wording.ts';
+import { clip, faultName, formatValue, formatKey } from '../../wording.ts';
 import { faultClass } from '../marks.ts';
 import { formatRole } from './context.ts';
 import type { FaultBand, Item, Lane } from './scene.ts';

@@ -1,7 +1,8 @@
 /** Builds the operation lanes of a drawing: a lane per process and an arrow per ordering constraint. */
 import { type Operation, printable } from 'knossos-ts';
+import { formatDuration, formatExactTime } from '../../../src/core/time-format.ts';
 import type { OperationEvidence, Reason } from '../../../src/report/incident.ts';
-import { formatOperation, clip, formatDuration, formatExactTime, formatKey } from '../../wording.ts';
+import { formatOperation, clip, formatKey } from '../../wording.ts';
 import { functionClass } from '../marks.ts';
 import type { Arrow, Item, Lane } from './scene.ts';
 

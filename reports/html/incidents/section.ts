@@ -2,13 +2,14 @@
  * The incidents section. Each incident has a drawing, the node logs and a counterexample. Only the first is expanded.
  */
 import type { HistoryEvent, Value } from 'knossos-ts';
+import { formatTime } from '../../../src/core/time-format.ts';
 import { capitalize, pluralize } from '../../../src/core/format.ts';
 import { type Incident, keyEvidence } from '../../../src/report/incident.ts';
 import { modelNoun } from '../../../src/report/labels.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
 import { groupName } from '../../groups.ts';
 import { getIncidents, incidentTime } from '../../incidents.ts';
-import { clip, formatTime, formatValue, formatKey } from '../../wording.ts';
+import { clip, formatValue, formatKey } from '../../wording.ts';
 import { fold } from '../fold.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 import { renderCase } from './case.ts';

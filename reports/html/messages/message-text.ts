@@ -1,5 +1,5 @@
 /** Describes messages in words, for the diagram and for the listing below it. */
-import { formatDuration } from '../../wording.ts';
+import { formatDuration } from '../../../src/core/time-format.ts';
 import type { DiagramMessage } from './diagram.ts';
 import { fates } from './fates.ts';
 

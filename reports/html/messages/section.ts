@@ -1,10 +1,10 @@
 /** The section with the message diagram and the story. The story and its messages are readable without the script. */
 import type { HistoryEvent } from 'knossos-ts';
+import { formatExactTime, formatTime } from '../../../src/core/time-format.ts';
 import { formatCount, pluralize } from '../../../src/core/format.ts';
 import { groupBy } from '../../../src/core/group-by.ts';
 import type { MessageFate, MessageTrace } from '../../../src/report/message-trace.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
-import { formatExactTime, formatTime } from '../../wording.ts';
 import { type Content, type Markup, dataElement, html } from '../markup.ts';
 import { buildDiagram } from './build-diagram.ts';
 import { type Diagram, type Period, details } from './diagram.ts';

@@ -3,10 +3,11 @@
  * not run.
  */
 import { printable } from 'knossos-ts';
+import { formatDuration } from '../../core/time-format.ts';
 import { formatCount, formatPercent, pluralize } from '../../core/format.ts';
 import { briefLine, statusMark, formatSentence } from '../../../reports/rows/brief.ts';
 import { listGaps, groupGaps, listNotRun } from '../../../reports/rows/gaps.ts';
-import { formatDuration, testedLines } from '../../../reports/wording.ts';
+import { testedLines } from '../../../reports/wording.ts';
 import type { CommandRecord, Gap, RunSummary } from '../../report/run-summary.ts';
 
 const widths = { title: 42, held: 19, served: 13, recovery: 9, operations: 11 } as const;

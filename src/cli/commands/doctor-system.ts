@@ -1,5 +1,6 @@
 /** `harness doctor --system`: runs a store twice in simulation, and reports whether the runs are identical. */
-import { formatDuration } from '../../../reports/index.ts';
+import { formatDuration } from '../../core/time-format.ts';
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { Interruption, UnsupportedError, UsageError } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import { inSeconds, nanoseconds, seconds } from '../../core/time.ts';
@@ -88,7 +89,7 @@ async function diagnose(
   note(`Running ${title} twice in simulation, with faults and seed ${request.seed}.`);
   try {
     // Compiling the supervisor is not part of the cost of a run.
-    if (kind !== 'protocol') requireSupervisor();
+    if (capabilitiesOf({ kind }).isSupervised) requireSupervisor();
     const first = await runTrial(plan, signal);
     if (first.failure !== null) return conclude('unsupported', first.failure, first.facts);
     if (first.facts.okOperations === 0) return conclude('untested', 'No operation succeeded.', first.facts);

@@ -3,6 +3,7 @@
  * end.
  */
 import { relative } from 'node:path';
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { stores } from '../../../systems/stores/index.ts';
 import { UsageError } from '../../core/errors.ts';
 import { resolvePullPolicy } from '../../environments/docker/images/pull-policy.ts';
@@ -58,7 +59,7 @@ export async function matrixCommand(given: FlagValues, terminal: Terminal): Prom
       return expand(request, choice, catalogue);
     },
   });
-  const isSupervised = cells.some((cell) => cell.kind === 'possible' && cell.test.system.kind !== 'protocol');
+  const isSupervised = cells.some((cell) => cell.kind === 'possible' && capabilitiesOf(cell.test.system).isSupervised);
   const seeds = readCount(flags, 'seeds', choice.name !== 'sim' ? 1 : isSupervised ? 3 : 20, undefined, maxSeeds);
   const titles = cells.map(cellTitle);
   if (earlier !== null) requireSameCells(earlier, titles);

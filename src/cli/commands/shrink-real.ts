@@ -1,7 +1,7 @@
 /** `harness shrink` on real nodes: removes faults and idle time while the failure recurs, and saves the smallest run. */
 import { readdirSync, renameSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { formatDuration } from '../../../reports/index.ts';
+import { formatDuration } from '../../core/time-format.ts';
 import { invariant } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import { inSeconds, seconds } from '../../core/time.ts';

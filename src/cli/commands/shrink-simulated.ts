@@ -1,6 +1,6 @@
 /** `harness shrink` for a simulated run or a script file. */
 import { availableParallelism } from 'node:os';
-import { formatDuration } from '../../../reports/index.ts';
+import { formatDuration } from '../../core/time-format.ts';
 import { seconds } from '../../core/time.ts';
 import { run } from '../../run/run.ts';
 import { type Failure, describeFailure, findFailure } from '../../campaigns/shrink/failure.ts';

@@ -1,7 +1,7 @@
 /** Runs the trials of `harness shrink` on real nodes within a time limit, in a temporary folder. */
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { formatDuration } from '../../../reports/index.ts';
+import { formatDuration } from '../../core/time-format.ts';
 import { messageOf } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import { MachineError } from '../../core/machine-error.ts';

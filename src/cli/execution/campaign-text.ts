@@ -1,7 +1,8 @@
 /** Formats the results of batches and explorations. */
 import { join } from 'node:path';
 import { printable } from 'knossos-ts';
-import { formatDuration, statusMark, formatVersion, shrinkageLines } from '../../../reports/index.ts';
+import { formatDuration } from '../../core/time-format.ts';
+import { statusMark, formatVersion, shrinkageLines } from '../../../reports/index.ts';
 import { formatCount, formatPercentFloor, pluralize } from '../../core/format.ts';
 import type { Exploration } from '../../campaigns/explore/exploration.ts';
 import type { BatchReport } from '../../campaigns/batch.ts';

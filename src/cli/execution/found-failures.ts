@@ -2,6 +2,7 @@
  * Prints and saves the failing seeds of a simulated campaign before anything slow is done with them. Confirming a seed,
  * waiting for lower seeds and building a report can take minutes, and the process may be killed in that time.
  */
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { repeatCommand } from '../../run/plan/command.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import { discardRun } from '../../run/results/old-runs.ts';
@@ -38,7 +39,7 @@ export class FoundFailures {
     // Exits may be many, and must leave room for the violation that the search looks for after them.
     if (isOnlyExit(result) ? [...this.#found.values()].some(isOnlyExit) : this.#found.size >= maxPrinted) return;
     this.#found.set(result.seed, result);
-    if (this.#testFor(result.seed).system.kind === 'protocol')
+    if (!capabilitiesOf(this.#testFor(result.seed).system).isSupervised)
       this.#timer ??= setTimeout(() => this.#flush(), protocolDelayMs);
     else this.#flush();
   }

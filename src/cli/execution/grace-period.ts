@@ -1,4 +1,5 @@
 /** Limits the time that a command spends on simulated runs after an interruption. */
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import type { Environment } from '../../environments/environment.ts';
 import { simulation } from '../../environments/simulation/simulation.ts';
 import type { System } from '../../protocol/system.ts';
@@ -20,9 +21,9 @@ export class GracePeriod implements Disposable {
   readonly cuttingOff: Environment = simulation({ cutOff: this.#over.signal });
 
   /** The period starts when `signal` is aborted. */
-  constructor(signal: AbortSignal, { kind }: Pick<System, 'kind'>) {
+  constructor(signal: AbortSignal, system: Pick<System, 'kind'>) {
     // The CPU time of supervised processes is not counted as ours. They run one at a time, so real time bounds it.
-    const now = kind === 'protocol' ? cpuMs : () => performance.now();
+    const now = capabilitiesOf(system).isSupervised ? () => performance.now() : cpuMs;
     let start = signal.aborted ? now() : null;
     this.#timer = setInterval(() => {
       if (signal.aborted && now() - (start ??= now()) >= graceMs) this.#over.abort();

@@ -1,4 +1,5 @@
 /** Runs a single test and prints its result. Shared by all commands that run tests. */
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { type Identity, describeBugDefaults, identifyRun } from '../../../reports/index.ts';
 import { inSeconds } from '../../core/time.ts';
 import type { Progress } from '../../run/drive/phases.ts';
@@ -81,7 +82,7 @@ export async function runTest(
 
 const buildRunSettings = (command: RunCommand, test: Test, signal: AbortSignal): RunSettings => ({
   test,
-  completed: () => (test.system.kind === 'service' ? planTest(command, test.plan.seed) : test),
+  completed: () => (capabilitiesOf(test.system).discoversOperations ? planTest(command, test.plan.seed) : test),
   environment: command.chosen.environment,
   ...savingSettings(command),
   folder: command.folder,

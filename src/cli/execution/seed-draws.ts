@@ -1,4 +1,5 @@
 /** Draws the request of each seed of a search. */
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { drawProgramRun } from '../../campaigns/explore/draw-program.ts';
@@ -34,7 +35,7 @@ export function createSwarm(
   const nodeCount = request.nodeCount ?? widest.bug?.nodeCount;
   const nemesisInterval = request.nemesisInterval ?? widest.bug?.nemesisInterval;
   const base = { ...request, nodeCount, nemesisInterval };
-  return widest.system.kind === 'protocol'
+  return !capabilitiesOf(widest.system).isSupervised
     ? (seed) => drawSwarm(base, widest, seed, search)
     : (seed) => drawProgramRun(base, widest, seed, search, storeTimeout);
 }

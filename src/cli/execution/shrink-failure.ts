@@ -1,5 +1,6 @@
 /** Shrinks the first failure of an exploration or of a matrix cell, after its verdict is known. */
-import { formatDuration, summarizeShrunkRun } from '../../../reports/index.ts';
+import { formatDuration } from '../../core/time-format.ts';
+import { summarizeShrunkRun } from '../../../reports/index.ts';
 import { messageOf } from '../../core/errors.ts';
 import { seconds } from '../../core/time.ts';
 import { isNondeterministic } from '../../campaigns/explore/determinism.ts';

@@ -3,13 +3,13 @@
  * disk is full is not at fault. It is restarted once the disk has space again, as an operator would do.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { formatElapsed } from '../../core/time-format.ts';
 import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { inMilliseconds } from '../../core/time.ts';
 import {
   combineResults,
   failure,
-  formatElapsed,
   success,
   type Result,
   type DiskProblem,

@@ -5,18 +5,10 @@
  * same file is measured instead.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { formatElapsed } from '../../core/time-format.ts';
 import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import {
-  type Result,
-  type ClockSkew,
-  type Fault,
-  type FaultId,
-  combineResults,
-  failure,
-  success,
-  formatElapsed,
-} from '../faults.ts';
+import { type Result, type ClockSkew, type Fault, type FaultId, combineResults, failure, success } from '../faults.ts';
 import { type Range, type Span, precisionMs, ClockModel } from './clock-model.ts';
 import type { FaultHandler, RealParts } from './real-faults.ts';
 import { poll } from './timeouts.ts';

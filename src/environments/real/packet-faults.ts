@@ -5,6 +5,7 @@
  * fault's settings. After healing, the same probe must be faster than the fault would have allowed. Faults on
  * individual frames are not supported, because TCP retransmits, deduplicates and reorders packets.
  */
+import { formatElapsed } from '../../core/time-format.ts';
 import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import {
@@ -15,7 +16,6 @@ import {
   type PacketInterference,
   combineResults,
   failure,
-  formatElapsed,
   success,
 } from '../faults.ts';
 import { linkName } from '../link-evidence.ts';

@@ -1,5 +1,6 @@
 /** A cluster of real nodes. Disposing of it releases everything it acquired, even after a partial start. */
 import { join } from 'node:path';
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { HarnessError, UsageError, messageOf, clauseOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { inMilliseconds, inSeconds } from '../../core/time.ts';
@@ -128,7 +129,7 @@ export class RealCluster implements Cluster {
       new Map<FaultKind, FaultHandler>();
     this.faults = new RealFaults({
       ...parts,
-      takesProbes: system.kind === 'protocol',
+      takesProbes: capabilitiesOf(system).takesProbes,
       ...(platform.power === undefined ? {} : { power: platform.power }),
       onSilent: (node) => void this.#detectExternalPause(node),
       extraHandlers: extraHandlers,

@@ -1,6 +1,7 @@
 /**
  * The simulated environment, which runs a whole cluster in memory on virtual time. The same seed produces the same run.
  */
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { requireSupervisor, startSupervised } from '../supervisor/supervised-process.ts';
 import type { StepObserver } from './runtime/timeline.ts';
 import { type Capabilities, supported } from '../capabilities.ts';
@@ -46,7 +47,7 @@ export const simulation = ({
   faults: simulatedFaultKinds,
   limitations: new Map([['packets:rate', 'The simulation cannot limit bandwidth. Use --env docker for packets:rate.']]),
   deploy: async (deployment, signal) => {
-    if (deployment.system.kind !== 'protocol') requireSupervisor();
+    if (capabilitiesOf(deployment.system).isSupervised) requireSupervisor();
     const launcher = { start: startSupervised };
     return await SimulatedCluster.deploy(
       deployment,

@@ -6,12 +6,14 @@
  * wait has a deadline; a missed deadline adds a note to the history.
  */
 import { type HistoryEvent, operationsIn } from 'knossos-ts';
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
+import { formatElapsed } from '../../core/time-format.ts';
 import type { Choices } from '../../core/choices.ts';
 import { Interruption } from '../../core/errors.ts';
 import { isLeading } from '../../core/inspection.ts';
 import { type Cancel, type Duration, type Instant, inSeconds, plus, seconds, since } from '../../core/time.ts';
 import type { Cluster, World } from '../../environments/environment.ts';
-import { type Faults, type Done, formatElapsed } from '../../environments/faults.ts';
+import type { Faults, Done } from '../../environments/faults.ts';
 import { checkGroupTargets } from '../schedule/named-targets.ts';
 import { findKeptKeys } from '../judge/replicas.ts';
 import { ViolationWatch } from '../judge/violation-watch.ts';
@@ -264,7 +266,7 @@ class Driver {
     if (this.#events.environmentFailed || (this.#journal.failure !== null && this.#test.plan.environment !== 'sim')) {
       this.#interrupted = true;
       this.#end();
-    } else if (this.#test.system.kind === 'program' && this.#cluster.findings().length > 0) this.#end();
+    } else if (capabilitiesOf(this.#test.system).endsAtFinding && this.#cluster.findings().length > 0) this.#end();
     else this.#advance();
     if (this.#phase !== 'end') this.#cancelTick = this.#world.after(tickInterval(this.#phase), () => this.#tick());
   }
@@ -336,8 +338,7 @@ class Driver {
       const text = `The cluster did not stabilize within ${formatElapsed(this.#settlesWithin)} of healing: ${state.why}.`;
       this.#addFinding('unsettled', '', this.#world.now(), text);
     } else if (isFinding) this.#addFinding('liveness', '', this.#world.now(), `${message}: ${state.why}.`);
-    // The roles of a program are inferred, and may be wrong.
-    else if (this.#test.system.kind !== 'program')
+    else if (capabilitiesOf(this.#test.system).reportsRoles)
       this.#mark({ mark: 'note', text: `${message}: ${state.why}.${advice}` });
     return true;
   }

@@ -3,6 +3,7 @@
  * the journal records them.
  */
 import { effectsOf } from 'knossos-ts';
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { seeded } from '../../core/random.ts';
 import { since, type Cancel, type Instant, nanoseconds } from '../../core/time.ts';
@@ -190,7 +191,7 @@ const schedulePlan = (test: Test, nodes: readonly NodeId[]): SchedulePlan => ({
   random: seeded(test.plan.seed).fork('nemesis'),
   assumes: strictestAssumptions(claimsOf(test)),
   clocks: boundedClocks(test),
-  stopsRemoved: test.system.kind === 'service',
+  stopsRemoved: capabilitiesOf(test.system).stopsRemovedNodes,
   awaitsLeader: primaryTargets(test),
   script: (test.plan.schedule ?? test.plan.script) && ((start) => injectedFaults(test.plan, start)),
   matchesRoles: test.plan.schedule?.matchesRoles,

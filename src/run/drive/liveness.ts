@@ -206,7 +206,6 @@ export class Liveness {
     const { faults, mark } = this.#options;
     const answered = countdown(this.#faults.length, done);
     for (const { id, fault, nodes } of this.#faults) {
-      // "for good" is stored in histories, and the reports match on it.
       const targets = `${nodes.join(' ')} for good`;
       mark({ mark: 'begin', id, nemesis: 'liveness', variant: fault.kind, targets, nodes, fault });
       faults.inject(id, fault, (answer) => {

@@ -4,6 +4,7 @@
  * inconclusive, and virtual time is cheap.
  */
 import { type HistoryEvent, operationsIn } from 'knossos-ts';
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { checkOperationCoverage, wroteDuringChurn } from '../judge/coverage.ts';
 import { faultLog } from '../judge/fault-log.ts';
 import { type Test, isFaulty } from '../plan/plan.ts';
@@ -44,7 +45,7 @@ const mayExtend = (test: Test): boolean =>
   test.plan.environment === 'sim' &&
   isFaulty(test) &&
   test.plan.schedule === undefined &&
-  (test.plan.faultBursts === undefined || test.system.kind !== 'protocol');
+  (test.plan.faultBursts === undefined || capabilitiesOf(test.system).isSupervised);
 
 /** Ignores the functions that have not been called, because they may belong to the final phase. */
 function needsOperations({ workload, plan }: Test, events: readonly HistoryEvent[]): boolean {

@@ -7,6 +7,7 @@
  *   term for two seconds.
  * - Terms below 1 usually mean that the node does not know its term yet.
  */
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Inspection, isLeading } from '../../core/inspection.ts';
 import { type Instant, seconds } from '../../core/time.ts';
@@ -45,8 +46,8 @@ export class TermWatch {
 
   constructor(kind: System['kind'], honest: readonly NodeId[]) {
     this.#isStore = kind === 'service';
-    // The roles of a program are inferred, and may be wrong.
-    if (kind !== 'program') for (const node of honest) this.#nodes.set(node, { last: null, replicas: new Map() });
+    if (capabilitiesOf({ kind }).reportsRoles)
+      for (const node of honest) this.#nodes.set(node, { last: null, replicas: new Map() });
   }
 
   get warnings(): readonly TermWarning[] {

@@ -2,9 +2,9 @@
  * Checks whether a run stayed within the assumptions of a claim. If it did not, the claim is not enforced: neither its
  * model nor its bounds on progress and agreement.
  */
+import { formatElapsed } from '../../core/time-format.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { nanoseconds } from '../../core/time.ts';
-import { formatElapsed } from '../../environments/faults.ts';
 import { explainExcess } from '../../nemesis/bounds.ts';
 import type { Assumptions } from '../../nemesis/nemesis.ts';
 import type { Claim } from '../../protocol/system.ts';

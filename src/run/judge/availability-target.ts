@@ -3,6 +3,7 @@
  * so it has no `Incident`.
  */
 import type { Operation } from 'knossos-ts';
+import { formatTime } from '../../core/time-format.ts';
 import { formatCount, formatPercentFloor, pluralize } from '../../core/format.ts';
 import { groupBy } from '../../core/group-by.ts';
 import type { FindingReport } from '../../report/run-report.ts';
@@ -39,12 +40,10 @@ export function checkAvailability(
 }
 
 const describeCall = ({ process, f, node, type, invokedAt }: Operation): string =>
-  `process ${process}'s ${f}${node === undefined ? '' : ` on ${node}`} at ${formatSeconds(invokedAt)} (${type})`;
-
-const formatSeconds = (time: number): string => `${(time / 1e9).toFixed(2)} s`;
+  `process ${process}'s ${f}${node === undefined ? '' : ` on ${node}`} at ${formatTime(invokedAt)} (${type})`;
 
 function describeSpan(calls: readonly Operation[]): string {
-  const [first, last] = [calls[0], calls.at(-1)].map((call) => formatSeconds(call?.invokedAt ?? 0));
+  const [first, last] = [calls[0], calls.at(-1)].map((call) => formatTime(call?.invokedAt ?? 0));
   return first === last ? `at ${first}` : `from ${first} to ${last}`;
 }
 

@@ -2,8 +2,9 @@
  * Computes how far the wall clocks were from true time, from their initial offsets and the clock faults of the history.
  * A real fault takes effect at some time between its request and its confirmation, so the result is an upper bound there.
  */
+import { formatElapsed } from '../../core/time-format.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { type ClockSkew, formatElapsed } from '../../environments/faults.ts';
+import type { ClockSkew } from '../../environments/faults.ts';
 import type { BoundedClocks } from '../../nemesis/nemesis.ts';
 import type { ClockOffset, Incident, Interval } from '../../report/incident.ts';
 import type { ClockErrorReport } from '../../report/run-report.ts';

@@ -1,5 +1,6 @@
 /** Reads the false suspicions of a run from its history, and describes them. */
-import { type Fault, formatElapsed } from '../../environments/faults.ts';
+import { formatElapsed } from '../../core/time-format.ts';
+import type { Fault } from '../../environments/faults.ts';
 import { type FalseSuspicion, type Interval, describePresumption } from '../../report/incident.ts';
 import type { MarkEvent } from '../results/marks.ts';
 import type { LoggedFault } from './fault-log.ts';

@@ -2,8 +2,9 @@
  * Checks the coverage of faults: every requested fault must take effect, be healed, and overlap with client operations.
  */
 import type { Operation } from 'knossos-ts';
+import { formatElapsed } from '../../core/time-format.ts';
 import { pluralize } from '../../core/format.ts';
-import { inSeconds, instant, nanoseconds } from '../../core/time.ts';
+import { instant } from '../../core/time.ts';
 import type { Fault } from '../../environments/faults.ts';
 import type { CoverageItem } from '../../report/run-report.ts';
 import type { PlannedSchedule } from '../plan/plan.ts';
@@ -56,7 +57,7 @@ function scheduleFollowed({ faults, marks }: FaultCoverageInput, schedule: Plann
   const shortened = planned.filter(({ at, until }) => until > at && mainAt - at > until - mainAt).length;
   if (shortened === 0) return { name, met: true, text: `${count}.` };
   const text =
-    `Setup took ${formatSeconds(mainAt)}, which cut ${shortened} of the ${planned.length} faults in ${schedule.file} ` +
+    `Setup took ${formatElapsed(mainAt)}, which cut ${shortened} of the ${planned.length} faults in ${schedule.file} ` +
     'to less than half their length. Add "timesFrom": "main-phase" to the file, so that its times count from the end of setup.';
   return { name, met: false, text };
 }
@@ -140,7 +141,7 @@ function servedDuringFaults(input: FaultCoverageInput): CoverageItem {
     };
   const text =
     `No operation succeeded during any fault, although ${missed.node} led a connected majority for at least ` +
-    `${formatSeconds(missed.length)}. Clients may give up before they find the leader: raise --attempt-timeout, or check how they fail over.${failoverAdvice(input)}`;
+    `${formatElapsed(missed.length)}. Clients may give up before they find the leader: raise --attempt-timeout, or check how they fail over.${failoverAdvice(input)}`;
   return { name, met: false, text };
 }
 
@@ -175,8 +176,6 @@ const missedLeaders = ({
       ? { node: mark.node, length: at - mark.since }
       : [];
   });
-
-const formatSeconds = (time: number): string => `${Number(inSeconds(nanoseconds(time)).toPrecision(3))} s`;
 
 /** Returns a remark if faults were injected, but none reached some replication group. */
 export function unreachedRemarks({ faults, marks }: FaultCoverageInput, nodes: readonly string[]): readonly string[] {
@@ -224,7 +223,7 @@ export function failoverRemark(
   const flags =
     shortFaults === undefined
       ? '--nemesis-interval, or endAt in a schedule'
-      : `--fault-pattern ${shortFaults.pattern},timeout=TIME, with a TIME above ${formatSeconds(shortFaults.pace)}`;
+      : `--fault-pattern ${shortFaults.pattern},timeout=TIME, with a TIME above ${formatElapsed(shortFaults.pace)}`;
   return `Failover was not tested${where}: ${hit} ${(Math.max(...lengths) / 1e9).toFixed(1)} s, but no other node took over. If you expect a failover, make the faults longer (${flags}).`;
 }
 

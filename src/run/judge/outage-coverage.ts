@@ -3,9 +3,9 @@
  * that stops after a few seconds could meet them all. Any node may serve a call, because followers may refuse.
  */
 import { type Operation, effectsOf } from 'knossos-ts';
+import { formatElapsed } from '../../core/time-format.ts';
 import { formatCount } from '../../core/format.ts';
 import { type Duration, seconds } from '../../core/time.ts';
-import { formatElapsed } from '../../environments/faults.ts';
 import type { CoverageItem } from '../../report/run-report.ts';
 import type { LoggedFault } from './fault-log.ts';
 import type { Span } from './spans.ts';

@@ -3,7 +3,7 @@
  * that was complete before the first refusal still counts.
  */
 import type { Operation } from 'knossos-ts';
-import { formatElapsed } from '../../environments/faults.ts';
+import { formatElapsed } from '../../core/time-format.ts';
 import { modelNoun } from '../../report/labels.ts';
 import type { FindingReport, ModelReport } from '../../report/run-report.ts';
 import type { MarkEvent } from '../results/marks.ts';

@@ -1,5 +1,6 @@
 /** Analyzes the plan and history of a run and builds its report. Used by the `test` and `analyze` commands. */
 import { type HistoryEvent, type Operation, operationsIn } from 'knossos-ts';
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { capitalize, formatCount } from '../../core/format.ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
 import { isNamedTarget } from '../schedule/named-targets.ts';
@@ -189,7 +190,8 @@ function findCoverage(
   const ended = end !== undefined;
   const interrupted = end?.interrupted === true;
   // The run of a program ends at its first finding, and any run at an endless loop. That explains what was not tested.
-  if (system.kind === 'program' && marks.some(({ mark }) => mark.mark === 'finding' && mark.node !== '')) return [];
+  if (capabilitiesOf(system).endsAtFinding && marks.some(({ mark }) => mark.mark === 'finding' && mark.node !== ''))
+    return [];
   if (marks.some(({ mark }) => mark.mark === 'finding' && mark.kind === 'runaway')) return [];
   const outOfMemory = findMemoryStop(marks);
   if (outOfMemory !== undefined) return [{ name: memoryItem, met: false, text: outOfMemory }];

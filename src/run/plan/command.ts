@@ -4,6 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { inSeconds } from '../../core/time.ts';
 import type { OptionValues } from '../../generators/workload.ts';
 import { currentFlagName, formatFaultPattern } from '../../core/aliases.ts';
@@ -110,7 +111,7 @@ const formatSetFlag = (setting: string): string => `--set ${quote(setting)}`;
  * deterministic.
  */
 export function describeUnrepeatable(test: Test, program: string): string | null {
-  if (test.system.kind === 'protocol') return null;
+  if (!capabilitiesOf(test.system).isSupervised) return null;
   const noun = test.system.kind === 'program' ? 'program' : 'store';
   return `The simulation cannot repeat this ${noun} exactly, which is a limit of harness and not a fault of the ${noun}. To test it on real time: ${realTimeCommand(test, program)}`;
 }

@@ -3,6 +3,7 @@
  */
 import { readFileSync } from 'node:fs';
 import * as v from 'valibot';
+import { readPrimary } from '../../nemesis/target-label.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Instant, milliseconds } from '../../core/time.ts';
@@ -67,15 +68,11 @@ export function formatSchedule(marks: readonly MarkEvent[]): string {
   const faults = faultLog(marks).map(({ begin, requested, begunAt, active, endedAt, proof, healed }) => {
     const { mark: _mark, ...planned } = begin;
     const times = { begunAt: begunAt - origin, endAt: sinceMain(active.to), endedAt: sinceMain(endedAt) };
-    const primary = findMarkedPrimary(begin.targets) ?? leaders.findLast(({ index }) => index < requested)?.node;
+    const primary = readPrimary(begin.targets) ?? leaders.findLast(({ index }) => index < requested)?.node;
     return { ...planned, primary, ...times, proof, healed };
   });
   return `${JSON.stringify({ schema: 1, timesFrom: 'main-phase', faults }, null, 2)}\n`;
 }
-
-/** Returns the node that the description of a fault marks as the primary. */
-const findMarkedPrimary = (targets: string): NodeId | undefined =>
-  /(\S+) \(primary\)/.exec(targets)?.[1] as NodeId | undefined;
 
 /**
  * Reads the file of `--schedule`. If the run has a liveness phase (`hasLiveness`), the liveness faults in the file are
@@ -120,7 +117,7 @@ function toSchedule(file: string, content: ScheduleFile, hasLiveness: boolean): 
       const nodes = one.nodes ?? nodesIn(one.fault);
       const nemesis = one.nemesis === undefined || one.nemesis === 'liveness' ? one.fault.kind : one.nemesis;
       // Older files name the leader only in `targets`.
-      const { variant, targets = nodes.join(' '), primary = findMarkedPrimary(targets) } = one;
+      const { variant, targets = nodes.join(' '), primary = readPrimary(targets) } = one;
       const times = { at: one.begunAt, until: one.endAt ?? openEnd };
       return {
         nemesis,

@@ -5,6 +5,7 @@
  * A swap is skipped if it would change an active fault. Overlapping faults therefore keep their relation to each other,
  * and together never take down more nodes than they did originally.
  */
+import { readGroupPrimaries, replaceNodes, withoutRoles } from '../../nemesis/target-label.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Fault, affectedNodes, renameFault } from '../../environments/faults.ts';
 import type { NemesisView, PlannedFault } from '../../nemesis/nemesis.ts';
@@ -35,27 +36,25 @@ export class RoleMapping {
     const rename: Rename = (node) => this.#rename(node);
     const nodes = recorded.nodes.map(rename);
     const hasRole = nodes.every((node) => holders.includes(node));
-    const targets = (hasRole ? recorded.targets : recorded.targets.replace(` (${recorded.variant})`, ''))
-      .replaceAll(' (primary)', '')
-      .replaceAll(/\bn\d+\b/g, (node) => {
-        const name = rename(node as NodeId);
-        return name === leader ? `${name} (primary)` : name;
-      });
+    const bare = withoutRoles(
+      recorded.targets,
+      (role) => role === 'primary' || (role === recorded.variant && !hasRole),
+    );
+    const targets = replaceNodes(bare, (node) => (rename(node) === leader ? `${leader} (primary)` : rename(node)));
     return { fault: renameFault(recorded.fault, rename) ?? recorded.fault, targets, nodes };
   }
 
   /** Swaps each recorded primary with the current primary of its group. */
   #applyToGroups(recorded: RecordedFault, view: View): PlannedFault {
     const primaries = groupPrimaries(view);
-    for (const [, node, group = ''] of recorded.targets.matchAll(/(\S+) \(primary of ([^()]+)\)/g)) {
+    for (const [group, node] of readGroupPrimaries(recorded.targets)) {
       const leader = primaries.get(group);
-      if (leader !== undefined) this.#align(node as NodeId, [leader], view);
+      if (leader !== undefined) this.#align(node, [leader], view);
     }
     const rename: Rename = (node) => this.#rename(node);
     const nodes = recorded.nodes.map(rename);
-    const targets = recorded.targets
-      .replaceAll(/ \(primary[^()]*\)/g, '')
-      .replaceAll(/\bn\d+\b/g, (node) => describeNodes([rename(node as NodeId)], view, nodes));
+    const bare = withoutRoles(recorded.targets, (role) => role.startsWith('primary'));
+    const targets = replaceNodes(bare, (node) => describeNodes([rename(node)], view, nodes));
     return { fault: renameFault(recorded.fault, rename) ?? recorded.fault, targets, nodes };
   }
 

@@ -1,4 +1,5 @@
 /** Records a simulated run as a script. Recording does not affect the run. */
+import { withoutRoles } from '../../nemesis/target-label.ts';
 import type { Choices, Replay, Route, Transmission } from '../../core/choices.ts';
 import { type NodeId, noKey } from '../../core/ids.ts';
 import type { RoleChange } from '../../core/inspection.ts';
@@ -188,7 +189,7 @@ function toInjection(mark: MarkOf<'begin'>, all: readonly NodeId[]): Omit<Inject
   const { id, nemesis, variant, fault } = mark;
   const nodes = mark.nodes as readonly NodeId[];
   // Drop notes such as `(primary)`, because the roles may be different once the script is edited.
-  const targets = mark.targets.replaceAll(/ \([^()]+\)/g, '');
+  const targets = withoutRoles(mark.targets);
   if (nemesis !== 'liveness') return { type: 'inject', id, nemesis, variant, targets, nodes, fault };
   const rest = fault.kind === 'partition' ? ['|', ...all.filter((node) => !nodes.includes(node))] : [];
   const named = { nemesis: fault.kind, variant: 'scripted', targets: [...nodes, ...rest].join(' ') };

@@ -1,5 +1,5 @@
 /** Describes the rows of the message diagram: briefly next to the lanes, and in full below the diagram. */
-import { formatDuration, formatExactTime } from '../../../wording.ts';
+import { formatDuration, formatExactTime } from '../../../../src/core/time-format.ts';
 import type { DiagramMessage } from '../../messages/diagram.ts';
 import { describeFate, summarizeBody } from '../../messages/message-text.ts';
 import type { Row } from './rows.ts';

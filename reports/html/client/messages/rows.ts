@@ -2,10 +2,10 @@
  * Orders the visible items of the message diagram into rows. The vertical axis is the order of events and not their
  * time, because a run alternates between bursts of a millisecond and waits of seconds.
  */
+import { formatDuration } from '../../../../src/core/time-format.ts';
 import { pluralize } from '../../../../src/core/format.ts';
 import { groupBy } from '../../../../src/core/group-by.ts';
 import { lowerBound } from '../../../operations/lower-bound.ts';
-import { formatDuration } from '../../../wording.ts';
 import {
   type Detail,
   type Diagram,

@@ -1,7 +1,7 @@
 /** Describes operations for the list and the plots. */
+import { formatDuration } from '../../../../src/core/time-format.ts';
 import { type OperationColumns, flags, outcomes } from '../../../operations/columns.ts';
 import type { RunOperations, LeaderSpan } from '../../../operations/run-operations.ts';
-import { formatDuration } from '../../../wording.ts';
 
 /** Describes an operation in full, including the details that do not fit in its row. */
 export function describeOperation(run: RunOperations, index: number): string {

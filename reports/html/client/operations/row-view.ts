@@ -1,7 +1,7 @@
 /** Creates the row elements. Text from the run is only ever inserted as text nodes. */
+import { formatDuration } from '../../../../src/core/time-format.ts';
 import { lowerBound } from '../../../operations/lower-bound.ts';
 import type { RunOperations } from '../../../operations/run-operations.ts';
-import { formatDuration } from '../../../wording.ts';
 import { faultClass, functionClass } from '../../marks.ts';
 import type { PageDocument, PageElement } from '../dom.ts';
 import { Clients } from './clients.ts';

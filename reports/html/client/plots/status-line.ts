@@ -1,9 +1,9 @@
 /** The text of the status line below the plots. */
+import { formatTime } from '../../../../src/core/time-format.ts';
 import { formatCount, pluralize } from '../../../../src/core/format.ts';
 import { lowerBound } from '../../../operations/lower-bound.ts';
 import type { RunOperations } from '../../../operations/run-operations.ts';
 import type { PlottedRun, TimeSpan } from '../../../plots/plotted-run.ts';
-import { formatTime } from '../../../wording.ts';
 import { leadersAt } from '../operations/details.ts';
 
 /** Describes the cluster at a time: `18.93 s · partition n1 | n2 n3 · n3 leader in term 4`. */

@@ -6,19 +6,12 @@
  * Some servers rarely write, or never sync. If the server makes no call in time, a probe confirms the fault instead, and
  * the evidence says so.
  */
+import { formatElapsed } from '../../../core/time-format.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import { type Cancel, type Duration, milliseconds, nanoseconds, seconds } from '../../../core/time.ts';
 import { describePowerLosses } from './power-loss.ts';
 import { type DiskCall, syncTime } from './server-disk.ts';
-import {
-  type DiskProblem,
-  type Done,
-  type Fault,
-  type FaultId,
-  failure,
-  formatElapsed,
-  success,
-} from '../../faults.ts';
+import { type DiskProblem, type Done, type Fault, type FaultId, failure, success } from '../../faults.ts';
 import type { NodeFaults } from '../node-faults.ts';
 import { type FaultHandler, type SimulatedParts, collectResults, endedEarly, getNode } from '../parts.ts';
 import type { Servers } from './servers.ts';

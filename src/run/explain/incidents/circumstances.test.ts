@@ -1,7 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import { nodeNames } from '../../../core/ids.ts';
+import { between, majoritiesRing, oneWay } from '../../../nemesis/grudge.ts';
 import type { Fault } from '../../../environments/faults.ts';
 import type { LoggedFault } from '../../judge/fault-log.ts';
 import { describeFault, withCircumstances, withLateReturn } from './circumstances.ts';
+
+const all = nodeNames(5);
 
 const logged = (fault: unknown, targets: string, nodes: readonly string[], endedAt: number | null): LoggedFault => ({
   begin: { mark: 'begin', id: 1, nemesis: 'x', variant: 'x', targets, nodes, fault: fault as Fault },
@@ -19,13 +23,22 @@ const logged = (fault: unknown, targets: string, nodes: readonly string[], ended
 describe('the circumstances of a failure', () => {
   it.each([
     [
-      { kind: 'partition', cut: [] },
+      { kind: 'partition', cut: between([all.slice(0, 2), all.slice(2)]) },
       'n1 (primary) n2 | n3 n4 n5',
       'while n1 (primary) and n2 were cut off from n3, n4 and n5',
     ],
-    [{ kind: 'partition', cut: [] }, 'n1 -/-> n2', 'while n1 could not reach n2'],
-    [{ kind: 'partition', cut: [] }, 'n1 <-/- n2 n3', 'while n2 and n3 could not reach n1'],
-    [{ kind: 'partition', cut: [] }, 'ring n2 n1 n3', 'during the partition ring n2 n1 n3'],
+    [{ kind: 'partition', cut: [['n1', 'n2']] }, 'n1 -/-> n2', 'while n1 could not reach n2'],
+    [
+      { kind: 'partition', cut: oneWay(all.slice(1, 3), all.slice(0, 1)) },
+      'n1 <-/- n2 n3',
+      'while n2 and n3 could not reach n1',
+    ],
+    [{ kind: 'partition', cut: majoritiesRing(all) }, 'ring n2 n1 n3', 'during the partition ring n2 n1 n3'],
+    [
+      { kind: 'partition', cut: between([all.slice(0, 1), all.slice(1, 2)]) },
+      'my own label',
+      'while n1 was cut off from n2',
+    ],
     [{ kind: 'kill' }, 'n2', 'while n2 was down after a kill'],
     [{ kind: 'pause' }, 'n1 n2', 'while n1 and n2 were paused'],
     [{ kind: 'clock' }, 'n2: 1 s back', 'while the clock of n2 was wrong'],

@@ -3,8 +3,11 @@
  * only what happened at the same time, never a cause.
  */
 import { type Operation, effectsOf } from 'knossos-ts';
+import { type Link } from '../../../environments/faults.ts';
+import { readRoles } from '../../../nemesis/target-label.ts';
+import { findSides } from '../../../nemesis/grudge.ts';
+import { formatElapsed } from '../../../core/time-format.ts';
 import { capitalize } from '../../../core/format.ts';
-import { formatElapsed } from '../../../environments/faults.ts';
 import type { LoggedFault } from '../../judge/fault-log.ts';
 
 /** The maximum number of faults in one clause. A longer clause would bury the main sentence. */
@@ -53,12 +56,12 @@ export function withLateReturn(sentence: string, offending: Operation, faults: r
  */
 export function describeFault(fault: LoggedFault, at: number): string | null {
   const { begin } = fault;
-  const nodes = joinNames(annotatedNodes(begin));
+  const nodes = joinWithRoles(begin.nodes, begin.targets);
   const isOne = begin.nodes.length === 1;
   const was = isOne ? 'was' : 'were';
   switch (begin.fault.kind) {
     case 'partition':
-      return describePartition(begin.targets, at < fault.active.from && fault.proof.held);
+      return describePartition(begin, begin.fault.cut, at < fault.active.from && fault.proof.held);
     case 'kill':
       return `while ${nodes} ${was} ${begin.fault.power === true ? 'without power' : 'down after a kill'}`;
     case 'pause':
@@ -80,38 +83,28 @@ export function describeFault(fault: LoggedFault, at: number): string | null {
     : `while ${nodes} was removed from the cluster`;
 }
 
-/**
- * Describes a partition. `targets` is `n1 (primary) n2 | n3 n4 n5` for a symmetric partition, `n1 -/-> n2` or
- * `n2 <-/- n1` for a one-way partition, and `n3 for good` in the liveness phase. `isStarting` means that the partition
- * was requested but not yet confirmed.
- */
-function describePartition(targets: string, isStarting: boolean): string {
-  const [, from = '', how, to = ''] = /^(.*?)(?: (\||-\/->|<-\/-) (.*)| for good)$/.exec(targets) ?? [];
-  const [one, other] = [parseNodeList(from), how === undefined ? ['the others'] : parseNodeList(to)];
-  if (one === null || other === null) return `during the partition ${targets}`;
-  const [left, right] = [joinNames(one), joinNames(other)];
-  if (how === '-/->') return `while ${left} could not reach ${right}`;
-  if (how === '<-/-') return `while ${right} could not reach ${left}`;
-  return `while ${left} ${one.length === 1 ? 'was' : 'were'}${isStarting ? ' being' : ''} cut off from ${right}`;
+/** `isStarting` means that the partition was requested but not yet confirmed. */
+function describePartition(
+  { nemesis, nodes, targets }: LoggedFault['begin'],
+  cut: readonly Link[],
+  isStarting: boolean,
+): string {
+  const cutOff = (some: readonly string[], others: string): string =>
+    `while ${joinWithRoles(some, targets)} ${some.length === 1 ? 'was' : 'were'}${isStarting ? ' being' : ''} cut off from ${others}`;
+  if (nemesis === 'liveness') return cutOff(nodes, 'the others');
+  const sides = findSides(cut);
+  if (sides === null) return `during the partition ${targets}`;
+  const to = joinWithRoles(sides.to, targets);
+  return sides.isSymmetric
+    ? cutOff(sides.from, to)
+    : `while ${joinWithRoles(sides.from, targets)} could not reach ${to}`;
 }
 
-/**
- * Returns the affected nodes. If `targets` lists exactly these nodes, their annotations such as `(primary)` are kept.
- */
-function annotatedNodes({ targets, nodes }: LoggedFault['begin']): readonly string[] {
-  const words = parseNodeList(targets) ?? [];
-  const isSame = words.length === nodes.length && words.every((word, index) => word.split(' ')[0] === nodes[index]);
-  return isSame ? words : nodes;
+/** Lists nodes with the roles that a fault's label gives them: `n1 (primary) and n2`. */
+function joinWithRoles(nodes: readonly string[], label: string): string {
+  const roles: ReadonlyMap<string, string> = readRoles(label);
+  return joinNames(nodes.map((node) => (roles.has(node) ? `${node} (${roles.get(node)})` : node)));
 }
-
-/**
- * Splits a list such as `n1 n2 (primary)` into nodes with their annotations. Returns null if the text is not such a
- * list.
- */
-const parseNodeList = (targets: string): readonly string[] | null =>
-  /^[\w.:-]+(?: \([^()]+\))?(?: [\w.:-]+(?: \([^()]+\))?)*$/.test(targets) && !/^ring | - /.test(targets)
-    ? (targets.match(/[\w.:-]+(?: \([^()]+\))?/g) ?? null)
-    : null;
 
 /** Joins names into `n1, n2 and n3`. */
 export const joinNames = (names: readonly string[]): string =>

@@ -1,4 +1,6 @@
 /** States which faults and disturbances the failure of a shrunk run needs. No other run has a known cause. */
+import { findSides } from '../../../nemesis/grudge.ts';
+import { formatElapsed } from '../../../core/time-format.ts';
 import { pluralize } from '../../../core/format.ts';
 import {
   type ClockSkew,
@@ -6,7 +8,7 @@ import {
   type Fault,
   type Link,
   type PacketInterference,
-  formatElapsed,
+  isOneWay,
 } from '../../../environments/faults.ts';
 import type { Disturbance, Shrinkage } from '../../../report/shrinkage.ts';
 import type { LoggedFault } from '../../judge/fault-log.ts';
@@ -118,24 +120,14 @@ function describeSkew(skew: ClockSkew): string {
   return `jumps of ${by} ${skew.type === 'strobe' ? 'back and forth' : 'back'}`;
 }
 
-const targetsOf = (links: readonly Link[], node: string): readonly string[] =>
-  [...new Set(links.flatMap(([from, to]) => (from === node ? [to] : [])))].toSorted();
-
-/** Returns the sources and targets of the links, if there is a link from every source to every target. */
-function findSides(links: readonly Link[]): readonly [readonly string[], readonly string[]] | null {
-  const sources = [...new Set(links.map(([from]) => from))].toSorted();
-  const targets = [...new Set(links.map(([, to]) => to))].toSorted();
-  return sources.every((node) => targetsOf(links, node).length === targets.length) ? [sources, targets] : null;
-}
-
 function partitionNeed(cut: readonly Link[]): Need {
-  const isSymmetric = cut.every(([from, to]) => targetsOf(cut, to).includes(from));
-  if (!isSymmetric) return { noun: 'partition', detail: `that cuts the traffic ${describeLinks(cut)}` };
-  const far = targetsOf(cut, cut[0]?.[0] ?? '');
-  const outward = cut.filter(([from]) => !far.includes(from));
-  const sides = 2 * outward.length === cut.length ? findSides(outward) : null;
-  if (sides !== null && sides[1].length === far.length) {
-    const [few = [], many = []] = sides.toSorted((one, other) => one.length - other.length);
+  if (isOneWay({ kind: 'partition', cut }))
+    return { noun: 'partition', detail: `that cuts the traffic ${describeLinks(cut)}` };
+  const sides = findSides(cut);
+  if (sides !== null) {
+    const [few = [], many = []] = [sides.from.toSorted(), sides.to.toSorted()].toSorted(
+      (one, other) => one.length - other.length,
+    );
     return { noun: 'partition', detail: `that cuts ${joinNames(few)} off from ${joinNames(many)}` };
   }
   const pairs = cut.flatMap(([from, to]) => (from < to ? [`${from}–${to}`] : [])).toSorted();
@@ -145,7 +137,8 @@ function partitionNeed(cut: readonly Link[]): Need {
 
 function describeLinks(links: readonly Link[]): string {
   const sides = findSides(links);
-  if (sides !== null) return `from ${joinNames(sides[0])} to ${joinNames(sides[1])}`;
+  if (sides?.isSymmetric === false)
+    return `from ${joinNames(sides.from.toSorted())} to ${joinNames(sides.to.toSorted())}`;
   return links.length > maxLinks
     ? `on ${pluralize(links.length, 'one-way link')}`
     : joinNames(links.map(([from, to]) => `from ${from} to ${to}`));

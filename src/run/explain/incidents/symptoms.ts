@@ -3,6 +3,7 @@
  * Symptoms with a common cause are later grouped into an incident.
  */
 import { type Operation, type Counterexample, type Value, type Peek, effectsOf } from 'knossos-ts';
+import { formatTime } from '../../../core/time-format.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { type Incident, keyEvidence } from '../../../report/incident.ts';
 import type { ModelReport, Refutation, FindingReport } from '../../../report/run-report.ts';
@@ -303,7 +304,7 @@ export function stallSymptoms(
 export function withKnownOnset(symptom: Symptom, causes: readonly number[]): Symptom {
   const { stalled, onset, window, sentence } = symptom;
   if (stalled === undefined || causes.every((at) => at <= onset)) return symptom;
-  const since = `${(window.from / 1e9).toFixed(2)} s`;
+  const since = formatTime(window.from);
   return { ...symptom, onset: window.to, sentence: `${sentence} No ${stalled} has succeeded since ${since}.` };
 }
 

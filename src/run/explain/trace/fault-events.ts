@@ -1,11 +1,6 @@
 /** Describes the faults, clock offsets and false suspicion of a failure as story events. */
-import {
-  type ClockSkew,
-  type DiskProblem,
-  type Fault,
-  type PacketInterference,
-  formatElapsed,
-} from '../../../environments/faults.ts';
+import { formatElapsed } from '../../../core/time-format.ts';
+import type { ClockSkew, DiskProblem, Fault, PacketInterference } from '../../../environments/faults.ts';
 import { type FalseSuspicion, describePresumption } from '../../../report/incident.ts';
 import type { LoggedFault } from '../../judge/fault-log.ts';
 import { joinNames } from '../incidents/circumstances.ts';

@@ -1,6 +1,6 @@
 /** Describes messages as story events: needed disturbances, messages about the key, and the traffic during a stall. */
+import { formatElapsed } from '../../../core/time-format.ts';
 import { groupBy } from '../../../core/group-by.ts';
-import { formatElapsed } from '../../../environments/faults.ts';
 import { type TracedMessage, isDisturbed } from '../../../report/message-trace.ts';
 import { joinNames } from '../incidents/circumstances.ts';
 import { type Focus, findKeyIn } from './focus.ts';

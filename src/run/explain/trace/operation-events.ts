@@ -1,7 +1,7 @@
 /** Describes the operations of a failure as story events. */
 import { type Operation, type PhraseStyle, phrase, effectsOf } from 'knossos-ts';
+import { formatElapsed } from '../../../core/time-format.ts';
 import { noKey } from '../../../core/ids.ts';
-import { formatElapsed } from '../../../environments/faults.ts';
 import { clientId } from '../../../protocol/wire.ts';
 import type { TracedMessage } from '../../../report/message-trace.ts';
 import { joinNames } from '../incidents/circumstances.ts';

@@ -1,0 +1,26 @@
+/** Formats times and durations for people. All take nanoseconds. */
+import { formatCount } from './format.ts';
+
+/** Formats a measurement with three significant digits, so that a column of them lines up: `431 ms`, `2.20 ms`, `8.00 s`. */
+export function formatDuration(nanoseconds: number): string {
+  if (!Number.isFinite(nanoseconds)) return 'no end';
+  if (nanoseconds < 1e3) return `${nanoseconds} ns`;
+  if (nanoseconds < 1e6) return `${threeDigits(nanoseconds / 1e3)} µs`;
+  if (nanoseconds < 1e9) return `${threeDigits(nanoseconds / 1e6)} ms`;
+  return `${threeDigits(nanoseconds / 1e9)} s`;
+}
+
+const threeDigits = (number: number): string =>
+  number >= 99.95 ? formatCount(Math.round(number)) : number >= 9.995 ? number.toFixed(1) : number.toFixed(2);
+
+/** Formats a time within the run: `18.93 s`. */
+export const formatTime = (nanoseconds: number): string => `${(nanoseconds / 1e9).toFixed(2)} s`;
+
+/** Formats a time precisely enough to order events and to find them in the history: `18.9340 s`. */
+export const formatExactTime = (nanoseconds: number): string => `${(nanoseconds / 1e9).toFixed(4)} s`;
+
+/** Formats a duration for a sentence, with at most three significant digits: `125 ms`, `1.5 s`. */
+export function formatElapsed(time: number): string {
+  const ms = Number((time / 1e6).toPrecision(3));
+  return Math.abs(ms) < 1000 ? `${ms} ms` : `${ms / 1000} s`;
+}
