@@ -1,4 +1,5 @@
-# Runs ten million seeds in 25 jobs, then merges their results. Copy this file to .github/workflows/.
+# Runs ten million seeds in 25 jobs, then merges their results. Copy this file to .github/workflows/
+# of a repository that has harness in its package.json, and replace raft with your system.
 name: campaign
 
 on: workflow_dispatch
@@ -21,7 +22,7 @@ jobs:
           node-version: 24
       - run: npm ci
       - run: >-
-          ./bin/harness explore --system raft --nemesis all --seeds 10000000 --seed 1
+          npx harness explore --system raft --nemesis all --seeds 10000000 --seed 1
           --shard ${{ matrix.shard }}/${{ strategy.job-total }} --keep-going
       - uses: actions/upload-artifact@v7
         if: always()
@@ -43,7 +44,7 @@ jobs:
         with:
           pattern: shard-*
           path: shards
-      - run: ./bin/harness merge shards/*
+      - run: npx harness merge shards/*
       - uses: actions/upload-artifact@v7
         if: always()
         with:

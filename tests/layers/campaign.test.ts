@@ -62,8 +62,8 @@ it('the GitHub jobs run every shard once, and the last job merges them', () => {
   expect(shard).toEqual(Array.from(shard, (_, index) => index + 1));
   const commands = [explore, merge].map(({ steps }) => steps.flatMap(({ run = [] }) => run).at(-1));
   expect(commands).toEqual([
-    './bin/harness explore --system raft --nemesis all --seeds 10000000 --seed 1 --shard ${{ matrix.shard }}/${{ strategy.job-total }} --keep-going',
-    './bin/harness merge shards/*',
+    'npx harness explore --system raft --nemesis all --seeds 10000000 --seed 1 --shard ${{ matrix.shard }}/${{ strategy.job-total }} --keep-going',
+    'npx harness merge shards/*',
   ]);
   expect(merge.needs).toBe('explore');
 });

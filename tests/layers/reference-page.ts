@@ -6,11 +6,9 @@ import { formatUsage, loadChoices, visibleFlags } from '../../src/cli/flag-defin
 import { reporters } from '../../src/cli/reporters.ts';
 import { UsageError } from '../../src/core/errors.ts';
 import { nodeNames } from '../../src/core/ids.ts';
-import { dockerFaultKinds, dockerLimitations } from '../../src/environments/docker/docker.ts';
-import { localFaultSupport } from '../../src/environments/local/local.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { markdownTable } from '../../src/campaigns/measure/markdown-table.ts';
-import { type EnvironmentChoice, expand, type PlanRequest } from '../../src/run/plan/expand.ts';
+import { expand, type PlanRequest } from '../../src/run/plan/expand.ts';
 import { defaultNodeCount } from '../../src/run/plan/plan.ts';
 import type { Bug, OptionDefinition, System } from '../../src/protocol/system.ts';
 
@@ -19,11 +17,6 @@ export const regenerateCommand = 'npm run reference';
 
 const reason = 'the reference is being generated';
 const simulated = { ...simulation(), reason };
-const environments: readonly EnvironmentChoice[] = [
-  simulated,
-  { name: 'local', ...localFaultSupport, reason },
-  { name: 'docker', faults: dockerFaultKinds, limitations: dockerLimitations, reason },
-];
 
 const systems = Object.values(catalogue.systems);
 const existing = Object.values(stores);
@@ -149,26 +142,21 @@ function programSections(): readonly string[] {
 
 const nemesisSections = (): readonly string[] => [
   '## Nemeses',
-  rows(['nemesis', 'description', 'environments'], nemeses, ({ name, summary }) => [
-    code(name),
-    summary,
-    supportedEnvironments(name),
-  ]),
+  rows(['nemesis', 'description'], nemeses, ({ name, summary }) => [code(name), summary]),
   [
     '- `--nemesis partition,kill` combines several nemeses.',
     '- `--nemesis partition:ring` selects one variant.',
     '- `--nemesis all` selects every fault that the environment and the system support and that the claims allow.',
     `- If a system has roles, as craq does, a fault can target a role: \`kill:tail\`, \`partition:head\`.`,
-    '- In containers, `packets` needs kernel support; `harness doctor` checks for it.',
-    '- The environments in these tables are those of the built-in systems, except that only stores support `power`. [Node programs](../node-programs.md#latency-and-faults) and [simulated stores](../simulating-stores.md#faults) support other faults.',
+    '- [Which faults work where](faults.md) depends on the environment and the kind of node.',
   ].join('\n'),
   '### Variants',
   rows(
-    ['variant', 'description', 'nodes', 'environments'],
+    ['variant', 'description', 'nodes'],
     nemeses.flatMap(({ name, variants }) =>
       variants.map((variant) => ({ ...variant, name: `${name}:${variant.name}` })),
     ),
-    ({ name, summary, minimumNodes }) => [code(name), summary, `${minimumNodes} or more`, supportedEnvironments(name)],
+    ({ name, summary, minimumNodes }) => [code(name), summary, `${minimumNodes} or more`],
   ),
 ];
 
@@ -214,22 +202,15 @@ function defaultClaims(system: System): string {
   return [...new Set(claimed.map(({ model }) => model))].join(', ');
 }
 
-const supportedEnvironments = (nemesis: string): string => {
-  const supported = environments.filter((environment) =>
-    [...systems, ...existing].some(({ name }) => isPossible({ system: name, nemesis }, environment)),
-  );
-  return supported.length === environments.length ? 'all' : supported.map(({ name }) => name).join(', ');
-};
-
 function supportedSystems(all: readonly System[], request: (system: System) => Omit<PlanRequest, 'seed'>): string {
-  const supported = all.filter((system) => isPossible(request(system), simulated));
+  const supported = all.filter((system) => isPossible(request(system)));
   return supported.length === all.length ? 'all' : supported.map(({ name }) => code(name)).join(', ');
 }
 
 /** Uses the same validation as a real run. */
-function isPossible(request: Omit<PlanRequest, 'seed'>, environment: EnvironmentChoice): boolean {
+function isPossible(request: Omit<PlanRequest, 'seed'>): boolean {
   try {
-    expand({ ...request, seed: 1 }, environment, { ...catalogue, systems: { ...catalogue.systems, ...stores } });
+    expand({ ...request, seed: 1 }, simulated, catalogue);
     return true;
   } catch (error) {
     if (error instanceof UsageError) return false;

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { catalogue } from '../../src/cli/catalogue.ts';
+import { faultSupportPage } from './fault-support-page.ts';
 import { root } from './program.ts';
 import { referencePage, regenerateCommand, withSystemList, withSystemTables } from './reference-page.ts';
 
@@ -10,6 +11,12 @@ it('docs/generated/reference.md is up to date', async () => {
     await referencePage(),
     `The page is stale. Regenerate it with: ${regenerateCommand}`,
   ).toMatchFileSnapshot(join(root, 'docs/generated/reference.md'));
+});
+
+it('docs/generated/faults.md is up to date', async () => {
+  await expect(faultSupportPage(), `The page is stale. Regenerate it with: ${regenerateCommand}`).toMatchFileSnapshot(
+    join(root, 'docs/generated/faults.md'),
+  );
 });
 
 it('the table of systems in README.md is up to date', async () => {

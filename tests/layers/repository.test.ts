@@ -16,7 +16,9 @@ const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 
 describe('the repository', () => {
   it('has exactly the layers that ARCHITECTURE.md lists', () => {
-    const layers = [...read('ARCHITECTURE.md').matchAll(/^\| `([^`]+\/)` +\|/gm)].map((match) => match[1] ?? '');
+    const layers = [...read('ARCHITECTURE.md').matchAll(/^\| (`.*?) +\|/gm)].flatMap(([, cell = '']) =>
+      cell.replaceAll('`', '').split(', '),
+    );
     expect(layers).toContain('src/protocol/');
     expect(layers.filter((layer) => !isFolder(layer))).toEqual([]);
     expect(
