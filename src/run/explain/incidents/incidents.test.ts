@@ -1,5 +1,6 @@
 import type { Counterexample, Operation, Peek } from 'knossos-ts';
 import { expect, it } from 'vitest';
+import { between } from '../../../nemesis/grudge.ts';
 import { nodeId } from '../../../core/ids.ts';
 import { instant } from '../../../core/time.ts';
 import type { Fault } from '../../../environments/faults.ts';
@@ -91,7 +92,7 @@ const failures = (
 };
 
 const n1 = nodeId('n1');
-const cut: Fault = { kind: 'partition', cut: [[n1, nodeId('n2')]] };
+const cut: Fault = { kind: 'partition', cut: between([[n1], [nodeId('n2')]]) };
 const kill: Fault = { kind: 'kill', nodes: [n1] };
 
 it('reports stale reads of several keys on one node as a single incident', async () => {
