@@ -15,7 +15,10 @@ it('shards that have used their time pass together, but not while one is missing
     code: 0,
     out: expect.stringContaining('Ran 2 seeds'),
   });
-  expect(await harness('merge s1 --store one')).toMatchObject({ code: 2, out: expect.stringContaining('2/2') });
+  expect(await harness('merge s1 --store one')).toMatchObject({
+    code: 2,
+    out: expect.stringContaining('Missing: shard 2 of 2'),
+  });
 });
 
 it('--seeds ends a search before its time', async () => {
