@@ -89,11 +89,11 @@ export {
   type LevelVerdict,
 } from './transactions/isolation/levels.ts';
 export { transactionModels, type TransactionModel } from './transactions/models.ts';
+export type { Evidence } from './evidence.ts';
 export type {
   Analysis,
   Counterexample,
   EngineName,
-  Evidence,
   ForcedOrder,
   KeyVerdict,
   OrderStep,

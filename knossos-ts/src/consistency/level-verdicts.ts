@@ -13,7 +13,7 @@ import {
   usesRealTime,
   type IsolationLevel,
 } from '../transactions/isolation/levels.ts';
-import { withoutCycle } from '../verdict.ts';
+import { withoutCycle } from '../evidence.ts';
 import { notForTransactions } from './transactional.ts';
 import { type IsolationVerdict, type LevelCounterexample, type ModelsAnalysis, Verdicts } from './verdict.ts';
 

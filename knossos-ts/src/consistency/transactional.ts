@@ -10,7 +10,7 @@ import type { TransactionAnalysis, TransactionOptions, TransactionVerdict } from
 import { checkIsolation, checkTransactions } from '../transactions/check-transactions.ts';
 import { hasCompare, peek } from '../transactions/history-kind.ts';
 import { isolationLevels } from '../transactions/isolation/levels.ts';
-import { withoutCycle } from '../verdict.ts';
+import { withoutCycle } from '../evidence.ts';
 import type { ConsistencyModel } from './models.ts';
 import { requestedLevels, requestedModels, type ModelsOptions } from './options.ts';
 import type { ModelVerdict, Verdicts } from './verdict.ts';

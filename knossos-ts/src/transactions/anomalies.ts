@@ -2,7 +2,7 @@
  * Transaction anomalies, named as in Adya ("Weak Consistency", MIT 1999) and Elle (VLDB 2020), and their
  * counterexamples.
  */
-import type { Evidence } from '../verdict.ts';
+import type { Evidence } from '../evidence.ts';
 import type { TransactionModel } from './models.ts';
 
 export type DirectAnomaly =

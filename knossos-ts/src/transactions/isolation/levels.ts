@@ -5,7 +5,7 @@
  * serializability. Read atomic lies between read committed and snapshot isolation, and has only the plain form.
  */
 
-import type { Evidence } from '../../verdict.ts';
+import type { Evidence } from '../../evidence.ts';
 import type { Anomaly, TransactionEdge } from '../anomalies.ts';
 import type { TransactionModel } from '../models.ts';
 

@@ -20,7 +20,7 @@ test.each(['list', 'register'] as const)(`read atomic agrees with brute force on
     if (anomalies.some(({ anomaly }) => anomaly === 'fractured-read')) fractured++;
     const found = [levels.get('read-atomic'), anomalies.every(({ verified }) => verified)];
 
-    expect(found, JSON.stringify(history.events)).toEqual([expected, true]);
+    expect({ run, found }).toEqual({ run, found: [expected, true] });
   }
   expect(fractured).toBeGreaterThanOrEqual(isLargeSample ? 1 : 0);
 });

@@ -23,7 +23,6 @@ export function isFracturedRead(
   const reads = (id: number): readonly Part[] => parts.get(id)?.filter(({ isRead }) => isRead) ?? [];
   const writesTo = (id: number, { key }: Part): readonly Value[] =>
     parts.get(id)?.flatMap((one) => (!one.isRead && sameValue(one.key, key) ? one.values : [])) ?? [];
-  const has = ({ values }: Part, value: Value): boolean => values.some((one) => sameValue(one, value));
   const shows = (read: Part, writer: number): boolean => writesTo(writer, read).some((value) => has(read, value));
   const hasSeen = (reader: number, writer: number): boolean =>
     reader !== writer && reads(reader).some((read) => shows(read, writer));
@@ -40,6 +39,8 @@ export function isFracturedRead(
   };
   return isCycle(cycle) && cycle.every(holds);
 }
+
+const has = ({ values }: Part, value: Value): boolean => values.some((one) => sameValue(one, value));
 
 /** Only an acknowledged transaction has reads. */
 function parseParts({ f, type, key, input, output }: Operation, isOfLists: boolean): readonly Part[] {
