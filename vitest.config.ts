@@ -28,7 +28,8 @@ export default defineConfig(({ mode }) => {
   const samples = process.env['SAMPLES'] ?? (mode === 'random' ? 'many' : 'more');
   const slow = endings !== '';
   const others = slow ? [] : ['**/*.{slow,extended,random}.test.ts'];
-  // Slow tests start clusters and threads, which need a core of their own. By default, vitest leaves one core free.
+  // Fast tests use all cores. Slow tests keep vitest's default of one free core, because they start clusters and
+  // threads that need it.
   const programs = { sequence: { groupOrder: 1 }, ...(slow ? {} : { maxWorkers: '100%' }) };
   const project = (
     name: string,

@@ -52,7 +52,7 @@ function formatCell(codes: readonly (number | undefined)[]): string {
 }
 
 const patterns = flags.patterns.split(',');
-// Patterns alternate, so that they share the same load on the machine.
+// Interleave the patterns, so that other load on the machine affects them equally.
 const runs = Array.from({ length: Number(flags.seeds) }, (_, index) => index + 1).flatMap((seed) =>
   cases.flatMap((title) => patterns.map((pattern) => ({ title, pattern, seed }))),
 );

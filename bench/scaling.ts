@@ -10,7 +10,10 @@ import { type Figure, measure } from './figure.ts';
 const seedsPerThread = 60;
 const withoutComparison = { runsTwice: () => false, needsHash: () => false };
 
-/** Explores Raft on one new thread, including its start and warm-up. `mixed` always draws the same plans. */
+/**
+ * Measures `explore` for Raft on one new thread, including its startup and warm-up. The `mixed` search draws the same
+ * plans every time.
+ */
 export async function exploreFigure(): Promise<Figure> {
   const chosen = simulated();
   const draw = createSwarm({ system: 'raft', nemesis: 'all', seed: 1, liveness: true }, chosen, catalogue, 'mixed');

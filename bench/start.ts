@@ -33,7 +33,7 @@ export function startLines(): readonly string[] {
 function measureCpuSeconds(args: readonly string[]): number {
   const script = 'TIMEFORMAT="%U %S"; { time "$@" >/dev/null 2>&1; } 2>&1; true';
   const cwd = fileURLToPath(new URL('../../', import.meta.url));
-  // An installed package does not compare its sources with the build.
+  // Skip the check for a stale build, as an installed package does.
   const env = { ...process.env, HARNESS_BUILT: cwd };
   const [user = 0, system = 0] = execFileSync('bash', ['-c', script, 'bash', ...args], { cwd, env, encoding: 'utf8' })
     .split(' ')

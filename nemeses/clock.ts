@@ -1,6 +1,6 @@
 /**
- * Clock faults. The step sizes are commonly tested ones, ranging from the error of a poorly synchronized machine to
- * that of a wrong time zone. Only drift also affects the monotonic clock, which drives timers.
+ * Clock faults. The step sizes are those commonly used in tests, from the error of a poorly synchronized clock to a
+ * wrong time zone. Drift is the only fault that also affects the monotonic clock, which drives timers.
  */
 import { type Duration, milliseconds, nanoseconds } from '../src/core/time.ts';
 import { choose, describeNodes } from '../src/nemesis/targets.ts';

@@ -25,7 +25,10 @@ function likelyWriters(view: NemesisView): NemesisView['nodes'] {
   );
 }
 
-/** A leader without a term is not elected. Once it has crashed, the other targets would get no writes. */
+/**
+ * Returns only the leader if it is among `nodes` and is fixed (has no term), and otherwise all of `nodes`. A fixed
+ * leader is never replaced, so after its crash the other targets would get no writes.
+ */
 function soleIfFixedLeader(nodes: NemesisView['nodes'], view: NemesisView): NemesisView['nodes'] {
   const leader = primary(view);
   return leader !== null && nodes.includes(leader) && view.inspections.get(leader)?.term === undefined

@@ -1,7 +1,7 @@
 /**
- * Changes the membership or the leader of a running cluster. A fault either removes one node, which is added again when
- * the fault ends, or asks the leader to transfer leadership, as before maintenance. Both need a majority, so a fault is
- * planned only if a majority is healthy before and after it.
+ * Changes the membership or the leader of a running cluster. A fault either removes one node until the fault ends, or
+ * asks the leader to transfer leadership, as an operator would before maintenance. Both changes need a majority, so a
+ * fault is planned only if a majority is healthy before and after the change.
  */
 import { largestConnectedGroup } from '../src/nemesis/bounds.ts';
 import { describeNodes, chooseByRole, primary, untouchedBy } from '../src/nemesis/targets.ts';
@@ -14,7 +14,9 @@ const majority = (count: number): number => Math.floor(count / 2) + 1;
 const removedNodes = ({ active }: NemesisView): ReadonlySet<Nodes[number]> =>
   new Set(active.flatMap(({ fault }) => (fault.kind === 'membership' && fault.leads !== true ? [fault.node] : [])));
 
-/** Returns the members that can be removed while keeping a majority of the members healthy, both before and after. */
+/**
+ * Returns the members that can be removed. A majority of the members must be healthy both before and after the removal.
+ */
 function removableNodes(view: NemesisView): Nodes {
   const { nodes, active } = view;
   const faults = active.map(({ fault }) => fault);
@@ -92,8 +94,8 @@ const request: ChurnHook = (free, view, { variants }) => {
   const inspection = currentLeader === null ? undefined : inspections.get(currentLeader);
   const isTransferring = faults.some((fault) => fault.kind === 'membership' && fault.leads === true);
   if (inspection === undefined || able === undefined || isTransferring) return null;
-  // The forked stream gives the same result throughout a run, so a run uses either transfers or membership changes. A
-  // leader cannot transfer leadership during a membership change.
+  // This fork draws the same number every time in a run, so a run uses either leadership transfers or membership
+  // changes. A leader cannot transfer leadership during a membership change.
   if (variants.includes(transfer) && random.fork('hands over').chance(0.25)) {
     const planned = transfer.plan(view);
     return planned?.fault.kind === 'membership' ? { ...planned, fault: { ...planned.fault, hasty: true } } : null;

@@ -89,9 +89,9 @@ const drawMessageFilter = (random: NemesisView['random']): MessageFilter => ({
 });
 
 /**
- * Holds the node's outgoing frames, incoming frames or both, or delays them by up to twice the system's longest
- * timeout, so that they are stale on arrival. Half of the time it affects only some message types, so that other
- * messages overtake them.
+ * Makes the node's outgoing frames, incoming frames or both arrive stale, by holding them or by delaying them for up to
+ * twice the system's longest timeout. Half of the time, only some message types are affected, so that other messages
+ * overtake them.
  */
 const shortFault: Nemesis['shortFault'] = (node, view, { pace }) => {
   const { nodes, random } = view;

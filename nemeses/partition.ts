@@ -117,8 +117,8 @@ const ofRole = (role: string): NemesisVariant => ({
 });
 
 /**
- * Cuts the node off in one or both directions: from all other nodes, from a single node, or together with a group of up
- * to half of the nodes.
+ * Cuts links in one or both directions. The node is separated from all other nodes or from a single peer, or is
+ * isolated as part of a group of up to half of the nodes.
  */
 const shortFault: Nemesis['shortFault'] = (node, view, { isStore }) => {
   const { nodes, random } = view;

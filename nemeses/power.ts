@@ -15,7 +15,10 @@ const planPowerLoss = (nodes: NemesisView['nodes'], view: NemesisView): PlannedF
   nodes,
 });
 
-/** A disk that is full or slow cannot be detached. */
+/**
+ * The fault kinds that rule out a power failure on the same node. Disk faults are included because a full or slow disk
+ * cannot be detached.
+ */
 const conflicting = ['kill', 'pause', 'disk'] as const;
 
 const availableNodes = (view: NemesisView): NemesisView['nodes'] => untouchedBy(conflicting, view);

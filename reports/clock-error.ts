@@ -1,4 +1,4 @@
-/** Describes the clock error of a run whose system relies on a bound on it. */
+/** Describes the clock error of a run whose system assumes bounded clock error. */
 import { formatDuration } from '../src/core/time-format.ts';
 import type { ClockOffset } from '../src/report/incident.ts';
 import type { ClockErrorReport } from '../src/report/run-report.ts';

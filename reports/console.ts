@@ -173,7 +173,8 @@ function replicaLines(run: RunReport): readonly string[] {
   const { convergence } = run;
   if (convergence === undefined) return [];
   const { valid, agreed, keys, lost } = convergence;
-  // Both counts are lower bounds, so a smaller one would only seem to contradict the list of lost writes.
+  // `lost` and `listed` are both lower bounds. Show `lost` only if it is larger, or it would seem to contradict the
+  // list of lost writes.
   const listed = findLoss(run)?.lostWrites?.count ?? 0;
   return [
     ...(valid === false ? [`the nodes agree on ${formatCount(agreed)} of ${pluralize(keys, 'key')}`] : []),
@@ -303,7 +304,7 @@ function incidentLines(run: RunReport): readonly string[] {
     locateIncident(first, run),
     ...(count === undefined ? [] : [`the same error occurred ${pluralize(count, 'time')}`]),
     ...(weakest === undefined ? [] : [`this also violates a weaker model: ${sanitize(modelNoun(weakest))}`]),
-    // The keys of a cycle belong to one violation.
+    // A cycle spans several keys but is a single violation, so its keys are not counted.
     ...(keyCount > 1 && evidence.kind !== 'cycle' ? [`also affects ${pluralize(keyCount - 1, 'other key')}`] : []),
     ...(others.length > 0 ? [`and ${pluralize(others.length, 'more incident')}, see index.html`] : []),
   ];
@@ -326,8 +327,8 @@ function hintLines(run: RunReport): readonly string[] {
 }
 
 /**
- * Returns a line such as `at 18.94 s on n1, during partition n1 | n2 n3, after kill n2 (ended 494 ms earlier)`. Needed
- * faults are left to the line that states the cause.
+ * Returns a line such as `at 18.94 s on n1, during partition n1 | n2 n3, after kill n2 (ended 494 ms earlier)`. Omits
+ * the faults that the failure depends on, because a separate line names them as the cause.
  */
 function locateIncident(incident: Incident, run: RunReport): string {
   const { nodes, window, group } = incident;

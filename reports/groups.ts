@@ -12,7 +12,7 @@ export const groupName = (name: string): string => clip(printable(name), 40);
 export const describeGroup = ({ faults, leaderChanges }: GroupReport): string =>
   `${faults.length === 0 ? 'no fault' : pluralize(faults.length, 'fault')}, ${pluralize(leaderChanges, 'leader change')}`;
 
-/** Names up to two groups, and counts more. */
+/** Returns the names of one or two groups, or the number of groups if there are more. */
 const formatGroups = (names: readonly string[]): string =>
   names.length > 2 ? `${names.length} groups` : names.map(groupName).join(' and ');
 

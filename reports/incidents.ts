@@ -8,7 +8,7 @@ import type { FaultReport, FindingReport, ModelReport, RunReport } from '../src/
 
 export const getIncidents = (run: RunReport): readonly Incident[] => run.incidents ?? deriveIncidents(run);
 
-/** Returns the faults of an incident, starting with the faults that it needs. */
+/** Returns the faults of an incident, starting with the faults that the failure depends on. */
 export const getIncidentFaults = ({ faults }: Incident, run: Pick<RunReport, 'faults'>): readonly FaultReport[] =>
   faults.flatMap(({ id }) => run.faults.find((fault) => fault.id === id) ?? []);
 

@@ -22,8 +22,8 @@ export function getVerdict({ outcome: { kind }, plan, planCommand }: Judged): Ve
 }
 
 /**
- * Returns the outcome's reasons, except those that repeat a finding. Findings are shown as incidents, except for a
- * shortfall in availability.
+ * Returns the outcome's reasons, except those that repeat a finding, since findings are shown as incidents. An
+ * availability shortfall has no incident, so its reason is kept.
  */
 export function getReasons({ outcome, findings }: Pick<RunReport, 'outcome' | 'findings'>): readonly string[] {
   const explained = findings.flatMap(({ kind, text }) => (kind === 'availability' ? [] : text.split('\n', 1)));

@@ -45,7 +45,7 @@ const maxMarkedLength = 59;
 
 /** Formats a value as JSON, truncated to `limit` characters. A big integer is shown as its digits. */
 export function formatValue(value: Value, limit = 200): string {
-  // A short string may be a marked number, which must stay whole until its mark is removed.
+  // Do not clip a short string yet. It may be a number encoded as a marked string, which `unmarkNumbers` needs intact.
   const text = typeof value === 'string' && value.length > maxMarkedLength ? clip(value, limit) : value;
   const json = JSON.stringify(text, (_, part: unknown) => (typeof part === 'bigint' ? String(part) : part));
   return clip(printable(typeof value === 'bigint' ? String(value) : unmarkNumbers(json)), limit);

@@ -85,7 +85,10 @@ interface Settings {
   readonly hotFraction: number;
 }
 
-/** Read-only threads share the keys and their operation budgets with the other threads, so `reserve` cannot be used. */
+/**
+ * Generates the calls of all threads. `reserve` cannot be used for the read-only threads, because they share the keys
+ * and their operation budgets with the other threads.
+ */
 class RegisterCalls implements Generator {
   readonly #settings: Settings;
   readonly #keys: KeyRotation<Register>;

@@ -9,7 +9,10 @@ export interface ElementHistory {
   readonly value: Value;
   /** The add of the element. A failed add counts only if there is no other. */
   readonly add: Operation | undefined;
-  /** The acknowledged add or the read of the element that completed first. Every later read should return it. */
+  /**
+   * The first operation to complete that confirms the element: its acknowledged add, or a read that returned it. Every
+   * later read should return the element.
+   */
   readonly known: Operation | undefined;
   readonly firstPresent: Operation | undefined;
   readonly lastPresent: Operation | undefined;
@@ -22,8 +25,8 @@ type Tracked = { -readonly [field in keyof ElementHistory]: ElementHistory[field
 const elementsOf = ({ output }: Operation): readonly Value[] => (output ?? []) as readonly Value[];
 
 /**
- * Returns the acknowledged elements, then the others that were read, then the rest. `reads` must be successful, and
- * both lists must be sorted by invocation.
+ * Returns the history of each element: first the acknowledged elements, then the others that were read, then the rest.
+ * `reads` must be successful, and both lists must be sorted by invocation.
  */
 export function traceElements(adds: readonly Operation[], reads: readonly Operation[]): readonly ElementHistory[] {
   const elements = new Map<string | number, Tracked>();

@@ -3,8 +3,8 @@ import type { EventualAnalysis } from 'knossos-ts';
 import type { Settlement } from '../src/generators/workload.ts';
 
 /**
- * A key that tested nothing, such as the newest one, does not count. `describe` returns the clause for a violated key,
- * and `passed` is the clause for a valid run.
+ * Merges the verdicts of all keys. A key that tested nothing, such as the newest one, is ignored. `describe` returns
+ * the clause for a violated key, and `passed` is the clause for a valid run.
  */
 export function mergeSettlements<Analysis extends EventualAnalysis>(
   keys: readonly Analysis[],

@@ -53,7 +53,7 @@ async function routing(): Promise<void> {
     overhead = report.durations.setup + report.durations.check;
     return report.messages?.all ?? 0;
   });
-  // The run's own clock stands still while the harness lags, so it would overstate the rate.
+  // Use wall-clock time. The run's own clock stops while the harness lags, so it would overstate the rate.
   const rate = Math.floor(figure.count / (figure.seconds - overhead));
   const perCpu = `${formatCount(Math.floor(perCpuSecond(figure)))} per CPU second of the harness`;
   printResult('routing', `${formatCount(rate)} messages per second (target 20,000); ${perCpu}`, rate >= 20_000);
@@ -70,8 +70,8 @@ function distance(...operations: readonly [Operation, Operation]): number {
 }
 
 /**
- * Returns the sorted stable latencies that these calls would have if each hop took exactly the latency and nothing else
- * took time. The stable latency of a broadcast lasts until the start of the last read that misses it.
+ * Returns the ideal stable latency of each broadcast, sorted, assuming that each hop takes exactly `hopMs` and nothing
+ * else takes time. A broadcast's stable latency is the time until the start of the last read that misses it.
  */
 function theoreticalLatencies(operations: readonly Operation[]): readonly number[] {
   const reads = operations.filter(({ f }) => f === 'read');

@@ -54,7 +54,8 @@ async function build(output: string, edits: readonly Edit[]): Promise<Program> {
       try {
         return (await start(plan)) as CampaignResult;
       } catch (error) {
-        // A mutation can make the system's state grow exponentially. No checker has detected it, so this is a miss.
+        // A mutation can make the system's state grow exponentially. Running out of memory counts as a miss, because no
+        // checker detected the bug.
         if (edits.length === 0 || !isOutOfMemory(error)) throw error;
         return { seeds: 0, inconclusive: 0, cpuSeconds: plan.cpuSeconds, found: null };
       }

@@ -6,15 +6,16 @@ export interface Cell {
   readonly name: string;
   readonly summary: string;
   /**
-   * Creates the history as an array or as a stream. A stream is generated again in each run, so that cost is measured
-   * separately.
+   * Creates the history as an array or as a stream. A stream is regenerated in each run, so the cost of generating it
+   * is measured separately.
    */
   readonly make: () => Iterable<HistoryEvent>;
   readonly valid: boolean;
   /** The target time in seconds. Cells without a target are only for comparison. */
   readonly target?: number;
   /**
-   * Reduces the number of runs and raises the heap limit, since as an array the history exceeds Node's default heap.
+   * Whether the history exceeds Node's default heap when stored as an array. Such a cell gets fewer runs and a higher
+   * heap limit.
    */
   readonly isLarge?: boolean;
 }

@@ -37,7 +37,7 @@ function measure(...args: readonly string[]): { seconds: number; mebibytes: numb
 
 interface Row {
   readonly title: string;
-  /** `all`: `--models all`, which finds the isolation levels. */
+  /** The data type to check, or `all` to pass `--models all`, which finds the isolation levels. */
   readonly model: DataTypeName | 'all';
   readonly runs: number;
   /** The file to check. Default: the JSON lines file. */

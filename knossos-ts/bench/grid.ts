@@ -125,7 +125,9 @@ async function measureMedian(
   return { cpu: median('cpu'), clock: median('clock'), result };
 }
 
-/** Decides the verdict without explaining a violation, unless the chain-zone engine explains it anyway. */
+/**
+ * Computes only the verdict. Violations are not explained, except by the chain-zone engine, which always explains them.
+ */
 function decide(events: readonly HistoryEvent[]): Result {
   const timing = { ties: 'concurrent' } as const;
   const router = new Router(events, { model: 'cas-register', initial: null, wantsWitness: false, timing });

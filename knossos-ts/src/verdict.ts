@@ -40,8 +40,9 @@ export interface Analysis {
 export interface Counterexample extends Omit<Evidence<never>, 'cycle'> {
   readonly key: Value;
   /**
-   * The id of the first impossible operation, which is one of `operations`. The history up to its return has a legal
-   * order only if its result is ignored. If the budget ran out or `shortage` is set, this may be a later operation.
+   * The id of the first impossible operation, which is among `operations`. The history up to that operation's return
+   * has a legal order only if the operation's result is ignored. If the budget ran out or `shortage` is set, this may
+   * be the id of a later operation.
    */
   readonly impossible: number;
   /**
@@ -56,18 +57,18 @@ export interface Counterexample extends Omit<Evidence<never>, 'cycle'> {
   /** Other orders that a reader might try, and why each is illegal. */
   readonly alternatives: readonly { readonly title: string; readonly why: string }[];
   /**
-   * The ids of operations that the proof treats as plain writes. There is no legal order whatever value they observed,
-   * so the sources of those values are omitted. Absent if there are none.
+   * The ids of operations that the proof treats as plain writes. The violation does not depend on the values that they
+   * observed, so the writers of those values are omitted. Absent if there are none.
    */
   readonly cut?: readonly number[];
   /**
-   * A value that the offending operation saw before any write could explain it. If the object started with this value,
-   * the operation is legal; pass the value to the check as `initial`.
+   * A value that the offending operation observed before any write could have produced it. If the object started with
+   * this value, the operation is legal; pass the value to the check as `initial`.
    */
   readonly initial?: Value;
   /**
-   * The id of an operation that is recorded as failed, although the offending operation saw its value. If it merely got
-   * no response, it may have taken effect and should be recorded as `info`.
+   * The id of an operation that is recorded as failed, although the offending operation observed its value. If the
+   * failed operation merely got no response, it may have taken effect and should be recorded as `info`.
    */
   readonly failed?: number;
   /**
@@ -79,15 +80,18 @@ export interface Counterexample extends Omit<Evidence<never>, 'cycle'> {
   readonly shortage?: WriteShortage;
 }
 
-/** A register changed to a value more often than that value can have been written. Operations are given by id. */
+/**
+ * Evidence that a register changed to a value more often than the value could have been written. Operations are given
+ * by id.
+ */
 export interface WriteShortage {
   readonly value: Value;
   /**
-   * Disjoint intervals, in order. In each, `before` left another value and returned, and then `after` was called and
-   * observed `value`. Each interval therefore needs a write of its own.
+   * Disjoint intervals, in order. In each interval, `before` returned with the register at a different value, and then
+   * `after` was called and observed `value`. Each interval therefore needs its own write.
    */
   readonly changes: readonly { readonly before: number; readonly after: number }[];
-  /** All operations that can have written the value in any of the intervals. There are fewer of them than intervals. */
+  /** All operations that may have written the value in any of the intervals. There are fewer writers than intervals. */
   readonly writers: readonly number[];
 }
 

@@ -18,7 +18,7 @@ import { type Tone, mark } from './marks.ts';
 /** Keeps the page below 3 MB, and the list below the maximum element height of Firefox. */
 const pageBudget: Budget = { characters: 2_200_000, operations: 600_000 };
 
-/** The linearizations get this many characters, plus those that the operations leave unused. */
+/** The character budget for the linearizations. They also get any budget that the operations leave unused. */
 const orderCharacters = 300_000;
 
 export interface ShownHistory {
@@ -92,7 +92,7 @@ function introduction({ shown, isComplete }: Fitted, total: number, concurrency:
   return `Showing ${formatCount(shown)} of ${pluralize(total, 'operation')}, ${order} ${kept}`;
 }
 
-/** Limits the data of a counterexample that spans much of the history. */
+/** The maximum number of counterexamples, and of operations in each. A counterexample may span much of the history. */
 const maxCited = 200;
 
 function card(shown: ShownHistory, packed: string, { characters }: Budget): Markup {

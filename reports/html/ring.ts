@@ -63,7 +63,7 @@ export function ringSection({ brokenRing }: Pick<RunReport, 'brokenRing'>): Cont
 
 const label = (node: string): string => clip(printable(node), 12);
 
-/** Hashed positions can be too close to tell apart, so only their order is kept. */
+/** Spaces the nodes evenly in ring order, because their hashed positions can be too close to tell apart. */
 const placeNodes = ({ nodes }: BrokenRing): readonly PlacedNode[] =>
   nodes
     .toSorted((one, other) => one.position - other.position)
@@ -74,7 +74,7 @@ const placeNodes = ({ nodes }: BrokenRing): readonly PlacedNode[] =>
       angle: (2 * Math.PI * index) / all.length,
     }));
 
-/** Follows the successors to a cycle or a dead end, and returns the index of its first node. */
+/** Follows successor pointers to a cycle or a dead end, and returns the lowest index among the nodes that form it. */
 function findEnd(start: PlacedNode, all: readonly PlacedNode[]): number {
   const path = new Set([start]);
   let last = start;

@@ -1,4 +1,7 @@
-/** Linearizes the keys of a history for its page, within a budget, and packs the orders that `orders.ts` reads. */
+/**
+ * Linearizes the keys of a history for its page, within a budget, and packs the resulting orders for `orders.ts` to
+ * read.
+ */
 import {
   type DataTypeName,
   type Linearization,
@@ -28,7 +31,9 @@ interface CheckedOperations {
   readonly isWhole: boolean;
   /** The keys to linearize first, in case the budget is too small for all keys. */
   readonly firstKeys: readonly Value[];
-  /** Whether the check reached this verdict too. The page must not claim more than the check did. */
+  /**
+   * Whether the check reached the same verdict for the key. The page must not claim more than the check established.
+   */
   readonly isConfirmed: (key: Value, valid: boolean) => boolean;
 }
 

@@ -1,4 +1,4 @@
-/** Packs as many operations of a run as fit into its page, and chooses which to include if not all of them fit. */
+/** Packs a run's operations into its page, and selects a subset if they do not all fit. */
 import { type OperationColumns, flags, outcomes } from './columns.ts';
 import { lowerBound } from './lower-bound.ts';
 import { pack } from './pack.ts';
@@ -27,7 +27,8 @@ export function fit(run: WholeRun, windows: readonly Window[], budget: Budget): 
     if (packed.length <= budget.characters || shown === 0) {
       return { packed, shown, isComplete: chosen?.isComplete ?? true };
     }
-    // Notable operations take more space than others, so the estimate may be too high and need another round.
+    // Notable operations take more space than others, so this estimate may still be too high. The loop then tries
+    // again.
     shown = Math.floor(shown * Math.min(0.9, (0.98 * budget.characters) / packed.length));
   }
 }
@@ -46,9 +47,9 @@ export interface Selection {
 }
 
 /**
- * Chooses `count` operations. Impossible operations come first, then the other notable ones: failed, indeterminate,
- * marked, or inside a window. Half of the remaining budget goes to their nearest neighbors, and the other half is
- * spread evenly over the run.
+ * Chooses `count` operations. Impossible operations come first, then other notable operations: failed, indeterminate,
+ * marked, or inside a window. Half of the remaining budget goes to the nearest neighbors of notable operations, and the
+ * other half is spread evenly over the run.
  */
 export function chooseOperations(columns: OperationColumns, windows: readonly Window[], count: number): Selection {
   const { length, marked } = columns;

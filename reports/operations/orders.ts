@@ -35,7 +35,7 @@ export interface Orders extends Pick<OrdersHeader, 'isWhole' | 'whyNone'> {
   readonly orders: readonly Order[];
 }
 
-/** Returns the index of its order for each step of all orders. */
+/** For each step of the concatenated orders, returns the index of the order that the step belongs to. */
 export function orderOfSteps(orders: readonly OrderHeader[]): Uint32Array {
   const indexes = new Uint32Array(orders.reduce((sum, { length }) => sum + length, 0));
   let start = 0;

@@ -64,8 +64,8 @@ function encodeKeys({ index }: NamedColumn): Float64Array {
 }
 
 /**
- * Encodes a latency in nanoseconds as 8 * digits + exponent, or as -1 if the operation never completed. It keeps the
- * resolution of times, and at least the three significant digits that reports show.
+ * Encodes a latency in nanoseconds as 8 * digits + exponent, or as -1 if the operation never completed. The result is
+ * at least as precise as the packed times, and keeps at least the three significant digits that reports show.
  */
 function encodeLatency(seconds: number, maxZeros: number): number {
   if (seconds === Infinity) return -1;

@@ -48,7 +48,7 @@ export function annotationRows({
   ];
 }
 
-/** The leaders of further groups would leave no room for the plot. */
+/** The maximum number of groups whose leaders are shown. More would leave no room for the plot. */
 const maxGroups = 4;
 
 /** Gives each replication group its own rows. */
@@ -92,7 +92,7 @@ export const rowHeight = 17;
 /** The id of the invisible axis that reserves space for the rows. */
 export const rowsAxis = 'rows';
 
-/** With more leader changes than this in view, their lines are omitted because they would hide the plot. */
+/** If more leader changes than this are in view, their lines are omitted so that they do not hide the plot. */
 const maxLeaderLines = 40;
 
 export function annotationsPlugin(run: PlottedRun, look: Appearance): Plugin {

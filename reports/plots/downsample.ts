@@ -1,7 +1,6 @@
 /**
- * Downsamples the latency plot without changing its appearance: of several operations of the same kind in the same grid
- * cell, only one is drawn. Marked operations and operations near incidents are always drawn, as are failures unless
- * there are too many.
+ * Downsamples the latency plot without changing its appearance, by drawing only one operation of each kind per grid
+ * cell. Marked operations and operations near incidents are always drawn. So are failures, unless there are too many.
  */
 import { type OperationColumns, outcomes } from '../operations/columns.ts';
 import { lowerBound } from '../operations/lower-bound.ts';

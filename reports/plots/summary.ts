@@ -75,9 +75,9 @@ function countCompleted(
 const slicesPerBucket = 10;
 
 /**
- * Returns the availability of one operation type per bucket, averaged over its slices. The availability of a slice is
- * the number of successes divided by the number of operations that completed in it or waited throughout it. Slices
- * without operations are ignored.
+ * Returns the availability of one operation type per bucket, averaged over the bucket's slices. A slice's availability
+ * is the number of successes divided by the number of operations that completed in the slice or were pending throughout
+ * it. Slices without operations are ignored.
  */
 function computeAvailability(
   { invoked, latency, f, type }: OperationColumns,
@@ -116,8 +116,8 @@ const [minOperations, maxBuckets] = [20, 125] as const;
 const tolerance = 1e-9;
 
 /**
- * Returns a round bucket width in seconds, such that most buckets have enough operations for a quantile and none is too
- * narrow to see.
+ * Returns a round bucket width in seconds. The width gives most buckets enough operations for a quantile, and keeps
+ * every bucket wide enough to see.
  */
 export function bucketWidth({ from, to }: TimeSpan, operations: number): number {
   const minWidth = (to - from) * Math.max(1 / maxBuckets, minOperations / Math.max(operations, minOperations));

@@ -22,13 +22,14 @@ export const formatHeading = ({ title, brief }: Pick<Named, 'title' | 'brief'>):
   `${firstLine(title, 120)}: ${firstLine(brief, 120)}`;
 
 /**
- * Returns the row's sentence with a note such as `(first of 13 failures; 7 of 20 seeds run)`, followed by the cause if it
- * is known. The shrunk run is described if there is one. Returns an empty string if the row has no sentence.
+ * Returns the row's sentence with a note such as `(first of 13 failures; 7 of 20 seeds run)`, followed by the cause if
+ * it is known. Uses the sentence and cause of the shrunk run if there is one. Returns an empty string if the row has no
+ * sentence.
  */
 export function formatSentence(row: Pick<RunSummary, 'sentence' | 'cause' | 'failures' | 'seeds' | 'shrunk'>): string {
   const { seeds, shrunk } = row;
   const { sentence, cause } = shrunk ?? row;
-  // The other failures of the original run are not in the shrunk run.
+  // The shrunk run lacks the original run's other failures, so count only failed seeds.
   const failures = shrunk === undefined ? row.failures : seeds.failed;
   if (sentence === null) return '';
   const noun = seeds.failed > 1 ? 'failed seeds' : 'failures';

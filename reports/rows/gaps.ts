@@ -46,6 +46,6 @@ export const gapHeading = ({ titles, brief }: GapGroup): string =>
 /** Returns the display text for a stored `Gap.brief`. */
 export const gapLabel = (brief: Gap['brief']): string => (brief === 'not kept' ? 'not saved' : brief);
 
-/** Formats the reason for a gap, followed by the command that fills it. */
+/** Formats the reason for a gap, followed by the command that produces the missing result. */
 export const gapText = ({ sentence, repeat }: Pick<Gap, 'sentence' | 'repeat'>): string =>
   [printable(sentence), ...(repeat === null ? [] : [`continue: ${printable(repeat)}`])].join('\n');

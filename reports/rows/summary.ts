@@ -30,7 +30,8 @@ export function summarizeRun(run: RunReport, folder: string | null = run.name): 
     ...(run.versions.store === undefined ? {} : { version: run.versions.store }),
     seeds: { first: plan.seed, count: 1, failed: outcome.exitCode === 1 ? 1 : 0 },
     startedAt,
-    // A report does not record the wall-clock time of the simulation itself. A command that ran it replaces this value.
+    // Reports do not record the wall-clock time of a simulation. The command that ran the simulation overwrites this
+    // value.
     seconds: durations.setup + (plan.environment === 'sim' ? 0 : durations.run) + durations.check,
     kind: outcome.kind,
     exitCode: getVerdict(run) === 'valid' ? outcome.exitCode : rowExitCode(outcome, plan.bug),
@@ -53,7 +54,9 @@ export function summarizeShrunkRun(run: RunReport, folder: string): ShrunkSummar
   return { folder, sentence, ...(cause === undefined ? {} : { cause }), during, before, after, isComplete };
 }
 
-/** A script is a plan of its own, so that its result is not compared with runs of the same options. */
+/**
+ * A script counts as a separate plan, so that its result is not compared with ordinary runs that have the same options.
+ */
 function identifyReport(run: RunReport): Identity {
   const { plan, command, planCommand } = run;
   const identity = identifyRun(
@@ -141,7 +144,8 @@ function labelOutcome(run: RunReport): string {
 
 /**
  * Describes the faults and leaders at the time of an incident, such as `partition n3 | n1 n2; n1 is the leader (since
- * 6.50 s), n3 still acts as leader`. Returns null if there were none. Needed faults are left to `cause`.
+ * 6.50 s), n3 still acts as leader`. Returns null if there were none. Omits the faults that the failure depends on,
+ * because `cause` names them.
  */
 function describeCircumstances(incident: Incident, run: Pick<RunReport, 'faults' | 'roles'>): string | null {
   const faults = getIncidentFaults(incident, run)

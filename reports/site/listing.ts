@@ -17,7 +17,7 @@ export interface ListedRow {
    * exists.
    */
   readonly page: string | null;
-  /** The URL of the page of the run as found, or null if that page does not exist. */
+  /** The URL of the page of the original, unshrunk run. Null if that page does not exist. */
   readonly original: string | null;
   /** The URLs of the other runs in this row. */
   readonly others: readonly string[];

@@ -13,8 +13,8 @@ import type { ListedRow, Listing } from './listing.ts';
 const freshDays = 14;
 
 /**
- * Returns the latest row of each plan, newest first. Partial reruns are ignored, since one passing seed does not clear
- * the failures of many.
+ * Returns the latest row of each plan, newest first. Partial reruns are ignored, because a single passing seed does not
+ * clear the failures of a larger batch.
  */
 export function latestPerPlan({ commands }: Listing): readonly ListedRow[] {
   const last = new Map<string, ListedRow>();

@@ -12,13 +12,13 @@ const maxRuns = 30;
 const maxExpanded = 12;
 const maxPlans = 200;
 
-/** Returns the rows of each plan that ran more than once, oldest to newest. The argument `first` orders the plans. */
+/** For each plan that ran more than once, returns its rows from oldest to newest. Plans are in the order of `first`. */
 function planHistories({ commands }: Listing, first: readonly ListedRow[]): readonly (readonly ListedRow[])[] {
   const lines = new Map<string, ListedRow[]>(first.map(({ change }) => [change.line, []]));
   for (const { rows } of commands) {
     for (const one of rows) {
       const line = lines.get(one.change.line);
-      // A resumed command repeats the rows of the interrupted one.
+      // Skip duplicates, because a resumed command's record repeats the rows of the interrupted command.
       if (line !== undefined && line.length < maxRuns && line.at(-1)?.row.startedAt !== one.row.startedAt)
         line.push(one);
     }

@@ -307,7 +307,7 @@ export function withIncident({ run, history }: Fixture, change: Partial<Incident
   return { run: { ...run, incidents }, history };
 }
 
-/** Returns the `violated` run as if shrinking had shown that it needs its partition. */
+/** Returns the `violated` run as if shrinking had shown that the failure depends on the partition. */
 export function shrunkViolation(): Fixture {
   const fixture = violated();
   return withIncident(fixture, {

@@ -45,7 +45,7 @@ function event(operation: WrittenOperation, index: number, at: number, starts: b
   return { ...base, type, value: input, error: { code: type === 'fail' ? 11 : 0, text: 'no leader' }, ...answered };
 }
 
-/** Generates correct reads of a key, so that the operations of a counterexample are not the only ones on it. */
+/** Generates correct reads of a key, so that the key has other operations besides those of the counterexample. */
 export function bystanders(
   key: Value,
   valueAt: (seconds: number) => Value,

@@ -43,11 +43,11 @@ const readOnlyCodes = new Set(['EACCES', 'EPERM', 'EROFS']);
 async function buildOnce(root) {
   requirePackages(root);
   const stamp = join(root, stampFile);
-  // Without a stamp, an interrupted build counts as unfinished.
+  // Remove the stamp first, so that an interrupted build counts as unfinished.
   rmSync(stamp, { force: true });
   const inputs = hashInputs(root);
   const results = await compile(root);
-  // Renamed into place, because other processes may read it at any time.
+  // Write the stamp atomically with a rename, because other processes may read it at any time.
   writeFileSync(`${stamp}.new`, JSON.stringify({ inputs, results, resultsHash: hashFiles(root, results) }));
   renameSync(`${stamp}.new`, stamp);
 }

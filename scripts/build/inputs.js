@@ -1,4 +1,4 @@
-/** The inputs of a build. Compares contents and not file times, which npm, git and CI caches change. */
+/** The inputs of a build. Changes are detected by content, because npm, git and CI caches alter file times. */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';

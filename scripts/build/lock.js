@@ -40,7 +40,7 @@ function tryAcquire(path) {
     writeSync(file, String(process.pid));
     return true;
   } catch (error) {
-    // The disk is probably full. A lock without an owner would block all later builds.
+    // The disk is probably full. Remove the lock, because a lock without an owner would block all later builds.
     rmSync(path, { force: true });
     throw error;
   } finally {
@@ -77,7 +77,7 @@ function readOwner(path) {
 
 /** @param {number} pid */
 function isAlive(pid) {
-  // In containers, every command may have the same process id.
+  // A lock with our own id is stale: in containers, every command may have the same process id.
   if (pid === process.pid) return false;
   try {
     return process.kill(pid, 0);

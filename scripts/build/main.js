@@ -4,7 +4,7 @@ import { orExit } from './for-command.js';
 import { compareOutputs } from './outputs.js';
 import { checkout, isUpToDate } from './up-to-date.js';
 
-// Only this script compares the output files. Other commands skip that, because it takes as long as reading all
+// Only this script checks the output files. Other commands skip the check, because it takes as long as reading all
 // sources.
 const isComplete = () => {
   const { missing, stale } = compareOutputs(checkout);

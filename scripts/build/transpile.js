@@ -22,7 +22,7 @@ export async function transpile(root) {
   for (const { path, module } of listSources(root)) {
     if (module === null) continue;
     const text = readFileSync(join(root, path), 'utf8');
-    // Without an import or export, all variables of the file would be declared as globals.
+    // Force the file to be a module. Without an import or export, all its variables would be declared as globals.
     const result = transformSync(path, /^(?:import|export) /m.test(text) ? text : `${text}\nexport {};`, {
       tsconfig: false,
       sourceType: 'module',

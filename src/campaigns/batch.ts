@@ -128,8 +128,9 @@ function findCoverageGaps(
 }
 
 /**
- * Turns the outcome into a finding if rerunning a seed produced a different trace. A violation is left as it is. If
- * `limit` explains that the system is not to blame, a failure is left as it is, and any other outcome becomes unknown.
+ * Turns the outcome into a finding if rerunning a seed produced a different trace. A violation is left unchanged. If
+ * `limit` is set, it explains why the system is not to blame: a failure then remains a failure, and any other outcome
+ * becomes unknown.
  */
 export function checkRerun(
   report: BatchReport,

@@ -10,15 +10,18 @@ export interface Seeds {
   /** Whether to continue after a seed has failed. */
   readonly keepGoing?: boolean;
   /**
-   * Whether to try a few more seeds after a node has exited. An exit ends the run of a node program, and may thereby
-   * hide a violation. The totals then list any other failure first, followed by the first exit.
+   * Whether to try a few more seeds after a node has exited. An exit ends the run of a node program, and may therefore
+   * hide a violation. The totals then list other failures first, followed by the first exit.
    */
   readonly looksPastExits?: boolean;
   /** Once it returns true, no further seed starts. The first seed always runs. */
   readonly isOutOfTime?: (() => boolean) | undefined;
 }
 
-/** The search past exits ends this many seeds after the first one, or if this many seeds, and at least half, have one. */
+/**
+ * Limits `looksPastExits`. The search ends `seeds` seeds after the first exit, or once at least `exits` seeds and half
+ * of all seeds have failed.
+ */
 export const pastExits = { seeds: 60, exits: 8 } as const;
 
 /** Whether the seed failed only because a node exited. */
@@ -38,9 +41,9 @@ const maxAhead = 1_000;
 
 /**
  * Distributes the seeds, in order, over `workers` until a seed fails or the signal aborts. The totals end at the lowest
- * failing seed, so they do not depend on worker speed. `onResult` receives the results that count toward the
- * totals, in seed order. An error in one seed stops the others from starting. It is thrown unless a seed has failed,
- * and is then passed to `onError`.
+ * failing seed, so they do not depend on worker speed. `onResult` receives the results that count toward the totals, in
+ * seed order. If a seed throws, no more seeds start. The error is passed to `onError` if some seed has failed, and is
+ * rethrown otherwise.
  */
 export async function runSeeds(
   seeds: Seeds,

@@ -60,7 +60,7 @@ export async function configure(given: FlagValues, own: Catalogue): Promise<Conf
   };
 }
 
-/** A program that an interpreter runs is named after its script. */
+/** For an interpreted program, the system is named after the script rather than the interpreter. */
 function configureProgram(flags: FlagValues, command: ProgramSystem['command']): Configured {
   const name = basename(
     command.args.find((arg) => /^\/.*\.(?:py|rb|[cm]?[jt]s|jar|sh|clj|exs)$/.test(arg)) ?? command.path,
@@ -92,12 +92,15 @@ export async function configureForSavedRun(
   // The history of a program can be analyzed without the program.
   if (source.flag === 'bin') return configureProgram({}, { path: source.path, args: source.args ?? [] });
   requireSavedFile(source.path);
-  // The run did not use the configuration's default system, which may be a file.
+  // Override the configuration's default system, which the run did not use and which may name a file.
   if (source.flag === 'config') return await configure({ config: source.path, system: '' }, own);
   return await configure({ system: source.path, config: findSavedConfig(source) }, own);
 }
 
-/** Returns the flags with which `file` replaces one file of a saved run. The run keeps its other file, if it had two. */
+/**
+ * Returns the flags that substitute `file` for the configuration or the store file of a saved run. If the run had both,
+ * it keeps the other one.
+ */
 async function replaceFile(source: Source | null, file: string): Promise<FlagValues> {
   if (source?.flag !== 'system') return { config: file };
   const { systems = [], ...others } = await loadConfiguration(file);
@@ -107,7 +110,10 @@ async function replaceFile(source: Source | null, file: string): Promise<FlagVal
   return keepsStore ? { system: source.path, config: file } : { config: file };
 }
 
-/** A configuration that harness found by itself may be missing now, because the run may not have needed it. */
+/**
+ * Returns the saved path of the configuration. An auto-detected configuration may be missing now, which is not an error
+ * because the run may not have needed it.
+ */
 function findSavedConfig({ config }: Source): string | undefined {
   if (config === undefined || (defaultConfigFiles.includes(basename(config)) && !existsSync(config))) return undefined;
   requireSavedFile(config);

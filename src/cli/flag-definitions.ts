@@ -342,7 +342,7 @@ export const matrixFlags = ({ systems, stores, workloads, nemeses }: Choices): F
       `faults to inject, one cell each; join faults with + to combine them, as in kill,partition+kill: ${nemeses.join(', ')} (default: each except none; with --bin, partition, pause and packets)`,
     ),
     ...faultTiming,
-    // A released flag. It is parsed so that the command can refuse it with an explanation.
+    // Earlier releases accepted this flag. It is still parsed, so that the command can reject it with an explanation.
     schedule: { ...schedule, isHidden: true },
   }),
   ...load,

@@ -77,7 +77,10 @@ async function runSeed({ request, record, needsHash = true }: SeedJob): Promise<
   return { result: seedResult(finished, faultNemesisNames(test)), steps };
 }
 
-/** Shrinking an endless loop runs into it many times. The final run confirms it with the full limit. */
+/**
+ * A short step limit for trials that shrink an endless loop, since many of them hit the loop. The final run confirms
+ * the failure with the full limit.
+ */
 const trialStepLimitMs = 100;
 
 async function runTrialJob({ trial }: TrialJob): Promise<TrialResult> {
@@ -94,7 +97,8 @@ async function runJob(job: SeedJob | TrialJob): Promise<WorkerReply<SeedRun | Tr
   try {
     return { ok: true, value: await ('trial' in job ? runTrialJob(job) : runSeed(job)) };
   } catch (thrown) {
-    // This thread writes only the temporary files of programs and servers.
+    // Attribute the error to the temporary folder, because this thread writes only the temporary files of programs and
+    // servers.
     const error = isExhausted(thrown) ? machineError(thrown, inTemporary(tmpdir())) : thrown;
     const kind = error instanceof UsageError ? 'usage' : error instanceof MachineError ? 'machine' : 'internal';
     return { ok: false, error: messageOf(error), kind };

@@ -7,7 +7,7 @@ import { reportToOwner } from '../store-api/isolation.ts';
 
 async function loadSystems({ source }: HostSettings): Promise<{ readonly [name: string]: System }> {
   if (source === undefined) return stores;
-  // Loaded here, because every run pays for the start of this process.
+  // Import lazily, because this process starts once per run and should start fast.
   const { configureForSavedRun } = await import('./configuration.ts');
   return (await configureForSavedRun({ ...source, defaults: [] }, { systems: {}, workloads: {}, nemeses: {} }))
     .catalogue.systems;

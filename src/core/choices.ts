@@ -32,15 +32,17 @@ export interface Transmission {
   readonly delay: number | null;
   /** The delays of further copies. */
   readonly duplicates: readonly number[];
-  /** Reports that the message is lost after all, or takes a longer delay than any normal one. Set while recording. */
+  /**
+   * Reports that a later fault dropped the message, or delayed it beyond the normal range. Set only while recording.
+   */
   readonly revise?: ((delay: number | null) => void) | undefined;
 }
 
-/** The message that arrived at `at` arrives again `delay` later. */
+/** A duplicate delivery: the message that arrived at time `at` arrives again after `delay`. */
 export interface Replay extends Route {
   readonly at: number;
   readonly delay: number;
-  /** The number of the cluster's events that come first at that instant. Defaults to 0. */
+  /** The number of cluster events that run earlier at the same instant. Defaults to 0. */
   readonly index?: number | undefined;
 }
 

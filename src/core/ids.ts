@@ -17,5 +17,5 @@ export const processId = (number: number): ProcessId => number as ProcessId;
 export const nodeNames = (count: number, first: number = 1): readonly NodeId[] =>
   Array.from({ length: count }, (_, index) => nodeId(`n${index + first}`));
 
-/** The key of a call whose parts have their own keys, such as a transaction. It is recorded as null in a history. */
+/** The key of a call that has no single key, such as a transaction. It is recorded as null in a history. */
 export const noKey = '';

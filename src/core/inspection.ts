@@ -8,7 +8,7 @@ export interface Inspection {
   readonly term?: number;
   /** Whether the node considers itself the primary. Default: true if its role is `leader`. */
   readonly leads?: boolean;
-  /** False while the configuration of the node's term has not taken effect, so that no node leads it. */
+  /** False until the configuration of the node's term has taken effect. The term has no leader until then. */
   readonly active?: boolean;
   /**
    * The replication groups that the node belongs to, such as shards. Each has its own leader and terms, so `term` is

@@ -23,8 +23,8 @@ const exactPrefix = 'harness/number:';
 const markedNumber = /"harness\/number:([\d.eE+-]+)"/g;
 
 /**
- * Marks a number that JavaScript would change, such as a 64-bit id or `1.0`. It travels as a string with a prefix, so
- * that distinct ids stay distinct and the recipient reads the digits that the sender wrote.
+ * Encodes a number that JavaScript would alter, such as a 64-bit id or `1.0`, as a string with a prefix. Distinct ids
+ * thus stay distinct, and the recipient reads exactly the digits that the sender wrote.
  */
 export const markNumber = (digits: string): string => `${exactPrefix}${digits}`;
 

@@ -84,7 +84,10 @@ export function formatRecovery(survived: number, cut: number, written: number | 
   return `${records}${pluralize(written ?? survived, 'record')} survived${torn}`;
 }
 
-/** Describes a call of `Effects.presumeDead`. The control node learns the suspicions of real nodes from this line. */
+/**
+ * Describes a call of `Effects.presumeDead`. On real nodes, the control node parses this line to learn which nodes are
+ * suspected.
+ */
 export const formatSuspicion = (suspect: string, life: number): string =>
   `presumed ${suspect} dead (incarnation ${life})`;
 
@@ -121,7 +124,8 @@ export function logReader(node: NodeId, startedAt: number): (line: string) => Lo
     if (name === node) {
       at = instant(Math.round(Number(time) * 1e9));
       const wallStart = externalStart.exec(text)?.[1];
-      // More precise than `startedAt`, which may have been taken before the cluster was prepared.
+      // The logged start time is more precise than `startedAt`, which may have been taken before the cluster was
+      // prepared.
       if (wallStart !== undefined) start = (parseLogTime(wallStart)?.wall ?? start) - at / 1e6;
       const role = parseRole(text);
       return { at, node, text: text.trim(), ...(role === null ? {} : { role }) };

@@ -1,4 +1,4 @@
-/** Extracts the message from a line of a server's log, for places that show the time and the node themselves. */
+/** Extracts the message from a line of a server's log, for views that already show the time and the node. */
 
 // oxlint-disable-next-line no-control-regex
 const colorCodes = /\u001b\[[\d;]*m/g;
@@ -7,7 +7,7 @@ const clock = String.raw`\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z| UTC| GMT|[+-]\d\d:?\d\d
 const date = String.raw`(?:\d{4}[-/]\d\d[-/]\d\d|\d\d [A-Z][a-z]{2} \d{4})[T ]`;
 /** A process id as in `[7]` or Redis's `7:M`, or the name of etcd's Raft logger, may precede the time. */
 const timestamp = new RegExp(String.raw`^(?:\[\d+\] |\d+:[A-Z] |raft)?\[?${date} ?${clock}\]?\s+(?:\[\d+\] )?`);
-/** The levels that mean nothing unusual, and the marks of Redis. Warnings and errors keep their level. */
+/** Matches routine log levels and Redis's level markers. Warnings and errors keep their level. */
 const routineLevel = /^(?:[IN] \||\[INFO?\]|\[INF\]|INFO:?|LOG:|[*#.-])\s+/;
 
 /** The fields of a JSON line that say when and where it was logged. */
@@ -35,7 +35,7 @@ function fromJson(text: string): string {
   return [String(message[1]), ...others].join(' ');
 }
 
-/** A long line may have been truncated. It then yields the simple fields at its start. */
+/** Parses the fields of a JSON line. If the line was truncated, returns only its leading scalar fields. */
 function parseFields(text: string): readonly (readonly [string, unknown])[] {
   const start = /^\{(?:"[^"\\]*": ?(?:"(?:[^"\\]|\\.)*"|[\w.+-]+), ?)+/.exec(text)?.[0] ?? '';
   for (const json of [text, start.replace(/, ?$/, '}')]) {

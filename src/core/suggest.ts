@@ -2,8 +2,8 @@ import { distance } from 'fastest-levenshtein';
 import { UsageError } from './errors.ts';
 
 /**
- * Returns the error for an unknown name. It lists all known names and suggests the nearest one, unless more than half
- * of the given name would have to change: `Unknown system "rfat". Did you mean raft? Known: craq, raft.`
+ * Returns the error for an unknown name: `Unknown system "rfat". Did you mean raft? Known: craq, raft.` The nearest
+ * known name is suggested only if at most half of the given name would have to change.
  */
 export function unknownName(kind: string, name: string, known: readonly string[]): UsageError {
   const sorted = known.toSorted();

@@ -34,7 +34,10 @@ export interface Environment {
   deploy(deployment: Deployment, signal: AbortSignal): Promise<Cluster>;
 }
 
-/** A system call that works on Linux, but that the simulation has failed. Later failures are not blamed on the system. */
+/**
+ * A system call that works on Linux, but that the simulation refused. Later failures are not blamed on the system under
+ * test.
+ */
 export interface Refusal {
   /** A node, or `clients`. */
   readonly node: string;
@@ -45,7 +48,10 @@ export interface Refusal {
 
 export interface Deployment {
   readonly system: System;
-  /** The user's file that defines the system, and the flag that loads it. A simulated store is loaded from it again. */
+  /**
+   * The user's file that defines the system, and the flag that loads the file. The simulation loads a store from this
+   * file again.
+   */
   readonly source?:
     | { readonly flag: 'system' | 'config' | 'bin'; readonly path: string; readonly config?: string | undefined }
     | undefined;
@@ -154,11 +160,11 @@ export interface Cluster extends AsyncDisposable {
    * not count against the system. The first one ends the run as inconclusive.
    */
   failures?(): readonly string[];
-  /** Returns the first refusal of each call so far, in order. Simulation only. */
+  /** Returns the first refusal of each system call so far, in order. Simulation only. */
   refusals?(): readonly Refusal[];
   /**
-   * Returns the suspicions so far whose incarnation was not known to have ended. Empty unless the deployment
-   * `watchesSuspicions`.
+   * Returns the suspicions so far in which the suspected incarnation was not known to have ended. Empty unless the
+   * deployment sets `watchesSuspicions`.
    */
   falseSuspicions?(): readonly Suspicion[];
   /** Returns the problems of the environment that do not end the run, in whole sentences. */
@@ -181,19 +187,22 @@ export interface Cluster extends AsyncDisposable {
   /** Returns the counters that the environment keeps for the nodes. If there are none, the nodes report their own. */
   counters?(): { readonly [name: string]: number } | undefined;
   /**
-   * Returns the messages that the hosts of a protocol system have counted. Real nodes report them when they are
-   * inspected, so the messages between the last inspection and the end of an incarnation are missing.
+   * Returns the message counts from the hosts of a protocol system. Real nodes report their counts when inspected, so
+   * messages between the last inspection and the end of an incarnation are missing.
    */
   messages?(): MessageCounters | undefined;
   /** Absent outside the simulation. */
   readonly sequencer?: Sequencer | undefined;
 }
 
-/** Places the actions of a script exactly, even among events that happen at the same instant. */
+/** Schedules the actions of a script in an exact order, even among events at the same instant. */
 export interface Sequencer {
   /** The number of the cluster's events that have started at the current instant. */
   readonly order: number;
-  /** Runs `fire` at the instant, as soon as `order` events have run at it, or after its last event. */
+  /**
+   * Runs `fire` at the instant `at`, after `order` events of that instant have run, or after all of them if there are
+   * fewer.
+   */
   place(at: Instant, order: number, fire: () => void): Cancel;
 }
 
@@ -216,7 +225,7 @@ export interface Finding {
   readonly text: string;
 }
 
-/** `node` presumed incarnation `life` of `suspect` dead. */
+/** A record that `node` presumed `suspect` dead. `life` is the suspect's incarnation. */
 export interface Suspicion {
   readonly node: NodeId;
   readonly suspect: NodeId;
@@ -229,7 +238,7 @@ export interface Suspicion {
 /** The control node's clock and connections. Operations are timed only by this monotonic clock. */
 export interface World {
   now(): Instant;
-  /** Set `isCounted` for the timer of a client, which is an event of the cluster. See `Sequencer.order`. */
+  /** Set `isCounted` for a client's timer, which counts as a cluster event in `Sequencer.order`. */
   after(delay: Duration, fire: () => void, isCounted?: boolean): Cancel;
   /** Connects one client to all nodes. The receiver is not called after `close`. */
   connect(client: ClientId, receive: ClientReceiver): ClientConnection;

@@ -112,9 +112,9 @@ export type Result<T> = { readonly ok: true; readonly value: T } | { readonly ok
 
 export type Done<T> = (result: Result<T>) => void;
 
-/** A step of a node after which a fault is likely to expose a bug. */
+/** A node's step that is a promising moment for a fault, because a fault right after it is likely to expose a bug. */
 export type Trigger =
-  /** The node changed its role, gained or lost leadership, or is a leader and changed a list such as its members. */
+  /** The node changed its role, gained or lost leadership, or, as leader, changed a list such as the membership. */
   | { readonly kind: 'turn'; readonly node: NodeId; readonly before: Inspection; readonly after: Inspection }
   /**
    * `counted`: the step completed a countdown. `setback`: the step decreased a field that rarely decreases, for example
@@ -122,13 +122,12 @@ export type Trigger =
    */
   | { readonly kind: 'counted' | 'setback'; readonly nodes: readonly NodeId[] }
   /**
-   * The step is of a kind that this run has selected as a trigger. `draw` is a random number from 0 to 1, fixed for
-   * each kind.
+   * This run selected the step's kind as a trigger. `draw` is a random number from 0 to 1, fixed for each kind of step.
    */
   | { readonly kind: 'rarity'; readonly nodes: readonly NodeId[]; readonly draw: number }
   /**
-   * The node has just sent messages that a crash could interrupt. `name` is their kind: the input of the node's last step
-   * and their type. Only for systems that set `interruptsBroadcasts`.
+   * The node has just sent messages that a crash could interrupt. `name` combines the input of the node's last step
+   * with the message type, as `input > type`. Only for systems that set `interruptsBroadcasts`.
    */
   | { readonly kind: 'broadcast'; readonly node: NodeId; readonly name: string };
 
@@ -149,9 +148,9 @@ export interface Faults {
   heal(id: FaultId, done: Done<string>): void;
   inspect(node: NodeId, done: Done<Inspection>): void;
   /**
-   * Picks a kind of input and calls `done` right after a node has handled one. The arguments are that node and, for a
-   * message, its sender. All kinds seen so far are equally likely, so rare inputs are targeted as often as common ones.
-   * A new call cancels the previous one. Absent if the environment cannot observe inputs.
+   * Picks a kind of input, and calls `done` right after a node has handled an input of that kind. `done` receives that
+   * node and, for a message, its sender. All kinds seen so far are equally likely, so rare inputs are targeted as often
+   * as common ones. A new call cancels the previous call. Absent if the environment cannot observe inputs.
    */
   awaitInput?(random: Random, done: (nodes: readonly NodeId[]) => void): void;
   /**

@@ -10,7 +10,7 @@ export interface LinkCounts {
   readonly dropped: number;
   /** Number of cut links that still delivered a probe. */
   readonly through: number;
-  /** Number of open links between healthy nodes. They are the control group that shows that probes work. */
+  /** Number of open links between healthy nodes. These links are a control, which shows that probes work. */
   readonly open: number;
   readonly delivered: number;
 }

@@ -69,8 +69,8 @@ export class Membership {
   }
 
   /**
-   * Transfers leadership to `target`. The transfer fails if other faults get the target elected first, so a failed
-   * transfer is retried with the next node. `until` is the deadline for those retries.
+   * Transfers leadership to `target`. If other faults cause the target to be elected first, the transfer fails, so a
+   * failed transfer is retried with the next node. `until` is the deadline for those retries.
    */
   #transfer(target: NodeId, until: Instant | null, done: Done<string>): void {
     const { nodes, world } = this.#parts;
@@ -191,7 +191,9 @@ class Operator {
     this.#cancel = world.after(backoff, () => this.#retryUnlessDone());
   }
 
-  /** Retries the request. If it must not be repeated, first checks whether the goal has been reached. */
+  /**
+   * Retries the request. If the request must not be repeated, first checks whether the goal has already been reached.
+   */
   #retryUnlessDone(): void {
     if (!this.#goal.isOnce) return this.#request();
     this.#findLeader((leader) => {

@@ -27,7 +27,9 @@ export interface GeneratorContext {
   readonly now: Instant;
   /** The idle threads, each with its current process. Never empty. */
   readonly free: readonly Thread[];
-  /** All threads. Their number is fixed, but their processes change. Both lists are valid only during `next`. */
+  /**
+   * All threads. Their number is fixed, but their processes change. `free` and `threads` are valid only during `next`.
+   */
   readonly threads: readonly Thread[];
   readonly random: Random;
   /** Whether a call is needed immediately, regardless of the rate. Default: false. */

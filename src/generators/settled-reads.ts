@@ -43,7 +43,7 @@ export type IsSettled = (read: Json, key: string) => boolean;
 
 interface RepeatPlan {
   readonly f: string;
-  /** Any wait before its first read counts toward the timeout. */
+  /** The first pass of reads. Any wait before its first read counts toward the timeout. */
   readonly firstPass: Generator;
   /** Called before each pass with all completions so far, newest first. */
   readonly expect: (completions: readonly Completion[]) => IsSettled;

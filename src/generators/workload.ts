@@ -72,7 +72,7 @@ export interface ProgramWorkload extends Workload {
 export interface RecordedConverter {
   /** Returns the call of an invocation, `skip` to ignore the operation, or null if the workload has no such operation. */
   call(invocation: RecordedEvent): Call | 'skip' | null;
-  /** Returns the fields of the reply from which Maelstrom made an `ok` completion. */
+  /** Reconstructs the fields of the node's reply from an `ok` completion that Maelstrom recorded. */
   reply(completion: RecordedEvent, call: Call): { readonly [field: string]: Json };
 }
 
@@ -122,11 +122,11 @@ export interface PropertyViolation {
   readonly sentence: string;
   /** The operation that reveals the violation. */
   readonly offending: Operation;
-  /** The few operations that it contradicts. */
+  /** The few operations that the offending operation contradicts. */
   readonly others: readonly Operation[];
   /** Set if only the final phase can show this anomaly, so that shrinking must keep that phase. */
   readonly needsFinalPhase?: true;
-  /** Set if the anomaly is only that an update had not arrived by the end of the run, so more time might resolve it. */
+  /** Set if the only anomaly is an update that had not arrived by the end of the run. More time might resolve it. */
   readonly isOverdue?: true;
 }
 

@@ -105,7 +105,7 @@ export interface NemesisVariant {
    * rejected for a store that cannot report its leader.
    */
   readonly targetsPrimary?: boolean;
-  /** Returns the variant for the zones of a system. A variant that has this field is rejected for a system without. */
+  /** Returns the variant for a system's zones. A variant with this field is rejected for a system that has no zones. */
   readonly ofZones?: (zones: readonly (readonly NodeId[])[]) => NemesisVariant;
   /** Returns the next fault, or null if none is possible now. */
   plan(view: NemesisView): PlannedFault | null;
@@ -148,11 +148,17 @@ export interface Assumptions {
   readonly noCrash?: true;
   /** No fault of any kind is allowed. Default: false. */
   readonly noFaults?: true;
-  /** No running node may be presumed dead, so faults that silence one are injected only by name. Default: false. */
+  /**
+   * No running node may be presumed dead, so faults that silence a node are injected only if selected by name. Default:
+   * false.
+   */
   readonly noFalseSuspicion?: true;
   /** Nodes that must not be killed, paused or removed, and whose disks must not fail. Default: none. */
   readonly neverDown?: readonly NodeId[];
-  /** Maximum offset of any wall clock. Clock faults that may exceed it are injected only by name. Default: no limit. */
+  /**
+   * Maximum offset of any wall clock. Clock faults that may exceed it are injected only if selected by name. Default:
+   * no limit.
+   */
   readonly maxClockError?: Duration;
 }
 

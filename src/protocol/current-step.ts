@@ -1,4 +1,6 @@
-/** Tracks whose state machine is running in this thread, so that an endless loop in it is told from work of the harness. */
+/**
+ * Tracks which state machine is running in this thread, to distinguish its endless loops from the harness's own work.
+ */
 
 /** `owner` is a node or a client, or null while the harness itself runs. `count` changes whenever `owner` is set. */
 export const currentStep: { owner: string | null; count: number } = { owner: null, count: 0 };

@@ -119,7 +119,7 @@ export interface Claim {
    * disagreement is a finding. Default: no guarantee, because most models do not require equal replicas.
    */
   agreesWithin?(keys: number): Duration;
-  /** For `eventual`: a key with an acknowledged write does not end absent. Default: replicas only have to agree. */
+  /** For `eventual`: a key with an acknowledged write still exists at the end. Default: replicas only have to agree. */
   readonly keepsKeys?: true;
   /**
    * Maximum time, after the last fault has healed, until `System.atRest` holds. A cluster that takes longer is a
@@ -300,7 +300,7 @@ export interface ServiceSystem extends SystemBase {
   /** How long a node may take to start. Default 30 s. */
   readonly startWithin?: Duration;
   launch(context: LaunchContext): ServiceLaunch;
-  /** Replaces `operations` with those that `connect` has found in another process. */
+  /** Replaces `operations` with the operations that `connect` discovered in another process. */
   setOperations?(operations: readonly string[]): void;
   /**
    * Opens a connection. A rejection means that no byte of a request was sent. A UsageError, thrown here or by the first
@@ -313,9 +313,11 @@ export interface ServiceSystem extends SystemBase {
   readonly startFirst?: readonly string[];
   /** Called once all nodes are serving, with a connection to the first node. */
   setUp?(connection: ServiceConnection): Promise<void>;
-  /** Whether the node becomes ready only through `setUp`, which then does not wait for it. Default: false. */
+  /** Whether the node becomes ready only after `setUp`. If so, `setUp` does not wait for it. Default: false. */
   needsSetUp?(node: NodeId): boolean;
-  /** Whether `inspect` is not called until `setUp` has finished. Default: it is part of the readiness check. */
+  /**
+   * If set, `inspect` is first called after `setUp` has finished. By default, `inspect` is part of the readiness check.
+   */
   readonly inspectsAfterSetUp?: true;
   /** Returns the version of the program that the node runs. */
   version?(connection: ServiceConnection): Promise<string>;

@@ -91,7 +91,7 @@ export const errorBody = (
   ...more,
 });
 
-/** The numbers of messages that were sent. Services count as servers, and setup requests as requests of clients. */
+/** Counts of sent messages. Services count as servers, and setup requests count as client requests. */
 export interface MessageCounters {
   serverMessages: number;
   clientMessages: number;

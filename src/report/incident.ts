@@ -88,7 +88,9 @@ export interface FalseSuspicion {
   readonly at: number;
   /** False if the incarnation had not started, or may have been dying. */
   readonly wasAlive: boolean;
-  /** The id of an active fault that could keep `node` from hearing `suspect`, or null if there was none. */
+  /**
+   * The id of an active fault that could block or delay messages from `suspect` to `node`, or null if there was none.
+   */
   readonly fault: number | null;
 }
 

@@ -82,7 +82,7 @@ export interface StorySentence {
 export const segmentShape = ({ port, text }: Segment): string =>
   `${port} ${text.replaceAll(/\w*\d\w*/g, '#').slice(0, 40)}`;
 
-/** Whether the message is the copy that the disturbance lost, delayed or added. */
+/** Whether the disturbance dropped, delayed or added this copy of the message. */
 export function isDisturbed(message: Omit<TracedMessage, 'id'>, disturbance: Disturbance): boolean {
   if (disturbance.kind === 'clock-offset') return false;
   const { kind, from, to, at } = disturbance;

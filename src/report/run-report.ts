@@ -10,7 +10,10 @@ import type { Shrinkage } from './shrinkage.ts';
 
 /** A file that a run depends on. */
 export interface Binary {
-  /** Absolute, or starting with `./` in the directory in which the harness was started, or else in a node's folder. */
+  /**
+   * An absolute path, a path starting with `./` relative to the harness's working directory, or a path within a node's
+   * folder.
+   */
   readonly path: string;
   /** In hexadecimal. */
   readonly sha256: string;
@@ -50,7 +53,7 @@ export interface RunReport {
   readonly messageTrace?: MessageTrace;
   /** Set if this run is the result of shrinking another run. */
   readonly shrunk?: Shrinkage;
-  /** Set if the system assumes that no suspicion is false, and one was. */
+  /** Set if the system assumes no false suspicions, but at least one occurred. */
   readonly falseSuspicions?: { readonly count: number; readonly first: FalseSuspicion };
   /** Set if the system relies on a bound on the clock error. */
   readonly clockError?: ClockErrorReport;
@@ -113,7 +116,9 @@ export interface GroupReport {
   readonly leaderChanges: number;
 }
 
-/** Several nodes reported leading one term, or a node reported a lower term after a restart. */
+/**
+ * A warning that several nodes reported being leader in one term, or that a node reported a lower term after a restart.
+ */
 export interface TermWarning {
   readonly kind: 'multiple-leaders' | 'term-regression';
   /** When it was first observed, in nanoseconds since the start of the run. */
@@ -125,7 +130,7 @@ export interface TermWarning {
 }
 
 export interface ClockErrorReport {
-  /** The error that the system allows for, in nanoseconds. */
+  /** The clock error that the system tolerates, in nanoseconds. */
   readonly bound: number;
   /** The offset of the largest magnitude in the run. */
   readonly largest: ClockOffset;

@@ -5,7 +5,10 @@ export interface Shrinkage {
   readonly from: string | null;
   /** Set if shrinking continued from a shorter run with this seed. `plan.seed` remains the seed of the original run. */
   readonly seed?: number;
-  /** Simulation only: the hash of the shrunk run's trace. A replay that takes other steps may have other causes. */
+  /**
+   * Simulation only: the hash of the shrunk run's trace. If a replay has a different trace, its failure may have
+   * different causes.
+   */
   readonly trace?: string;
   readonly before: RunSize;
   readonly after: RunSize;

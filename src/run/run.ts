@@ -182,7 +182,7 @@ function applyKeepData(
   return warnings;
 }
 
-/** Returns a source that gets the messages of a run by repeating it. */
+/** Returns a source that captures the messages of a run by rerunning it. */
 function repeating(settings: RunSettings, events: readonly HistoryEvent[]): MessageSource {
   const { test, completed, version, program, limits } = settings;
   const repeat = async (environment: Environment, signal: AbortSignal): Promise<readonly HistoryEvent[]> => {

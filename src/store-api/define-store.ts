@@ -138,7 +138,7 @@ function explainSetupArguments(error: unknown): never {
   });
 }
 
-/** Whether an error of `runHook` stands for a `Redirect`. */
+/** Whether an error from `runHook` was caused by a `Redirect`. */
 const wasRedirected = (error: unknown): boolean => error instanceof Error && isRedirect(error.cause);
 
 function adaptPeek<C extends StoreClient>(store: StoreDefinition<C>): Pick<ServiceSystem, 'peek' | 'isAbstention'> {

@@ -46,9 +46,12 @@ export interface StoreRole extends Pick<
 > {
   /** The number of nodes. The last role may omit it, and then gets the remaining nodes of `--node-count`. */
   readonly count?: number;
-  /** If false, these nodes get an operation only by a redirect. Hooks get a client for every node. Default: true. */
+  /**
+   * If false, these nodes receive operations only through redirects. Hooks still get a client for every node. Default:
+   * true.
+   */
   readonly serves?: boolean;
-  /** Whether these nodes become ready only through `setup`, which then does not wait for them. Default: false. */
+  /** Whether these nodes become ready only after `setup`. If so, `setup` does not wait for them. Default: false. */
   readonly afterSetup?: boolean;
 }
 
@@ -185,7 +188,7 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
   /** The startup timeout of a node, in seconds. Default: 30. */
   readonly startWithin?: number;
   /**
-   * The seconds that the store and a client library that follows the leader need for a failover. By default, calls may
+   * The failover time in seconds, including the time for a client library to find the new leader. By default, calls may
    * then take that long, faults last twice as long, and the time limit is at least eight times as long.
    */
   readonly failoverWithin?: number;
@@ -211,7 +214,7 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
   version?(client: C, address: StoreAddress): Promise<string>;
   /**
    * Returns the node's role, which is shown in reports and used to aim faults at the leader. A node in several groups
-   * returns a list, and a node in none, such as a router, an empty one. Not called until `setup` has finished.
+   * returns a list. A node in no group, such as a router, returns an empty list. Not called until `setup` has finished.
    */
   status?(client: C, address: StoreAddress): Promise<NodeStatus | readonly NodeStatus[]>;
   /**

@@ -23,7 +23,7 @@ export function locateNode({ roles = {} }: Roles, node: string): Pick<StoreNode,
 export const roleFields = (store: Roles, node: string): StoreRole =>
   store.roles?.[locateNode(store, node).role ?? ''] ?? {};
 
-/** Counts the nodes if a role without a `count` has `rest` of them. */
+/** Returns the total number of nodes, assuming `rest` nodes for a role without a `count`. */
 const countNodes = ({ roles = {} }: Roles, rest: number): number =>
   Object.values(roles).reduce((sum, { count = rest }) => sum + count, 0);
 

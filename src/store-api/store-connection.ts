@@ -34,7 +34,8 @@ const functions: {
     const swapped = validateBoolean('cas', await client.cas?.(key as string, from as Json, to as Json));
     if (typeof from === 'number') {
       if (swapped) numbers.areComparable = true;
-      // The client may have compared the number with a string. A mismatch would then not be the store's fault.
+      // The client may have compared the number with a stored string, in which case the mismatch is not the store's
+      // fault.
       else if (!numbers.areComparable) return errorBody(codes.abort, stringComparisonHint);
     }
     return swapped ? { type: 'cas_ok' } : errorBody(codes.preconditionFailed, 'the key has a different value');

@@ -56,7 +56,7 @@ const roleKinds: { readonly [field in keyof Required<StoreRole>]: string } = {
   user: kinds.user,
 };
 
-/** The targets of `--nemesis kill:TARGET` that a role of the same name would hide. */
+/** The built-in targets of `--nemesis kill:TARGET`. A role with one of these names would shadow the target. */
 const reservedRoles = /^(?:one|minority|majority|all|primary|zone|n\d+)$/;
 const word = /^[a-z][\w-]*$/i;
 const maxNodes = 99;

@@ -5,7 +5,7 @@ import { type OptionTable, readSettings } from '../shared/declarations.ts';
 
 const { copies: _copies, replicate: _replicate, failover: _failover, ...tunable } = machineOptions;
 
-/** The options of primary-backup that the preset leaves open. */
+/** The primary-backup options that the preset does not fix. */
 export const options: OptionTable = tunable;
 
 export const bugs = {

@@ -52,7 +52,7 @@ export class CacheServer {
     // Without leases, every reader may fill the cache, and the token means nothing.
     if (this.#settings.leases === 'off') return step.send(from, { type: 'miss', ticket, token: '' });
     if (entry !== undefined) return step.send(from, { type: 'miss', ticket, token: null });
-    // A restart voids all leases, so no token may be granted again in a later incarnation.
+    // Tokens include the incarnation, because a restart voids all leases and an old token must never be granted again.
     const { self, life } = this.#context;
     const token = `${self}.${life}.${++this.#leaseCount}`;
     this.#use(key, { kind: 'lease', token, expires: plus(step.now.monotonic, this.#settings.lease) });

@@ -98,7 +98,7 @@ export class Database {
     this.#scheduleDeletes(step.effects);
   }
 
-  /** A write that was committed twice could overwrite a later one, so retransmissions are deduplicated. */
+  /** Deduplicates retransmitted updates, because a write that was committed twice could overwrite a later one. */
   #onUpdate(from: NodeId, update: Update, step: Step, isDeleted = false): void {
     const { ticket, key, value } = update;
     const writer = this.#writerOf(from, update);
@@ -124,7 +124,7 @@ export class Database {
     this.#acknowledge(writer, write, step);
   }
 
-  /** Returns the sender's writes, without those that the update shows to be finished. */
+  /** Returns the sender's deduplication state, without the writes that this update shows it no longer waits for. */
   #writerOf(node: NodeId, { ticket: { incarnation }, oldest }: Update): Writer {
     const known = this.#tables.writers.get(node);
     if (known === undefined || known.incarnation < incarnation) return { node, incarnation, oldest, writes: [] };

@@ -56,7 +56,10 @@ class CacheNode implements Machine<CacheTypes> {
     return { role: 'cache', diskless: true, counters: { ...this.#cache.counters } };
   }
 
-  /** A cache abstains for the keys that it does not hold, so `eventual` compares each cached value with the database. */
+  /**
+   * A cache returns undefined for keys that it does not hold, so `eventual` compares each cached value with the
+   * database.
+   */
   peek(key: string): Json | undefined {
     return (this.#database ?? this.#cache).peek(key);
   }

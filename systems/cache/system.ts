@@ -19,7 +19,7 @@ function deriveClaims(given: SystemOptions, nodes: readonly NodeId[], roundTrip 
   if (nodes.length < 2)
     throw new UsageError('cache needs a database and at least one cache. Use --node-count 2 or more.');
   const { leases, invalidate, resend, timeout } = parseSettings(given);
-  // A stale set can stay in the cache forever.
+  // Without leases nothing is claimed, because a stale set can stay in the cache forever.
   if (leases === 'off') return [];
   // An operation takes up to two round trips, and may first wait for a cache that does not reply.
   const operationTime = nanoseconds(resend + 2 * roundTrip);

@@ -59,7 +59,7 @@ export class WebServer {
       case 'hit':
         return this.#finish(request, readResponse(key, reply.content.value), step);
       case 'miss':
-        // A lease covers only a value that is selected after the lease was granted, so a late token is useless.
+        // Ignore a late token, because a lease covers only a value that was selected after the lease was granted.
         if (stage.type === 'get') this.#ask(request, { type: 'select', token: reply.token }, step);
         return;
       case 'selected':
@@ -76,7 +76,8 @@ export class WebServer {
     if (request === undefined) return;
     const { key, stage, deadline } = request;
     if (step.now.monotonic >= deadline) {
-      // The database may have committed a write, so only a read fails definitely.
+      // A write times out with an indefinite error, because the database may have committed it. A read fails
+      // definitely.
       const error =
         stage.type === 'update'
           ? errorBody(codes.timeout, 'The database did not acknowledge the write')

@@ -21,7 +21,7 @@ export function causalClient(context: ClientContext): ClientMachine {
       const version = reply['version'] as Dependency | undefined;
       if (version === undefined || dependencies === 'off') return;
       if (call.f === 'read' && bugs.has('reads-not-in-context')) return;
-      // A write depends on the old context, so it can stand for all of it.
+      // A write depends on the whole previous context, so it replaces that context.
       if (call.f === 'write') after = [];
       if (after.some((known) => covers(known, version))) return;
       after = after.length < maxLength ? [...after, version] : toVector([...after, version]);

@@ -35,7 +35,10 @@ class CausalNode implements Machine<CausalTypes> {
   readonly #log: CompactingLog<LogRecord>;
   /** The pending writes, by the ID of the write that each is waiting for. */
   readonly #waiting = new Map<string, Write[]>();
-  /** The last sequence number when the resend timer was set. Later writes are not due yet. Null if it is not set. */
+  /**
+   * The last sequence number at the time the resend timer was set. Later writes are not due yet. Null while the timer
+   * is off.
+   */
   #dueThrough: number | null = null;
   readonly #counters = { remoteWrites: 0, delayedWrites: 0 };
 
@@ -43,7 +46,7 @@ class CausalNode implements Machine<CausalTypes> {
     this.#settings = parseSettings(options);
     this.#site = new Site(self, nodes, this.#settings.bugs);
     this.#log = new CompactingLog(this.#site, this.#settings.compactEvery, records);
-    // A crash may have come between a write and the pending writes that it unblocked.
+    // The node may have crashed after applying a write, but before applying the pending writes that it unblocked.
     this.#applyWhenReady([...this.#site.pending.values()], effects);
     this.#scheduleResend(effects);
   }
@@ -169,7 +172,8 @@ class CausalNode implements Machine<CausalTypes> {
   #onStored(peer: NodeId, sequences: readonly number[], effects: Out): void {
     const outgoing = this.#site.outgoing.get(peer);
     const news = sequences.filter((sequence) => outgoing?.delete(sequence) === true);
-    // Each acknowledged batch doubles the next, so a long backlog takes few round trips. A duplicate has no news.
+    // Double the batch size after each acknowledged batch, so that a long backlog takes few round trips. Ignore
+    // duplicate acknowledgments.
     if (news.length > 0 && sequences.length >= this.#settings.batch)
       this.#resend(peer, Math.min(2 * sequences.length, maxBatch), effects);
   }

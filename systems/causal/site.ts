@@ -46,8 +46,8 @@ export class Site implements LoggedState<LogRecord> {
 
   /**
    * The dependency check (section 4.3). Returns the ID of a write that must be applied first, or null if there is none.
-   * A newer version of the key is not enough: it may be concurrent, and then says nothing about the causal past of the
-   * dependency.
+   * A newer version of the key is not enough: it may be concurrent with the dependency, whose causal past could then
+   * still be missing.
    */
   findMissing(dependency: Dependency): string | null {
     const stored = this.values.get(dependency.key)?.version;
@@ -74,7 +74,10 @@ export class Site implements LoggedState<LogRecord> {
     }
   }
 
-  /** Acknowledgments reach the disk only here. After a crash, the writes since the checkpoint are simply sent again. */
+  /**
+   * Acknowledgments are persisted only in checkpoints. After a crash, the writes since the last checkpoint are sent
+   * again.
+   */
   checkpoint(): readonly LogRecord[] {
     const records: LogRecord[] = [];
     for (const { version, value } of this.values.values()) records.push({ kind: 'value', version, value });

@@ -8,14 +8,14 @@ import { causalProtocol, operations } from './protocol.ts';
 import { type Settings, bugs, options, parseSettings } from './settings.ts';
 
 function deriveClaims({ dependencies, resend }: Settings, roundTrip: Duration): readonly Claim[] {
-  // A site serves as soon as it is up, whatever happens to the others.
+  // A site serves requests as soon as it is up, regardless of the other sites.
   const common: Omit<Claim, 'model'> = {
     operations,
     assumes: {},
     recoversWithin: roundTrip,
     live: (healthy) => (healthy.length > 0 ? operations : []),
   };
-  // Each lost message costs one retransmission interval, and each doubling of the batch one round trip.
+  // Each lost message costs one retransmission interval, and each doubling of the batch size costs one round trip.
   const convergesWithin = (): Duration => nanoseconds(20 * (resend + roundTrip));
   const eventual: Claim = { ...common, model: 'eventual', convergesWithin };
   return dependencies === 'off' ? [eventual] : [{ ...common, model: 'causal-convergence' }, eventual];

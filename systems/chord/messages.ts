@@ -19,7 +19,7 @@ export type Message =
       /** Null if the sender has restarted and not yet joined. */
       readonly successors: readonly NodeId[] | null;
     }
-  /** Is forwarded to the node that precedes `position`, which replies to `origin`. */
+  /** A lookup, which is forwarded until it reaches the node that precedes `position`. That node replies to `origin`. */
   | {
       readonly type: 'lookup';
       readonly id: string;

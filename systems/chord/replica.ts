@@ -30,7 +30,7 @@ export class Replica {
   readonly #entries = new Map<string, Entry>();
   /** The entries that a neighbor may lack, oldest first. */
   #pending = new Set<Entry>();
-  /** The neighbors for which `#pending` is complete. */
+  /** The neighbors for which `#pending` was computed. It is rebuilt when they change. */
   #neighbors = '';
   readonly #log: CompactingLog<Version>;
 
@@ -49,7 +49,9 @@ export class Replica {
     return this.#entries.get(key)?.version ?? null;
   }
 
-  /** Abstains outside the replicated arcs, unless this node has yet to hand the key over. */
+  /**
+   * Returns undefined for a key outside the arcs that this node replicates, unless the key has yet to be handed over.
+   */
   peek(key: string): Json | undefined {
     const entry = this.#entries.get(key);
     if (this.#isInArcs(entry?.position ?? ringPosition(key), listLength)) return entry?.version.value ?? null;
@@ -108,7 +110,9 @@ export class Replica {
     return recipients.filter((node) => node !== self && !confirmed.has(node));
   }
 
-  /** Whether this node or one of the `count` - 1 nodes before it owns the position, as far as their arcs are known. */
+  /**
+   * Whether the position belongs to this node or one of its `count` - 1 nearest predecessors, as far as they are known.
+   */
   #isInArcs(position: number, count: number): boolean {
     const ring = this.#ring;
     const start = ring.predecessors[count - 1] ?? ring.predecessors.at(-1) ?? ring.self;

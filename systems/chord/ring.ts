@@ -24,7 +24,7 @@ export class Ring {
   #round = 0;
   #successors: readonly NodeId[];
   #predecessors: readonly NodeId[] = [];
-  /** The rounds of this node in which its neighbors were last heard. */
+  /** The round, by this node's count, in which it last heard from each neighbor. */
   readonly #heardIn = { successor: 0, predecessor: 0 };
   /** The round of the predecessor's latest request. */
   #predecessorRound: Round = [0, 0];
@@ -77,7 +77,9 @@ export class Ring {
     return { role: this.#role, predecessor: this.#predecessors[0] ?? null, successors: this.#successors };
   }
 
-  /** Copies the list of the member that precedes this node. It may still name this node's previous incarnation. */
+  /**
+   * Joins the ring by copying the predecessor's successor list, which may still name this node's previous incarnation.
+   */
   join(predecessor: NodeId, successors: readonly NodeId[], step: Step): void {
     if (!this.isJoining) return;
     this.#role = 'member';
@@ -112,7 +114,10 @@ export class Ring {
     });
   }
 
-  /** Copies the list of the successor or of a closer member, and queries the sender's predecessor if it is closer still. */
+  /**
+   * Handles a reply from the successor or a closer member. Copies the sender's successor list, and queries the sender's
+   * predecessor if that node is closer still.
+   */
   onNeighbors(from: NodeId, { round, life, predecessor, successors }: MessageOf<'neighbors'>, step: Step): void {
     if (round[0] !== this.#life || this.#isOverdue(round[1]) || life < (this.#incarnations.get(from) ?? 1)) return;
     this.#incarnations.set(from, life);
@@ -130,7 +135,9 @@ export class Ring {
     this.#query(predecessor, step);
   }
 
-  /** Makes the sender the predecessor if it is closer than the current one, or if that has timed out. */
+  /**
+   * Makes the sender the predecessor if it is closer than the current predecessor, or if the current one has timed out.
+   */
   #rectify(from: NodeId, { round, predecessors }: MessageOf<'stabilize'>): void {
     const [current = this.self] = this.#predecessors;
     if (from === current ? isEarlier(round, this.#predecessorRound) : !this.#isBetween(from, current, this.self))

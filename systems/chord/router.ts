@@ -94,7 +94,7 @@ export class Router {
     this.counters.hops += hops;
   }
 
-  /** A read ends with the owner's version. A write goes on to store a version with a higher stamp. */
+  /** A read completes with the owner's version. A write continues by storing a version with a higher stamp. */
   onOwnerReply(owner: NodeId, reply: MessageOf<'get-reply' | 'put-reply'>, step: Step): void {
     const { id } = reply;
     const operation = this.#tasks.get(id)?.purpose;

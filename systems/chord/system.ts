@@ -31,7 +31,7 @@ function deriveClaims(given: SystemOptions, nodes: readonly NodeId[], roundTrip 
   const base = merge === 'on' ? [] : stableBase(nodes);
   // The time to try every contact, or to pass a pointer or a batch of keys around the ring.
   const traversal = nodes.length * (stabilize + roundTrip);
-  // Late replies, each dead successor and a dead predecessor may time out one after the other.
+  // Allows for consecutive timeouts: one for late replies, one per dead successor, and one for a dead predecessor.
   const within = nanoseconds((listLength + 2) * suspectAfter + 4 * traversal);
   // A write takes about log2(n) one-way messages for its lookup, and then two round trips.
   const canFinish = 2 * suspectAfter >= (Math.log2(nodes.length) / 2 + 2) * roundTrip;

@@ -39,8 +39,8 @@ export const initialConfiguration = (members: readonly NodeId[]): Configuration 
 });
 
 /**
- * The minimum chain length. Such a chain overlaps every majority of all nodes, so any healthy majority includes a node
- * with all committed entries.
+ * The minimum chain length. A chain this long overlaps every majority of all nodes, so any healthy majority includes a
+ * node with all committed entries.
  */
 export const minChainLength = (nodes: number): number => nodes - Math.floor(nodes / 2);
 

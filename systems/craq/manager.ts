@@ -216,7 +216,8 @@ export class ConfigurationManager {
     const silent = now.chain.filter((node) => this.#isSilent(state, node));
     const suspected: NodeId[] = [];
     for (const node of now.chain) suspected.push(...this.#suspectedBy(state, now, node));
-    // Bring back former members only as a last resort: a node that its predecessor cannot reach would flap.
+    // Bring back former members only as a last resort, because a node that its predecessor cannot reach would
+    // repeatedly join and leave.
     const returning = now.former.filter((node) => !isMember(now, node) && !this.#isSilent(state, node));
     const losses = [[...silent, ...suspected], silent].filter((lost) => lost.length > 0);
     const candidates = [

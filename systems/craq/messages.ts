@@ -74,7 +74,10 @@ export interface Update {
 
 /** Summarizes the sender's uncommitted entries. A sequence number and an epoch together identify an entry. */
 export interface Outline {
-  /** The requester's incarnation. The outline covers all entries that its earlier incarnations acknowledged. */
+  /**
+   * The requester's incarnation. The outline covers all entries that the requester acknowledged in earlier
+   * incarnations.
+   */
   readonly life: number;
   readonly committed: number;
   /** Consecutive runs of entries from one epoch, each with its last sequence number. */

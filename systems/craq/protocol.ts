@@ -295,7 +295,7 @@ function propagate(node: CraqNode): void {
   }
 }
 
-/** Sends the successor a heartbeat, or retransmits if no entry was acknowledged since the previous heartbeat. */
+/** Sends the successor a heartbeat, or retransmits entries if none was acknowledged since the previous heartbeat. */
 function linkOnHeartbeat(node: CraqNode): void {
   const { link } = node;
   if (node.successor === null) return;
@@ -362,8 +362,8 @@ function becomeCurrent(node: CraqNode, predecessorLast: number): void {
 }
 
 /**
- * Sends the successor an empty update. If `asks` is set, it is the incarnation of a successor that requested an
- * outline. That request is answered only once this node is current.
+ * Sends the successor an empty update. `asks` is the successor's incarnation if it requested an outline. Such a request
+ * is answered only once this node is current.
  */
 function sendHeartbeat(node: CraqNode, asks: number | null = null): void {
   const outline = asks !== null && node.isCurrent ? buildOutline(node, asks) : null;
@@ -523,7 +523,8 @@ function onVersionReply(node: CraqNode, { epoch, life, number, committed }: Vers
   if (pending === undefined || epoch !== node.epoch || life !== node.incarnation || committed > node.store.last) return;
   node.reads.delete(number);
   node.counts.readsAsked++;
-  // If the commit point has advanced since the tail replied, the older version may already be discarded.
+  // Use the later of the two commit points. If this node's has passed the tail's reply, the older version may already
+  // be discarded.
   answerRead(
     node,
     pending.request,
@@ -715,7 +716,7 @@ function continueFetch(node: CraqNode, fetching: Fetching, committed: number, ha
 
 function sendFetch(node: CraqNode, fetching: Fetching): void {
   const { epoch, store } = node;
-  // Delayed entries may have made the partial snapshot obsolete.
+  // Discard the partial snapshot if delayed entries have made it obsolete.
   if ((fetching.copy.progress?.id ?? Infinity) <= store.last) fetching.copy.reset();
   const { progress } = fetching.copy;
   const copy = progress === null ? null : { seq: progress.id, offset: progress.received };

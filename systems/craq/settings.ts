@@ -110,7 +110,7 @@ export const bugs = {
     summary: 'A node accepts an update although the previous one is missing, and acknowledges both.',
     nemeses: ['packets', 'partition'],
   },
-  // The rejection reveals a dirty value, and a later read at the tail returns the previous one.
+  // The failed cas reveals a dirty value, and a later read at the tail returns the previous value.
   'cas-on-dirty': {
     summary: 'The head rejects a cas based on a version that is not committed yet.',
     nemeses: ['partition', 'packets'],

@@ -101,7 +101,8 @@ export class Coordinator implements LoggedState<LogRecord> {
       queue.served = rejectExpired(queue.served, round, step);
       if (queue.served.length === 0) return this.#serveNext(name, queue.waiting, step);
     }
-    // After a move, earlier replies no longer count: the installed copy may lack the open write.
+    // Restart the round if the slot has moved. Earlier replies no longer count, because the installed copy may lack the
+    // open write.
     if (this.#table.lookUp(queue.key).epoch !== query.epoch) return this.#startRound(name, queue, step);
     for (const node of missing) step.send(node, query);
     step.effects.setTimer(timer, this.#settings.resend);
@@ -169,7 +170,7 @@ export class Coordinator implements LoggedState<LogRecord> {
   }
 }
 
-/** Answers expired requests with a definite error, and returns the others. None may be a logged write. */
+/** Answers expired requests with a definite error, and returns the rest. `waiters` must not include a logged write. */
 function rejectExpired(waiters: readonly Waiter[], { queue, missing }: Round, { now, effects }: Step): Waiter[] {
   const error = errorBody(codes.temporarilyUnavailable, `Key ${queue.key} is waiting for ${[...missing].join(', ')}`);
   for (const { id, deadline } of waiters) if (deadline <= now.monotonic) effects.reply(id, error);

@@ -53,7 +53,10 @@ export type MoveReply =
   | { readonly type: 'frozen'; readonly epoch: number; readonly copies: readonly SlotCopy[] }
   | { readonly type: 'installed' | 'released'; readonly epoch: number };
 
-/** A node serves an `active` slot, only keeps the data of a `frozen` one, and has no data of an `absent` one. */
+/**
+ * An `active` slot is served. A `frozen` slot keeps its data but is not served. An `absent` slot has no data on this
+ * node.
+ */
 export type SlotStatus = 'active' | 'frozen' | 'absent';
 
 type ReplicaRecord =

@@ -134,7 +134,10 @@ class DirectoryNode implements Machine<DirectoryTypes> {
   }
 }
 
-/** The roles share one log, so a crash cannot keep the effect of a local message and lose its cause. */
+/**
+ * All roles share one log, so a crash cannot preserve the effect of a local message while losing the record that caused
+ * it.
+ */
 const combineStates = (roles: readonly LoggedState<LogRecord>[]): LoggedState<LogRecord> => ({
   apply: (record) => {
     for (const role of roles) role.apply(record);

@@ -29,7 +29,10 @@ export class Replica implements LoggedState<LogRecord> {
     }));
   }
 
-  /** Serves a recursive query. A refusal needs no reply, because the directory repeats the query after the move. */
+  /**
+   * Serves a recursive query. A query that cannot be served is ignored, because the directory repeats it after the
+   * move.
+   */
   onQuery(from: NodeId, query: Query, step: Step): void {
     const { id, key, epoch } = query;
     const slot = this.#slot(slotOf(key));

@@ -23,7 +23,10 @@ import type { Settings } from './settings.ts';
 const replyTypes = { freeze: 'frozen', install: 'installed', release: 'released' } as const;
 
 export class Table implements LoggedState<LogRecord> {
-  /** `movedSlots` counts the slots that a change assigns another first replica, even if the next change undoes that. */
+  /**
+   * `movedSlots` counts the slots whose first replica a membership change reassigns, even if the next change reverts
+   * that.
+   */
   readonly counters = { membershipChanges: 0, movedSlots: 0 };
   readonly #nodes: readonly NodeId[];
   readonly #settings: Settings;
@@ -79,7 +82,8 @@ export class Table implements LoggedState<LogRecord> {
     const command = this.#pending.get(from);
     if (command === undefined || reply.epoch !== this.#move?.epoch || reply.type !== replyTypes[command.type]) return;
     this.#pending.delete(from);
-    // Every old replica has all acknowledged writes. Always using the first makes a repeated move install the same data.
+    // Every old replica has all acknowledged writes. Always use the first replica's copy, so that a repeated move
+    // installs the same data.
     if (reply.type === 'frozen')
       for (const copy of reply.copies)
         if (this.#entries[copy.slot]?.replicas[0] === from) this.#copies.set(copy.slot, copy);

@@ -121,7 +121,7 @@ export class Chain {
     }
   }
 
-  /** Abandoned blocks hold the last versions of their keys, so they can be undone in any order. */
+  /** Abandoned blocks hold the newest versions of their keys, so the blocks can be undone in any order. */
   #undo({ writes }: Block): void {
     for (const write of writes) {
       this.#heights.delete(write.id);

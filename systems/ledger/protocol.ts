@@ -184,7 +184,7 @@ class LedgerNode implements Machine<LedgerTypes> {
     );
   }
 
-  /** Requests the newest blocks that are missing from this block's chain. A lost request waits for the next `tip`. */
+  /** Requests the newest missing blocks of this block's chain. A lost request is retried on the next `tip` message. */
   #fetchMissing(peer: NodeId, block: Header, effects: Out): void {
     if (this.#chain.has(block.id)) return;
     const skipsParents = this.#settings.bugs.has('parent-never-fetched');
@@ -192,7 +192,8 @@ class LedgerNode implements Machine<LedgerTypes> {
     let { id, height } = block;
     for (let orphan = this.#orphans.get(id); orphan !== undefined; orphan = this.#orphans.get(id))
       [id, height] = [orphan.parent, orphan.height - 1];
-    // Above the tip, this closes the gap. Below it, each request doubles the depth of the search for the fork.
+    // If the missing block is above our tip, fetch the whole gap. If it is below, each request doubles the search depth
+    // for the fork.
     const count = Math.min(maxFetchedBlocks, 1 + Math.abs(height - this.#chain.tip.height));
     effects.send(peer, { type: 'fetch', id, count: skipsParents ? 1 : count });
   }

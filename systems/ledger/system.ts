@@ -9,7 +9,7 @@ import { type LedgerTypes, ledgerProtocol, operations } from './protocol.ts';
 import { type Settings, bugs, options, parseSettings } from './settings.ts';
 
 function deriveClaim({ depth, mining, announce }: Settings, roundTrip: Duration): Claim {
-  // Mining has no upper bound. A single node exceeds this one with a probability below 1e-17.
+  // Mining time is unbounded, but a single node exceeds this confirmation time with a probability below 1e-17.
   const confirmation = (35 + 5 * depth) * mining;
   // Each lost message costs one announcement interval, and finding a fork takes several round trips.
   const within = nanoseconds(confirmation + 20 * (announce + roundTrip));
@@ -26,7 +26,10 @@ function deriveClaim({ depth, mining, announce }: Settings, roundTrip: Duration)
   };
 }
 
-/** Equal values are not enough: all nodes may lack an abandoned write until it is mined again. */
+/**
+ * Checks that all nodes have the same confirmed writes. Equal values are not enough: all nodes may lack an abandoned
+ * write until it is mined again.
+ */
 function atRest(inspections: ReadonlyMap<NodeId, Inspection>): Unsettled | null {
   const mining = [...inspections].flatMap(([node, { hasUnconfirmed }]) => (hasUnconfirmed === true ? [node] : []));
   if (mining.length > 0) return { summary: `writes are still unconfirmed on ${mining.join(', ')}` };

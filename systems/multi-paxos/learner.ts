@@ -25,7 +25,7 @@ export function learn(node: PaxosNode, leader: NodeId, { ballot, chosen }: Accep
   }
 }
 
-/** Applies the value of the next slot, and answers the request if this node has received it. */
+/** Applies the value of the next slot, and answers its request if the client sent it to this node. */
 export function apply(node: PaxosNode, value: Value): void {
   const { machine, log } = node;
   log.push(value);
@@ -128,7 +128,8 @@ export function onSnapshot(node: PaxosNode, from: NodeId, chunk: SnapshotChunk):
   node.download = null;
   node.machine.restore(reception.items);
   saveSnapshot(node, { slot, items: reception.items });
-  // The snapshot may contain their effects, and a second copy in the log could then yield a definite error.
+  // The snapshot may include the effects of pending requests. A second copy in the log could then wrongly yield a
+  // definite error.
   abandonRequests(node, `${node.context.self} installed a snapshot`);
   fetch(node, from);
 }

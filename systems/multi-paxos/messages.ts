@@ -9,7 +9,7 @@ import type { Chunk } from '../shared/state-transfer.ts';
  */
 export type Ballot = number;
 
-/** A client's request as the value of a slot. `id` is unique, so that the node which received it can answer it. */
+/** A client's request as the value of a slot. The unique `id` lets the node that received the request answer it. */
 export interface RequestValue {
   readonly id: string;
   readonly command: Command | { readonly kind: 'read'; readonly key: string };

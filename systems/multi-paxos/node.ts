@@ -87,7 +87,10 @@ export class PaxosNode {
   readonly context: NodeContext;
   readonly settings: Settings;
   readonly majority: number;
-  /** The ballots that this node has started and that completed phase 1, and the slots that it got chosen. */
+  /**
+   * Counts the ballots that this node started, those of them that completed phase 1, and the slots chosen under its
+   * leadership.
+   */
   readonly counters: { ballots: number; prepared: number; chosen: number } = { ballots: 0, prepared: 0, chosen: 0 };
   /** Messages to this node itself. They are handled before the step ends. */
   readonly loopback: PaxosMessage[] = [];
@@ -101,7 +104,7 @@ export class PaxosNode {
   highestSeen: Ballot = 0;
   ballotStartedAt: number = -Infinity;
   electionTimeout: Duration = nanoseconds(0);
-  /** By the ID of their value, oldest first. */
+  /** The pending requests by value ID, oldest first. */
   readonly pending: Map<string, PendingRequest> = new Map();
 
   // Acceptor

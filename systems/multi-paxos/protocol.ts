@@ -155,7 +155,8 @@ function onPrepare(node: PaxosNode, from: NodeId, { ballot, slot }: Prepare): vo
   const { storage, settings } = node;
   node.highestSeen = Math.max(node.highestSeen, ballot);
   if (ballot < storage.promised) return node.send(from, { type: 'rejected', promised: storage.promised });
-  // An acceptor may ignore any request. This keeps a node that cannot hear the leader from replacing it.
+  // Ignore other candidates while the leader is active, so that a node that cannot hear the leader does not replace it.
+  // This is safe: an acceptor may ignore any request.
   if (settings.proposer === 'leader' && (node.activeLeader ?? from) !== from) return;
   // The proposals of compacted slots cannot be reported, so the candidate must first learn their values.
   if (slot <= storage.snapshot.slot && !settings.bugs.has('compacted-slot-looks-empty'))
@@ -254,7 +255,7 @@ function onAccept(node: PaxosNode, from: NodeId, accept: Accept): void {
   const { ballot, slot, values } = accept;
   const { storage } = node;
   if (ballot < storage.promised) return node.send(from, { type: 'rejected', promised: storage.promised });
-  // This acceptor may have missed the prepare. Without the promise, a lower ballot could overwrite the proposal.
+  // Record the promise in case this acceptor missed the prepare. Otherwise a lower ballot could overwrite the proposal.
   if (ballot > storage.promised) node.persist({ kind: 'promise', ballot });
   node.leader = { id: from, ballot, heardAt: node.now };
   for (const [offset, value] of values.entries()) store(node, slot + offset, ballot, value);
@@ -351,7 +352,8 @@ function onHeartbeatTimer(node: PaxosNode): void {
   node.effects.setTimer('heartbeat', node.settings.heartbeat);
   abandonExpiredRequests(node);
   if (role.kind === 'candidate') return sendPrepare(node, role);
-  // A leader that can send but not receive would otherwise keep its followers from electing another one.
+  // Step down without replies from a majority. A leader that can send but not receive would otherwise keep its
+  // followers from electing a new one.
   const peers = [...role.heardAt].filter(([id, at]) => id !== node.context.self && node.isRecent(at));
   if (peers.length + 1 < node.majority) return endBallot(node, role, 'lost contact with the majority');
   sendAccepts(node, role, 0, Math.max(0, role.retransmitUpTo - node.applied));

@@ -45,7 +45,7 @@ function stabilize(replica: Replica, checkpoint: Certified<Checkpoint>, items: S
 
 /**
  * Adopts a peer's stable checkpoint, or starts or resumes its transfer. Transfers from different peers are independent,
- * so a Byzantine source can neither corrupt nor delay another one.
+ * so a Byzantine peer can neither corrupt nor delay another peer's transfer.
  */
 export function onStable(replica: Replica, from: NodeId, checkpoint: Certified<Checkpoint>): void {
   if (!needsTransfer(replica, from, { type: 'stable', checkpoint })) return;
@@ -54,7 +54,10 @@ export function onStable(replica: Replica, from: NodeId, checkpoint: Certified<C
   replica.effects.send(from, { type: 'fetch', sequence, offset: progress?.id === sequence ? progress.received : 0 });
 }
 
-/** Whether the checkpoint is new and valid, and this replica lacks its state. If it has the state, that becomes stable. */
+/**
+ * Whether the checkpoint is new and valid, and this replica lacks its state. If the replica already has that state, the
+ * checkpoint is made stable instead.
+ */
 function needsTransfer(replica: Replica, from: NodeId, { type, checkpoint }: MessageOf<'stable' | 'state'>): boolean {
   if (checkpoint.sequence <= replica.lowWatermark) return false;
   if (!replica.isValidCheckpoint(checkpoint)) {

@@ -1,6 +1,7 @@
 /**
- * A Byzantine replica that runs the correct protocol but alters or withholds some of its output. Twins send only messages
- * that a correct replica could send, so only this behavior tests validation. It signs with its own name alone.
+ * A Byzantine replica that runs the correct protocol but alters or withholds some of its output. Only this behavior
+ * tests message validation, because Twins send only messages that a correct replica could send. The replica signs only
+ * with its own name.
  */
 import type { NodeId } from '../../src/core/ids.ts';
 import type { Inspection } from '../../src/core/inspection.ts';
@@ -23,7 +24,7 @@ const deceivedClientStride = 5;
 const lieProbability = ({ type }: PbftMessage): number =>
   type === 'view-change' || type === 'new-view' || type === 'state' ? 0.5 : 0.1;
 
-/** Denies that the key of a read exists, or that any other operation will take effect. */
+/** Forges a reply: a read finds no key, and any other operation is reported as aborted. */
 const forgeReply = ({ type, key }: RequestBody): ResponseBody =>
   type === 'read' && typeof key === 'string' ? readResponse(key, undefined) : errorBody(codes.abort, 'Aborted');
 
@@ -41,7 +42,7 @@ export class LyingNode implements Machine<PbftTypes> {
   readonly #effects: Effects<PbftTypes>;
   readonly #node: CorrectNode;
   readonly #counters = { withheld: 0, altered: 0, contradicted: 0 };
-  /** The latest message and its lie, which applies to the whole broadcast. */
+  /** The latest message and its lie, cached so that the same lie applies to a whole broadcast. */
   #latest: { readonly message: PbftMessage; readonly lie: Lie | null } | null = null;
   /** The key of the latest request, which forged writes target. */
   #key: Json = '';
@@ -63,7 +64,7 @@ export class LyingNode implements Machine<PbftTypes> {
     this.#counters.altered++;
     effects.log?.(`Byzantine: forged the reply to a ${input.body.type} of process ${request.client}`);
     effects.reply(input.id, forgeReply(input.body));
-    // A forwarded request is ordered as usual, but gets no second reply.
+    // Pass the request on as a forwarded one, so that it is ordered as usual but gets no second reply.
     const message: PbftMessage = { type: 'forward', requests: [request] };
     this.#node.step(now, { kind: 'message', from: this.#context.self, message }, this.#effects);
   }

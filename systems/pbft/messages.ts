@@ -69,7 +69,7 @@ export interface Status {
   readonly isActive: boolean;
   readonly executed: number;
   readonly stable: number;
-  /** The view of the recipient's latest view-change message that the sender has, or 0. */
+  /** The view of the latest view-change message that the sender has received from the recipient, or 0. */
   readonly knownViewChange: number;
 }
 

@@ -73,7 +73,10 @@ export function onCommitted(replica: Replica, from: NodeId, certificates: readon
   }
 }
 
-/** Takes a slot through as many phases as its messages allow. A replica that has left a view still learns its commits. */
+/**
+ * Advances a slot through as many phases as its messages allow. A replica that has left a view still learns of that
+ * view's commits.
+ */
 function advance(replica: Replica, slot: Slot): void {
   const proposal = replica.isActive ? accept(replica, slot) : null;
   if (proposal !== null) prepare(replica, slot, proposal);

@@ -89,7 +89,7 @@ function onMessage(replica: Replica, from: NodeId, message: PbftMessage): void {
     case 'fetch':
       return onFetch(replica, from, message);
     case 'state':
-      // The status asks for the batches after the checkpoint.
+      // After a completed transfer, send a status to request the batches after the checkpoint.
       if (onState(replica, from, message)) sendStatus(replica, from);
       return;
     case 'view-change':
@@ -101,7 +101,7 @@ function onMessage(replica: Replica, from: NodeId, message: PbftMessage): void {
   }
 }
 
-/** Does the work that the step's input has enabled. */
+/** Does any work that this step's input has made possible. */
 function finishStep(replica: Replica): void {
   // The loop repeats only if execution has made a later checkpoint stable.
   do {

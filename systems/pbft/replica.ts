@@ -94,7 +94,7 @@ class Log implements LoggedState<PbftRecord> {
     return records;
   }
 
-  /** An upper bound, which is exact once every slot has committed. */
+  /** An upper bound on the number of checkpoint records. It is exact once every slot has committed. */
   size(): number {
     return 2 + 3 * this.slots.size;
   }
@@ -122,9 +122,9 @@ export class Replica {
   readonly service: Service = new Service();
   /** The last executed sequence number. */
   executed: number;
-  /** By client, longest waiting first. */
+  /** The pending requests by client, oldest first. */
   readonly pending: Map<number, PendingRequest> = new Map();
-  /** The votes of the current step, which leave in one message per phase. */
+  /** The votes of the current step, which are sent in one message per phase. */
   readonly unsentVotes: Record<Phase, Signed<Vote>[]> = { prepare: [], commit: [] };
   /** Whether the view or the watermarks have changed since all slots were last examined. */
   mustRescan = true;

@@ -37,7 +37,7 @@ function enqueue(replica: Replica, request: Signed<Request>, replyTo: RequestId 
   if (known === undefined) {
     if (replica.pending.size < maxPending) replica.pending.set(request.client, { request, replyTo, isOverdue: false });
   } else if (request.timestamp > known.request.timestamp) {
-    // The entry is reused, so that a client that gives up on a request does not restart the view timer.
+    // Reuse the entry, so that the view timer does not restart when a client abandons a request.
     known.request = request;
     known.replyTo = replyTo;
   } else if (request.timestamp === known.request.timestamp) known.replyTo = replyTo ?? known.replyTo;

@@ -39,7 +39,7 @@ function recoveryBounds(
   roundTrip: Duration,
 ): Pick<Claim, 'recoversWithin' | 'agreesWithin'> {
   if (viewTimeout < 3 * roundTrip || snapshotChunk < minSnapshotChunk) return {};
-  // Allows for a failed view per replica, each of which times out once before it starts and once after.
+  // Allows for one failed view per replica. Each such view times out twice: once before it starts and once after.
   const recovery = nodeCount * 2 * maxBackoff * viewTimeout;
   return {
     recoversWithin: nanoseconds(recovery),
@@ -64,7 +64,10 @@ function claims(given: SystemOptions, nodes: readonly NodeId[], roundTrip = slow
   return [claim('linearizable', ['read', 'write', 'cas']), claim('strict-serializable', ['read', 'txn'])];
 }
 
-/** The primary may be Byzantine, and up to f replicas may wait indefinitely for a view change that no other one needs. */
+/**
+ * Checks that the active correct replicas share a view. The primary may be Byzantine, and up to f replicas may wait
+ * indefinitely for a view change that the others do not need.
+ */
 function atRest(inspections: ReadonlyMap<NodeId, Inspection>, given: SystemOptions): Unsettled | null {
   const views = [...inspections.values()].filter(({ active }) => active === true).map(({ term }) => term);
   const changing = inspections.size - views.length;

@@ -24,7 +24,7 @@ export interface Backup {
 export interface PendingWrite {
   readonly request: RequestId;
   readonly command: Command;
-  /** Known in advance with `replicate=state`. */
+  /** With `replicate=state`: the response, which is known before the entry commits. */
   readonly response?: ResponseBody;
 }
 
@@ -41,7 +41,7 @@ export interface Leadership {
   sequence: number;
   /** The requests that wait for their entry to commit, by index. */
   readonly writes: Map<number, PendingWrite>;
-  /** The reads that wait for replies to messages later than `sequence`, oldest first. */
+  /** The pending reads, oldest first. Each waits for replies to messages numbered above its `sequence`. */
   readonly reads: { readonly request: RequestId; readonly key: string; readonly sequence: number }[];
   /** With `replicate=state`: the state after the last entry of the log. */
   speculative: KeyValueMachine | null;

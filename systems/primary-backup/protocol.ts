@@ -83,7 +83,10 @@ function onMessage(node: ReplicaNode, from: NodeId, message: Message): void {
   else if (message.type === 'chunk') onChunk(node, from, message);
 }
 
-/** Any message of a later view fences this node. The reply to an earlier view makes its primary step down. */
+/**
+ * A message from a later view fences this node. A message from an earlier view gets a rejection, which makes its sender
+ * step down.
+ */
 function onPrimaryMessage(node: ReplicaNode, from: NodeId, message: Fence | Append): void {
   const { view, sequence } = message;
   if (view < node.replica.promised) return node.acknowledge(from, 0);
@@ -101,8 +104,9 @@ function onAck(node: ReplicaNode, from: NodeId, ack: Ack): void {
   const backup = leadership?.backups.find(({ id }) => id === from);
   if (leadership?.view.number !== ack.view || backup === undefined) return;
   backup.silence = 0;
-  // A backup replies again after an installation, so sequence numbers alone do not order its replies. If a late one
-  // hid the installation, the view could become active with its log uncommitted, and serve stale reads.
+  // Ignore reordered acks. A backup replies again after installing the log, so sequence numbers alone do not order
+  // them. If a late ack hid the installation, the view could become active with its log uncommitted, and serve stale
+  // reads.
   if (backup.ack !== null && (ack.sequence < backup.ack.sequence || ack.installed < backup.ack.installed)) return;
   backup.ack = ack;
   if (leadership.phase !== 'active') return continueViewChange(node, leadership);

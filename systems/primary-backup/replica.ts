@@ -77,7 +77,10 @@ export class Replica {
     return { commit: this.commit, items: [...this.state.items(), ...this.entriesAfter(this.commit)] };
   }
 
-  /** Replaces the log and records its view in one atomic write. Otherwise an old log could rank as a new one. */
+  /**
+   * Replaces the log and records its view in one atomic write. Otherwise, after a crash, an old log could be ranked
+   * under the newer view.
+   */
   install(view: number, snapshot: Snapshot, disk: Disk<LogRecord>): void {
     this.#restore(view, snapshot);
     this.#save(disk);

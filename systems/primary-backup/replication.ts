@@ -22,7 +22,7 @@ export function onRequest(node: ReplicaNode, id: RequestId, request: SessionRequ
   if (request.kind === 'read' && settings.reads === 'local') return readLocally(node, id, request.key, request.after);
   if (leadership === null) return node.refuse(id, `${node.self} is not the primary`);
   if (leadership.phase !== 'active') return node.refuse(id, `View ${leadership.view.number} is not active yet`);
-  // Refusing keeps the queues bounded while nothing can commit.
+  // Refuse requests while the write quorum is unreachable, so that the queues stay bounded.
   if (quorumValue(node, leadership, 1, (_ack, backup) => Number(backup.silence <= settings.maxSilence)) === 0)
     return node.refuse(id, 'The primary cannot reach its write quorum');
   if (request.kind !== 'read') appendCommand(node, leadership, id, request);
@@ -31,7 +31,7 @@ export function onRequest(node: ReplicaNode, id: RequestId, request: SessionRequ
   advance(node, leadership);
 }
 
-/** Appends the command itself, or with `replicate=state` executes it and appends the state that it has changed. */
+/** Appends the command. With `replicate=state`, executes it instead and appends the changed state. */
 function appendCommand(node: ReplicaNode, leadership: Leadership, request: RequestId, command: Command): void {
   const { replica, effects, settings } = node;
   const { view, writes, speculative } = leadership;
@@ -50,7 +50,7 @@ function appendCommand(node: ReplicaNode, leadership: Leadership, request: Reque
   replica.append([{ kind: 'state', items }], effects);
 }
 
-/** Sends an append if the backup has none in flight, and lacks entries or must confirm the view for a read. */
+/** Sends an append to a backup that has none in flight, if it lacks entries or must confirm the view for a read. */
 export function replicate(node: ReplicaNode, leadership: Leadership, backup: Backup): void {
   const { ack, sent } = backup;
   if (ack?.sequence !== sent || !canFollow(node, ack)) return;
@@ -95,8 +95,8 @@ export function requestChunk({ effects, replica, receiver }: ReplicaNode, from: 
 }
 
 /**
- * Commits the entries that W members have stored, and answers the reads for which W members have confirmed the view.
- * One of them would have been fenced if a later view were active, so the committed state is current.
+ * Commits the entries that W members have stored, and answers the reads for which W members have confirmed the view. If
+ * a later view were active, one of those members would have been fenced, so the committed state is current.
  */
 export function advance(node: ReplicaNode, leadership: Leadership): void {
   const { replica } = node;

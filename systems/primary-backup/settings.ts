@@ -126,14 +126,15 @@ export function parseSettings(given: SystemOptions, name: string = 'primary-back
   return {
     ...settings,
     name,
-    // A cas cannot be trusted if the write that it has compared with may be lost.
+    // No cas with `copies=one`: its result cannot be trusted if the write that it was compared with may be lost.
     operations: copies === 'one' ? ['read', 'write'] : ['read', 'write', 'cas'],
     reads: 'primary',
     maxSilence: Math.ceil(timeout / heartbeat),
     serviceOptions: { bug: null, values: { heartbeat, electionMin: timeout / 2, electionMax: timeout } },
     bugs: { has: (bug) => bug === given.bug },
     writeQuorum,
-    // With one copy, the quorum would include the failed primary. Fencing no node keeps the store available.
+    // With one copy, the fence quorum would have to include the failed primary. Fencing no nodes keeps the store
+    // available.
     fenceQuorum: (members) => (copies === 'one' ? 0 : members - writeQuorum(members) + 1),
   };
 }

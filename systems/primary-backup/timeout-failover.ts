@@ -14,15 +14,19 @@ import type { Append, PrimaryBackupTypes } from './messages.ts';
 import type { Failover, ReplicaNode } from './node.ts';
 import { activate, startView } from './view-change.ts';
 
-/** The number of heartbeat intervals that a node leaves to each node before it, so that usually the first takes over. */
+/**
+ * A node waits this many extra heartbeat intervals for each member before it, so that the first member usually takes
+ * over.
+ */
 const ticksPerRank = 2;
 
 export class TimeoutFailover implements Failover {
   readonly #node: ReplicaNode;
   readonly #detector: FailureDetector;
   /**
-   * Whether this incarnation has been a member of an active view. Until then, others may have committed without it, so
-   * it can start a view only with all nodes. After a total failure, the cluster therefore waits for every node.
+   * Whether this incarnation has been a member of an active view. Until then, other nodes may have committed entries
+   * without it, so it can start a view only if all nodes are members. After a total failure, the cluster therefore
+   * waits for every node.
    */
   #hasCaughtUp = false;
 
@@ -48,7 +52,7 @@ export class TimeoutFailover implements Failover {
 
   #onAppend({ view, isActive, incarnations = {} }: Append): void {
     const { nodes, self, replica } = this.#node;
-    // A successor must wait for every member, including one whose heartbeats have not arrived yet.
+    // Monitor every member, even if its heartbeats have not arrived yet, because a successor must wait for all of them.
     for (const id of nodes) this.#detector.watch(id, incarnations[id] ?? 0);
     if (isActive && replica.installed === view && incarnations[self] === this.#detector.lifeOf(self))
       this.#hasCaughtUp = true;
@@ -67,7 +71,8 @@ export class TimeoutFailover implements Failover {
         : nodes.some((id) => incarnations[id] !== leadership.incarnations?.[id]);
     if (!needsView) return;
     if (!this.#hasCaughtUp && members.length < nodes.length) return node.stepDown('it has to wait for all nodes');
-    // A successor skips the numbers that the old primary would use to drop all other members, so it outranks that node.
+    // A successor skips the view numbers that the old primary would use up by dropping all other members, so that its
+    // own view ranks higher.
     const skipped = leadership === null && replica.promised > 0 ? nodes.length ** 2 : 0;
     const view = { number: nextViewNumber(replica.promised + skipped, nodes, self), primary: self, members };
     startView(node, view, { nodes: members, quorum: members.length }, incarnations);

@@ -47,7 +47,8 @@ export function broadcast(node: ReplicaNode, leadership: Leadership): void {
     else node.effects.send(backup.id, { type: 'fence', view: view.number, sequence: ++leadership.sequence });
   }
   if (phase !== 'fetching') return;
-  // The source may have failed after it was fenced. Other nodes can then complete the quorum.
+  // The source may have failed after it was fenced. In that case, go back to fencing, so that other nodes can complete
+  // the quorum.
   if (node.reachable(leadership).includes(source)) requestChunk(node, source);
   else leadership.phase = 'fencing';
 }

@@ -137,7 +137,7 @@ export class ViewService implements Failover {
     const status = statuses.get(latest.primary);
     const problem = this.#findProblem(latest, status, ticks - (status?.at ?? 0));
     if (problem !== null) {
-      // A shorter timeout leaves out the nodes that have failed together with the primary.
+      // Use half the timeout, to exclude the nodes that failed together with the primary.
       const responsive = nodes.filter((id) => ticks - (statuses.get(id)?.at ?? -Infinity) <= settings.maxSilence / 2);
       if (responsive.length < majorityOf(nodes.length)) return null;
       const successor = responsive.find((id) => nodes.indexOf(id) > nodes.indexOf(latest.primary)) ?? responsive[0];
@@ -150,7 +150,10 @@ export class ViewService implements Failover {
     return propose(latest.primary, reachable, `it reaches ${reachable.join(' ')}`);
   }
 
-  /** Explains why the primary must be replaced, or returns null. Members are a majority, so that any majority has one. */
+  /**
+   * Returns why the primary must be replaced, or null. A view's members are a majority, so that every majority contains
+   * a member.
+   */
   #findProblem(view: View, status: Status | undefined, silence: number): string | null {
     const { nodes, settings } = this.#node;
     if (silence > settings.maxSilence) return 'is silent';

@@ -171,7 +171,7 @@ export const formatVersion = ({ key, value, stamp }: Version): string =>
 export const formatStore = (version: Version, before: Version | null): string =>
   `stored ${formatVersion(version)}${before === null ? '' : `, replacing ${brief(before.value)}, ${formatStamp(before.stamp)}`}`;
 
-/** The log line for a read. `asked` lists the replicas whose versions were compared. */
+/** Formats a version's value and stamp for the log. */
 const formatValue = (version: Version | null): string =>
   version === null ? 'nothing' : `${brief(version.value)} (${formatStamp(version.stamp)})`;
 

@@ -141,7 +141,7 @@ export class Replica {
   }
 }
 
-/** Describes a compacted log, and its version of the key whose record triggered the compaction. */
+/** Describes a compacted log, including the version that it keeps for `key`, whose record triggered the compaction. */
 function formatCompaction(records: readonly QuorumRecord[], key: string): string {
   const versions = records.filter((record) => record.kind === 'version');
   const kept = versions.find((record) => record.key === key);

@@ -65,7 +65,7 @@ export class RaftNode {
   electionTimerStart: Instant;
   /** When this node last heard from any leader. With reads=lease, starting up counts as such a contact. */
   heardAt: Instant | null = null;
-  /** The last index of the snapshot on disk. The in-memory log reaches back one snapshot further. */
+  /** The last index of the snapshot on disk. The in-memory log also keeps the entries since the previous snapshot. */
   snapshotIndex = 0;
   readonly incoming: SnapshotReceiver<SnapshotItem> = new SnapshotReceiver();
   /** Local reads waiting for this node to catch up with their session token. */
@@ -116,8 +116,8 @@ export class RaftNode {
 
   /**
    * Whether this node is the leader or has heard from one within the minimum election timeout, and so must reject
-   * candidates (dissertation, 4.2.3 and 9.6). This applies even if that leader's term has ended, since its lease may
-   * not have.
+   * candidates (dissertation, 4.2.3 and 9.6). This applies even if that leader's term has ended, because its lease may
+   * still be valid.
    */
   get hasActiveLeader(): boolean {
     if (this.role.kind === 'leader') return true;

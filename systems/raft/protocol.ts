@@ -167,7 +167,7 @@ function onPreVoteReply(node: RaftNode, from: NodeId, reply: PreVoteReply): void
 
 function onVote(node: RaftNode, from: NodeId, request: Vote): void {
   const { term, lastTerm, lastIndex, transfer } = request;
-  // Do not adopt the candidate's term either: the next append reply would depose a healthy leader.
+  // Reject the candidate without adopting its term. Otherwise the next append reply would depose a healthy leader.
   if (node.hasActiveLeader && transfer !== true && term >= node.term)
     return node.effects.log?.(formatRejection(node, from, request));
   if (term > node.term) node.becomeFollower(term, null);

@@ -76,18 +76,18 @@ export const bugs = {
     nemeses: ['kill'],
     sync: 'every-second',
   },
-  // Two leaders of one term then write different entries at the same index, which Log Matching cannot tell apart. The
-  // bug loses the term as well, because losing only the vote is almost invisible: the voter would have to restart
-  // between the requests of two candidates of one term, and pre-vote leaves only milliseconds for that.
+  // Two leaders of one term can then write different entries at the same index, which Log Matching cannot detect. The
+  // bug also loses the term, because losing only the vote is almost invisible: the voter would have to restart between
+  // two candidates' requests in the same term, and pre-vote leaves only milliseconds for that.
   'forget-vote': {
     summary:
       'When a node votes for another node, it persists neither the vote nor the term, so it can vote twice in one term after a restart.',
     nemeses: ['kill:majority', 'kill:all'],
     nodeCount: 3,
   },
-  // See figure 8 of the paper. It shows as a failed assertion, because no read is served before the no-op commits. The
-  // no-op closely follows older entries, so the bug needs one entry per append, fast elections and frequent leader
-  // changes.
+  // See figure 8 of the paper. The bug shows as a failed assertion, because no read is served before the no-op commits.
+  // The no-op is replicated right after the older entries, so the bug needs one entry per append, fast elections and
+  // frequent leader changes.
   'old-term-commit': {
     summary:
       'A leader commits an entry from an earlier term by counting replicas, although another leader may still overwrite it.',
@@ -136,7 +136,7 @@ export const bugs = {
     nemeses: ['membership', 'partition:halves'],
     nodeCount: 4,
   },
-  // It usually shows as a failed assertion that committed entries are never replaced.
+  // The bug usually trips the assertion that committed entries are never replaced.
   'truncate-committed': {
     summary: 'A follower truncates its log after every append, so a delayed append removes acknowledged entries.',
     nemeses: ['packets', 'kill'],

@@ -22,7 +22,10 @@ export interface LoggedState<R> {
   minLength?(): number;
 }
 
-/** A large log must have roughly doubled before it is compacted, or a long run would spend most of its time on that. */
+/**
+ * The minimum length for compaction. A large log must roughly double first, or a long run would spend most of its time
+ * compacting.
+ */
 export const doubledLength = (size: number): number => 2 * size - 1_000;
 
 export class CompactingLog<R> {

@@ -41,7 +41,10 @@ type DetectorEffects = Pick<
 
 interface Peer {
   readonly life: number;
-  /** The number of ticks since its last message. Counting ticks keeps a stalled node from suspecting all its peers. */
+  /**
+   * The number of ticks since the peer's last message. Counting ticks instead of time keeps a stalled node from
+   * suspecting all its peers.
+   */
   silence: number;
 }
 
@@ -103,7 +106,10 @@ export class FailureDetector {
     return node === this.#self.node ? this.#self.life : (this.#peers.get(node)?.life ?? null);
   }
 
-  /** Whether the incarnation is presumed dead, or has a successor. False for an unknown incarnation; see `watch`. */
+  /**
+   * Whether the incarnation is presumed dead, or a later incarnation is known. False for an unknown incarnation; see
+   * `watch`.
+   */
   isDead(node: NodeId, life: number): boolean {
     const latest = this.lifeOf(node) ?? 0;
     return life < latest || (life === latest && (this.#peers.get(node)?.silence ?? 0) > this.#maxSilence);

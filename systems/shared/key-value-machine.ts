@@ -115,7 +115,7 @@ export class KeyValueMachine {
     this.wasDuplicate = !isNew;
     const response = isNew ? this.execute(operation) : session.response;
     this.#sessions.use(id, isNew ? { sequence, response } : session);
-    // A client runs one operation at a time, so it no longer waits for the response to an older one.
+    // A client runs one operation at a time, so it is no longer waiting for the response to an older operation.
     if (sequence < session.sequence || response === null)
       return errorBody(codes.crash, `Session ${id} has already moved past operation ${sequence}`);
     return response;

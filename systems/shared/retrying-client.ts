@@ -22,7 +22,9 @@ import type { RequestBody, ResponseBody } from '../../src/protocol/wire.ts';
 
 /** How a client builds and repeats its requests. A policy may keep state, so each client needs its own. */
 export interface ClientPolicy {
-  /** Whether a write that may already have taken effect is retried. Safe only if repeating it has no effect. */
+  /**
+   * Whether to retry a write that may already have taken effect. Safe only if writes are idempotent or deduplicated.
+   */
   readonly retriesInDoubt?: boolean;
   /** Whether a call changes nothing, so that it can always be retried. Default: reads and read-only transactions. */
   readonly isReadOnly?: (call: Call) => boolean;
@@ -35,15 +37,16 @@ export interface ClientPolicy {
   /** Returns the request for the next attempt. Default: `requestOf(call)`. */
   request?(call: Call): RequestBody;
   /**
-   * A harmless request that `request` returns before the operation's own, for example to open a session. `accept` gets
-   * each `<type>_ok` reply, even a late one, and returns whether the client should go on with the next request.
+   * A harmless request that must precede the operation's own request, for example to open a session. `request` returns
+   * it first. `accept` gets each `<type>_ok` reply, even a late one, and returns whether to continue with the next
+   * request.
    */
   readonly preparation?: { readonly type: string; accept(call: Call, reply: ResponseBody): boolean };
   /** Called with the reply that completes an operation. */
   onResult?(call: Call, reply: ResponseBody): void;
   /**
-   * Returns true after discarding state that the error has invalidated, such as a session. The operation then starts
-   * again, unless an earlier attempt may have taken effect.
+   * Discards any state that the error has invalidated, such as a session, and returns whether it did. If so, the
+   * operation starts again, unless an earlier attempt may have taken effect.
    */
   resets?(error: OperationError): boolean;
 }

@@ -29,7 +29,7 @@ export const withRetryOption = <S extends System>(system: S): S => ({
   ...system,
   options: [...system.options, retryOption],
   claims: (options, nodes, roundTrip) => {
-    // The system's own claims also validate its options.
+    // Compute the system's claims even with `retry=blind`, because doing so validates its options.
     const claims = system.claims(options, nodes, roundTrip);
     return options.values['retry'] === 'blind' ? [] : claims;
   },

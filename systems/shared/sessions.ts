@@ -55,7 +55,7 @@ export class SessionTable {
     }));
   }
 
-  /** Replaces all sessions with those among the items of a snapshot. */
+  /** Replaces all sessions with the session items of a snapshot. */
   restore(items: readonly { readonly kind: string }[]): void {
     this.#sessions.clear();
     for (const { session, sequence, response } of items.filter(isSessionItem))

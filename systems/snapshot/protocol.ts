@@ -49,7 +49,10 @@ class SnapshotNode implements Machine<SnapshotTypes> {
   readonly #log: CompactingLog<LogRecord>;
   /** The counts that the running snapshot will answer. */
   #running: readonly Count[] = [];
-  /** The counts that wait for the next snapshot. The running one started before them, so its result may be stale. */
+  /**
+   * The counts that wait for the next snapshot. The running snapshot started before they arrived, so its result may be
+   * stale.
+   */
   readonly #queued: Count[] = [];
   readonly #timers = new Set<Timer>();
   readonly #counters = { transfers: 0, snapshots: 0, snapshotsWithTransit: 0 };
@@ -66,7 +69,7 @@ class SnapshotNode implements Machine<SnapshotTypes> {
       if (this.#settings.bugs.has('record-again-after-restart'))
         for (const tally of tallies) tally.held = this.#state.balance(tally.key);
     }
-    // A crash may have come between recording the balances and sending the markers.
+    // The node may have crashed after recording the balances, but before sending the markers.
     this.#sendMarkers(effects);
     this.#transmit(effects);
   }

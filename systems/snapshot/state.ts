@@ -101,7 +101,10 @@ export class NodeState implements LoggedState<LogRecord> {
     this.#report(snapshot, this.#tallyBalances(snapshot));
   }
 
-  /** The marker-receiving rule: the first marker records the balances, and each ends the recording of its channel. */
+  /**
+   * The marker-receiving rule: the first marker records the balances, and every marker ends the recording of its
+   * channel.
+   */
   #onMarker(from: NodeId, snapshot: Snapshot): void {
     let recording = this.recordings.get(snapshot.initiator);
     if (recording?.snapshot.number !== snapshot.number) {

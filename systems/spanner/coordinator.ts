@@ -55,7 +55,10 @@ export class Coordinator {
   readonly #transactions = new Map<TransactionId, Phase>();
   /** The unanswered requests. Transactions of earlier terms have none. */
   readonly #clients = new Map<TransactionId, { readonly request: RequestId; readonly deadline: Instant }>();
-  /** A later leader may reuse an ID that did not reach the log, because no other node has seen it. */
+  /**
+   * The last transaction ID issued. A later leader may safely reuse an ID that never reached the log, because no other
+   * node has seen it.
+   */
   #lastId: TransactionId;
 
   /** The shard must have applied all entries of earlier terms. */

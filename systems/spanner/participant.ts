@@ -1,7 +1,7 @@
 /**
  * The leader of a shard, for one Raft term. It holds the lock table, logs prepares and commits (paper, 4.2.1), and
- * serves reads at a timestamp (4.1.3). Every reply follows from committed entries and stays true, so a deposed leader
- * cannot give a wrong one.
+ * serves reads at a timestamp (4.1.3). Every reply derives from committed entries and never becomes false, so even a
+ * deposed leader's replies are correct.
  */
 import type { NodeId } from '../../src/core/ids.ts';
 import { type Instant, plus } from '../../src/core/time.ts';
@@ -100,7 +100,10 @@ export class Participant {
     return { prepare, keys, exclusive, status: 'waiting', coordinator: null };
   }
 
-  /** Prepares each waiting transaction that conflicts with no earlier one, granted or not. This prevents starvation. */
+  /**
+   * Prepares each waiting transaction that conflicts with no earlier transaction, whether granted or waiting. This
+   * prevents starvation.
+   */
   #grantLocks(): void {
     const [used, written] = [new Set<string>(), new Set<string>()];
     for (const request of this.#locks.values()) {
@@ -148,13 +151,13 @@ export class Participant {
     return timestamp > this.#shard.bounds.mark && !this.#node.settings.bugs.has('read-mark-skipped');
   }
 
-  /** Whether no transaction can still write the read's keys at or below its timestamp. */
+  /** Whether the read is safe to serve: no transaction can still write its keys at or below its timestamp. */
   #isSafe({ keys, timestamp }: ReadAt): boolean {
     if (this.#needsMark(timestamp)) return false;
     return !this.#shard.hasPreparedWrite(keys, timestamp) || this.#node.settings.bugs.has('read-ignores-prepared');
   }
 
-  /** Replies to the reads that need not wait any longer, and drops the reads that their nodes have given up. */
+  /** Replies to the reads that need not wait any longer, and drops those that the requesting node has abandoned. */
   #serveReads(): void {
     const [node, shard] = [this.#node, this.#shard];
     const { mark, oldestReadable } = shard.bounds;

@@ -131,7 +131,8 @@ export class Shard {
   #commit(commit: Commit): void {
     for (const [key, value] of commit.writes) if (shardOf(key) === this.id) this.#write(key, value, commit.timestamp);
     this.prepared.delete(commit.id);
-    // The messages of a single-shard transaction never leave the node, so they are neither lost nor duplicated.
+    // Only multi-shard decisions are kept. A single-shard transaction's messages never leave the node, so they are
+    // neither lost nor duplicated.
     if (commit.participants.length > 0) this.decisions.set(commit.id, commit);
     if (this.#isFinished(commit.finishedBelow)) return;
     this.#bounds.finishedBelow = this.#bounds.finishedBelow.with(coordinatorOf(commit.id), commit.finishedBelow);

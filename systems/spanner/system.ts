@@ -12,7 +12,10 @@ import { type SpannerTypes, shardIds } from './messages.ts';
 import { SpannerMachine, operations } from './protocol.ts';
 import { type Settings, bugs, options, parseSettings } from './settings.ts';
 
-/** The number of conflicting transactions that the recovery bound allows for before a client gets its locks in time. */
+/**
+ * The number of conflicting transactions that the recovery bound assumes a client may wait for before it gets its
+ * locks.
+ */
 const maxConflicts = 500;
 
 /** Adds lock waits to Raft's bounds. No bound is claimed if a read or a commit wait can outlast the timeout. */
@@ -80,7 +83,7 @@ export const spanner: DeclaredSystem<SpannerTypes> = {
   name: 'spanner',
   summary: 'Sharded transactions with TrueTime: serializable, and strictly so while clocks stay within their bound.',
   protocol: { name: 'spanner', start: (now, context, _records, effects) => new SpannerMachine(now, context, effects) },
-  // Single keys never need a commit across shards.
+  // The default workload has transactions, because single-key operations never need a commit across shards.
   workload: 'append',
   client: (context) => new RetryingClient(context),
   claims: deriveClaims,

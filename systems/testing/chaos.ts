@@ -27,7 +27,10 @@ export interface ChaosOptions extends Pick<ClusterOptions, 'bug' | 'values' | 'b
   readonly model?: Guarantee;
 }
 
-/** Adapts the chaos test to a system. Time jumps to whichever timer fires, so `values` should lengthen its timeouts. */
+/**
+ * Adapts the chaos test to a system. Time jumps ahead whenever a randomly chosen timer fires, so `values` should
+ * lengthen the system's timeouts.
+ */
 export interface ChaosSetup<C> extends ChaosOptions {
   /** The system's subclass of `TestCluster`, if it has one. */
   readonly Cluster?: new (options: ClusterOptions) => C;

@@ -6,7 +6,10 @@ type Counters = { readonly [name: string]: number };
 
 const prefix = 'unlockedWithinMs';
 
-/** Adds a time to the histogram. harness sums counters, so each bucket is a counter. Buckets have two digits. */
+/**
+ * Adds a duration to the histogram. Each bucket is a counter, because harness sums counters. Bucket bounds have two
+ * significant digits.
+ */
 export function countLockTime(counters: Counters, held: Duration): Counters {
   const time = Math.max(1, inMilliseconds(held));
   const width = 10 ** Math.max(0, Math.floor(Math.log10(time)) - 1);

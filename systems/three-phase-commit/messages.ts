@@ -19,26 +19,29 @@ export type TransactionMessage = Prepare | RoundMessage | Recover;
 export interface Prepare extends Transaction {
   readonly type: 'prepare';
   /**
-   * One incarnation of each node, which is a survivor until it crashes. They coordinate the rounds in turn, starting
-   * with the original coordinator.
+   * One incarnation of each node. An incarnation is a survivor until it crashes. The participants coordinate the rounds
+   * in turn, starting with the original coordinator.
    */
   readonly participants: readonly Incarnation[];
   /** The coordinator's oldest unfinished transaction. Every participant has acknowledged all older ones. */
   readonly oldest: TransactionId;
 }
 
-/** A message between survivors. Round 0 belongs to the original coordinator, and later rounds terminate. */
+/**
+ * A message between survivors. Round 0 belongs to the original coordinator, and later rounds run the termination
+ * protocol.
+ */
 export interface RoundMessage {
   readonly type:
     | 'vote-commit'
     /** PRECOMMIT: all participants have voted commit. */
     | 'precommit'
     | 'precommit-ack'
-    /** A backup coordinator asks for the participant's state, which is one of the next two. */
+    /** A backup coordinator asks for the participant's state. The reply is one of the next two types. */
     | 'state-request'
     | 'state-uncertain'
     | 'state-precommitted'
-    /** Asks the coordinator of the round for the decision. It takes over if it has not done so yet. */
+    /** Asks the round's coordinator for the decision. That node takes over as coordinator if it has not done so yet. */
     | 'ask';
   readonly id: TransactionId;
   readonly round: number;

@@ -70,7 +70,7 @@ class ThreePhaseMachine implements Machine<ThreePhaseTypes>, Site {
   readonly #detector: FailureDetector;
   /** The undecided transactions on which this incarnation has voted, by id. */
   readonly #survivors = new Map<string, Survivor>();
-  /** The undecided transactions of earlier incarnations, with the peers that have reported the same state. */
+  /** The undecided transactions of earlier incarnations, each with the peers that have also restarted undecided. */
   readonly #recovering = new Map<string, { readonly id: TransactionId; readonly restarted: Set<NodeId> }>();
   /** The clients that wait for this node's transactions, with the response to send after a commit. */
   readonly #clients = new Map<string, { readonly request: RequestId; readonly answer: ResponseBody }>();
@@ -203,14 +203,20 @@ class ThreePhaseMachine implements Machine<ThreePhaseTypes>, Site {
     if (decision !== null) step.effects.send(from, { type: `global-${decision}`, ids: [id] });
   }
 
-  /** A coordinator logs a transaction before it sends anything, so its own unknown transactions are finished. */
+  /**
+   * Whether this node has yet to vote. A coordinator logs a transaction before it sends anything, so if it does not
+   * know one of its own transactions, that transaction is finished.
+   */
   #hasNotVoted(id: TransactionId): boolean {
     const journal = this.#journal;
     if (id.coordinator === this.self || journal.isFinished(id)) return false;
     return !journal.isReady(id) && journal.decisionOn(id) === null;
   }
 
-  /** Votes. An incarnation that PREPARE does not name votes abort, because the others would not ask for its state. */
+  /**
+   * Votes on a transaction. If PREPARE does not name this incarnation, it votes abort, because the other nodes would
+   * not ask for its state.
+   */
   #onPrepare(prepare: Prepare, step: Step): void {
     const { id, keys, participants } = prepare;
     if (!participants.some(({ node, life }) => node === this.self && life === this.#life))
@@ -267,7 +273,9 @@ class ThreePhaseMachine implements Machine<ThreePhaseTypes>, Site {
     if (ids[0]?.coordinator === from) step.effects.send(from, { type: 'ack', ids });
   }
 
-  /** Forgets a transaction once all peers have logged a decision. They forget it when `oldest` has passed it. */
+  /**
+   * Forgets a transaction once all peers have logged a decision. The peers forget it once `oldest` has moved past it.
+   */
   #acknowledge(from: NodeId, id: TransactionId, { effects }: Step): void {
     if (this.#journal.decisionOn(id) === null) return;
     const acks = this.#acks.get(formatId(id)) ?? new Set<NodeId>();
@@ -301,9 +309,9 @@ class ThreePhaseMachine implements Machine<ThreePhaseTypes>, Site {
   }
 
   /**
-   * A restarted node keeps its locks and asks for the decision, since the survivors may have decided without it. After a
-   * total failure it waits for every node. Only survivors commit, and they log the decision before they reveal it, so
-   * if all nodes have restarted undecided, none has committed and none ever will.
+   * A restarted node keeps its locks and asks for the decision, since the survivors may have decided without it. After
+   * a total failure, it waits for every node. Only survivors commit, and they log the decision before they reveal it.
+   * So if all nodes have restarted undecided, no node has committed and none ever will.
    */
   #recover(step: Step): void {
     const { length } = this.#peers;

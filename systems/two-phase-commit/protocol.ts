@@ -163,8 +163,8 @@ const buildDecisionMessages = (decided: readonly Decided[], { batch }: Pick<Sett
   });
 
 /**
- * Splits `ids` into batches of at most `limit`. Callers send all batches at once; sending one per `resend` would make
- * the recovery time grow with the number of locked keys.
+ * Splits `ids` into batches of at most `limit`. Callers send all batches at once, because sending one batch per
+ * `resend` interval would make the recovery time grow with the number of locked keys.
  */
 const splitIntoBatches = (ids: readonly TransactionId[], limit: number): readonly (readonly TransactionId[])[] =>
   Array.from({ length: Math.ceil(ids.length / limit) }, (_, part) => ids.slice(part * limit, (part + 1) * limit));

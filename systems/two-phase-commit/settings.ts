@@ -88,8 +88,8 @@ export const bugs = {
     nemeses: ['packets', 'partition'],
     workload: 'append',
   },
-  // This causes read skew (G-single). The write is lost on all replicas once that node coordinates another transaction
-  // on the key.
+  // This causes read skew (G-single). The write is lost on all replicas once the restarted node coordinates another
+  // transaction on the key.
   'redo-first-write': {
     summary: 'Recovery redoes only the first write of each logged transaction.',
     nemeses: ['kill'],

@@ -35,8 +35,8 @@ export const overlappingLabels = (page: Page): Promise<string[]> =>
   })`);
 
 /**
- * The distance from the top of the page, in screen heights, at which the first incident shows its nodes, its fault, the
- * preceding change and the marked item. Null if it does not show that part.
+ * How far down the page, in screen heights, each part of the first incident appears: its nodes, its fault, the
+ * preceding change and the marked item. Null for a part that is not shown.
  */
 export type Depths = { readonly [what in 'nodes' | 'fault' | 'change' | 'mark']: number | null };
 

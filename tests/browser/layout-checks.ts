@@ -31,7 +31,7 @@ export function testLayout(names: readonly string[], open: (name: string, query?
     });
   });
 
-  // Loading a page takes longer than most checks, so each test makes several.
+  // Each test makes several checks, because loading a page takes longer than most of them.
   test.each(names)('%s: loads without requests or errors, has enough contrast, and fits any width', async (name) => {
     const { page, errors, requests } = await open(name, '?theme=light');
     await page.locator('body').click({ position: { x: 5, y: 5 } });

@@ -1,4 +1,4 @@
-/** Runs stores in simulation, in projects that differ in everything that must not affect a run. */
+/** Runs stores in simulation, in projects that differ in every respect that should have no effect on a run. */
 import { copyFileSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
@@ -31,7 +31,7 @@ export async function projectWith(store: StoreName, project = new TempProject())
   return project;
 }
 
-/** Returns a project with a longer path, and the variables of another user's shell. */
+/** Returns a project with a longer path and with environment variables like those of another user's shell. */
 export const otherProject = (): TempProject =>
   new TempProject(
     {
@@ -91,7 +91,7 @@ export async function expectRepeats(
   const { report, repeatable } = await simulate(one, flags);
   expect(report.models.filter(({ judged }) => judged)).toMatchObject([{ model: 'linearizable', valid: true }]);
   expect(report.findings).toEqual([]);
-  // A refused call would turn the store's real failures into inconclusive runs.
+  // A system call refused by the supervisor would turn the store's real failures into inconclusive runs.
   expect(repeatable['history.jsonl']).not.toContain('"refusal"');
   expect(report.counts.ok).toBeGreaterThan(10);
   expect((await simulate(other, flags, 'harness')).repeatable).toEqual(repeatable);

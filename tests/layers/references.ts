@@ -36,7 +36,8 @@ export function findReferences({ path, tree }: Source): readonly Reference[] {
     if (reference !== null)
       for (const specifier of reference.specifiers)
         found.push({ from: path, line: lineNumberAt(tree, node.getStart(tree)), kind: reference.kind, specifier });
-    // Skip the import.meta inside a URL. That is its only allowed use, because other uses cannot be traced to a file.
+    // Do not descend into a URL, so that its import.meta is not reported. Any other use of import.meta is forbidden,
+    // because it cannot be traced to a file.
     if (reference?.kind !== 'url') node.forEachChild(visit);
   };
   tree.forEachChild(visit);

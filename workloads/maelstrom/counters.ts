@@ -1,6 +1,7 @@
 /**
  * Maelstrom's g-counter and pn-counter: one counter. Every final read must be the sum of the acknowledged adds and any
- * subset of the indeterminate ones. Unlike in Maelstrom, an earlier read must not exceed what the adds so far can reach.
+ * subset of the indeterminate ones. Unlike in Maelstrom, earlier reads are checked too: they must not exceed what the
+ * adds so far can reach.
  */
 import { type CounterAnalysis, type Operation, PossibleSums, checkEventualCounter } from 'knossos-ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
@@ -52,7 +53,7 @@ const counterWorkload = (name: string, summary: string, minDelta: number, fracti
   },
 });
 
-/** Maelstrom drops the negative adds of pn-counter's calls, which leaves two reads for each add. */
+/** Maelstrom derives g-counter by dropping the negative adds from pn-counter, which leaves two reads per add. */
 export const gCounter: ProgramWorkload = counterWorkload(
   'g-counter',
   'Adds 0 to 4 to one counter and reads it. Every node must end with the sum of the adds.',
@@ -100,7 +101,7 @@ function describeCounter(analysis: CounterAnalysis, history: readonly Operation[
   const { verdict, invented, counts, backlog } = analysis;
   if (verdict.valid === 'unknown' && backlog === undefined) return { valid: 'unknown', summary: verdict.detail };
   const adds = history.filter(({ f, input }) => f === 'add' && input !== 0);
-  // The history does not show which add is at fault, unless there are so few that all can be shown.
+  // The history does not show which add is at fault, so list all adds if there are few, and otherwise none.
   const others = adds.length <= maxListed ? adds : [];
   const wrong = counts.filter(({ isAllowed }) => !isAllowed);
   const shown = invented === undefined ? wrong[0] : wrong.find(({ read }) => read.id === invented.read.id);

@@ -39,14 +39,14 @@ export const updatesAndReads = (mix: Mix, count: number = 0): Generator => ({
 });
 
 /**
- * How long the nodes have to converge after the last operation and the last fault. Reading sooner would also change the
- * messages per operation, which include the gossip of this period.
+ * How long the nodes have to converge after the last operation and the last fault. A shorter time would also change the
+ * messages-per-operation figure, which includes the gossip of this period.
  */
 const convergenceTime = seconds(10);
 
 /**
  * Waits for the nodes to converge, and then reads at each node. Eventual consistency has no deadline, so the reads are
- * repeated for a while if one of them is not settled.
+ * repeated for a while if any result has not settled.
  */
 export const readUntilSettled = (expect: (completions: readonly Completion[]) => IsSettled): Generator =>
   repeatReads({

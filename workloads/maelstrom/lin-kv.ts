@@ -28,7 +28,8 @@ const api: ProgramApi = {
     return `the field "value" must be an integer, as it was written, but is ${brief(value)}`;
   },
   result: ({ f, value }, reply) => (f === 'read' ? (reply['value'] ?? null) : f === 'cas' ? { swapped: true } : value),
-  // Only the errors that Maelstrom's workload defines for a function reveal the state. The others are plain failures.
+  // Only the errors that Maelstrom's workload defines for a function reveal the key's state. Other errors are plain
+  // failures.
   observation({ f }, code) {
     if (f === 'read') return code === keyDoesNotExist ? null : undefined;
     if (f !== 'cas') return undefined;

@@ -106,7 +106,10 @@ function checkSet(history: readonly Operation[], finalFrom: number | null, names
   return { ...result, figures: measure(traceElements(adds, successfulReads(history)), names) };
 }
 
-/** The library renames the functions, and shortens the results of reads. */
+/**
+ * Replaces the operations in a violation with the recorded ones, because the library renames functions and shortens the
+ * results of reads.
+ */
 function withRecordedOperations(result: PropertyResult, history: readonly Operation[]): PropertyResult {
   if (result.valid !== false) return result;
   const recorded = (one: Operation): Operation => history.find(({ id }) => id === one.id) ?? one;
@@ -147,7 +150,7 @@ function describeMissing(
   names: Names,
 ): PropertyResult {
   const { value, lacking } = first;
-  // The set starts empty, so an operation proves each element.
+  // The set starts empty, so every expected element has an operation as evidence.
   const [offending, known] = [lacking[0], first.evidence] as [Operation, Operation];
   const element = `${capitalize(names.element)} ${showReplied(value)}`;
   const others = lacking.length === 1 ? '' : ` and from ${pluralize(lacking.length - 1, 'other final read')}`;
@@ -177,7 +180,10 @@ const isStable = ({ lastPresent, lastAbsent }: ElementHistory): boolean =>
 const isLost = (element: ElementHistory): boolean =>
   !isStable(element) && (element.lastAbsent?.called ?? -1) > (element.known?.returned ?? Infinity);
 
-/** The whole milliseconds from when an element was known until just after the last read without it started. */
+/**
+ * The stable latency in whole milliseconds: from when an element became known until just after the start of the last
+ * read that lacked it.
+ */
 const stableLatency = ({ known, lastAbsent }: ElementHistory): number =>
   Math.max(0, Math.floor(((lastAbsent?.invokedAt ?? -1) + 1 - (known?.completedAt ?? 0)) / 1e6));
 

@@ -76,7 +76,8 @@ export class StreamCheck {
     const limits = toLimits(options, started);
     const remaining = await runStructuralEngines(router, options, limits, maxObjects);
     if (remaining.operations <= maxObjects) return runSearch(router, remaining, options, limits, started);
-    // Keep a violation that is already known, because another check of the history might run out of time.
+    // Skip the search, but return any violation that was already found, because checking the history again might run
+    // out of time.
     findRemaining(router, 'memory');
     const analysis = analyze(router, started);
     return analysis.verdict.valid === false ? analysis : undefined;
@@ -270,7 +271,8 @@ function annotate(verdict: Verdict, dataType: DataType<unknown>, given: Value, h
     history.on === undefined ? reading() : interpretOperations(dataType, history.on(keys));
   const named = dataType.name === 'key-value' ? withAnomaly(verdict.counterexample, given, on) : verdict.counterexample;
   const counterexample = withRecordingHint(named, given, (key) => on([key]).operations);
-  // The counterexample of an interrupted explanation may show a later operation, which must not change the verdict.
+  // An interrupted explanation may blame a later operation. That must not change the verdict, so also look for a
+  // different initial value among the first operations.
   const isRegister = dataType.isRegister === true || dataType.name === 'key-value';
   const initial =
     counterexample.initial ??

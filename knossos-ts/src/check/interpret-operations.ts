@@ -117,8 +117,8 @@ export class WrongType {
   }
 
   /**
-   * Returns a message that names an unsupported operation, if the violation is probably caused by the wrong data type.
-   * That is assumed if the history has an unsupported operation and the violated key has no supported update.
+   * Returns a message that names an unsupported operation if the wrong data type probably caused the violation: the
+   * history has an unsupported operation, and the violated key has no supported update.
    */
   reasonFor(violated: KeyHistory): string | undefined {
     const isUpdate = (one: Operation): boolean =>

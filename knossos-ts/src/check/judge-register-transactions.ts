@@ -201,7 +201,7 @@ export interface RegisterInput {
 interface Proof {
   /** The transactions that contradict each other. */
   readonly transactions: readonly number[];
-  /** The transaction that returned last. The candidates are `transactions` and their `firstReaders`. */
+  /** Of `transactions` and their `firstReaders`, the transaction that returned last. */
   readonly last: number;
   /** The indices of the keys involved. */
   readonly keys: ReadonlySet<number>;

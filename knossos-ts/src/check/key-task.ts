@@ -32,12 +32,15 @@ const workPerStep = 4_000;
 const maxOrderWork = 100_000;
 
 /**
- * The search work on a register after which its writes are counted. The search goes first, because it finds the first
- * impossible operation, and usually a smaller counterexample.
+ * How much search work to spend on a register before trying to refute it by counting writes. The search runs first
+ * because it finds the first impossible operation, and usually a smaller counterexample.
  */
 const workBeforeCounting = { atLeast: 500_000, perOperation: 100 };
 
-/** Limits brief shrinking to candidates whose search rarely backtracks. */
+/**
+ * The work limit per operation when `shrinksBriefly` is set. It is enough only for candidates whose search rarely
+ * backtracks.
+ */
 const briefWorkPerOperation = 40;
 
 export interface TaskOptions {
@@ -45,7 +48,9 @@ export interface TaskOptions {
   readonly witness?: boolean | undefined;
   /** Whether the data type is user-defined. */
   readonly isCustom?: boolean;
-  /** Whether shrinking a counterexample may cost only a small multiple of finding the violation. */
+  /**
+   * Whether to limit the cost of shrinking a counterexample to a small multiple of the cost of finding the violation.
+   */
   readonly shrinksBriefly?: boolean;
 }
 
@@ -60,7 +65,7 @@ export class KeyTask {
   /** Set if the data type cannot interpret some operations. */
   #doubt: Doubt | undefined;
   #search: Search | undefined;
-  /** The history is known to be violated by the time this operation returns. */
+  /** An operation whose return ends a prefix of the history that is known to be illegal. */
   #violatedAt: Operation | undefined;
   /** A violation that was found without a search. */
   #violation: DirectViolation | undefined;
@@ -197,7 +202,10 @@ export class KeyTask {
     return dataType.isRegister === true && !this.#hasCounted && this.work >= atLeast + perOperation * operations.length;
   }
 
-  /** Does one step of counting writes. A shortage decides the key only if it is verified. */
+  /**
+   * Runs one step of the check that counts writes. A shortage of writes decides the key only if its counterexample is
+   * verified.
+   */
   #count({ dataType, operations }: Steps): Verdict | undefined {
     const step = (this.#counting ??= findShortage(operations)).next();
     if (step.done !== true) return undefined;
@@ -208,7 +216,8 @@ export class KeyTask {
   }
 
   #explain(bounds: Bounds): Generator<void, Counterexample> {
-    // A candidate without some reads can be exponentially harder than the history itself, so give up on it early.
+    // Removing reads can make a candidate exponentially harder to search than the full history, so limit the work per
+    // candidate.
     const work = Math.min(this.work, briefWorkPerOperation * this.size);
     const brief = { perCandidate: work + 1_000, total: 2 * work + 10_000 };
     return explainViolation(this.#dataType, this.#key, this.#operations, bounds, {

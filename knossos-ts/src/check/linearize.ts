@@ -17,8 +17,8 @@ import { interpretOperations } from './interpret-operations.ts';
 
 export type Linearization =
   /**
-   * `order` has every ok operation, and the indeterminate operations that it takes to have had an effect. A drain of a
-   * queue has one step per value.
+   * `order` contains every ok operation, and the indeterminate operations that are assumed to have taken effect. A
+   * queue drain has one step per value.
    */
   | { readonly valid: true; readonly order: readonly OrderStep[] }
   /**
@@ -82,7 +82,8 @@ function replay(
   if (order.filter(isOk).length !== operations.filter(isOk).length) return undefined;
   const apply = dataType.partsOf === undefined ? objectStepper(dataType) : mapStepper(dataType as DataType<Cells>);
   const steps: OrderStep[] = [];
-  // Nothing observed the indeterminate operations at the end of the order, and an indeterminate read has no effect.
+  // Omit indeterminate operations at the end of the order, which were never observed, and indeterminate reads, which
+  // have no effect.
   for (const operation of order.slice(0, order.findLastIndex(isOk) + 1)) {
     if (!isOk(operation) && dataType.readOnly?.(operation) === true) continue;
     const state = apply(operation);
@@ -95,8 +96,8 @@ function replay(
 const isOk = ({ type }: Operation): boolean => type === 'ok';
 
 /**
- * Merges the orders of independent keys into one that respects real time. Each operation is placed at its earliest
- * possible position, which is the latest invocation so far in its own order.
+ * Merges the orders of independent keys into one order that respects real time. Each operation is placed as early as
+ * possible: at the latest invocation among itself and its predecessors in its key's order.
  */
 function merge(orders: readonly (readonly Operation[])[]): readonly Operation[] {
   const placed = orders.flatMap((order) => {

@@ -15,7 +15,7 @@ import { earlier } from './summary.ts';
 const firstTurn = { atLeast: 8_000, perOperation: 60 };
 /** The factor by which each later turn increases the total work on a key. */
 const growth = 1.25;
-/** The minimum work on a key, as a fraction of the work on the key with the least progress. */
+/** The minimum work that a key gets, as a fraction of the work given to the key with the least progress. */
 const minWeight = 0.25;
 
 const skipped = unknown('aborted', 'stopped because another key is violated; pass exhaustive: true to check every key');
@@ -32,7 +32,8 @@ export function checkUntilViolation(tasks: readonly KeyTask[], limits: Limits): 
   };
   for (const [task, verdict] of verdicts)
     if (verdict.valid === false && task.needsExplanation) unexplained.set(verdict.counterexample, task);
-  // The overall verdict shows the earliest violation, so that one is explained, and so are those that are short.
+  // Explain the earliest violation, which the overall verdict shows. Explain later violations only if their
+  // counterexamples are short.
   for (const [bare, task] of [...unexplained].toSorted(([one], [other]) => (earlier(other, one) === one ? -1 : 1))) {
     if (limits.clock() >= limits.deadline) break;
     const isLater = first !== undefined && earlier(bare, first) === first;

@@ -98,7 +98,10 @@ export async function checkCommand(path: string, flags: CheckFlags, context: Che
   };
 }
 
-/** The time in milliseconds that the check behind a suggestion gets, in addition to twice that of the first check. */
+/**
+ * The time allowed for the recheck that `adviseOnNilReads` runs, in milliseconds. Twice the duration of the first check
+ * is added to it.
+ */
 const minSuggestionTime = 10_000;
 
 /** Runs `check`, and loads the history if the context asks for it. A pipe is copied once for all passes. */

@@ -11,7 +11,7 @@ const verdictsOf = (analysis: Analysis) =>
 
 const isNilRead = ({ f, type, output }: Operation): boolean => f === 'read' && type === 'ok' && output === null;
 
-/** Returns a note if the history is violated, but `recheck`, which ignores reads of nil, ends without a violation. */
+/** Returns a note if the history has a violation that disappears in `recheck`, which ignores reads of nil. */
 export async function adviseOnNilReads(analysis: Analysis, recheck: () => Promise<Analysis>): Promise<string[]> {
   const involvesNil = verdictsOf(analysis).some(
     (verdict) => verdict.valid === false && verdict.counterexample.operations.some(isNilRead),

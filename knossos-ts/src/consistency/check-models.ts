@@ -293,8 +293,8 @@ export class ModelsCheck {
   }
 
   /**
-   * Checks regularity last, so that a violation does not replace the counterexample for linearizability. It needs its own
-   * index, because it respects the tie rule and does not depend on sessions.
+   * Checks regularity. This check runs last, so that a violation does not replace the counterexample for
+   * linearizability. It builds its own index, because regularity depends on the tie rule but not on sessions.
    */
   *#judgeRegular(): Generator<void> {
     if (this.#operations.some(({ f }) => f === 'txn')) return;

@@ -85,7 +85,7 @@ function refute(
     return { involved, explain: () => deciders.explain(model, outcome) };
   } catch (error) {
     if (!(error instanceof TimeUp || error instanceof MalformedOperation)) throw error;
-    // The check timed out, or the prefix contains an unsupported operation that did not matter for the whole history.
+    // The check timed out, or hit an unsupported operation that matters in this prefix but not in the whole history.
     return undefined;
   }
 }

@@ -75,8 +75,8 @@ function shorten(value: Value): string {
 const maxShownLength = 60;
 
 /**
- * Drops indeterminate appends and puts whose text no get returned. In a legal order, a put must overwrite that text
- * before the next get. Leaving these operations out therefore changes no result.
+ * Drops indeterminate appends and puts whose text was never returned by a get. In a legal order, a put must overwrite
+ * that text before the next get, so omitting these operations changes no result.
  */
 function withoutUnseenTexts(operations: readonly Operation[]): readonly Operation[] {
   if (!operations.some(({ type }) => type === 'info')) return operations;

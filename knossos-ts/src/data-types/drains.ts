@@ -23,7 +23,7 @@ export function drained({ type, output, ...rest }: Operation): readonly Value[] 
 export function withoutDrains(operations: readonly Operation[], initially: number): readonly Operation[] {
   if (!operations.some(({ f }) => f === 'drain')) return operations;
   const bound = operations.filter(({ type }) => type !== 'fail');
-  // An indeterminate drain may have taken every value that no other operation took.
+  // An indeterminate drain may have taken all values that the other operations left in the queue.
   const taken = bound.reduce((sum, one) => sum + (drained(one)?.length ?? Number(hasValue(one))), 0);
   const left = Math.max(initially + bound.filter(({ f }) => f === 'enqueue').length - taken, 0);
   const split = operations.flatMap((operation): readonly Operation[] => {
@@ -153,7 +153,7 @@ function drainOrder(
 function inSequence(operations: readonly Operation[], drains: readonly (readonly Operation[])[]): readonly Operation[] {
   const enqueued = new Map<ValueKey, number>();
   for (const { f, input, called } of operations) if (f === 'enqueue') enqueued.set(valueKey(input), called);
-  // A dequeue that finds the queue empty comes after those that take the remaining values.
+  // A dequeue that finds the queue empty ranks last, after the dequeues of all remaining values.
   const rankOf = (one: Operation | undefined): number =>
     one === undefined || one.output === null ? Infinity : (enqueued.get(valueKey(one.output)) ?? -Infinity);
   const left = drains.map((drain) => drain.toReversed());

@@ -63,8 +63,8 @@ export const foundEmpty = ({ f, type, output }: Operation): boolean =>
   f === 'dequeue' && type === 'ok' && output === null;
 
 /**
- * Drops indeterminate enqueues whose value no dequeue returned. The check can assume that such an enqueue never
- * happened, and neither did any indeterminate dequeue that would have removed its value.
+ * Drops indeterminate enqueues whose value was never dequeued. The check can assume that neither such an enqueue nor
+ * any indeterminate dequeue of its value took effect.
  */
 export function withoutUntaken(operations: readonly Operation[]): readonly Operation[] {
   const indeterminate = operations.filter(({ f, type }) => f === 'enqueue' && type === 'info');

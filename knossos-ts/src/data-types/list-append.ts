@@ -125,7 +125,7 @@ function listsSeen(operations: readonly Operation[]): ReadonlyMap<ValueKey, Seen
       const list = value as readonly Value[];
       const seen = lists.get(valueKey(key)) ?? { longest: [], elements: new Set() };
       lists.set(valueKey(key), seen);
-      // Only the longest read is kept whole. A shorter read that is not a prefix of it is rejected by the search.
+      // Keep only the longest read in full. The search rejects any shorter read that is not a prefix of it.
       for (const element of list) seen.elements.add(valueKey(element));
       if (list.length > seen.longest.length) seen.longest = list;
     }

@@ -45,8 +45,9 @@ export interface Passages {
 }
 
 /**
- * Computes the passage of each value. `inflows` must list the initial values in queue order. It must omit indeterminate
- * enqueues whose value no dequeue returned, since they need not have happened. `takers` are the indeterminate dequeues.
+ * Computes the passage of each value. `inflows` must list the initial values in queue order, and must omit
+ * indeterminate enqueues whose value was never dequeued, since those need not have happened. `takers` are the
+ * indeterminate dequeues.
  */
 export function passagesOf(inflows: readonly Inflow[], takers: readonly Operation[]): Passages {
   const byCall = takers.toSorted((one, other) => one.called - other.called);

@@ -213,7 +213,7 @@ function withoutUnobserved(operations: readonly Operation[]): readonly Operation
   }
   const dropped = new Set<Operation>();
   const unseen = [...indeterminate.keys()].filter((value) => !observers.has(value));
-  // A dropped cas no longer observes the value that it expected, so that value may become unobserved too.
+  // A dropped cas no longer counts as an observer of its expected value, so that value may become unobserved too.
   for (const value of unseen) {
     for (const writer of indeterminate.get(value) ?? []) {
       dropped.add(writer);

@@ -141,7 +141,7 @@ export function unorderedLookahead(
   };
   const takeUnreturned = (contents: Contents): Contents => {
     const index = contents.findIndex((value) => !isTaken(value));
-    // If other dequeues return every value in the queue, any removal leads to a dead end, so just remove the first
+    // If every queued value is returned by some other dequeue, any removal leads to a dead end, so remove the first
     // value.
     return contents.toSpliced(Math.max(index, 0), 1);
   };

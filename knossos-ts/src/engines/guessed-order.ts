@@ -39,8 +39,8 @@ export function* checkOrder(
   for (const operation of order) {
     const next = lookahead?.after?.(state, operation) ?? dataType.step(state, operation);
     if (next instanceof Rejection) return undefined;
-    // With lookahead, one state may stand for several possible states. Such states arise only from indeterminate
-    // operations, whose results are unknown, so only those steps need simplifying.
+    // With lookahead, one state may represent several possible states. Only indeterminate operations, whose results are
+    // unknown, produce such states, so only their steps need simplifying.
     state = operation.type === 'info' ? (lookahead?.simplest?.(next) ?? next) : next;
     yield workPerStep;
   }

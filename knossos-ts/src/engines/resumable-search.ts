@@ -23,8 +23,8 @@ export interface Search {
 }
 
 /**
- * The progress of a search. The history has `of` return events, and the first `events` of them have a legal order.
- * `next` is the operation that returns after those.
+ * The progress of a search. `of` is the total number of return events, and `events` is the length of the prefix that
+ * has a legal order. `next` is the first operation to return after that prefix.
  */
 export interface Reached {
   readonly events: number;

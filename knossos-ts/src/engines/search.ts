@@ -13,7 +13,9 @@ import { buildPlan } from './general/plan.ts';
 import { tryGuessedOrder } from './guessed-order.ts';
 import type { SearchResult, Search, Reached } from './resumable-search.ts';
 
-/** Set `isCustom` if the data type is user-defined, and may therefore lack hints that apply to it. */
+/**
+ * Creates a search. Set `isCustom` for a user-defined data type, which may not declare all the hints that hold for it.
+ */
 export function searchFor<S>(dataType: DataType<S>, history: readonly Operation[], isCustom: boolean = false): Search {
   // The search treats states as opaque, so the state type `S` can be dropped here.
   return new LazySearch(prepare(history, dataType, isCustom));

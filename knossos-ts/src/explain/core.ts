@@ -88,7 +88,7 @@ export interface Step {
   readonly operation: Operation;
   /** The value that the operation observed, or `noValue` if it observed none. */
   readonly observed: number;
-  /** If the operation shows only that the register did not hold some value, this is that value. Otherwise `noValue`. */
+  /** The value that the register did not hold, if the operation shows nothing more than that. Otherwise `noValue`. */
   readonly excluded: number;
   /** The value that the operation wrote, or `noValue` if it changed nothing. */
   readonly written: number;
@@ -252,8 +252,8 @@ class CoreSearch {
 }
 
 /**
- * Among pending operations with the same effect, keeps only the earliest. It can take effect whenever the later ones
- * can, so they add nothing.
+ * Keeps only the earliest of the pending operations with the same effect. The later ones are redundant, because the
+ * earliest can take effect whenever they can.
  */
 function distinct(mutators: readonly Step[]): readonly Step[] {
   const known = new Set<string>();
@@ -299,8 +299,8 @@ function closeUnderSources(
 }
 
 /**
- * Returns the latest operation that can have written the value that `operation` observed. If `mustPrecede` is set, only
- * writers that returned before `operation` was called are considered.
+ * Returns the latest possible writer of the value that `operation` observed. If `mustPrecede` is set, considers only
+ * writers that returned before `operation` was called.
  */
 function latestSource(
   history: readonly Operation[],

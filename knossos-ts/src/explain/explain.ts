@@ -41,13 +41,19 @@ interface Progress {
 
 interface ExplainOptions extends Partial<Progress> {
   readonly shrinkBudget?: ShrinkBudget | undefined;
-  /** Whether counting may replace a long counterexample, even if it then names a later operation. Default: false. */
+  /**
+   * Whether a proof by counting writes may replace a long counterexample, even if that proof blames a later operation.
+   * Default: false.
+   */
   readonly mayCount?: boolean;
 }
 
-/** The budget for shrinking if counting already explains the violation. */
+/** The budget for shrinking if counting writes already explains the violation. */
 const briefShrinking: ShrinkBudget = { perCandidate: 100_000, total: 1_000_000 };
-/** A counterexample with more operations is less useful than a count that ends after the first impossible operation. */
+/**
+ * The maximum number of operations in a readable counterexample. Above it, a proof by counting writes is preferred,
+ * even if that proof blames an operation other than the first impossible one.
+ */
 const maxReadable = 60;
 
 /**
@@ -92,9 +98,9 @@ export function* explainFirst(
 }
 
 /**
- * Finds a direct violation by an earlier operation that became certain only when the offending operation returned.
- * While the offending operation was pending, its possible effects could explain the earlier operation's result. For
- * example, a pending dequeue may have removed any value.
+ * Finds a direct violation that an earlier operation caused, but that became certain only when the offending operation
+ * returned. Until then, the offending operation's possible effects could explain the earlier result. For example, a
+ * pending dequeue may have removed any value.
  */
 function findBelatedViolation(
   dataType: DataType<unknown>,
@@ -220,8 +226,8 @@ export function explainProof(
 }
 
 /**
- * Removes read-only operations from the proof, as long as it stays valid. Operations without a known result are tried
- * first, because some reads are needed only to rule out their possible effects.
+ * Removes read-only operations from the proof, as long as the proof stays valid. Operations without a known result are
+ * tried first, because some reads are needed only to rule out the effects of those operations.
  */
 function dropNoOps(
   dataType: DataType<unknown>,

@@ -27,8 +27,8 @@ export interface Bounds {
  */
 const workPerPrefix = { atLeast: 100_000, perOperation: 60 };
 /**
- * The work limit for the first attempt at a prefix, before looking for a direct violation. For most legal prefixes,
- * this short search is the faster of the two.
+ * The work limit for the short search that runs on each prefix before the check for direct violations. For most legal
+ * prefixes, this search is faster than that check.
  */
 const workAtFirst = { atLeast: 20_000, perOperation: 20 };
 /** The work limit for all prefixes together, which amounts to a few seconds. */

@@ -126,8 +126,8 @@ export interface Orders {
   /** The other maximal legal orders, longest first. */
   readonly deadEnds: readonly LegalOrder[];
   /**
-   * Pairs of operations whose order is ruled out only by real time. The data type would have allowed `early` to run
-   * before `late` in some order, but `late` returned before `early` was called.
+   * Pairs of operations that only real time keeps in order. The data type would have allowed `early` before `late` in
+   * some order, but `late` returned before `early` was called.
    */
   readonly keptOut: readonly { readonly early: Operation; readonly late: Operation }[];
 }

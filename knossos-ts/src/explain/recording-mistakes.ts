@@ -83,9 +83,12 @@ class SourceScan {
   readonly #writes = new FirstWrites();
   /** Whether an operation that completed before the offending one saw a different value. */
   #isContradicted = false;
-  /** A written value that prints like the unexplained one but has a different type. */
+  /** A written value that prints the same as the unexplained value but has a different type. */
   lookalike: Value | undefined;
-  /** The id of an operation that is recorded as failed, but tried to write the value early enough to be its source. */
+  /**
+   * The id of an operation that is recorded as failed, but that tried to write the unexplained value early enough to be
+   * its source.
+   */
   failed: number | undefined;
 
   constructor(suspect: KeyedValue, offending: Operation) {

@@ -65,8 +65,8 @@ function* dropAll(oracle: Oracle, history: readonly Operation[]): Generator<void
 }
 
 /**
- * Tries to remove the operations on all values that neither the trailing operations nor the offending operation use.
- * Returns `history` unchanged if the violation would be lost.
+ * Tries to keep only the operations on values that the trailing operations or the offending operation use. Returns
+ * `history` unchanged if the violation would be lost.
  */
 function* keepLast(oracle: Oracle, history: readonly Operation[]): Generator<void, readonly Operation[]> {
   for (const calls of lastCalls) {

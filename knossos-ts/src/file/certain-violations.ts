@@ -41,7 +41,7 @@ export async function keepCertainViolations(
     detected.fit === 'strict' ? enforceAdvice(model) : detectionDoubt(found, { model, ...usages });
   const violated = analysis.keys.filter((one) => one.verdict.valid === false);
   const byKey = new Map(certain.map((found) => [valueKey(found.key), found]));
-  // A variant may group the keys differently.
+  // A variant may group the keys differently, so its counterexample may match none of the violated keys.
   const regrouped = violated.some(({ key }) => byKey.has(valueKey(key))) ? undefined : certain[0];
   const owner = regrouped && (violated.find(({ key }) => isRelated(key, regrouped)) ?? violated[0]);
   const keys = analysis.keys.map((one): KeyVerdict => {
@@ -92,7 +92,7 @@ async function findCertain(
     const found = reentrant && violationsOn(reentrant);
     if (found?.length === 0 || !usages.hasLockArguments) return found;
     const named = violationsOn((await rechecks.rewritten(() => reentrantLock(true))) ?? []);
-    // If a release has an argument that no acquire had, the arguments do not name locks.
+    // If a release has an argument that no acquire had, the arguments are not lock names.
     const areNames = named.every(({ operations }) => operations.some(({ f }) => f === 'acquire'));
     return areNames ? named : (found ?? violationsOn(analysis.keys));
   }
@@ -116,7 +116,8 @@ async function findInTransactions(
     return [toCounterexample(keysOf(last)[0] ?? null, { ...rest, anomaly, operations }, last.id)];
   }
   if (weakest?.valid !== true) {
-    // The isolation checkers skip keys with repeated values, and some kinds of operation.
+    // The isolation checkers skip keys with repeated values and some kinds of operation, so look separately for
+    // violations of the weakest level.
     const unwritten = counterexamplesOf([await rechecks.unwrittenRead()]);
     const weakestOnly = violationsOn(analysis.keys).filter(({ anomaly }) => anomaly?.level === 'read-uncommitted');
     if (unwritten.length + weakestOnly.length > 0) return [...unwritten, ...weakestOnly];

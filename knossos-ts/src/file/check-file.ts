@@ -64,7 +64,10 @@ async function checkPlain(path: string, options: CheckFileOptions, startedAt: nu
   return unlessUntested({ ...analysis, milliseconds: performance.now() - startedAt });
 }
 
-/** Each check gets the whole time limit, because the first check may have used it up after finding its violation. */
+/**
+ * Creates the rechecks of a file. Each gets the whole time limit, because the first check may have used up that time
+ * after finding its violation.
+ */
 function createRechecks(path: string, options: CheckFileOptions, { model }: FileAnalysis): Rechecks {
   const recheck = async (more: InternalOptions & { readonly model: FileModel }) =>
     (await checkModel(path, { ...options, witness: false, ...more }, new ModelChoice(more.model), performance.now()))
@@ -137,8 +140,8 @@ function validateInitial(model: FileModel, { initial = null }: CheckFileOptions)
 }
 
 /**
- * Checks an invariant while reading the file. If no model was specified, all that detection can choose are checked at once, because
- * the right choice may not be known until the last read.
+ * Checks an invariant while reading the file. If no model was specified, checks all detectable invariants at once,
+ * because the right one may not be known until the last read.
  */
 async function checkInvariant(pass: Pass, options: CheckFileOptions, choice: ModelChoice): Promise<Judged> {
   const guess = choice.model as InvariantName;

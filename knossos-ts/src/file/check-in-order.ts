@@ -87,8 +87,8 @@ export async function judgeInOrder<Result extends object>(
     return unread(whyUnread(counts, counts.stopped), describeFile(file.open(), counts, startedAt));
   if (by === undefined) throw broken;
   if (by === 'index') return { ...(await check.judge(file.open)), ...readingFacts(first) };
-  // If the lines are already in timestamp order, the error can only come from the order of events with equal
-  // timestamps. Pass the original error along, to be reported if reordering those events does not help.
+  // If the lines are already in timestamp order, only the order of events with equal timestamps can have caused the
+  // error. Pass the original error along, so that it is reported if reordering those events does not help.
   const result = await judgeByTime(file, lines, check, disorder === undefined ? broken : undefined);
   return disorder === undefined ? result : { ...result, disorder };
 }

@@ -21,7 +21,10 @@ export interface CheckedHistory {
   readonly initial: Value;
 }
 
-/** Reads the plain file at `path` again, as far as its check did, and keeps the first `maxEvents` events. */
+/**
+ * Rereads the plain file at `path`, up to the point where its check stopped reading, and keeps the first `maxEvents`
+ * events.
+ */
 export async function loadCheckedHistory(
   path: string,
   options: Omit<CheckFileOptions, 'model'>,

@@ -45,8 +45,8 @@ const unorderedKey = (key: Value): ValueKey =>
   valueKey(isList(key) ? key.map((one) => String(valueKey([one]))).toSorted() : key);
 
 /**
- * Whether the model is violated by a counterexample that depends on the order of events across processes. That excludes
- * violations that follow from a model without real time.
+ * Whether the model's violation depends on the real-time order of events across processes. False if the violation is
+ * implied by that of a model that ignores real time.
  */
 function isBrokenByTime({ verdicts }: ModelsAnalysis, model: ConsistencyModel): boolean {
   const verdict = verdicts.get(model);

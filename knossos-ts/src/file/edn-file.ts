@@ -14,7 +14,7 @@ export interface EdnEvent extends Pick<HistoryEvent, 'time' | 'process' | 'type'
 }
 
 export interface EdnFile {
-  /** In the order of the lines. */
+  /** The events, in line order. */
   readonly events: readonly EdnEvent[];
   /** Whether the last line was incomplete; it was dropped. */
   readonly torn: boolean;

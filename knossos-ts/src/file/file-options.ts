@@ -17,7 +17,7 @@ export interface FileOptions extends CheckOptions, ReadOptions {
 }
 
 export interface CheckFileOptions extends Omit<FileOptions, 'model'> {
-  /** Default: detected from the operations. */
+  /** The model to check against. Default: detected from the operations. */
   readonly model?: FileModel;
   /** Whether bank accounts may be overdrawn. Default: true if the model is detected, false if it is given. */
   readonly allowNegativeBalances?: boolean;

@@ -17,7 +17,7 @@ import type { RegisterVariant } from './variants.ts';
 /** An analysis without its model. */
 export type Judged = Omit<FileAnalysis, 'model'>;
 
-/** How a history uses its functions, as far as that decides which variants of the detected model it may belong to. */
+/** The facts about a history's functions that determine which variants of the detected model apply. */
 export interface Usages extends RegisterVariant {
   readonly hasReadArguments: boolean;
   readonly hasLockArguments: boolean;

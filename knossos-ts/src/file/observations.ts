@@ -57,8 +57,8 @@ export class ObservationTracker {
   }
 
   summary(): Observations {
-    // In these models every result depends on all earlier operations, so two processes that succeed have observed each
-    // other.
+    // In these models every result depends on all earlier operations, so any two processes with successful operations
+    // count as having observed each other.
     const observed =
       this.#model !== undefined && cumulativeModels.has(this.#model) ? this.#successful.size > 1 : this.#observed;
     return { succeeded: this.#succeeded, ...(observed === undefined ? {} : { observed }), ...this.#results.summary() };
@@ -136,7 +136,8 @@ export class ResultTracker {
     } else if (type !== 'ok') return;
     else if (f === 'txn') {
       this.#hasObservation ||= somePart(value, isRead);
-      // Without real time, a read may be listed before the append that it saw.
+      // Without real time, a read may be listed before the append that it saw, so a read that returns a value also
+      // shows growth.
       this.#hasGrown ||= somePart(value, hasValue);
     } else if (!isBlind(f) && !isReporting(f)) this.#hasObservation = true;
     else if (value !== null) this.#addResult(this.#invocations.get(process) as HistoryEvent, value);

@@ -40,7 +40,7 @@ export interface PartitionedFile extends Disposable {
 }
 
 interface PartitionOptions {
-  /** Every event passes through this function first; see `ModelChoice.watcher`. */
+  /** A function that is applied to every event before it is partitioned. See `ModelChoice.watcher`. */
   readonly watch: (event: HistoryEvent) => HistoryEvent;
   readonly options: FileOptions;
   readonly pace: ReadLimits;

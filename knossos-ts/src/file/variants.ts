@@ -55,11 +55,14 @@ export const isArgument = (input: Value, output: Value): boolean =>
 export interface RegisterVariant {
   /** Whether an insert may overwrite a value. */
   readonly upserts: boolean;
-  /** What a read of the empty string means: that value, a missing key, or either. */
+  /** How to interpret a read of the empty string: as an ordinary value, as a missing key, or as either. */
   readonly emptyString: 'value' | 'missing' | 'either';
 }
 
-/** Allows upserts and empty strings for missing keys, and ignores reads whose argument may be a key. */
+/**
+ * Returns a rewrite that allows upserts, and allows a missing key to read as the empty string. It ignores reads whose
+ * argument may be a key.
+ */
 export function lenientRegister({ upserts, emptyString }: RegisterVariant): Rewrite {
   const inputs = new Map<number, Value>();
   return (event) => {
@@ -75,8 +78,9 @@ export function lenientRegister({ upserts, emptyString }: RegisterVariant): Rewr
 }
 
 /**
- * Allows the holder of a lock to acquire it again. The lock counts as held only from the outermost acquire to the next
- * release, which is right whether or not the store counts the acquires. With `isNamed`, arguments name different locks.
+ * Returns a rewrite that makes a lock reentrant. The lock counts as held only from the outermost acquire to the next
+ * release, which is sound whether or not the store counts nested acquires. If `isNamed` is set, each argument names a
+ * separate lock.
  */
 export function reentrantLock(isNamed: boolean): Rewrite {
   const holds = new Map<ValueKey, { isHeld: boolean; surplus: number }>();
@@ -96,7 +100,7 @@ export function reentrantLock(isNamed: boolean): Rewrite {
     if (type !== 'ok') return event;
     const isRefused =
       !sameValue(value, input) && tookEffect(value, f === 'acquire' ? 'acquired' : 'released') === false;
-    // After an inner release, the lock may still be held although it counts as free.
+    // After a nested release, the lock counts as free but may still be held, so a refusal proves nothing.
     if (isRefused) return hasReentered ? ignored(event) : event;
     const hold = holds.get(valueKey([process, key])) ?? { isHeld: false, surplus: 0 };
     holds.set(valueKey([process, key]), hold);
@@ -117,7 +121,7 @@ export function indeterminateTransactions(): Rewrite {
   return (event) => {
     const { process, type, f } = event;
     if (f !== 'txn') return event;
-    // A process ends with its indeterminate operation, so each transaction needs a process of its own.
+    // A process cannot continue after an indeterminate operation, so each transaction needs its own process.
     if (type === 'invoke') renumbered.set(process, next--);
     const moved = { ...event, process: renumbered.get(process) ?? process };
     return type === 'ok' ? { ...moved, type: 'info', value: null } : moved;

@@ -31,8 +31,8 @@ export function areCompletions(head: string, open: () => EventReader): boolean {
 const valueIn = ({ value }: HistoryEvent): Value => (value as EventFields)['value'] ?? null;
 
 /**
- * Whether the event helps to detect what kind of history the file holds. An event that is not ok and has no value does
- * not, because a transaction that did not succeed may lack its value.
+ * Whether the event helps to detect the kind of history. An event without a value helps only if it is ok, because an
+ * unsuccessful transaction may omit its value.
  */
 const isDecisive = (event: HistoryEvent): boolean =>
   event.process !== 'nemesis' && (event.type === 'ok' || valueIn(event) !== null);

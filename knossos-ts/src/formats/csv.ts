@@ -1,4 +1,4 @@
-/** A table with a header and one row per operation, with its call and return times. */
+/** The CSV format: a header, then one row per operation with its call and return times. */
 import { HistoryError } from '../history/history-error.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { excerpt } from './excerpt.ts';

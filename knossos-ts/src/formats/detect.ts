@@ -53,7 +53,7 @@ function guessFormat(text: string): FormatName | undefined {
   return ednForm.test(bare) ? 'edn' : undefined;
 }
 
-/** A map, optionally with a tag, with metadata or after a discarded form. */
+/** Matches the start of an EDN map, which may follow a tag, metadata or a discarded form. */
 const ednForm = /^(\{(?!\s*')|\^|#_|#[^\s"(){}[\]]+\s*[{[(])/;
 
 /**
@@ -170,7 +170,8 @@ function areOurEvents(head: string): boolean | undefined {
   // The completions repeat their inputs, as in Jepsen's format. But one of our results can equal its input by chance,
   // such as the count after a first add of 1, so use the field order to identify the format.
   if (repeats) return hasKeyFirst(first);
-  // In Jepsen's maps keys are part of the values, except for transactions.
+  // Jepsen's maps put the key inside the value, except for transactions, so a separate non-null key identifies our
+  // format.
   return maps.some(({ f, key = null }) => f !== 'txn' && key !== null) ? true : undefined;
 }
 

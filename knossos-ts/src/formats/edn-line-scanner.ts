@@ -46,7 +46,7 @@ function parseSingleForm(text: string): Value | undefined {
 /** Interns a name. `JSON.parse` returns one shared instance for equal short strings, so they compare by address. */
 const intern = (name: string): string => JSON.parse(`"${name}"`) as string;
 
-/** Returns types and functions without their colons, which avoids slicing a string for every event. */
+/** Scans EDN lines. Returns types and functions without their colons, which avoids slicing a string for every event. */
 export class EdnLineScanner extends ByteLine implements LineScanner<JepsenMap> {
   // A `Word` needs at least four bytes, so the one for `:f` includes the colon of the keyword that follows it.
   readonly #fields = new MapFields((name) => (name === 'f' ? ':f :' : `:${name} `));

@@ -216,7 +216,7 @@ class Reader {
   #map(line: number): EdnMap {
     const items = this.#sequence('{');
     const last = items.at(-1);
-    // The printer omits what is beyond *print-length*.
+    // Clojure's printer replaces the entries beyond *print-length* with `...`.
     if (items.length % 2 === 1 && last instanceof Literal && last.text === '...') items.push(null);
     if (items.length % 2 === 1) throw this.#error(`expected a value for each key of the map on line ${line}`);
     const entries: (readonly [Edn, Edn])[] = [];
@@ -260,7 +260,7 @@ class Reader {
     const tag = next === "'" ? 'var' : this.#take(tokenPattern);
     if (tag === '') {
       if (next === '') throw this.#cutOff('a tag after #');
-      // The printer writes # for what is nested deeper than *print-level*.
+      // Clojure's printer writes # for forms nested deeper than *print-level*.
       return new Literal('symbol', '#');
     }
     const form = this.form();

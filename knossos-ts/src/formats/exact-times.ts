@@ -25,8 +25,8 @@ export class ExactTimes {
   #last = Number.NaN;
   #origin: Decimal | undefined;
   /**
-   * Whether some time has been returned as written, without subtracting an origin. If so, times close to it must also
-   * be returned as written, so that they stay comparable.
+   * Whether any time has been returned as written, without subtracting an origin. If so, nearby times must also be
+   * returned as written, so that they stay comparable.
    */
   #isPlain = false;
 
@@ -71,8 +71,8 @@ export class ExactTimes {
       this.#origin = exact;
     }
     const since = difference(exact, this.#origin);
-    // A file may mix clocks that count from 1970 with clocks that count from their own start. Times that count from a
-    // clock's own start are treated as earlier than all times that count from 1970.
+    // A file may mix times since 1970 with times since a clock's own start. The latter are treated as earlier than all
+    // times since 1970.
     if (this.#isPlain) return isFar ? since + originOffset : rounded;
     return isFar || Math.abs(since) <= Number.MAX_SAFE_INTEGER ? since : rounded - originOffset;
   }

@@ -20,14 +20,13 @@ export type FormatName =
 export interface FormatOptions {
   /**
    * Whether values are `[key value]`, as created by jepsen.independent. Default true. If true, any other value is an
-   * error, and a single-object history whose values all look like such pairs is misread as having keys; that cannot
-   * happen if the history has reads. Transactions have no key, and an explicit `key` field, even nil, always takes
-   * precedence.
+   * error. A single-object history whose values all look like such pairs is then misread as having keys, which cannot
+   * happen if it has reads. Transactions have no key, and an explicit `key` field, even nil, always takes precedence.
    */
   readonly independent?: boolean;
   /**
-   * An ok read of nil may have returned any value, as in Knossos' own data. Such a read becomes a `fail`, which
-   * checkers ignore. Default false.
+   * Whether an ok read of nil matches any value, as in Knossos' own data. Such a read becomes a `fail`, which checkers
+   * ignore. Default false.
    */
   readonly nilReadsMatchAnything?: boolean;
 }

@@ -122,7 +122,8 @@ export class JepsenEvents {
     const { key, value: given } = this.#split(map, f, type, process);
     if (isStep) {
       if (type === 'ok') this.#drains.took(process, given);
-      // The drain's completion will carry this value. The step becomes a nemesis event, which checkers skip.
+      // Turn this step of a drain into a nemesis event, which checkers skip. The drain's completion will carry the
+      // value.
       return { index, time, process: 'nemesis', type, f, key: null, value: given };
     }
     const value = this.#options.versioned === true ? withoutVersion(f, given) : given;
@@ -189,8 +190,8 @@ export class JepsenEvents {
     if (f === 'txn' && isPair(value) && isTransaction(value[1]))
       return { key: null, value: plainParts(value[1], value[0]) };
     const invocation = type === 'invoke' ? undefined : this.#inputs.get(process);
-    // Decide whether the completion inherits the key of its invocation. A plain nil that completes a read does not
-    // inherit it, because that nil could also mean that the result is missing.
+    // Decide whether the completion inherits the key of its invocation. A read that completes with a plain nil does
+    // not, because nil could also mean that the result is missing.
     const isKnown = isPair(value)
       ? sameValue(value[0], invocation?.key ?? null)
       : invocation?.value !== null || value !== null;
@@ -329,8 +330,8 @@ class StepwiseDrains {
     const taken = this.#taken.get(process);
     this.#taken.delete(process);
     if (taken === undefined || taken.length === 0 || event.type === 'info') return event;
-    // A failed drain removed its values without finding the queue empty. No data type accepts this result, so the
-    // verdict is unknown.
+    // A failed drain took these values but never found the queue empty. It gets a result that no data type accepts, so
+    // the verdict is unknown.
     return event.type === 'ok' ? { ...event, value: taken } : { ...event, type: 'ok', value: { taken } };
   }
 }

@@ -9,8 +9,8 @@ export interface JepsenEvent {
   readonly f: string;
   readonly value: Value;
   /**
-   * Set if a reader could not infer the key from the value. It is null for an event without a key, whose value could be
-   * mistaken for `[key value]`, and it is always set for a transaction.
+   * The explicit key, set if a reader could not infer it from the value. It is null for a keyless event, whose value
+   * could be mistaken for `[key value]`. Transactions always have this field.
    */
   readonly key?: Value;
   readonly error?: Value;

@@ -122,8 +122,8 @@ interface Known extends Middle {
 const bits = 8;
 
 /**
- * Caches the middle of JSON lines, from the process to the key: `,"type":"ok","f":"read","key":`. A history has only a
- * few distinct middles, and comparing one as a whole is much faster than parsing its five parts.
+ * Caches the middle section of JSON lines, between the process and the key: `,"type":"ok","f":"read","key":`. A history
+ * has only a few distinct middle sections, and comparing one as a whole is much faster than parsing its five parts.
  */
 class Middles {
   readonly #known: (Known | undefined)[] = Array.from({ length: 2 ** bits }, () => undefined);

@@ -199,8 +199,8 @@ function withDefaults(written: Fields): Fields {
 }
 
 /**
- * Whether an event may omit its value. An event must have a value if the missing value could be a zero that the writer
- * omitted, because reading it as null would make a correct store appear to invent values.
+ * Whether an event may omit its value. It may not if the writer could have omitted a zero, because reading that zero as
+ * null would make a correct store appear to invent values.
  */
 function mayLackValue(type: unknown, f: string): boolean {
   if (type === 'invoke') return readers.has(f);

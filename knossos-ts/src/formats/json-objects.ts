@@ -54,7 +54,8 @@ export class JsonObjects<Item = HistoryEvent> {
     const { line } = text;
     if (cut.isOpen) {
       this.torn = new HistoryError(`Line ${line}: expected ] or }, found the end of the text`, { line });
-      // A bracket is missing further up, and the events after it must not be dropped silently.
+      // An incomplete object that spans several lines means that a bracket is missing further up. Throw, so that the
+      // events after it are not dropped silently.
       if (text.text.trimEnd().includes('\n')) throw this.torn;
     } else if (text.text !== '') throw notAnObject(text);
   }

@@ -27,8 +27,8 @@ export const mutators: Functions = withAliases([
 const otherClientFunctions = withAliases(['read', 'dequeue', 'contains', 'cas', 'txn', 'drain', 'transfer']);
 
 /**
- * Whether an event belongs to the nemesis or another non-client process. In Jepsen that is any process that is not a
- * number. A named process that reads or writes does not qualify here, because skipping its writes would cause false
+ * Whether an event belongs to the nemesis or another non-client process. Jepsen treats every non-numeric process that
+ * way. Here, a named process that reads or writes counts as a client, because skipping its writes would cause false
  * positives.
  */
 export function isNonClient(process: Value | undefined, f: Value | undefined, value: Value | undefined): boolean {

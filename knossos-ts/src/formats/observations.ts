@@ -94,7 +94,7 @@ export function observed(event: HistoryEvent, invocation: HistoryEvent, error: V
   return { ...rest, type: 'ok', value };
 }
 
-/** Returns an unreadable result unchanged; the data type reports it. */
+/** Normalizes a result. An unreadable result is returned unchanged, and the data type reports it. */
 function normalizeResult(f: string, result: Value, input: Value): Value {
   if (f === 'cas') return parseCasResult(result, input) ?? result;
   if (f === 'insert' && result !== null) return parseInsertResult(result, input) ?? result;

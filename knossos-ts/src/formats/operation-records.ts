@@ -15,14 +15,14 @@ import { withoutReadResults } from './transaction-values.ts';
 
 export interface RecordedOperation {
   readonly line: number;
-  /** Null if the record does not name one. */
+  /** The client's id, or null if the record has none. */
   readonly client: Value;
   readonly f: string;
   readonly key: Value;
-  /** Undefined if the record has none. */
+  /** The operation's input, or undefined if the record has none. */
   readonly input: Value | undefined;
   readonly type: Operation['type'];
-  /** Undefined if the record has none. */
+  /** The operation's result, or undefined if the record has none. */
   readonly result: Value | undefined;
   readonly error: Value;
   readonly node: Value;

@@ -1,4 +1,6 @@
-/** One JSON object per operation, with its call and return times, as users of Porcupine save them. */
+/**
+ * The format in which Porcupine's users save histories: one JSON object per operation, with its call and return times.
+ */
 import type { HistoryEvent } from '../history/operation.ts';
 import { cannotBeSorted, type EventReader, type Format, type FormatOptions } from './format.ts';
 import { JsonObjects } from './json-objects.ts';

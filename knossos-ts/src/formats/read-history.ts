@@ -8,7 +8,7 @@ import { decodePiece, type Piece } from './piece.ts';
 import { BrokenRule, WellFormed } from './well-formed.ts';
 
 export interface ReadOptions extends FormatOptions {
-  /** Default: detected from the start of the text. */
+  /** The format of the text. Default: detected from its start. */
   readonly format?: FormatName;
 }
 
@@ -127,7 +127,7 @@ export class HistoryReading implements Iterable<HistoryEvent> {
     let text = '';
     let first: Piece | undefined;
     for (let piece = this.#next(); piece !== undefined; piece = this.#next()) {
-      // The next piece may overwrite the bytes of the first.
+      // Keep the raw piece only if it is the only one, because the next piece may overwrite its bytes.
       first = text === '' ? piece : undefined;
       text += decodePiece(piece);
       if (text.length >= enoughToDetect) break;

@@ -5,7 +5,7 @@ import { filePieces } from './history-file.ts';
 import { JsonLinesReader, OwnEvents } from './json-lines.ts';
 
 export interface RecordedFile {
-  /** A long history is stored compactly: see `RecordedHistory`. */
+  /** The events of the file. A long history is stored compactly (see `RecordedHistory`). */
   readonly events: readonly HistoryEvent[];
   /** Whether the last line was incomplete; it was dropped. */
   readonly torn: boolean;

@@ -1,7 +1,7 @@
 /**
  * Detects and removes versions. Jepsen's etcd tests write the values of registers as `[version value]`, where the
- * version is nil until the store has returned it. Only the value is an input: otherwise a register would seem to hold
- * pairs that were never written.
+ * version is nil until the store has returned it. Only the value is kept, because otherwise a register would seem to
+ * hold pairs that were never written.
  */
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList, sameValue } from '../history/value.ts';

@@ -3,7 +3,8 @@ import type { HistoryEvent } from './operation.ts';
 
 /**
  * Marks a history that records only the order within each process. The order of events across processes is arbitrary,
- * so such a history can neither confirm nor refute a model that depends on real time. It precedes all operations.
+ * so such a history can neither confirm nor refute a model that depends on real time. The marker precedes all
+ * operations.
  */
 export const noRealTime = 'no-real-time';
 

@@ -18,12 +18,18 @@ export interface HistoryEvent {
   readonly f: string;
   /** The independent key; null for a nemesis and for histories of a single object. */
   readonly key: Value;
-  /** The input of an invocation, or the result of an ok completion. For a cas: `[from, to]`, then a `CasResult`. */
+  /**
+   * The input of an invocation, or the result of an ok completion. For a cas, the input is `[from, to]` and the result
+   * is a `CasResult`.
+   */
   readonly value: Value;
   readonly error?: { readonly code: number | null; readonly text: string };
   /** The node that replied, if known. */
   readonly node?: string;
-  /** Jepsen's `:final? true` on an invocation: it follows the end of all faults and a wait for convergence. */
+  /**
+   * Jepsen's `:final? true`. It marks an invocation made after all faults were healed and the test waited for
+   * convergence.
+   */
   readonly final?: true;
 }
 
@@ -42,8 +48,9 @@ export interface Operation {
   /** The result of an ok operation; null otherwise. */
   readonly output: Value;
   /**
-   * Positions in the order of events; only these determine real-time order. If ties are concurrent, `returned` is the
-   * position of the last event with the time of the completion. It is Infinity for info.
+   * The positions of the call and the return in the event order, which alone determine real-time order. If ties are
+   * concurrent, `returned` is the position of the last event with the same time as the completion. For an info
+   * operation, `returned` is Infinity.
    */
   readonly called: number;
   readonly returned: number;

@@ -7,7 +7,10 @@ import { printable, shortened } from './printable.ts';
 
 export type ValueKey = string | number;
 
-/** Returns a key that is equal for two values exactly if they are equal. The field order of objects does not matter. */
+/**
+ * Returns a key for the value. Two values have the same key if and only if they are equal. The field order of objects
+ * does not matter.
+ */
 export function valueKey(value: Value): ValueKey {
   if (typeof value === 'number') return value;
   if (typeof value === 'string') return `"${value}`;

@@ -68,7 +68,7 @@ export class IntTable {
   clear(expected: number): void {
     const capacity = capacityFor(expected);
     if (capacity * 2 > this.#backing.length) {
-      // New memory is 0, and takes no space until it is written to.
+      // Newly allocated memory is zeroed, and uses no physical memory until it is written.
       this.#backing = cellsOf(capacity * 2);
       this.#slots = this.#backing;
     } else this.#slots = this.#backing.subarray(0, capacity * 2).fill(0);

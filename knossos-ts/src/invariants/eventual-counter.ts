@@ -22,9 +22,11 @@ export const eventualCounter: Invariant = {
 };
 
 export interface CounterAnalysis extends EventualAnalysis {
-  /** The first read that no subset of the adds invoked so far can reach, with the bounds that those adds allow. */
+  /**
+   * The first read whose result is outside the bounds allowed by the adds invoked so far, together with those bounds.
+   */
   readonly invented: { readonly read: Operation; readonly value: Count; readonly bounds: SumRange } | undefined;
-  /** One for each of `finalReads`. */
+  /** One entry for each read in `finalReads`. */
   readonly counts: readonly FinalCount[];
 }
 
@@ -33,7 +35,7 @@ export interface FinalCount {
   readonly value: Count;
   /** The initial value plus the adds that were acknowledged before the read. */
   readonly acknowledged: Count;
-  /** The last of those adds, not counting adds of 0. */
+  /** The last add that was acknowledged before the read, ignoring adds of 0. */
   readonly lastAdd: Operation | undefined;
   readonly allowed: PossibleSums;
   readonly isAllowed: boolean;
@@ -122,7 +124,7 @@ export class EventualCounter extends EventualChecker<CounterAnalysis> {
     return { read, value, acknowledged, lastAdd, allowed, isAllowed: allowed.distance(value) === 0 };
   }
 
-  /** Returns the verdict if no read returned an impossible sum. */
+  /** Returns the verdict for a history in which no read returned an impossible sum. */
   #verdictOnAllowed(counts: readonly FinalCount[]): Verdict {
     if (counts.length === 0) return undecided('no final read succeeded, so a lost add would not have been noticed');
     if (counts.every(({ lastAdd }) => lastAdd === undefined))

@@ -22,9 +22,9 @@ export const eventualSet: Invariant = {
 };
 
 export interface SetAnalysis extends EventualAnalysis {
-  /** In the order of the reads that first returned them. */
+  /** The invented elements, in the order in which they were first read. */
   readonly invented: readonly InventedElement[];
-  /** The number of elements that some final read had to return. */
+  /** The number of elements that at least one final read was required to return. */
   readonly due: number;
   readonly missing: readonly MissingElement[];
 }
@@ -43,7 +43,7 @@ export interface MissingElement {
   readonly evidence: Operation | undefined;
   /** The reads that lack the element although they started after `evidence`. Never empty. */
   readonly lacking: readonly Operation[];
-  /** Whether no such read has the element. */
+  /** Whether the element is missing from every final read that was required to return it. */
   readonly isLost: boolean;
 }
 
@@ -52,7 +52,9 @@ interface Element {
   readonly adds: Operation[];
   /** The first read to return the element. To save memory, the stored output contains only this element. */
   firstRead?: Operation;
-  /** The largest number of times that one read listed the element, and that read's process, if it is more than one. */
+  /**
+   * Set if a read listed the element more than once: the highest number of copies in one read, and that read's process.
+   */
   repeats?: { readonly copies: number; readonly process: number };
 }
 

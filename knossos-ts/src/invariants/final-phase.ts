@@ -9,15 +9,15 @@ import { isList, valueKey, type ValueKey } from '../history/value.ts';
 export const minQuietPeriod = 5e9;
 
 /**
- * The number of updates without a read between them that shows that a test reads only at its end. After fewer, the
- * first read may be an ordinary one of a test that was interrupted.
+ * After this many updates without a read, the test is assumed to read only at its end. With fewer updates, the first
+ * read may be an ordinary read in a test that was interrupted.
  */
 const minUnreadUpdates = 100;
 
 /** Selects the final reads among the reads of a key that are flagged or follow all its updates, in invocation order. */
 export type FinalPhase = (reads: readonly Operation[]) => readonly Operation[];
 
-/** The phase that starts after `position`. Null means that there is none. */
+/** Returns the final phase that starts after `position`. If `position` is null, no read is final. */
 export const finalPhaseAfter =
   (position: number | null): FinalPhase =>
   (reads) =>
@@ -47,7 +47,7 @@ export class FinalPhaseFinder {
   add(event: HistoryEvent, called: number, name: string): void {
     const { type, f, key, time, index } = event;
     const isRead = name === 'read' || name === 'dequeue' || name === 'drain';
-    // While a call hangs, the silence may be a stall of the system rather than a pause of the test.
+    // A gap counts as a pause of the test only if no call is pending. Otherwise the system may have stalled.
     const isAfterPause = this.#pending === 0 && time - this.#lastTime >= minQuietPeriod;
     this.#pending += type === 'invoke' ? 1 : -1;
     this.#lastTime = time;

@@ -9,7 +9,7 @@ import type { Verdict } from '../verdict.ts';
 import { minQuietPeriod, type FinalPhase } from './final-phase.ts';
 import { undecided, type KeyChecker } from './invariant.ts';
 
-/** A reader whose result improved within this many nanoseconds of the last read may still be catching up. */
+/** A reader may still be catching up if its result improved at most this many nanoseconds before the last read. */
 const progressWindow = 10e9;
 
 /** The part of the analysis that the eventual set and the eventual counter share. */
@@ -17,7 +17,7 @@ export interface EventualAnalysis {
   readonly verdict: Verdict;
   /** The last successful final read of each reader, in invocation order. */
   readonly finalReads: readonly Operation[];
-  /** Set if the verdict is `unknown` because the missing updates may only be late. */
+  /** Set if the verdict is `unknown` because the missing updates may be delayed rather than lost. */
   readonly backlog?: Backlog;
 }
 
@@ -93,7 +93,7 @@ export abstract class EventualChecker<Analysis extends EventualAnalysis> impleme
 export class LastReads {
   /** The last successful read of each reader, in invocation order. */
   readonly reads: readonly Operation[];
-  /** If false, the reads can show that no update was lost, but not that one was. */
+  /** Whether the reads are final. If not, they can prove that no update was lost, but cannot prove a loss. */
   readonly areFinal: boolean;
   /** The attempts of each reader, including the failed ones. */
   readonly #attempts: readonly (readonly Operation[])[];
@@ -121,7 +121,10 @@ export class LastReads {
     return this.areFinal ? this.reads : [];
   }
 
-  /** Returns a final read of a reader that never got a result. After an `info`, a new process may retry in its place. */
+  /**
+   * Returns a failed final read whose reader never got a result. A read that ended in `info` does not count if a new
+   * process retried it successfully.
+   */
   get unserved(): Operation | undefined {
     const served = this.#attempts.filter((own) => own.some(isOk));
     const isRetried = ({ type, completedAt }: Operation): boolean =>
@@ -174,7 +177,10 @@ export class LastReads {
 
 const finalReadAdvice = `if the read is final, use --final-reads, or else end the test with a read on every node, after a pause of ${duration(minQuietPeriod)} or flagged with :final? true`;
 
-/** Returns the first read with the best score, unless that is the first of all. Oscillating values are no progress. */
+/**
+ * Returns the first read that reached the best score, or undefined if no read improved on the first. Oscillating values
+ * do not count as progress.
+ */
 function lastImprovement(reads: readonly Operation[], progress: (read: Operation) => number): Operation | undefined {
   const scores = reads.map(progress);
   const best = scores.indexOf(scores.reduce((max, score) => Math.max(max, score), -Infinity));

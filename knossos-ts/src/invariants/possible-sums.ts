@@ -30,7 +30,7 @@ export class PossibleSums {
     this.ranges = ranges;
   }
 
-  /** Returns how far a value is from the nearest possible sum, or 0 if it is one. */
+  /** Returns the distance from a value to the nearest possible sum, or 0 if the value is a possible sum. */
   distance(value: Count): number {
     const gap = ([min, max]: SumRange): number => Math.max(0, Number(sum(min, -value)), Number(sum(value, -max)));
     return Math.min(...this.ranges.map(gap));

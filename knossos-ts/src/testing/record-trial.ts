@@ -138,7 +138,7 @@ function compareLevels(text: string, history: TinyHistory, shape: Shape, ties: '
     const { form, base } = rankOf.get(level)!;
     const allowed = isAllowed(levelAt({ form: Math.min(form, 1), base }), history, shape, { anomalies: direct });
     // Real-time order includes session order, so a violation of a level's session form also violates its strong form.
-    // Without such a violation, the verdict for the strong form is unknown.
+    // If the session form holds, the strong form is unknown, because the history has no real time.
     const expected = form === 2 && allowed === true ? 'unknown' : allowed;
     const found = levels.get(level);
     must(expected === undefined || found === expected, () => `${level} is ${expected}, found ${found}:\n${text}`);

@@ -23,7 +23,7 @@ type Event = Pick<HistoryEvent, 'type' | 'f' | 'value'>;
 export function splitBrain(random: Random, load: SplitLoad): HistoryEvent[] {
   const { before, after, clients, values, info, updates } = load;
   const events: HistoryEvent[] = [];
-  // Until the split, the second replica holds the previous value.
+  // Until the split, the second replica lags one value behind the first.
   const replicas: [Value, Value] = [null, null];
   let invoked = 0;
   const apply = (client: number, f: string, from: number, to: number): Event => {

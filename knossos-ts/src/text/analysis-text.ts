@@ -40,7 +40,7 @@ const withoutSummary = (detail: string, summary: string): string =>
 
 function counterexampleText(counterexample: Counterexample, width: number): string[] {
   const { sentence, operations, order, rejected, forced, alternatives, verified, shortage } = counterexample;
-  // A violated invariant has no reason beyond its sentence.
+  // For a violated invariant, the rejection reason only repeats the sentence.
   if (rejected.why === sentence) return timelineText(counterexample, width);
   if (shortage !== undefined) return shortageText(counterexample, shortage);
   if (operations.length > maxDrawn) {
@@ -77,7 +77,10 @@ const numbered = (lines: readonly string[]): string[] => [
 
 const spanText = ({ called, returned }: Operation): string => `[${called}, ${returned === Infinity ? '∞' : returned}]`;
 
-/** Lists both sides of a count. Each operation is shown with its id, so that a reader can find it in the history. */
+/**
+ * Formats a write shortage: the changes to a value, and the operations that may have written it. Each operation is
+ * shown with its id, so that a reader can find it in the history.
+ */
 function shortageText(
   { sentence, operations, verified }: Counterexample,
   { value, changes, writers }: WriteShortage,

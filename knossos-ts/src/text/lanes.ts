@@ -50,8 +50,9 @@ function draw(operations: readonly Operation[], labels: readonly string[], impos
 }
 
 /**
- * Assigns the operations to rows. A process gets an extra row if its operations overlap. That happens when one returns
- * at the same time as the next is called, because tied returns are placed after the last event with that timestamp.
+ * Assigns the operations to rows. A process gets an extra row if its operations overlap. They overlap if an operation
+ * returns at the same timestamp as the next is called, because tied returns are placed after all other events with that
+ * timestamp.
  */
 function assignRows(operations: readonly Operation[]): readonly (readonly number[])[] {
   const rows: { readonly process: number; end: number; readonly indices: number[] }[] = [];
@@ -112,8 +113,8 @@ function withResult(operation: Operation): string {
 const returning: ReadonlySet<string> = new Set(['read', 'get', 'dequeue', 'contains']);
 
 /**
- * Whether to omit the input from the label. The reads of a transaction are shown with its results instead. The input of
- * a dequeue is either empty or only identifies the drain that the dequeue belongs to.
+ * Whether to omit the input from the label. A transaction's reads are shown with its results instead. A dequeue's input
+ * is either empty or just the identifier of its drain.
  */
 const isBlank = (f: string, input: Value): boolean =>
   f === 'dequeue' || (f === 'txn' && isList(input) && input.length === 0);

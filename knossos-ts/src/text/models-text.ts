@@ -32,7 +32,10 @@ export function modelsText(analysis: ModelsFileAnalysis): string {
     .join('\n');
 }
 
-/** Says what was not checked if the output reports that a form of read uncommitted holds for registers. */
+/**
+ * Returns a note that write cycles were only partly checked, if the output reports that a form of read uncommitted
+ * holds for registers.
+ */
 function writeCycleNote({ levels, transactions }: ModelsFileAnalysis): string[] {
   const held =
     levels === undefined
@@ -45,7 +48,7 @@ function writeCycleNote({ levels, transactions }: ModelsFileAnalysis): string[] 
   ];
 }
 
-/** Formats the table of models and their violations, except those whose sentences are already in `shown`. */
+/** Formats the table of models, followed by their violations. Skips violations whose sentence is already in `shown`. */
 function verdictsText({ verdicts, holds, breaks }: ModelsFileAnalysis, shown: ReadonlySet<string>): string[] {
   const width = Math.max(...[...verdicts.keys()].map((model) => model.length));
   const broken = breaks.flatMap((model) => {

@@ -18,8 +18,8 @@ type FileFacts = Pick<
   Partial<Pick<FileAnalysis, 'tied' | 'events' | 'realTime' | 'ignoredFields'>>;
 
 /**
- * Returns one line per note. `holds` says whether any model was found to hold; only then do the notes warn that the
- * history tested little.
+ * Returns one line per note. `holds` is whether any model holds. Warnings that the history tested little appear only in
+ * that case.
  */
 export function readingNotes(analysis: FileFacts, holds: boolean, ties?: TieRule): readonly string[] {
   const { operations, observed, torn, disorder, tied = 0, events = 0 } = analysis;

@@ -35,7 +35,10 @@ export interface TransactionAnalysis {
   readonly realTime?: false;
   /** The verdicts of all isolation levels. Absent for transactions over versioned registers. */
   readonly isolation?: IsolationAnalysis;
-  /** Set for registers, whose reads show the order of few writes. Read uncommitted then misses most write cycles. */
+  /**
+   * Set for registers, whose reads reveal little about the order of writes. The check of read uncommitted then misses
+   * most write cycles.
+   */
   readonly hasHiddenWriteOrder?: boolean;
 }
 

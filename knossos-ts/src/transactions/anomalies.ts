@@ -12,7 +12,7 @@ export type DirectAnomaly =
   | 'G1b'
   /** A transaction observed a value that was never written. */
   | 'garbage'
-  /** A transaction observed a value under a different version number than its write created. */
+  /** A transaction observed a value with a version number that differs from the version that its write created. */
   | 'incompatible-version'
   /** Two acknowledged transactions overwrote the same version, so one of the writes is lost. */
   | 'lost-update'

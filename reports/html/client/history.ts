@@ -22,7 +22,8 @@ export async function showHistory(page: PageWindow): Promise<void> {
   const outline = JSON.parse(data('history-outline')) as HistoryOutline;
   const state = new ViewState(run, outline.end + (run.isUntimed === true ? 1 : 0));
   keepInAddress(page, state);
-  // The list starts last, because it may scroll to an operation once the views above it have their heights.
+  // Start the list last, because it may scroll to an operation, and the views above it must have their final heights by
+  // then.
   showPlots(page, state);
   new TimelineView(page, root, state, outline, orders).start();
   new OperationsView(page, root, state, outline.file).start();

@@ -148,7 +148,7 @@ class CaseView {
       index++;
     }
     for (const button of this.#root.querySelectorAll('[data-move]')) {
-      // A `disabled` button would lose the focus, and the arrow keys would stop working.
+      // Use `aria-disabled`, because a `disabled` button would lose the focus and the arrow keys would stop working.
       const end = button.dataset['move'] === '-1' ? 0 : steps.length;
       button.setAttribute('aria-disabled', String(this.#step === end));
     }

@@ -32,7 +32,7 @@ export function enableLogFilter(document: PageDocument, root: PageElement): void
   };
   const filter = (): void => {
     update();
-    // The lines next to the failure matter most.
+    // Scroll to the end, because the lines next to the failure matter most.
     const scroll = root.querySelector('.scroll') as PageElement;
     scroll.scrollTop = scroll.querySelector('table')?.clientHeight ?? 0;
   };

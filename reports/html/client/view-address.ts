@@ -19,7 +19,7 @@ export function keepInAddress(page: PageWindow, state: ViewState): void {
   state.subscribe((change) => {
     if (change !== 'selection') writeSoon();
   });
-  // Back and Forward restore an earlier query, but leave the view as it is.
+  // Back and Forward restore an earlier query without changing the view, so rewrite the query to match the view.
   page.addEventListener('popstate', writeSoon);
 }
 

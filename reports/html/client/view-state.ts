@@ -86,7 +86,10 @@ export class ViewState {
 /** The pause in milliseconds after which a gesture counts as finished. */
 const pause = 120;
 
-/** Returns a function that runs `work` once its calls pause, so that slow updates do not interrupt a gesture. */
+/**
+ * Returns a debounced function that runs `work` after a pause in its calls, so that slow updates do not interrupt a
+ * gesture.
+ */
 export function debounce(page: PageWindow, work: () => void): () => void {
   let calls = 0;
   return () => {

@@ -27,7 +27,9 @@ export interface Findings {
   /** Sentences that support the headline. */
   readonly summary: string;
   readonly violations: readonly Violation[];
-  /** Whether the check supports this verdict on the linearizability of a key, or of the whole history if `isWhole`. */
+  /**
+   * Whether the check confirms the linearizability verdict `valid` for a key, or for the whole history if `isWhole`.
+   */
   readonly isConfirmed: (key: Value, valid: boolean, isWhole: boolean) => boolean;
 }
 
@@ -96,7 +98,7 @@ function ofModels(analysis: ModelsFileAnalysis): Findings {
     headline,
     summary,
     violations: refuted.map(cycleViolation),
-    // A history that is not linearizable may still have keys that are.
+    // Some keys may be linearizable even if the whole history is not.
     isConfirmed: (_, found, isWhole) => found === overall || (overall === false && !isWhole),
   };
 }
@@ -106,7 +108,10 @@ const nouns = (models: readonly string[]): string => models.map(modelNoun).join(
 const refutationOf = (verdict: ModelVerdict | IsolationVerdict | undefined): readonly Refuted[] =>
   verdict?.valid === false ? [verdict.counterexample] : [];
 
-/** Returns the findings on the levels that were requested by name, or else on the strongest and weakest of all levels. */
+/**
+ * Returns the findings for the levels requested by name, or else for the strongest levels that hold and the weakest
+ * violated levels.
+ */
 function isolationFindings({ levels, transactions }: ModelsFileAnalysis): {
   readonly holds: readonly string[];
   readonly breaks: readonly string[];
@@ -123,7 +128,7 @@ function isolationFindings({ levels, transactions }: ModelsFileAnalysis): {
 }
 
 function cycleViolation(refuted: Refuted): Violation {
-  // An anomaly of an isolation level does not single out one transaction.
+  // An isolation anomaly has no single offending transaction.
   const { sentence, operations, cycle, verified, impossible = -1 } = refuted;
   const reasons = cycle.map(({ from, to, why, rule }) => ({ before: from, after: to, why, rule }));
   const title =

@@ -1,4 +1,4 @@
-/** Renders the self-contained page of a checked history file, from the parts of the page of a run. */
+/** Renders the self-contained page of a checked history file, reusing the components of a run's page. */
 import { type CheckedHistory, type Operation, pairOperations } from 'knossos-ts';
 import { formatCount, pluralize } from '../../../src/core/format.ts';
 import type { OrderSource } from '../../operations/find-orders.ts';

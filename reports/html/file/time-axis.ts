@@ -14,7 +14,10 @@ export interface TimeAxis {
   readonly note: string;
 }
 
-/** Timestamps that span fewer nanoseconds than this, in total or per event, are counters or have a coarser unit. */
+/**
+ * Timestamps whose span is below these limits, in total or per event, are taken to be counters or to have a coarser
+ * unit than nanoseconds.
+ */
 const minSpan = { total: 1e7, perEvent: 100 } as const;
 
 export function chooseTimeAxis({ events, ties, analysis }: CheckedHistory): TimeAxis {

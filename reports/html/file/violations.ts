@@ -1,4 +1,4 @@
-/** The violations section of the page of a history file, built from the parts of a run's incidents. */
+/** The violations section of a history file's page, which reuses the components of a run's incidents. */
 import type { Operation } from 'knossos-ts';
 import { pluralize } from '../../../src/core/format.ts';
 import { clip } from '../../wording.ts';
@@ -47,7 +47,10 @@ export function violationsSection(
 
 type Evidence = Violation['evidence'];
 
-/** Replacements for the checker's reasons, which quote times, on a page with a different axis. */
+/**
+ * Replacements for the checker's reasons, which quote the file's timestamps. Used if the page's axis shows different
+ * times.
+ */
 const reasonsWithoutTimes: ReadonlyMap<string, string> = new Map([
   ['real-time', 'The first operation returned before the second was invoked.'],
   ['reads-from', 'Only the first operation can have produced the value that the second saw.'],
@@ -60,7 +63,7 @@ function onAxis(evidence: Evidence, timed: ReadonlyMap<number, Operation>, isAsW
     return { ...operation, invokedAt, completedAt };
   });
   if (isAsWritten || evidence.kind !== 'key') return { ...evidence, operations };
-  // The reasons of a count of writes quote no times.
+  // The reasons of a write shortage quote no times, so they need no replacement.
   if (evidence.counterexample.shortage !== undefined) return { ...evidence, operations };
   const reasons = evidence.reasons.map((one) => ({ ...one, why: reasonsWithoutTimes.get(one.rule) ?? one.why }));
   return { ...evidence, operations, reasons };
@@ -78,7 +81,7 @@ function draw(evidence: Evidence, isUntimed: boolean): SceneWithNotes {
   const scene = { title: 'Timeline of the counterexample', lanes, faults: [], arrows, quiet: [] };
   const notes = hidden > 0 ? [`${pluralize(hidden, 'more operation')} not shown.`] : [];
   if (!isUntimed) return { scene, notes };
-  // Only the first line of a tooltip has no times.
+  // Keep only the first line of each tooltip, because the other lines show times.
   const plain = lanes.map((lane) => ({
     ...lane,
     items: lane.items.map((item) => ({ ...item, lines: item.lines.slice(0, 1) })),

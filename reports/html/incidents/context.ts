@@ -53,7 +53,10 @@ function formatIncidentTime(incident: Incident): string {
   return `${deposed === undefined ? 'at' : 'detected at'} ${end}`;
 }
 
-/** Returns the heading for the faults. Unless the failure needs them, it states only when they happened. */
+/**
+ * Returns the heading for the faults: `Needed` if the failure depends on all of them, and otherwise just `During` or
+ * `After`.
+ */
 function faultsTitle(incident: Incident, faults: readonly FaultReport[]): string {
   const noun = faults.length === 1 ? 'fault' : 'faults';
   if (faults.length === 0) return 'Faults';
@@ -193,8 +196,8 @@ function formatFaultTime(fault: FaultReport, incident: Incident): string {
 
 /**
  * Describes the last change in the cluster before an incident: lost records, a new leader, or a restarted node. If
- * nothing changed and there is neither a cause nor a hint, it falls back to the last relevant log line of an
- * offending node.
+ * nothing changed and the incident has neither a cause nor a hint, falls back to an offending node's last relevant log
+ * line.
  */
 export function describeLastChange(incident: Incident, roles: readonly RoleChange[]): string | null {
   const { window, nodes, log, deposed, likelyCause, onset = window.to } = incident;
@@ -222,7 +225,10 @@ export function describeLastChange(incident: Incident, roles: readonly RoleChang
   return line === undefined ? null : formatLogLine(line);
 }
 
-/** Whether a log line names the first key of an incident, or a change of the node's state. True if it has no key. */
+/**
+ * Whether a log line mentions the incident's first key or a change of the node's state. Always true if the incident has
+ * no key.
+ */
 function isAbout({ keys: [key] }: Incident, text: string): boolean {
   if (key === undefined || isLifecycleLine(text)) return true;
   return typeof key === 'string' && text.split(/[^\w-]+/).includes(key);

@@ -41,7 +41,10 @@ const list = (items: readonly string[]): Markup =>
     </ol>
     ${items.length > maxCounted && html`<p class="sub">and ${formatCount(items.length - maxCounted)} more</p>`}`;
 
-/** Lists the changes of a register to a value, next to the fewer operations that can have caused them. */
+/**
+ * Renders a write shortage: the register's changes to a value, next to the smaller number of operations that may have
+ * written it.
+ */
 function writeCount({ operations, verified }: Counterexample, { value, changes, writers }: WriteShortage): Markup {
   const labels = new Map(
     operations.map((one) => [one.id, `#${one.id} ${formatOperation(one, 24)} (process ${one.process})`]),
@@ -229,8 +232,8 @@ function* occurrences(
 }
 
 /**
- * Finds the operation that a value refers to. Prefers an operation with that value by the most recently mentioned
- * process, and falls back to the write of the value.
+ * Finds the operation that a value in a sentence refers to. Among the operations with that value, prefers an operation
+ * of the most recently mentioned process, and then a write.
  */
 function findOperation(
   before: string,

@@ -89,7 +89,10 @@ function filterControls(log: readonly LogLine[]): Markup {
   </div>`;
 }
 
-/** Describes the text that the page lacks and its filter cannot find, and links to the log files. */
+/**
+ * Says which log text is omitted from the page, and therefore cannot be found by the filter. Links to the full log
+ * files.
+ */
 function omissions(log: readonly ShownLine[], leftOut: number, { files, plan }: RunReport): Markup {
   const truncated = log.filter(({ isTruncated }) => isTruncated).length;
   const omitted = [

@@ -24,7 +24,7 @@ const nodeLimits = { lanes: 7, faults: 4 } as const;
 export const laneName = (node: string): string => clip(printable(node), 16);
 
 /**
- * Returns all nodes of a small cluster. In a large one, it prefers the nodes of the incident, then leaders, then faulty
+ * Returns all nodes of a small cluster. In a large cluster, prefers the incident's nodes, then leaders, then faulty
  * nodes. If the incident is in one replication group, the nodes of other groups are omitted.
  */
 function drawnNodes(incident: Incident, run: RunReport, drawn: Interval): readonly string[] {
@@ -144,8 +144,8 @@ export function findWrites({ key, held, lost }: Replicas, history: readonly Hist
 }
 
 /**
- * Adds each node's final value to its lane. If the values differ, the offending nodes are marked. If they agree, all
- * nodes are marked, unless a lost write is marked instead.
+ * Adds each node's final value to its lane. If the values differ, the offending nodes are marked. If the values agree,
+ * all nodes are marked, or none if the drawing already marks a lost write.
  */
 export function addFinalValues(
   lanes: readonly Lane[],

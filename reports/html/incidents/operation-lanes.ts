@@ -9,8 +9,8 @@ import type { Arrow, Item, Lane } from './scene.ts';
 const maxOperations = 24;
 const maxWithOtherKeys = 8;
 /**
- * At most `maxFollowers` later impossible operations are drawn. They must start soon after the counterexample, within
- * `followerFraction` of its duration.
+ * At most `maxFollowers` later impossible operations are drawn. They must start within `followerFraction` of the
+ * counterexample's duration after it ends.
  */
 const maxFollowers = 4;
 const followerFraction = 0.5;
@@ -20,8 +20,9 @@ export type DrawnEvidence = Pick<OperationEvidence, 'operations' | 'impossible' 
 };
 
 /**
- * Returns the operations to draw, in invocation order. Impossible operations that follow soon afterwards are included
- * to show that the violation persisted, unless a different node served them, since that node may be correct.
+ * Returns the operations to draw, in invocation order. Includes impossible operations that follow soon afterward, to
+ * show that the violation persisted. Later operations served by a different node are omitted, since that node may be
+ * correct.
  */
 export function drawnOperations(evidence: DrawnEvidence): readonly Operation[] {
   const { impossible, alsoImpossible } = evidence;
@@ -135,7 +136,7 @@ export function buildArrows(evidence: DrawnEvidence): readonly Arrow[] {
   });
 }
 
-/** The usual names of the edges in a dependency graph (Adya 1999), by the rules of all checkers. */
+/** Maps the edge rules of all checkers to their usual names in a dependency graph (Adya 1999). */
 const dependencies: ReadonlyMap<string, string> = new Map(
   Object.entries({
     ww: ['ww', 'initial', 'seen-before-source', 'list-order'],

@@ -16,12 +16,21 @@ import { Timeline, clientOf, findSentences } from './timeline.ts';
 
 /** Further clients share one lane. */
 const maxClientLanes = 4;
-/** A shrunk run opens with all messages except repeats if there are at most this many. Stores and other runs open with the story. */
+/**
+ * The diagram of a shrunk run initially shows all messages except repeats, if there are at most this many. For stores
+ * and other runs, it initially shows only the story.
+ */
 const maxInitialMessages = 80;
-/** The story includes what a node logs as it sends or receives one of its messages, unless that is more lines than this. */
+/**
+ * When a node sends or receives a message of the story, the node's log lines at that instant join the story, if there
+ * are at most this many.
+ */
 const maxLinesPerStep = 3;
 
-/** The story includes the segments with the key that follow the start of one of its operations by up to this many nanoseconds. */
+/**
+ * A segment that contains the failure's key joins the story if it is sent within this many nanoseconds after an
+ * operation of the story starts.
+ */
 const maxKeyDelay = 5e7;
 
 export function buildDiagram(run: RunReport, trace: MessageTrace, history: readonly HistoryEvent[]): Diagram {
@@ -70,7 +79,7 @@ export function buildDiagram(run: RunReport, trace: MessageTrace, history: reado
       `${one.to} ${logTime(one.receivedAt ?? -1e3)}`,
     ]),
   );
-  // The lanes already show roles, restarts and pauses.
+  // Skip lifecycle lines, because the lanes already show roles, restarts and pauses.
   const lines = (trace.log ?? incident?.log ?? []).filter(({ text }) => !isLifecycleLine(text));
   for (const [step, own] of groupBy(lines, ({ node, at }) => `${node} ${logTime(at)}`)) {
     for (const line of own) timeline.addLogLine(line, storySteps.has(step) && own.length <= maxLinesPerStep);
@@ -123,7 +132,7 @@ function rateMessages(
       (operation !== undefined && inStory.includes(operation) && !repeats.has(message.id))
     );
   });
-  // Segments are not known to answer each other.
+  // A store's segments cannot be paired as requests and replies, so no context is added.
   const shown = isStore === true ? new Set(chosen.map(({ id }) => id)) : withContext(chosen, messages);
   return ({ id, fate }) => {
     if (shown.has(id)) return details.story;
@@ -152,7 +161,7 @@ function matchOperations(
   );
 }
 
-/** Gives each node a lane. Clients get their own lanes as far as there is room, starting with those of the story. */
+/** Gives each node a lane. Clients get their own lanes while there is room, starting with the clients in the story. */
 function chooseLanes(
   { plan, shrunk, byzantine = [] }: RunReport,
   { messages, story }: MessageTrace,

@@ -43,7 +43,9 @@ export interface DiagramItem {
 }
 
 export interface DiagramMessage extends Omit<TracedMessage, 'id' | 'segment'>, DiagramItem {
-  /** Set for a call of a store's client library or its result. Whether it crossed the network is not known. */
+  /**
+   * Set for a call to a store's client library, or for its result. It is unknown whether the call crossed the network.
+   */
   readonly call?: 'request' | 'result';
   /** The indexes of the sender's and the recipient's lanes. */
   readonly lanes: readonly [from: number, to: number];

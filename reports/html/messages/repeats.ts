@@ -7,9 +7,9 @@ import { parseBody } from './message-text.ts';
 const counters: ReadonlySet<string> = new Set(['round', 'number', 'msg_id', 'in_reply_to']);
 
 /**
- * Returns the ids of the messages that have the same content and fate as the previous message of their type on their
- * link. The first such message during each of the `operations` is not a repeat, because it may serve that operation, as
- * a heartbeat confirms leadership for a read.
+ * Returns the ids of repeats: messages with the same content and fate as the previous message of the same type on the
+ * same link. The first such message during each of the `operations` is exempt, because it may serve that operation, as
+ * when a heartbeat confirms leadership for a read.
  */
 export function findRepeats(messages: readonly TracedMessage[], operations: readonly Interval[]): ReadonlySet<number> {
   const previous = new Map<string, { readonly content: string; readonly sentAt: number }>();
@@ -28,12 +28,13 @@ export function findRepeats(messages: readonly TracedMessage[], operations: read
   return repeats;
 }
 
-/** A segment repeats only the segments of this many nanoseconds before it. */
+/** A segment counts as a repeat only if a similar segment was sent within this many nanoseconds before it. */
 const repeatWindow = 2e9;
 
 /**
- * Returns the ids of the segments that resemble a recent one on their link in type, port, fate and content. The first
- * segments after a partition are not repeats, and neither are those with the key of the failure, or the opening of a connection whose answer is not.
+ * Returns the ids of repeats: segments that match a recent segment on the same link in type, port, fate and content.
+ * Exempt are the first segments after a partition, segments that contain the failure's key, and a `connect` whose
+ * response is not a repeat.
  */
 export function findRepeatedSegments(messages: readonly TracedMessage[]): ReadonlySet<number> {
   const links = new Map<string, { readonly isCut: boolean; readonly sentAt: Map<string, number> }>();

@@ -1,13 +1,13 @@
-/** Finds the messages without which those of the story would mislead. */
+/** Finds the messages that are needed to understand the messages of the story. */
 import { groupBy } from '../../../src/core/group-by.ts';
 import type { TracedMessage } from '../../../src/report/message-trace.ts';
 
-/** A node that sends a message at most this long after it received one probably answers it. In nanoseconds. */
+/** A message sent within this many nanoseconds after its sender received a message is probably a reply. */
 const maxReplyDelay = 10e6;
 
 /**
- * Returns the ids of the `chosen` messages, of the requests that they answer, and of the other messages of the same
- * broadcasts. A reply would otherwise appear unsolicited, and a broadcast would seem to go to a single node.
+ * Returns the ids of the `chosen` messages, the requests that they answer, and the other copies of their broadcasts.
+ * Without these, a reply would appear unsolicited, and a broadcast would seem to go to a single node.
  */
 export function withContext(chosen: readonly TracedMessage[], all: readonly TracedMessage[]): ReadonlySet<number> {
   const arrivals = groupBy(

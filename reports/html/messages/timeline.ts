@@ -111,7 +111,7 @@ export class Timeline {
       const [role = '', term = role] = whole.split(', ');
       const label = change.leads ? whole : held[index - 1]?.role === change.role ? term : role;
       const text = `${plain(change.node)} ${this.#trace.isStore === true ? describePolledRole(change) : `is ${whole}`}`;
-      // A server is up before it logs its start.
+      // Place a server's `up` event before the log lines of its start.
       const isStart = this.#trace.isStore === true && change.role === 'up' && held[index - 1]?.at !== change.at;
       const position = isStart ? ({ position: 'first' } as const) : {};
       return this.#addAt(change.node, {

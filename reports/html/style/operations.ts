@@ -34,7 +34,7 @@ export const operationsStyle: string = css`
   }
   .rows [role='row'] {
     display: grid;
-    /* The column of the clients fits its title, unless there are too many clients to show it. */
+    /* The clients column is wide enough for its title, or has no width if there are too many clients to show. */
     --clients-width: min(var(--clients, 0) * 70px, max(70px, var(--clients, 0) * 13px));
     grid-template-columns: 72px var(--clients-width) 88px 92px 60px minmax(120px, 1fr) minmax(120px, 150px) minmax(
         120px,

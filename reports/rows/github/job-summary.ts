@@ -165,8 +165,8 @@ function formatTable({ rows }: Pick<CommandRecord, 'rows'>): string {
 }
 
 /**
- * Returns the title without the nemesis, which has its own column, and without the planted bug, which only some cells
- * have.
+ * Returns the title without the nemesis and the planted bug. The nemesis has its own column, and the bug applies to
+ * only some cells.
  */
 const rowLabel = ({ title, nemesis, bug }: RunSummary): string =>
   title

@@ -88,7 +88,8 @@ export async function calibrate(
   const [failure] = cluster?.failures?.() ?? [];
   if (failure !== undefined) throw new UnsupportedError(failure);
   const elections = deployed[0]?.elections.durations ?? [];
-  // The first election often starts at once, so it counts only if there was no other. For a store, it is part of the start.
+  // The first election often starts without a timeout, so it counts only if there was no other. For a store it never
+  // counts, because it is part of the startup.
   const time =
     median(elections.slice(1)) ?? (isStore ? null : (elections[0] ?? findTimerPeriod(messages, test.plan.nodes)));
   if (time === null) return { timeout: defaultTimeout, evidence: 'none', findings };
@@ -96,7 +97,7 @@ export async function calibrate(
   return { timeout, evidence: elections.length > 0 ? 'elections' : 'timers', findings };
 }
 
-/** Returns how long to wait for a new leader. A store that cannot show a failover is only started. */
+/** Returns how long to wait for a new leader. Returns 0 for a store whose failover cannot be observed. */
 function maxWait({ system, plan }: Test): Duration {
   if (system.kind !== 'service') return maxIsolationTime;
   return plan.nodes.length < 3 || system.leadership !== undefined ? seconds(0) : maxFailoverTime;
@@ -119,7 +120,7 @@ class ElectionTimer {
   constructor(cluster: Cluster, test: Test, finish: () => void) {
     this.#cluster = cluster;
     this.#maxWait = maxWait(test);
-    // A store may have taken long to start.
+    // Start timing now for a store, because its startup may have taken a long time.
     this.#since = test.system.kind === 'service' ? cluster.world.now() : 0;
     this.#finish = finish;
   }
@@ -143,7 +144,7 @@ class ElectionTimer {
     // A late first election is timed from the start of the cluster, although a node was isolated in the meantime.
     this.durations.push(this.durations.length === 0 ? now : now - this.#since);
     this.#highestTerm = term ?? this.#highestTerm;
-    // Without terms, a deposed leader that has not noticed yet would count as newly elected.
+    // Without terms, stop after one failover: a deposed leader that has not noticed yet would count as newly elected.
     if (this.durations.length > (term === undefined ? 1 : isolations)) return this.#end();
     this.#isolate(node);
   }

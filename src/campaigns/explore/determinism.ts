@@ -33,7 +33,10 @@ export interface DeterminismCheck {
   readonly describeLimit?: (seed: number) => string | null;
 }
 
-/** Runs the selected seeds in both threads. Different traces are a finding, unless they are a limit of the harness. */
+/**
+ * Runs the selected seeds in both threads. Different traces are a finding, unless a limitation of the harness explains
+ * them.
+ */
 export const runTwice =
   (first: SeedThread, second: SeedThread, check: DeterminismCheck = { runsTwice: () => true }): RunSeed =>
   async (seed) => {
@@ -72,7 +75,10 @@ function reportDivergence(one: SeedResult, other: SeedResult, difference: string
   return { ...one, kind: 'finding', headline, reasons: [difference, ...before] };
 }
 
-/** A failure that either run has shown remains a failure. Otherwise the seed is undecided. */
+/**
+ * Reports different traces that a limitation of the harness explains. The seed fails if either run failed, and is
+ * otherwise undecided.
+ */
 function reportLimit(one: SeedResult, other: SeedResult, limit: string, difference: string): SeedResult {
   const failed = [one, other].find(isFailing);
   const headline = `${nondeterminism}.`;

@@ -52,7 +52,8 @@ export function drawFaultBursts(base: PlanRequest, widest: Test, seed: number): 
   const burstPace = base.faultBursts ?? Math.max(minBurstPace, pace * random.fork('stretch').pick([1, 1, 1, 2, 3]));
   const own = random.fork('requests');
   const nemeses = drawBurstNemeses(widest, nodeCount, random.fork('nemeses'));
-  // Kills that follow broadcasts need many attempts, but only one operation for each.
+  // Kills that follow broadcasts need many attempts but only one operation each, so these runs are longer and have a
+  // lower rate.
   const dilution = canFollowBroadcasts(widest) ? 4 : 1;
   const attemptTimeout = base.attemptTimeout ?? rounded(scale * 2 ** (own.unit() - 0.5));
   return {

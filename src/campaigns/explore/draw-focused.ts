@@ -52,7 +52,10 @@ export function drawFocusedChurn(base: PlanRequest, widest: Test, seed: number):
   };
 }
 
-/** Falls back to the mildest times of `mixed` if only they let the system claim recovery, because stalls are bugs too. */
+/**
+ * Draws quorum churn under which the system claims to recover, if possible, because stalls are bugs too. Falls back to
+ * the mildest timing of `mixed` if the claim holds only with that timing.
+ */
 function drawRecovering(base: PlanRequest, widest: Test, seed: number, tuning: ChurnTuning): PlanRequest | null {
   const recovers = (drawn: PlanRequest): boolean => recoveryGuarantee(withTimes(widest, drawn)).kind === 'guaranteed';
   const tuned = drawQuorumChurn(base, widest, seed, tuning);
@@ -86,7 +89,7 @@ function drawTuning(turn: Turn, widest: Test, random: Random): ChurnTuning {
   };
 }
 
-/** Transactions interfere across keys and shards, whereas `mixed` mostly draws a single key. */
+/** Draws several keys for transactions, which interfere across keys and shards. `mixed` mostly draws a single key. */
 function drawKeys({ keys }: Turn, widest: Test, random: Random): ChurnTuning['workload'] {
   if (widest.workload.functions(widest.plan.workloadOptions).includes('txn'))
     return { keys: random.pick([2, 3, 5, 8]) };
@@ -99,14 +102,18 @@ function drawClockFaults(turn: Turn, widest: Test, drawn: PlanRequest, random: R
   const hasClock = widest.selections.some((one) => one.nemesis.name === 'clock' && one.variants.length > 0);
   if (!hasClock || onlyConverges(widest)) return {};
   if (!random.chance(turn.nemeses?.['clock'] ?? 0.15)) return {};
-  // The first one starts after a third of the interval, and must not fall into the warmup, which includes an election.
+  // The first clock fault starts after a third of the interval. It must not fall into the warmup, which includes an
+  // election.
   const ideal = rounded((widest.system.leadership === 'leaderless' ? 4 : 12) * pace);
   const interval = nemesisInterval ?? ideal;
   const fitsRun = interval >= ideal / 2 && interval <= 4 * ideal;
   return fitsRun ? { nemesis: `${nemesis},clock`, nemesisInterval: interval } : {};
 }
 
-/** Gives each option with `explored` values a second chance to take one. Times are scaled instead. */
+/**
+ * Draws the numeric options again, so that each has a second chance to take one of its `explored` values. Timing
+ * options are scaled instead.
+ */
 function drawSizes(base: PlanRequest, widest: Test, random: Random): readonly string[] {
   const options = widest.system.options.filter(
     ({ unit, fallback }) => unit === undefined && typeof fallback === 'number',
@@ -114,7 +121,9 @@ function drawSizes(base: PlanRequest, widest: Test, random: Random): readonly st
   return drawSystem(userSettings(base, widest).system, { ...widest, system: { ...widest.system, options } }, random);
 }
 
-/** Draws the operation timeout from the two ends of the range of `mixed`, but leaves an operation enough time. */
+/**
+ * Draws either the shortest or the longest operation timeout that `mixed` uses, but leaves an operation enough time.
+ */
 function drawTimeouts(
   { longRetries = 0.25 }: Turn,
   widest: Test,
@@ -134,8 +143,8 @@ const drawLength = (widest: Test, random: Random): Partial<PlanRequest> =>
   onlyConverges(widest) && random.chance(0.6) ? { quorumChurn: 4 + random.below(12) } : {};
 
 /**
- * These are packet faults, so they require the `packets` nemesis. If `all` omits it to avoid false suspicions, late
- * duplicates remain, because they delay no heartbeat.
+ * Draws late, duplicated or lost messages. These require the `packets` nemesis. If `all` omits that nemesis to avoid
+ * false suspicions, late duplicates are still drawn, because they delay no heartbeat.
  */
 function drawLateMessages(base: PlanRequest, widest: Test, drawn: PlanRequest, random: Random): Partial<PlanRequest> {
   const { nemesis = '', faultBursts: pace = 0, network } = drawn;

@@ -25,7 +25,7 @@ export function nodeCountsFor(widest: Test, counts: readonly number[]): readonly
   const isDecidable = (count: number): boolean =>
     areClaimsDecidable({ ...widest, plan: { ...widest.plan, nodes: nodeNames(count) } });
   if (isDecidable(closest)) return possible.filter(isDecidable);
-  // More Byzantine nodes than the default cluster tolerates need a larger one.
+  // Use the largest cluster if the default one cannot tolerate this many Byzantine nodes.
   const largest = widest.plan.nodes.length;
   return widest.system.countByzantine !== undefined && isDecidable(largest) ? [largest] : possible;
 }
@@ -45,13 +45,16 @@ function accepts({ system, plan }: Test, nodeCount: number, options: Test['plan'
   }
 }
 
-/** Returns how many nodes of a cluster of this size the claims assume to be never down. */
+/** Returns how many nodes the claims assume are never down, in a cluster of this size. */
 export function countSpared(test: Test, nodeCount: number = test.plan.nodes.length): number {
   const claims = claimsOf({ ...test, plan: { ...test.plan, nodes: nodeNames(nodeCount) } });
   return strictestAssumptions(claims).neverDown?.length ?? 0;
 }
 
-/** Whether a false suspicion would leave the run unjudged. Timeouts and network must then keep a failure detector accurate. */
+/**
+ * Whether a false suspicion would leave the run without a verdict. If so, the drawn timeouts and network must keep the
+ * failure detector accurate.
+ */
 export const needsAccurateTimeouts = (test: Test): boolean =>
   claimsOf(test).some(({ assumes }) => assumes.noFalseSuspicion === true);
 

@@ -24,9 +24,9 @@ interface Style {
   readonly churn: number;
   /** The probability of fault bursts for a seed without quorum churn. The other seeds get long faults. */
   readonly bursts: number;
-  /** The probability that a run with short faults uses each nemesis. Defaults to those of a protocol. */
+  /** The probability that a run with short faults uses each nemesis. Default: the same as for protocols. */
   readonly nemeses?: { readonly [Kind in 'churn' | 'bursts']: ReadonlyMap<string, number> };
-  /** The probability that a run with long faults uses each nemesis. Defaults to that of a protocol. */
+  /** The probability that a run with long faults uses each nemesis. Default: the same as for protocols. */
   readonly longFaults?: number;
   /** In seconds. */
   readonly maxPace: number;
@@ -43,15 +43,16 @@ const consistent: Style = {
 };
 
 /**
- * Gossip needs no quorum, but some bugs need several hops. The nodes have a fixed time to converge, so neither late
- * messages nor the backoff after a long fault may use it up. Quorum churn sends the next calls as soon as the last have
- * completed, which makes tens of thousands of operations if nodes answer on their own.
+ * The style for workloads without quorums, such as gossip. Some of their bugs need several hops. The nodes have a fixed
+ * time to converge, which late messages and the backoff after a long fault must not use up. Quorum churn is off: it
+ * sends new calls as soon as the last ones complete, which makes tens of thousands of operations if nodes answer
+ * locally.
  */
 const quorumless: Style = { nodeCounts: [3, 3, 4, 5, 5], churn: 0, bursts: 0.5, maxPace: 2, maxLateness: 0.3 };
 
 /**
  * Many stores need three nodes. A run has time for only a few faults, so it uses few nemeses. Fault bursts favor power
- * loss, which tests recovery as a kill does, and durability as well.
+ * loss, which tests both recovery and durability, whereas a kill tests only recovery.
  */
 const store: Style = {
   nodeCounts: [3, 3, 3, 3, 3, 3, 3, 3, 3, 5],
@@ -90,8 +91,8 @@ interface Drawing {
 type Faults = Pick<PlanRequest, 'nemesis' | 'faultBursts' | 'quorumChurn' | 'nemesisInterval' | 'timeLimit'>;
 
 /**
- * Returns the request for one seed. See `drawSwarm`. A node program has its timeout as an option, and that of a store is
- * `storeTimeout`, in milliseconds.
+ * Returns the request for one seed. See `drawSwarm`. `storeTimeout` is a store's timeout in milliseconds. A node
+ * program has its timeout as an option instead.
  */
 export function drawProgramRun(
   base: PlanRequest,

@@ -81,8 +81,7 @@ export function drawQuorumChurn(
   const random = seeded(seed).fork('shifts');
   const breaking = widest.selections.filter(({ variants }) => variants.length > 0);
   const burstCapable = breaking.filter(({ nemesis }) => nemesis.shortFault !== undefined);
-  // Transitions cannot use nemeses that have only long faults, so draw churn less often if the user named such a
-  // nemesis.
+  // Quorum churn cannot use nemeses that have only long faults, so draw it less often if the user named such a nemesis.
   const namesOthers = base.nemesis !== 'all' && burstCapable.length < breaking.length;
   if (!random.chance(namesOthers ? 0.25 : tuning.probability)) return null;
   const drawn = drawChurnNemeses(

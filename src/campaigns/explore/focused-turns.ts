@@ -1,14 +1,17 @@
 /**
- * The kinds of run among which consecutive seeds of `--search focused` take turns. Each pairs a churn profile with the
- * options that its bugs need. Independent draws find such a combination up to ten times less often.
+ * The kinds of run that consecutive seeds of `--search focused` rotate through. Each kind pairs a churn profile with
+ * the options that its target bugs need. Independent draws find such a combination up to ten times less often.
  */
 import type { RunPlan, Test } from '../../run/plan/plan.ts';
 
-/** Whatever is omitted is drawn at random. */
+/** One kind of run. Omitted settings are drawn at random. */
 export interface Turn {
   readonly profile?: RunPlan['churnProfile'];
   readonly nodeCount?: number;
-  /** The probabilities of nemeses. Packet faults disturb the scenarios of some profiles, and others depend on them. */
+  /**
+   * The probability of each nemesis. Packet faults disturb the scenarios of some profiles, while other profiles need
+   * them.
+   */
   readonly nemeses?: { readonly [name: string]: number };
   /** The candidates for the number of keys. With more keys, a diverged value survives longer. */
   readonly keys?: readonly number[];
@@ -16,7 +19,10 @@ export interface Turn {
   readonly prefersSmallSizes?: boolean;
   /** Whether packet faults always include the replay of old messages. */
   readonly replays?: boolean;
-  /** Whether the system's times vary enough to change their order, so that a lease can outlast a failover. */
+  /**
+   * Whether the system's timing options vary enough to change their relative order, so that a lease can outlast a
+   * failover.
+   */
   readonly variesTimes?: boolean;
   /** The probability that clients retry for long enough to span several failovers. */
   readonly longRetries?: number;

@@ -61,8 +61,9 @@ const claimsProgress = (test: Test): boolean =>
   claimsOf(test).some((claim) => claim.live(test.plan.nodes, test.plan.nodes).length > 0);
 
 /**
- * Some seeds exceed the bound on the clock error, if some claim needs no such bound and so still gives them a
- * verdict. Returns null for all other seeds, and if the user named the variants of the clock nemesis.
+ * Draws a run that exceeds the bound on the clock error. Applies to a fraction of the seeds, and only if some claim
+ * needs no such bound and can still give a verdict. Returns null otherwise, and if the user named the variants of the
+ * clock nemesis.
  */
 function drawBeyondClockBound(base: PlanRequest, widest: Test, seed: number, policy: SearchPolicy): PlanRequest | null {
   const clock = widest.selections.find(({ variants }) => variants.some(({ needs }) => needs === 'clock:within-bound'));
@@ -74,7 +75,7 @@ function drawBeyondClockBound(base: PlanRequest, widest: Test, seed: number, pol
   const random = seeded(seed).fork('beyond clock bound');
   if (!hasVerdict || base.nemesis?.includes(`${name}:`) === true || !random.chance(policy.beyondClockBound))
     return null;
-  // Quorum churn may end before a long fault starts.
+  // Avoid quorum churn, which may end before a long fault starts.
   const drawn = drawRequest(base, widest, seed, policy.churn === null ? policy : searches.bursts);
   const others = drawn.nemesis?.split(',').filter((one) => one !== name) ?? [];
   const beyond = random.shuffle(variants.filter((one) => !clock.variants.includes(one))).slice(0, 2);
@@ -83,7 +84,8 @@ function drawBeyondClockBound(base: PlanRequest, widest: Test, seed: number, pol
 
 function drawRequest(base: PlanRequest, widest: Test, seed: number, policy: SearchPolicy): PlanRequest {
   if (!policy.hasBursts || !allowsFaultBursts(base, widest)) return drawClassic(base, widest, seed);
-  // Bursts that follow broadcasts hit the short periods in which such a system is vulnerable far more often.
+  // If a system's crashes interrupt broadcasts, bursts that follow broadcasts hit its short vulnerable periods far more
+  // often.
   const prefersBursts = canFollowBroadcasts(widest) && seeded(seed).fork('broadcasts').chance(policy.broadcastBursts);
   // Quorum churn must be able to take any node out of the majority.
   const mayChurn = policy.churn !== null && !prefersBursts && countSpared(widest) === 0;
@@ -144,7 +146,8 @@ export function drawLongFaultNemeses(
   const probability = candidates.length > 2 ? usualProbability : 0.8;
   const on = candidates.filter(({ name }) => random.fork(name).chance(probability));
   const chosen = on.length > 0 ? on : [random.pick(candidates)];
-  // A variant that is selected by name is injected even if it cannot spare the nodes that must stay up.
+  // Do not narrow the variants if some nodes must stay up: a variant selected by name is injected even if it cannot
+  // spare them.
   const mayNarrow = countSpared(widest) === 0;
   return chosen
     .flatMap(({ name, able, all }) => {

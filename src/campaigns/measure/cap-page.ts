@@ -108,7 +108,7 @@ function methodSection(all: readonly CapMeasurement[], seed: number, command: st
   ];
 }
 
-/** Keeps the first option set of each system, which is its defaults, and the sets that differ from it. */
+/** Keeps the first option set of each system (its defaults), and the sets for which `differs` is true. */
 const distinctRows = (
   all: readonly CapMeasurement[],
   differs: (one: CapMeasurement, defaults: CapMeasurement) => boolean,
@@ -130,7 +130,7 @@ function formatClaims({ set }: CapMeasurement, withAssumptions = true): string {
   return assumptions.length === 0 ? models : `${models} (if ${assumptions.join('; ')})`;
 }
 
-/** Linearizability stands alone, because it implies the other models of single operations. */
+/** Omits the other models if linearizability held, because it implies all models of single operations. */
 function formatModels({ partitioned: { models } }: CapMeasurement): string {
   if (models.held.includes('linearizable')) return 'linearizable';
   const undecided = models.undecided.length === 0 ? '' : ` (undecided: ${models.undecided.join(', ')})`;
@@ -145,7 +145,7 @@ const formatServed = (counts: ServedCounts): string =>
     .map((fraction) => (fraction === null ? '-' : formatPercentFloor(fraction, 0)))
     .join(', ');
 
-/** States what the runs show that the system gave up. */
+/** Describes what the system gave up under the partition, according to the runs. */
 export function formatLoss({ partitioned }: Pick<CapMeasurement, 'partitioned'>): string {
   const { held, broken } = partitioned.models;
   const sides = (['majority', 'minority'] as const).filter((side) =>

@@ -29,7 +29,10 @@ export const capConditions = {
   timeLimit: 9,
   partitionFrom: 1,
   partitionUntil: 8,
-  /** The time for failover after the partition starts, and for opening sessions and filling caches without one. */
+  /**
+   * The warmup time. It allows for failover after the partition starts or, in a run without a partition, for opening
+   * sessions and filling caches.
+   */
   warmUp: 3,
   /** The number of runs with the partition. */
   seeds: 2,

@@ -227,7 +227,9 @@ function formatConvergence(available: readonly Measurement[]): readonly string[]
   ];
 }
 
-/** A partition causes false suspicions, so a claim that assumes none says nothing about it. */
+/**
+ * A partition causes false suspicions, so a claim that assumes no false suspicion does not apply during a partition.
+ */
 const isConsistent = ({ set, models }: Measurement): boolean =>
   set.claims.some(
     ({ model, assumes }) =>

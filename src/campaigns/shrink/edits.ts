@@ -28,8 +28,8 @@ export function removeDisturbances(candidate: Candidate, removed: readonly Scrip
 }
 
 /**
- * Removes calls. A cas that expected the value of a removed call would fail, and so would every cas after it. It
- * therefore expects the value that came before the removed call instead.
+ * Removes calls. A cas that expected a removed call's value is changed to expect the preceding value. Otherwise it
+ * would fail, and so would every later cas.
  */
 export function removeCalls(candidate: Candidate, calls: readonly CallAction[]): Candidate {
   const gone = new Set<Action>(calls);
@@ -154,8 +154,8 @@ export function removeNode(candidate: Candidate, index: number): Candidate | nul
 }
 
 /**
- * Lets the nodes swap their parts after `from`: node `i` is replaced by node `order[i]`. The draws up to then are kept,
- * so the same node wins the first election.
+ * Swaps the nodes' roles after `from`: node `i` is replaced by node `order[i]`. Earlier draws are unchanged, so the
+ * same node wins the first election.
  */
 export function permuteNodes(candidate: Candidate, order: readonly number[], from: number): Candidate {
   const permuted = relabel(candidate, candidate.nodes, (index) => order[index] ?? index);

@@ -11,8 +11,8 @@ import type { FindingReport, ModelReport, RunReport } from '../../report/run-rep
 /** Plain data, so that it can be sent to a worker thread. */
 export type Failure =
   /**
-   * A violation of an enforced claim. `--claim` enforces it despite a false suspicion, and such a violation differs from
-   * one that the system's own claims forbid.
+   * A violation of an enforced claim. With `--claim`, a claim is enforced despite a false suspicion. Such a violation
+   * counts as a different failure than a violation of the system's own claims.
    */
   | { readonly kind: 'violation'; readonly model: string; readonly hasFalseSuspicion?: true }
   | { readonly kind: 'divergence' }
@@ -82,6 +82,7 @@ function isSameFailure(one: Failure, other: Failure): boolean {
   if (one.kind === 'violation' && other.kind === 'violation')
     return one.model === other.model && one.hasFalseSuspicion === other.hasFalseSuspicion;
   if (one.kind !== 'crash' || other.kind !== 'crash') return one.kind === other.kind;
-  // The place at which a loop is stopped, and the limit that stops it, vary between runs.
+  // All runaway steps count as the same failure, because where a loop is stopped, and by which limit, varies between
+  // runs.
   return (one.finding === 'runaway' && other.finding === 'runaway') || isSameCrash(one, other);
 }

@@ -13,8 +13,8 @@ export interface FaultSchedule extends Pick<RunPlan, 'timeLimit' | 'liveness'> {
 export function withSchedule(plan: RunPlan, { faults, timeLimit, liveness }: FaultSchedule, file: string): RunPlan {
   const { schedule: _schedule, shrunk: _shrunk, ...rest } = plan;
   if (faults.length === 0 && !liveness) return { ...rest, timeLimit, liveness, nemeses: ['none'] };
-  // A run must inject a fault of every nemesis that it names, so the unused ones are dropped. A liveness phase
-  // keeps them all, because they determine its faults.
+  // Drop the unused nemeses, because a run must inject a fault from every nemesis in its plan. A run with a liveness
+  // phase keeps them all, because they determine that phase's faults.
   const used = faults.map(({ nemesis, variant }) =>
     plan.nemeses.includes(`${nemesis}:${variant}`) ? `${nemesis}:${variant}` : nemesis,
   );
@@ -48,7 +48,7 @@ export function shortenIdleTime(schedule: FaultSchedule): FaultSchedule {
   if (schedule.faults.length === 0) return schedule;
   let [saved, busyUntil] = [0, 0];
   const faults = schedule.faults.map((fault) => {
-    // The end of a fault may be open.
+    // A fault may be open-ended.
     const until = Math.min(fault.until, schedule.timeLimit);
     saved += Math.max(0, fault.at - busyUntil - maxIdle);
     busyUntil = Math.max(busyUntil, until);

@@ -1,7 +1,7 @@
 /**
- * Searches the schedules near a script for a failure. A script fixes times and nodes, so other timeouts or another first
- * leader can make it pass although its bug remains. Nearby schedules have the same faults and calls in the same order,
- * but other times, and the nodes may swap their parts.
+ * Searches the schedules near a script for a failure. A script fixes times and nodes, so different timeouts or a
+ * different first leader can make it pass although the bug remains. Nearby schedules have the same faults and calls in
+ * the same order, but at different times, and the nodes may swap roles.
  */
 import { type Random, seeded } from '../../core/random.ts';
 import { type Duration, type Instant, instant, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
@@ -38,7 +38,10 @@ const budgets: { readonly [Kind in Test['system']['kind']]: { readonly runs: num
   service: { runs: 8, steps: 100_000 },
 };
 
-/** Programs and stores get a fixed time to converge, which the backoff after a much longer fault could use up. */
+/**
+ * The maximum factors by which times are scaled. Programs and stores get a fixed time to converge before the final
+ * reads, and their backoff after a much longer fault could exceed it.
+ */
 const maxScales = { any: 32, beforeFinalReads: 2 };
 const minScale = 1 / 8;
 const maxLength = seconds(3_600);

@@ -46,7 +46,10 @@ export const disturbances: Parts<Candidate['script']['disturbances'][number]> = 
   remove: removeDisturbances,
 };
 
-/** Removes ever smaller chunks, from the whole list down to chunks of which the list has `maxChunks`. */
+/**
+ * Removes ever smaller chunks, starting with the whole list. Stops when the list would split into more than
+ * `maxChunks`.
+ */
 export async function removeChunks<Part>(
   search: Search,
   parts: Parts<Part>,
@@ -96,7 +99,7 @@ export async function trimEnd(search: Search): Promise<void> {
     return;
   }
   const start = best.script.actions[0]?.at ?? 0;
-  // A trial that fails waits for a deadline and is expensive, so start with the shortest runs, which tend to pass.
+  // Try the shortest runs first. They tend to pass, which is cheap, whereas a failing trial waits for a deadline.
   const lengths = [32, 16, 8, 4]
     .map((parts) => (best.script.end.at - start) / parts)
     .filter((one) => one > paceOf(search));
@@ -106,8 +109,8 @@ export async function trimEnd(search: Search): Promise<void> {
 }
 
 /**
- * Removes everything before the last few faults. The nodes then start from other roles, so they are also permuted.
- * These candidates are short, and so they are cheap.
+ * Removes everything before the last few faults. That changes which node has which role, so permutations of the nodes
+ * are tried too. These candidates are short and therefore cheap.
  */
 async function trimStart(search: Search): Promise<void> {
   const { best } = search;
@@ -221,7 +224,7 @@ function mergePair(best: Candidate, first: InjectAction, second: InjectAction, k
   });
 }
 
-/** Retrying each removal in many variations is affordable only with this many faults and disturbances. */
+/** The maximum number of faults and disturbances for which retrying each removal in many variations is affordable. */
 const maxIncidentalParts = 12;
 
 /**
@@ -294,8 +297,8 @@ async function mergeClients(search: Search): Promise<void> {
 }
 
 /**
- * Delays each call that is made at the instant at which another operation completes. A checker that has only the times
- * of the history would have to treat the two as concurrent.
+ * Delays each call that starts at the same instant as another operation completes. A checker that sees only timestamps
+ * would otherwise treat the two as concurrent.
  */
 async function separateCalls(search: Search): Promise<void> {
   const { best } = search;
@@ -364,8 +367,8 @@ const livenessCalls = 4;
 const livenessTimeouts = 10;
 
 /**
- * Removes the liveness phase, or reduces it to one requirement that a single client tries a few times after the
- * recovery time. No other client and no disturbance is left that could make those calls fail.
+ * Removes the liveness phase, or reduces it to a few calls by one client that test one requirement after the recovery
+ * time. The phase's other clients and disturbances are removed, so that they cannot make those calls fail.
  */
 async function reduceLiveness(search: Search): Promise<void> {
   const { best } = search;
@@ -409,8 +412,8 @@ export const coarsePasses: readonly Pass[] = [
 ];
 
 /**
- * Removes ever smaller chunks of all kinds of parts in turn. Each success makes all later trials shorter, so no list is
- * searched in detail while another still has large chunks to give.
+ * Removes ever smaller chunks, alternating between all kinds of parts. Each success shortens all later trials, so large
+ * chunks are removed from every list before any list is searched in detail.
  */
 async function removeParts(search: Search): Promise<void> {
   const removeAt = async <Part>(parts: Parts<Part>, chunks: number, maxChunks: number): Promise<void> => {

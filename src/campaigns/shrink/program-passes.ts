@@ -1,7 +1,7 @@
 /**
- * The first passes for a node program or a store. Its trials are slow, so these passes guess well instead of trying everything.
- * Its own random numbers are not in the script, so almost any edit changes the winners of all later elections. The first
- * pass therefore removes the elections that precede the failure.
+ * The first passes for a node program or a store. Their trials are slow, so these passes use heuristics instead of
+ * trying everything. The script does not record a program's own random numbers, so almost any edit changes the winners
+ * of all later elections. The first pass therefore removes the elections that precede the failure.
  */
 import { instant, milliseconds } from '../../core/time.ts';
 import { type Action, type CallAction, callsIn } from '../../run/script/script.ts';
@@ -34,17 +34,17 @@ import type { Election } from './trial.ts';
 const detectionTime = milliseconds(200);
 /** The number of calls of the counterexample that are tried as the new start. */
 const maxAnchors = 3;
-/** The attempts often fail, so they must save an election or at least this fraction of the run. */
+/** An attempt often fails, so it is made only if it would remove an election or at least this fraction of the run. */
 const minSaving = 0.25;
 /**
- * Each attempt waits for another time before the first action, as a fraction of the program's timeout. Its periodic
- * tasks then fall differently between the actions.
+ * The delay before the first action in each attempt, as a fraction of the program's timeout. Varying it shifts the
+ * program's periodic tasks relative to the actions.
  */
 const waits = [0.1, 0.107, 0.123, 0.139, 0.151, 0.163];
 
 /**
- * Removes everything up to shortly before a call of the counterexample. The node that wins the first election takes the
- * part of the node that led at that call.
+ * Removes everything up to shortly before a call of the counterexample. The winner of the first election takes the role
+ * of the node that was leader at that call.
  */
 export async function startAtEvidence(search: Search): Promise<void> {
   const { best, result } = search;
@@ -97,8 +97,8 @@ async function findFirstElection(search: Search): Promise<Election | null> {
 }
 
 /**
- * Removes everything before `to`, and lets the rest follow at `from`. The last write of each key moves to `start`, where
- * it can complete before the faults that are still active are injected again.
+ * Removes everything before `to`, and moves the rest back to `from`. The last write of each key moves to `start`, so
+ * that it can complete before the faults that are active at `to` are injected again.
  */
 function skipTo(search: Search, start: number, from: number, to: number): Candidate {
   const kept = keepState(search, start, to);
@@ -151,8 +151,8 @@ async function removeDisturbedTypes(search: Search): Promise<void> {
 const maxDisturbances = 10;
 
 /**
- * Keeps the calls of the counterexample and those close to a disturbed message, which may be sent only because of them.
- * Each distance is also another chance that the later elections have the right winners.
+ * Keeps only the calls of the counterexample and the calls close to a disturbed message, which they may have caused.
+ * Several distances are tried, and each is another chance that the right nodes win the later elections.
  */
 async function keepCallsNearDisturbances(search: Search): Promise<void> {
   const { best, result } = search;

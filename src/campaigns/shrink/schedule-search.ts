@@ -99,7 +99,10 @@ const isSmaller = (one: FaultSchedule, other: FaultSchedule): boolean =>
   (other.liveness && !one.liveness) ||
   one.timeLimit <= other.timeLimit - minSaving;
 
-/** How often a shorter schedule is tried. Unlike the removal of a fault, its outcome supports no claim. */
+/**
+ * The maximum number of attempts with a shorter schedule. Unlike removing a fault, shortening proves nothing about
+ * causes.
+ */
 const maxShortenings = 2;
 
 /** Returns a smaller failing schedule, or the final result if none was found. */
@@ -155,8 +158,8 @@ function groupsOf(faults: readonly ScriptedFault[]): readonly (readonly Scripted
 const significanceLevel = 0.02;
 
 /**
- * Whether `passes` runs without a failure are unlikely at the measured recurrence. If the fault made no difference,
- * every run would be equally likely to fail, and this is the probability that all failures are in runs with the fault.
+ * Whether `passes` passing runs without a fault are unlikely at the measured failure rate. The p-value is the
+ * probability that all failures fall in the runs with the fault, assuming that the fault makes no difference.
  */
 function isSignificant({ failures, runs }: Recurrence, passes: number): boolean {
   let probability = 1;

@@ -12,7 +12,10 @@ export class Trials {
   readonly #timeUsed: () => number;
   /** No trial starts once this fraction of the time has been used. */
   timeLimit: number = Infinity;
-  /** The steps of all trials. Trials that were started in vain are not counted, so the core count does not matter. */
+  /**
+   * The total steps of all trials. Discarded speculative trials are excluded, so the total is independent of the core
+   * count.
+   */
   steps = 0;
 
   constructor(runners: readonly RunTrial[], timeUsed: () => number) {
@@ -63,7 +66,7 @@ export class Trials {
   }
 }
 
-/** Returns runners that remember the trials without the failure, because different passes often try the same candidate. */
+/** Returns runners that cache the trials that did not fail, because different passes often try the same candidate. */
 export function withoutRepeats(runners: readonly RunTrial[]): readonly RunTrial[] {
   const passed = new Map<string, TrialResult>();
   return runners.map((runner) => async (request) => {
@@ -89,7 +92,7 @@ export interface Problem {
   readonly onChange: (search: Search) => void;
 }
 
-/** A trial is given up at this multiple of the best candidate's steps within one virtual second. */
+/** A trial is aborted if its steps per virtual second exceed this multiple of the best candidate's total steps. */
 const stormFactor = 3;
 const minStormLimit = 50_000;
 
@@ -116,14 +119,16 @@ export class Search {
     this.#steps = steps;
   }
 
-  /** The candidate to edit. Editing the recording keeps the draws aligned with the run as it drifts. */
+  /**
+   * The candidate to edit. It uses the recorded script, so that the draws stay aligned with the run as edits change it.
+   */
   get best(): Candidate {
     return { ...this.verified, script: this.result.script };
   }
 
   /**
-   * Accepts the first candidate that still fails, and returns its index. Returns -1 if there is none. A candidate may
-   * not have more faults without effect than the best one, because the correct system could not pass its script.
+   * Accepts the first candidate that still fails, and returns its index, or -1. A candidate with more unconfirmed
+   * faults than the best one is rejected, because the correct system could not pass its script.
    */
   async tryInOrder(
     candidates: Iterable<Candidate | null>,

@@ -45,7 +45,7 @@ const firstPassesOf: { readonly [Kind in Test['system']['kind']]: readonly Pass[
 
 /** A result of this size is small enough to stop looking for other runs. */
 const goal = { faults: 3, operations: 10 };
-/** A run with more faults is reduced finely only if no shorter run is found. */
+/** A run with more faults than this gets the fine passes only if no shorter run is found. */
 const maxFineFaults = 16;
 /**
  * The search for shorter runs has two rounds, before and after the original run is reduced finely. Each ends after a
@@ -55,7 +55,7 @@ const searchRounds = [
   { steps: 150_000, time: 0.25 },
   { steps: 450_000, time: 0.7 },
 ] as const;
-/** The rest of the time limit is reserved for testing which faults are needed. */
+/** The fraction of the time limit spent on reducing. The rest is reserved for testing which faults are needed. */
 const reduceTime = 0.85;
 
 /** Returns the plan of the shrunk run, or null if the run does not have the failure when it is repeated. */
@@ -81,7 +81,8 @@ export async function shrinkSimulation(options: ShrinkOptions): Promise<RunPlan 
   const problem: Problem = { plan, failure, timeout, readyAt, allows, trials, onChange };
   const replayed = await startSearch(problem, original.failed);
   const others = new OtherRuns(problem);
-  // A stall may rest on too few failed calls to count in a script. Another run then has to show it.
+  // The replay of a stall may have too few failed calls to count as one. In that case, look for the stall in another
+  // run.
   const first = replayed ?? (await others.find(Infinity, searchRounds[1].time));
   if (first === null) return null;
   const before = plan.shrunk?.before ?? measure(replayed?.best ?? { ...plan, script: original.failed.script });
@@ -99,8 +100,8 @@ export async function shrinkSimulation(options: ShrinkOptions): Promise<RunPlan 
 }
 
 /**
- * Brings back the final reads if the run needs them to show its original anomaly. Without them, a lost write looks like
- * a stale read.
+ * Restores the final reads if the run needs them to show its original anomaly. Without them, a lost write looks like a
+ * stale read.
  */
 async function restoreAnomaly(search: Search, anomaly: string | undefined): Promise<void> {
   if (search.result.anomaly === anomaly || search.best.script.ending.kind !== 'stop') return;
@@ -122,7 +123,10 @@ async function startSearch(problem: Problem, { script, flatScript }: FailedTrial
   return found && new Search(problem, found.request.candidate, found);
 }
 
-/** Reduces the original run and, while the result is large, other runs with the same failure. A store has no time for `others`. */
+/**
+ * Reduces the original run and, while the result is large, other runs with the same failure. `others` is null for a
+ * store, where they would take too long.
+ */
 async function findSmallest(first: Search, others: OtherRuns | null, firstPasses: readonly Pass[]): Promise<Search> {
   const { trials } = first.problem;
   let best = first;
@@ -164,11 +168,14 @@ class OtherRuns {
     this.#problem = problem;
   }
 
-  /** Returns null once all trials have taken `maxSteps`, or at the fraction `timeLimit` of the time. */
+  /**
+   * Returns null once the trials have taken `maxSteps` steps in total, or the fraction `timeLimit` of the time is used
+   * up.
+   */
   async find(maxSteps: number, timeLimit: number): Promise<Search | null> {
     const problem = this.#problem;
     const { plan, trials } = problem;
-    // With fixed faults, another seed gives no shorter run.
+    // If the faults are fixed, a different seed cannot give a shorter run.
     if (plan.script !== undefined || plan.schedule !== undefined) return null;
     trials.timeLimit = timeLimit;
     while (trials.steps < maxSteps && this.#seed <= maxSeeds && !trials.isOver) {
@@ -212,7 +219,7 @@ function claimsChecker(test: Test): Problem['allows'] {
   return ({ nodes, script: { ending } }) => {
     if (nodes.length === test.plan.nodes.length) return true;
     try {
-      // The system validates its options when it is asked for its claims, which `--claim` would skip.
+      // Makes the system validate its options for these nodes. With `--claim`, the call below would skip that.
       ownClaims({ ...test, plan: { ...test.plan, nodes } });
       const claims = claimsWith(nodes);
       const isLive =
@@ -228,8 +235,8 @@ function claimsChecker(test: Test): Problem['allows'] {
 }
 
 /**
- * Returns a predicate that accepts a candidate only if it leaves a store all its nodes and its time to get ready. The
- * claims of a store say nothing about a smaller cluster, or about one that is still forming.
+ * Returns a predicate that accepts only candidates that keep all of a store's nodes and its startup time. A store's
+ * claims do not cover a smaller cluster, or one that is still forming.
  */
 const keepsCluster =
   (plan: RunPlan, readyAt = 0): Problem['allows'] =>

@@ -64,7 +64,7 @@ export type CallRole = 'evidence' | 'effect' | 'inert';
 
 export type RunTrial = (request: TrialRequest) => Promise<TrialResult>;
 
-/** A candidate that takes long to check is no improvement. */
+/** The check limits of a trial. They are tight, because a candidate that takes long to check is no improvement. */
 export const trialLimits: CheckLimits = { ...defaultCheckLimits, milliseconds: 10_000, workers: 0, onlyClaims: true };
 
 export async function runTrial(

@@ -166,8 +166,8 @@ interface Publication {
 }
 
 /**
- * Writes the results to `--output`. Without that flag, updates the track record for each system that was measured in
- * full.
+ * Writes the results to `--output`. Without that flag, updates the track record of each system whose bugs were all
+ * measured.
  */
 function publish({ planted, wanted, campaigns, entries, settings, output }: Publication, { note }: Terminal): void {
   const machine = `Node ${process.versions.node}, ${availableParallelism()} processors`;

@@ -7,8 +7,8 @@ import type { Binary, RunReport } from '../../report/run-report.ts';
 type Versions = RunReport['versions'];
 
 /**
- * Returns one line for each difference, or null unless both runs recorded their binaries. A file that was only moved
- * or renamed is no difference.
+ * Returns one line for each difference, or null unless both runs recorded their binaries. A file that was only moved or
+ * renamed does not count as a difference.
  */
 export function findChangedBinaries(before: Versions, now: Versions): readonly string[] | null {
   if (before.binaries === undefined || now.binaries === undefined) return null;

@@ -64,8 +64,8 @@ export async function cleanRuns(flags: FlagValues, { print, note }: Terminal): P
 }
 
 /**
- * Returns the run that the index links to for each plan. If several seeds failed, that is the first failure, not the
- * newest run.
+ * Returns the run that the index links to for each plan. If several seeds failed, the index links to the first failure
+ * rather than the newest run.
  */
 const findLinkedRuns = (store: string): ReadonlySet<string | null> =>
   new Set(latestPerPlan(buildListing(loadRecords({ store }), () => true)).map(({ row }) => row.folder));

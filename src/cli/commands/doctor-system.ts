@@ -27,7 +27,7 @@ export interface Diagnosis {
   readonly result: 'repeats' | 'differs' | 'unsupported' | 'untested';
   readonly exitCode: 0 | 2;
   readonly headline: string;
-  /** What prevents the store from repeating. Null if it repeats. */
+  /** Why the store is not deterministic, or null if it is. */
   readonly reason: string | null;
   /** The first run. Null if the store did not start. */
   readonly run: RunFacts | null;
@@ -55,7 +55,7 @@ interface Trial {
   readonly failure: string | null;
 }
 
-/** Resolves to exit code 0 if the store repeats, and to 2 otherwise. */
+/** Resolves to exit code 0 if the store is deterministic, and to 2 otherwise. */
 export async function doctorSystemCommand(given: FlagValues, { print, note }: Terminal): Promise<number> {
   if ((readString(given, 'env') ?? 'sim') !== 'sim')
     throw new UsageError('doctor tries a system only in simulation. Remove --env.');

@@ -97,7 +97,7 @@ export async function exploreCommand(given: FlagValues, terminal: Terminal): Pro
     jobs,
     determinismSeeds: twice,
     isSupervised: kind !== 'protocol',
-    // A file that `--system` names has to stay in the printed commands.
+    // Use the flags as typed, so that printed commands keep the path if `--system` names a file.
     workFlags: selectWorkFlags({ ...given, ...withoutAliases(given), env: undefined }),
     shrinks: flags['shrink'] !== false,
     verbose: flags['verbose'] === true || rows.isQuiet,
@@ -145,7 +145,10 @@ const withoutAliases = (flags: FlagValues): FlagValues => ({
     : { 'fault-pattern': `timeout=${readString(flags, 'fault-bursts')}`, 'fault-bursts': undefined }),
 });
 
-/** The other defaults of the configuration are meant for `test`. They would pin the options that each seed draws. */
+/**
+ * The configuration defaults that apply to `explore`. The others are meant for `test`, and would fix options that each
+ * seed should draw at random.
+ */
 const configurableFlags = ['system', 'workload', 'reporter', 'keep-data'];
 
 async function configureExploration(given: FlagValues): Promise<Configured> {
@@ -213,7 +216,7 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
     onResult: followSeeds(command, seeds),
     repeat: (seed) => singleSeedCommand(workFlags, seed),
     onVerdict: (verdict, elapsed) => {
-      // The JSON and the log of a CI job wait for the shrunk run, so they cannot show the verdict at once.
+      // JSON output and CI logs are held back until the failure has been shrunk, so print the headline now.
       if (json ? willShrink(verdict) : rows.isQuiet && verdict.failing !== null)
         terminal.note(verdict.outcome.headline);
       if (!json) rows.print(formatVerdict(verdict));
@@ -257,7 +260,10 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
   return record.exitCode;
 }
 
-/** Returns an `onResult` callback that logs the progress, and explains why the search goes on after an exit. */
+/**
+ * Returns an `onResult` callback that logs progress. If a seed fails only because a node exited, it also explains why
+ * the search continues.
+ */
 function followSeeds({ terminal, rows }: TestCommand, seeds: Seeds): (result: SeedResult) => void {
   const log = logProgress(terminal.note, rows.progressEvery, seeds.isOutOfTime === undefined ? seeds.count : null);
   let explains = seeds.looksPastExits === true && seeds.keepGoing !== true;

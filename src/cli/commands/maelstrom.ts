@@ -105,7 +105,8 @@ function readFaults(flags: FlagValues, nodeCount: number, timeLimit: number, not
     note('A single node cannot be partitioned, so no fault is injected.');
     return {};
   }
-  // With a longer interval, a run could have no partition, or no time without one, and be inconclusive.
+  // Cap the interval at half the time limit. Otherwise a run could have no partition, or be partitioned throughout, and
+  // would be inconclusive.
   const given = readSeconds(flags, 'nemesis-interval');
   const interval = Math.min(given ?? 10, timeLimit / 2);
   if (given !== undefined && interval < given) note(`Using --nemesis-interval ${interval}, half of the time limit.`);
@@ -134,7 +135,7 @@ function readWorkloadOptions(flags: FlagValues, workload: string): readonly stri
   );
 }
 
-/** Returns the strongest of `--consistency-models` as `--claim` names it, or undefined for the default. */
+/** Returns the strongest model in `--consistency-models` under its `--claim` name, or undefined for the default. */
 function readClaim(flags: FlagValues): string | undefined {
   const levels = (readString(flags, 'consistency-models') ?? 'strict-serializable').split(',').map(findLevel);
   const strongest = levels.find((level) =>

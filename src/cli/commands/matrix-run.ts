@@ -211,8 +211,8 @@ async function runCell({ command, planned, seeds, pool, shrinking, signal }: Cel
 }
 
 /**
- * Expands the plan as `harness test` would. The operations of a third-party store are known only after it has run, and
- * its workload is then limited to them. Returns null if expanding fails.
+ * Expands the plan as `harness test` would, or returns null if that fails. A third-party store's supported operations
+ * are known only after it has run, and its workload is then restricted to those operations.
  */
 function tryExpand(command: RunCommand, seed: number): Test | null {
   try {

@@ -48,7 +48,7 @@ export async function matrixCommand(given: FlagValues, terminal: Terminal): Prom
   const choice = await chooseEnvironment(readString(flags, 'env'), readNodeLimits(flags), shared.cluster, source);
   const isProgram = source?.flag === 'bin';
   const jobs = flags['jobs'] === undefined ? null : readCount(flags, 'jobs', 1);
-  // A node program gets only the faults of `--nemesis all`, unless others are named.
+  // By default, a node program gets only the faults that `--nemesis all` selects.
   const all = isProgram ? { system: String(flags['system']), nemesis: 'all', seed: shared.seed } : null;
   const cells = buildCells({
     axes: parseAxes(flags, catalogue, all === null ? undefined : expand(all, choice, catalogue).plan.nemeses),
@@ -88,7 +88,10 @@ const withPluralAxes = ({ system, workload, nemesis, ...others }: FlagValues): F
   nemeses: nemesis,
 });
 
-/** Returns the flags that select the same file again on `--resume`. Its system cannot be selected by name. */
+/**
+ * Returns the flags that select the same file again on `--resume`. A system loaded from a file cannot be selected by
+ * name.
+ */
 function fileFlags(source: Source | undefined): FlagValues {
   if (source?.flag === 'system') return { system: undefined, systems: `./${relative('.', source.path)}` };
   return source?.flag === 'bin' ? { system: undefined } : {};

@@ -180,7 +180,7 @@ async function judgeShards(
   return record.exitCode;
 }
 
-/** A cell that no shard mentions belongs to a missing shard. */
+/** Explains why a cell was not run. If no shard lists the cell, it belongs to a missing shard. */
 function whyLeft(cell: number, group: ShardGroup): string {
   const shard = group.shards.find(({ record }) => record.matrix?.left.includes(cell) === true);
   return shard === undefined ? describeMissing(group) : describeUnfinished(shard);

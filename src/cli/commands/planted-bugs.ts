@@ -73,7 +73,7 @@ export function drawRequests(
   { bug, request }: PlantedBugRequest,
   chosen: ChosenEnvironment,
 ): Readonly<Record<'buggy' | 'correct', (seed: number) => PlanRequest>> {
-  // The plans of `mixed` never change, so track records of different versions are comparable.
+  // The `mixed` search always draws the same plans, so track records of different versions are comparable.
   const correct = createSwarm(request, chosen, catalogue, 'mixed');
   return { buggy: (seed) => ({ ...correct(seed), bug }), correct };
 }

@@ -44,7 +44,7 @@ export function readFaultSchedule(saved: SavedRun): FaultSchedule {
   return { faults, timeLimit: plan.timeLimit, liveness: plan.liveness };
 }
 
-/** Returns a sentence on how the nodes of the faults are chosen, or no sentence if there are no faults. */
+/** Returns a sentence on how the faults' target nodes are chosen, or no lines if there are no faults. */
 export function describeTargets({ faults }: FaultSchedule): readonly string[] {
   if (faults.length === 0) return [];
   return faults.some(({ primary }) => primary !== undefined)

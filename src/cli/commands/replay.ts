@@ -41,7 +41,7 @@ export async function replayCommand(flags: FlagValues, terminal: Terminal): Prom
   return await replaySimulation(saved, original.plan, flags, terminal);
 }
 
-/** `bug` is the value of `--bug`. Without its planted bug, a plan keeps the options that the bug had set. */
+/** `bug` is the value of `--bug`. If the planted bug is removed, the plan keeps the options that the bug had set. */
 function planReplay(saved: SavedRun, bug: string | undefined): RunPlan {
   const { plan } = saved;
   if (bug === 'none' && plan.bug !== null) return { ...plan, bug: null, shrunk: undefined };
@@ -103,7 +103,7 @@ interface Replayed {
   readonly finished: FinishedRun;
 }
 
-/** `shown` is the schedule that was reported instead of the script's own. */
+/** Describes the search of nearby schedules. `shown` is the schedule whose run is reported instead of the script's. */
 function describeSearch(
   { tried, failing, passing }: NearbyResult,
   shown: NearbySchedule | null,
@@ -153,7 +153,7 @@ function parsePlanAndScript(content: string): unknown {
   return { plan: { ...plan, shrunk: undefined }, script };
 }
 
-/** `changedBinaries` is null if they were not compared. */
+/** `changedBinaries` is null if the binaries were not compared. */
 function compareSteps(
   { plan, report, versions }: SavedRun,
   { plan: { bug }, trace: now }: RunReport,

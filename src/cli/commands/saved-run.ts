@@ -18,7 +18,7 @@ import { type Configured, configure, configureForSavedRun } from '../configurati
 import { type FlagValues, defaultResultsFolder, readString } from '../flag-values.ts';
 import { requireFolder } from '../results/writable.ts';
 
-/** The plan refers to the configuration file where it was found. */
+/** A saved run, whose plan points to the current location of the configuration file. */
 export interface SavedRun extends StoredPlan {
   /** The path for messages, without resolving links. It may be the `latest` link, which the next run replaces. */
   readonly path: string;
@@ -115,7 +115,7 @@ export function nameInStore({ store, name, folder }: SavedRun): string | null {
   return existsSync(join(path, 'test.json')) && realpathSync(path) === folder ? name : null;
 }
 
-/** Returns the name of the run that a shrunk run came from, if the results folder for new runs has its page. */
+/** Returns the name of a shrunk run's original run, if the original's page is in the results folder for new runs. */
 export function findOriginal({ store, plan }: SavedRun): string | null {
   const from = plan.shrunk?.from ?? null;
   return from !== null && existsSync(join(store, from, 'index.html')) ? from : null;

@@ -76,7 +76,7 @@ export async function shrinkOnRealNodes(
   return await interruptible(note, work, interruptionMessage);
 }
 
-/** Reads the history in a function of its own, so that it does not stay in memory during the search. */
+/** Reads the history in a separate function, so that the history can be garbage collected during the search. */
 function examine({ folder, catalogue, report, failure, plan }: FailedRun): { failedAt: number; before: RunSize } {
   const { recording } = readRecording(folder, catalogue, programName(), plan.source ?? undefined);
   const checked = { report, history: recording.events };
@@ -103,7 +103,7 @@ function toShrinkage(original: FailedRun, before: RunSize, shrunk: ShrunkSchedul
     from: nameInStore(original),
     before,
     after: measureRealRun(run),
-    // The faults of a liveness phase are never removed one by one.
+    // Shrinking never removes liveness-phase faults one by one, so a run that has any is not known to be minimal.
     isComplete: isFinished && neededFaults.length === run.report.faults.length,
     neededFaults,
     neededDisturbances: [],

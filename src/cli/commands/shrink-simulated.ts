@@ -52,7 +52,7 @@ export async function shrinkSimulatedRun(
     const limit = formatDuration(seconds(timeLimit));
     terminal.note(`Shrinking ${path} for up to ${limit} (--time-limit): ${describeFailure(failure)}.`);
     await using pool = new SeedPool(plan.environmentReason, availableParallelism());
-    // A run that is shrunk again keeps the size and the link of the run that was found.
+    // When a shrunk run is shrunk again, it keeps the original run's size and the link to that run.
     const from = plan.shrunk === undefined ? nameInStore(saved) : findOriginal(saved);
     const result = await shrinkRun({ plan, failure, from, catalogue, store, pool, timeLimit, progressEvery }, signal);
     if (result.kind === 'gone')

@@ -82,10 +82,10 @@ export class Trials implements Disposable {
 
   readonly #removeAll = (): void => remove(this.#folder);
 
-  /** Returns null if the run was aborted, or if it could not be completed but there is a result to save. */
+  /** Returns null if the run was aborted. An error also yields null if an earlier trial left a result to save. */
   async #execute(schedule: FaultSchedule): Promise<FinishedRun | null> {
     const { original: saved, chosen, note } = this.#settings;
-    // Without --stop-early, every trial injects all of its faults.
+    // Turn off --stop-early, so that every trial injects all of its faults.
     const plan = { ...withSchedule(saved.plan, schedule, scheduleFile(saved)), stopsEarly: undefined };
     try {
       const finished = await rerun({ saved, chosen, plan, resultsFolder: this.#folder }, this.#signal);
@@ -118,7 +118,7 @@ function remove(path: string | null): void {
   try {
     if (path !== null) rmSync(path, { recursive: true, force: true });
   } catch {
-    // A leftover folder must not cost the result.
+    // Ignore the error: failing to remove a folder must not lose the result.
   }
 }
 

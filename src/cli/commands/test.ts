@@ -94,7 +94,8 @@ function readScheduleFlags(flags: FlagValues): PlanRequest['schedule'] {
     throw new UsageError('--match-roles applies only to a schedule. Add --schedule FILE, or remove --match-roles.');
   if (file === undefined) return undefined;
   const schedule = readSchedule(file, flags['liveness'] === true);
-  // The liveness phase draws its faults from the nemeses, which would otherwise be taken from the schedule.
+  // The liveness phase needs nemeses for its faults. Without --nemesis, they come from the schedule, which is empty
+  // here.
   if (schedule.faults.length === 0 && flags['nemesis'] === undefined)
     throw new UsageError(`${file} contains only faults of a liveness phase. Remove --liveness to inject them.`);
   return matchesRoles ? { ...schedule, matchesRoles } : schedule;
@@ -155,7 +156,10 @@ export async function unlessAborted<T>(open: () => Promise<T>, signal: AbortSign
   }
 }
 
-/** The page and the plots of a longer simulated run take more than a second, and would delay the exit. */
+/**
+ * After a signal, a simulated run with more events than this skips its page and plots. They would delay the exit by
+ * more than a second.
+ */
 const maxEventsAfterSignal = 50_000;
 
 async function runSingle(command: TestCommand, test: Test, signal: AbortSignal): Promise<number> {

@@ -1,4 +1,4 @@
-/** Measures the timeout of a node program or a store, from which a search derives the timing of its faults. */
+/** Measures the timeout of a node program or a store. A search derives the timing of its faults from this timeout. */
 import { UnsupportedError } from '../../core/errors.ts';
 import { type Calibration, calibrate, calibrationRequest } from '../../campaigns/explore/calibration.ts';
 import { userSettings } from '../../campaigns/explore/draw-options.ts';
@@ -18,7 +18,7 @@ const evidenceTexts: { readonly [Kind in Calibration['evidence']]: string } = {
 export interface Calibrated {
   /** For a node program, the request includes its timeout. */
   readonly request: PlanRequest;
-  /** In milliseconds. Set for a store, which has no option for it. */
+  /** The measured timeout in milliseconds. Set only for a store, which has no timeout option. */
   readonly storeTimeout?: number;
   /** Whether the system failed during the measurement. */
   readonly hasFailed: boolean;
@@ -36,7 +36,7 @@ export async function calibrateTimeout(
   const { catalogue } = command;
   const system = catalogue.systems[command.request.system];
   const isStore = system?.kind === 'service';
-  // A store that sets its size, for example through its roles, may not work with any other.
+  // Keep the node count that a store defines, for example through its roles, because it may not work with any other.
   const request = isStore
     ? { ...command.request, nodeCount: command.request.nodeCount ?? system.nodeCount }
     : command.request;

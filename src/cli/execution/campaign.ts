@@ -34,8 +34,8 @@ export interface Campaign<Report extends BatchReport> {
   /** Simulation only: returns the command that repeats a seed. Default: the `test` command of its plan. */
   readonly repeat?: (seed: number) => string;
   /**
-   * Called before simulated runs are saved, so that nothing can prevent the verdict from being shown. It must name the
-   * first failing seed. By default, that seed is printed with its command.
+   * Called before simulated runs are saved, so that a problem in saving cannot hide the verdict. The callback must name
+   * the first failing seed. By default, that seed is printed with its command.
    */
   readonly onVerdict?: (report: Report, seconds: number) => void;
   /** Receives the console summary of the first failed run. Null skips that summary. */
@@ -136,8 +136,10 @@ async function runSimulated(
   };
 }
 
-/** Throws if a seed failed only with the shortcuts of explore-seed.ts, because they may have caused the failure, or if it
- * exceeded a limit only once. */
+/**
+ * Throws if the rerun does not confirm a seed's failure. That happens if the seed failed only with the shortcuts of
+ * explore-seed.ts, which may have caused the failure, or if it exceeded a resource limit only in the first run.
+ */
 export function requireSameFailure(result: SeedResult, rerunExitCode: number | undefined): void {
   if (isRunaway(result) && (rerunExitCode ?? 1) !== 1)
     throw new HarnessError(
@@ -166,7 +168,10 @@ export async function saveRuns<Run extends Pick<FinishedRun, 'saveError'>>(
   return saved;
 }
 
-/** Reruns a seed and writes its reports. The rerun does not end early, because a partial run has another verdict. */
+/**
+ * Reruns a seed and writes its reports. The rerun always runs to the end, because a partial run would have a different
+ * verdict.
+ */
 async function rerun(
   command: RunCommand,
   { requestFor, printSummary }: RunOptions,

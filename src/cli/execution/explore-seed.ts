@@ -1,4 +1,7 @@
-/** The shortcuts with which `explore` and the search benchmark run a seed. None of them changes a history or a verdict. */
+/**
+ * The shortcuts that `explore` and the search benchmark use to run seeds faster. None of them changes a history or a
+ * verdict.
+ */
 import { setFlagsFromString } from 'node:v8';
 import type { Environment } from '../../environments/environment.ts';
 import { simulation } from '../../environments/simulation/simulation.ts';

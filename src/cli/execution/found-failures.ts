@@ -1,6 +1,6 @@
 /**
- * Prints and saves the failing seeds of a simulated campaign before anything slow is done with them. Confirming a seed,
- * waiting for lower seeds and building a report can take minutes, and the process may be killed in that time.
+ * Prints and saves the failing seeds of a simulated campaign as soon as they are found. Confirming a seed, waiting for
+ * lower seeds and building a report can take minutes, and the process may be killed in that time.
  */
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { repeatCommand } from '../../run/plan/command.ts';
@@ -16,7 +16,10 @@ import { type RunCommand, customResultsFolder, savingSettings } from './run-test
 const maxPrinted = 20;
 const maxSaved = 3;
 
-/** The campaign of a protocol usually ends within milliseconds of a failure, and then prints it as its verdict. */
+/**
+ * The delay before a protocol's failure is printed. The campaign usually ends within milliseconds of the failure, and
+ * prints it as the verdict anyway.
+ */
 const protocolDelayMs = 2_000;
 
 export class FoundFailures {
@@ -36,7 +39,8 @@ export class FoundFailures {
   }
 
   add(result: SeedResult): void {
-    // Exits may be many, and must leave room for the violation that the search looks for after them.
+    // Keep at most one seed that failed only because a node exited. Such seeds may be common, and must not crowd out a
+    // later violation.
     if (isOnlyExit(result) ? [...this.#found.values()].some(isOnlyExit) : this.#found.size >= maxPrinted) return;
     this.#found.set(result.seed, result);
     if (!capabilitiesOf(this.#testFor(result.seed).system).isSupervised)
@@ -51,7 +55,10 @@ export class FoundFailures {
     this.#command.terminal.note(`Seed ${seed} failed: ${headline}\n  To repeat it: ${this.#repeat(seed)}`);
   }
 
-  /** Ends the campaign. Returns a folder with the plan of each of these seeds, if possible, and removes the others. */
+  /**
+   * Ends the campaign. Saves the plan of each of these seeds if possible, and returns their folders. Removes the
+   * folders of all other seeds.
+   */
   keep(seeds: readonly number[]): ReadonlyMap<number, RunFolder> {
     clearTimeout(this.#timer);
     for (const seed of seeds) this.#save(seed);
@@ -73,7 +80,7 @@ export class FoundFailures {
     try {
       this.#folders.set(seed, savePlan(store, { ...savingSettings(this.#command), test: this.#testFor(seed) }));
     } catch {
-      // Saving the whole run fails in the same way later, and reports the error.
+      // Ignore the error. Saving the whole run will hit the same error later, and report it.
     }
   }
 }

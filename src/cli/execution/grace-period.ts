@@ -22,7 +22,8 @@ export class GracePeriod implements Disposable {
 
   /** The period starts when `signal` is aborted. */
   constructor(signal: AbortSignal, system: Pick<System, 'kind'>) {
-    // The CPU time of supervised processes is not counted as ours. They run one at a time, so real time bounds it.
+    // Our CPU time excludes supervised processes, so use real time for them. They run one at a time, so real time is an
+    // upper bound on their CPU time.
     const now = capabilitiesOf(system).isSupervised ? () => performance.now() : cpuMs;
     let start = signal.aborted ? now() : null;
     this.#timer = setInterval(() => {

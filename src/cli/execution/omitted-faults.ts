@@ -1,4 +1,4 @@
-/** Names the nemeses that a search with `--nemesis all` leaves out, so that its pass is not taken to cover them. */
+/** Names the nemeses that `--nemesis all` omits from a search, so that users do not assume that a pass covers them. */
 import { UnsupportedError } from '../../core/errors.ts';
 import { expandWidest } from '../../campaigns/explore/swarm.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';

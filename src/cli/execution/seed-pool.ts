@@ -94,7 +94,7 @@ export class SeedPool implements AsyncDisposable {
         job(worker).then(resolve, reject);
       });
     } catch (error) {
-      // The thread is still busy, or it may have crashed. Later jobs must not wait for it.
+      // Discard the worker, because its thread is still busy or has crashed, and later jobs must not wait for it.
       this.#workers.delete(index);
       await worker.close();
       throw error;

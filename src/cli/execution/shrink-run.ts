@@ -36,16 +36,19 @@ export interface ShrinkSettings extends Pick<RunCommand, 'keepData'> {
 export type ShrinkResult =
   /** The run's reports have not been written yet. */
   | { readonly kind: 'shrunk'; readonly run: FinishedRun }
-  /** The shrunk run could not be repeated, because of an interruption or `error`. Its folder has only its script. */
+  /** The shrunk run could not be rerun, because of an interruption or `error`. Its folder contains only the script. */
   | {
       readonly kind: 'script';
       readonly folder: RunFolder;
       readonly size: RunSize | undefined;
       readonly error: string | null;
     }
-  /** The original run does not have the failure when it is repeated. */
+  /** The failure did not recur when the original run was repeated. */
   | { readonly kind: 'gone' }
-  /** The simulation did not repeat the shrunk run of a node program or a store. `reason` is in full sentences. */
+  /**
+   * The shrunk run of a node program or a store was not reproducible in the simulation. `reason` consists of full
+   * sentences.
+   */
   | { readonly kind: 'unrepeatable'; readonly reason: string }
   /** The time limit or an interruption came before the original run had been repeated. */
   | { readonly kind: 'unfinished' };
@@ -99,7 +102,10 @@ class Checkpoint {
     this.#settings = settings;
   }
 
-  /** Saves a plan in a new folder, and removes the previous one. Returns null, and keeps that one, if it cannot. */
+  /**
+   * Saves a plan in a new folder, and removes the previous folder. If saving fails, keeps the previous folder and
+   * returns null.
+   */
   save(plan: RunPlan): RunFolder | null {
     const { store, catalogue } = this.#settings;
     const previous = this.#folder;
@@ -121,9 +127,9 @@ export const describeScript = ({ folder, size, error }: ShrinkResult & { kind: '
   To write one: ${formatRunCommand('replay', folder.path, { store })}
   To continue:  ${formatRunCommand('shrink', folder.path, { store })}`;
 
-/** The times that shrinking may take, in seconds. */
+/** The time limits for shrinking, in seconds. */
 export interface ShrinkBudget {
-  /** The default time limit of each command. That of `matrix` is short, because one bug may fail many cells. */
+  /** The default time limit of each command. The limit for `matrix` is short, because one bug may fail many cells. */
   readonly shrink: number;
   readonly explore: number;
   readonly matrix: number;
@@ -131,7 +137,9 @@ export interface ShrinkBudget {
   readonly grace: number;
 }
 
-/** A trial of a protocol takes a few milliseconds, that of a node program about a second, and that of a store several. */
+/**
+ * A trial takes a few milliseconds for a protocol, about a second for a node program, and several seconds for a store.
+ */
 const budgets: { readonly [Kind in System['kind']]: ShrinkBudget } = {
   protocol: { shrink: 60, explore: 15, matrix: 10, grace: 1.5 },
   program: { shrink: 300, explore: 90, matrix: 30, grace: 15 },
@@ -172,7 +180,7 @@ async function search(
     if (timeUsed() < 1) return view.show({ size, left: timeLimit * (1 - timeUsed()) });
     if (endedAt === null) view.end();
     endedAt ??= performance.now();
-    // The search learns nothing from an abandoned trial, because it sees that its time is up.
+    // Abandoning a trial does not mislead the search, which ignores the result once its time is up.
     if (performance.now() - endedAt >= (signal.aborted ? abortGraceMs : graceMs)) abandon.abort();
   }, tickMs);
   try {

@@ -34,7 +34,8 @@ export function loadRecords({ store, history }: RecordSources, limit: number = I
   // Drop a synthetic record if the run's command has since written a real one.
   const known = collectRunFolders(written);
   const stillNeeded = synthetic.filter(({ rows }) => !known.has(rows[0]?.folder ?? null));
-  // Older runs may belong to records that were not read.
+  // If the limit was reached, ignore runs older than the oldest loaded record, because their records may not have been
+  // read.
   const since = saved.length < limit ? 0 : Date.parse(saved[0]?.startedAt ?? '');
   return [
     ...written,
@@ -74,8 +75,8 @@ const isSynthetic = ({ id, rows: [row] }: CommandRecord): boolean =>
   typeof row?.folder === 'string' && id === syntheticId(row.folder);
 
 /**
- * Returns null if the run has not ended or its report cannot be read. Also returns null if it was shrunk from a run in
- * this folder, because it is not a second failure.
+ * Returns null if the run has not ended or its report cannot be read. Also returns null for a shrunk version of a run
+ * in this folder, so that the failure is not listed twice.
  */
 function createRecord(store: string, { name, startedAt }: StoredRun): CommandRecord | null {
   try {
@@ -104,6 +105,6 @@ function trySave(store: string, record: CommandRecord): void {
   try {
     writeRecord(store, record);
   } catch {
-    // A read-only results folder can still be listed.
+    // Ignore the error, so that a read-only results folder can still be listed.
   }
 }

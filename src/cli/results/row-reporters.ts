@@ -70,7 +70,9 @@ interface Choice {
   readonly file: string | undefined;
 }
 
-/** File reporters are added to the log reporter, whereas a log reporter replaces the default one. */
+/**
+ * Parses `--reporter`. File reporters run in addition to the default log reporter, whereas a log reporter replaces it.
+ */
 function chooseReporters(given: string | undefined, json: boolean, host: Host): readonly Choice[] {
   const chosen = given === undefined ? [] : given.split(',').map((word) => parseReporter(word.trim()));
   const logs = chosen.filter(({ kind }) => kind.kind === 'log');

@@ -24,7 +24,7 @@ export interface AttachedNodeOptions {
 }
 
 const killTimeoutMs = 4_000;
-/** Must be shorter than the deadline of a fault minus the timeout of a script call. */
+/** The timeout for a restart. It must be shorter than a fault's deadline minus the timeout of a script call. */
 const restartTimeoutMs = 4_000;
 
 export class AttachedNode {

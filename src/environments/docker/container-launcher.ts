@@ -52,7 +52,8 @@ class ContainerIncarnation implements Incarnation {
     this.#options = options;
     const running = this.#run(incarnation);
     this.started = running.catch(() => null);
-    // The output ends with the process, whereas the engine reports the exit only after it has cleaned up.
+    // Use the end of the output to detect that the process has ended. The engine reports the exit only after its
+    // cleanup.
     this.ended = running.then(
       ({ streams }) => streams.ended,
       () => null,
@@ -139,8 +140,8 @@ class ContainerIncarnation implements Incarnation {
     try {
       await this.#container.start();
     } catch (error) {
-      // 304 means that the container is already running: an earlier start succeeded but its response was lost. It
-      // cannot be the previous incarnation, which is always gone by now.
+      // Status 304 means that the container is already running: an earlier start succeeded but its response was lost.
+      // The running container cannot be the previous incarnation, which has always exited by now.
       if ((error as { readonly statusCode?: unknown }).statusCode !== 304) {
         streams.close();
         throw error;
@@ -245,7 +246,8 @@ async function findExternalSignal(
   { StartedAt, FinishedAt }: State,
 ): Promise<string | null> {
   try {
-    // Use the engine's timestamps, because its clock may differ from ours. It records a signal only after sending it.
+    // Use the engine's timestamps, because its clock may differ from ours. Extend the range, because the engine records
+    // a signal only after sending it.
     const [since, until] = [Date.parse(StartedAt) / 1_000, (Date.parse(FinishedAt) + causeDelayMs) / 1_000];
     const filters = { container: [container.id], event: ['kill'] };
     const events = (await docker.getEvents({ since, until, filters })) as unknown as Readable;

@@ -47,7 +47,7 @@ function openStreams(docker: Docker, { id }: Docker.Container): Promise<NodeJS.R
       options: { stream: true, stdin: true, stdout: true, stderr: true },
       hijack: true,
       isStream: true,
-      // Without a file, the client would send the options or the terminator of a chunked body.
+      // Without `file`, dockerode would send a body: either the options or the terminator of an empty chunked body.
       file: emptyBody,
       headers: { 'Content-Type': 'text/plain' },
       statusCodes: { 200: true, 404: 'no such container', 500: 'server error' },

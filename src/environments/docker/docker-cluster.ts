@@ -162,7 +162,9 @@ export class ContainerPlatform implements NodePlatform {
     void this.#startSidecarPrograms();
   }
 
-  /** Starts the sidecar programs one at a time. A fault that is injected earlier starts the ones it needs on demand. */
+  /**
+   * Starts the sidecar programs one at a time. If a fault needs a program earlier, that program is started on demand.
+   */
   async #startSidecarPrograms(): Promise<void> {
     for (const sidecar of this.#sidecars.values()) {
       await sleep(sidecarStartIntervalMs, null, { ref: false });

@@ -29,7 +29,7 @@ export interface DockerOptions extends Omit<ImageOptions, 'program'> {
 /** The fault kinds that containers may support. Actual support is known only after the images are built. */
 export const dockerFaultKinds: ReadonlySet<FaultKind> = new Set<FaultKind>([...basicFaultKinds, 'clock', 'packets']);
 
-/** Faults that containers do not support with any kernel. */
+/** Faults that containers cannot inject, whatever the kernel supports. */
 export const dockerLimitations: Limitations = packetLimitations(null);
 
 /**

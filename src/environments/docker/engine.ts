@@ -183,7 +183,7 @@ const tooOld = (endpoint: string, { Version, ApiVersion }: EngineVersion): NoEng
 const maxPings = 30;
 
 /**
- * Waits for an engine that may be restarting, so that a restart costs only the run that it interrupted. Retries every
+ * Waits for an engine that may be restarting, so that a restart fails only the run that it interrupted. Retries every
  * `pause` milliseconds, and rejects with a MachineError if the engine does not come back.
  */
 export async function awaitEngine(

@@ -62,7 +62,7 @@ export function parseOwner(labels: Labels): Owner | null {
   return { process: { pid, startedAt }, scope: { machine, boot, namespace }, host: of('host') };
 }
 
-/** Describes the process that checks an owner's liveness. */
+/** The process that checks whether an owner is alive. */
 export interface Observer {
   readonly scope: PidScope;
   /**

@@ -167,7 +167,10 @@ export class NodeDisk {
     return performance.now() - startedAt;
   }
 
-  /** Copies the files to the host's folder below the mount point, which outlives the disk. The node must be down. */
+  /**
+   * Copies the files from the disk to the host folder that the mount hides, which outlives the disk. The node must be
+   * down.
+   */
   save(): void {
     if (existsSync(this.content) && this.#isAttached()) copyData(this.content, this.#directory, ['.filler', '.probe']);
   }

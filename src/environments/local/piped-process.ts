@@ -28,7 +28,7 @@ export class PipedProcess implements ProgramProcess {
     this.#onOutput = onOutput;
     const child = spawn(path, args, { cwd: directory, detached: true });
     this.#child = child;
-    // Writing to a program that has exited fails, and the exit is reported.
+    // Ignore write errors. They occur when the program has exited, and the exit is reported separately.
     child.stdin.on('error', () => {});
     for (const stream of ['stdout', 'stderr'] as const)
       child[stream].setEncoding('utf8').on('data', (text: string) => this.#read(stream, text));
@@ -70,7 +70,7 @@ export class PipedProcess implements ProgramProcess {
     for (const stream of this.#child.stdio) stream?.destroy();
   }
 
-  /** The lines of one turn of the event loop share a system call. */
+  /** Batches the lines written in one turn of the event loop into a single system call. */
   #write(input: string): void {
     const { stdin } = this.#child;
     if (stdin.writableLength > maxOutputBytes) return this.#finish({ kind: 'unread' });
@@ -104,7 +104,7 @@ export class PipedProcess implements ProgramProcess {
   }
 
   #signal(signal: NodeJS.Signals): void {
-    // After the exit, the number may belong to another process.
+    // After the exit, the pid may have been reused by another process.
     if (this.pid === undefined || this.#hasExited) return;
     try {
       process.kill(-this.pid, signal);

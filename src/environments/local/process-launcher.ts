@@ -119,7 +119,7 @@ const notStarted = (why: unknown): Exit => ({
   isEnvironmentFailure: true,
 });
 
-/** Diagnoses a node's failed write by writing a larger file. Returns null if that succeeds. */
+/** Diagnoses a node's failed write by writing a larger probe file. Returns null if the probe succeeds. */
 function diskProblem(directory: string, location: ErrorLocation): Error | null {
   if (!existsSync(directory)) return deletedFolder(directory);
   const probe = join(directory, 'probe');

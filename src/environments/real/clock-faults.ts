@@ -1,8 +1,8 @@
 /**
  * Wall clock faults on real nodes. An offset is written to a file, which libfaketime reads inside the node's process. A
- * fault is confirmed by comparing the node's clock with the machine's, which no fault changes. The offset must be
- * consistent with the fault and impossible without it. If the node is down or paused, a helper process that uses the
- * same file is measured instead.
+ * fault is confirmed by comparing the node's clock with the machine's clock, which faults never change. The offset must
+ * be consistent with the fault and impossible without it. If the node is down or paused, the harness measures a helper
+ * process that uses the same file.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { formatElapsed } from '../../core/time-format.ts';
@@ -205,7 +205,7 @@ export class ClockFaults implements FaultHandler {
     if (own === null) return { ahead: await clock.ahead(), from, to: performance.now() };
     const machine = await clock.clock();
     const at = (from + performance.now()) / 2;
-    // Both clocks were read at known times on the harness's monotonic clock.
+    // The two clocks were read at different times, so compare each with the harness's monotonic clock.
     return { ahead: own.wall - (own.from + own.to) / 2 - (machine - at), from: own.from, to: own.to };
   }
 

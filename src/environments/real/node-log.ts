@@ -28,7 +28,7 @@ export function withLog(sentence: string, folder: string, isExplained = false): 
   }
 }
 
-/** Like `withLog`, for the end of a log that is at hand. */
+/** Like `withLog`, but takes the end of the log as text instead of reading it from a folder. */
 export function withOutput(sentence: string, log: string, isExplained = false): string {
   if (log.trim() === '') return `${sentence}. It printed nothing.`;
   const why = isExplained ? null : lastError(log);

@@ -132,8 +132,8 @@ export function pidScope(): PidScope {
       namespace: linkTarget('/proc/self/ns/pid') ?? unknown,
     };
   return {
-    // Version 0.1.0 recorded kern.boottime, and recorded start times in the local time zone. With the suffix, each
-    // version sees the other's runs as belonging to another machine, and so does not mistake them for dead runs.
+    // Version 0.1.0 recorded kern.boottime, and start times in the local time zone. The platform suffix makes that
+    // version and this one treat each other's runs as runs of another machine, so neither mistakes them for dead runs.
     machine: `${machine} (${process.platform})`,
     // Unlike kern.boottime, this does not change when the clock is corrected.
     boot: runQuery('sysctl', ['-n', 'kern.bootsessionuuid']) || unknown,

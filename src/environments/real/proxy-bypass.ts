@@ -9,7 +9,7 @@ export function bypassProxy(hosts: readonly string[], variables: NodeJS.ProcessE
   const hasProxy = Object.keys(variables).some((name) => /^(?:https?|all|grpc)_proxy$/i.test(name));
   if (!hasProxy) return () => {};
   const listed = variables['no_proxy'] ?? variables['NO_PROXY'] ?? '';
-  // gRPC ignores the other two if its own variable is set. `*` is only understood as the whole value.
+  // gRPC ignores `no_proxy` and `NO_PROXY` if `no_grpc_proxy` is set. `*` is only understood as the whole value.
   const names = ['no_proxy', 'NO_PROXY', ...(variables['no_grpc_proxy'] ? ['no_grpc_proxy'] : [])].filter(
     (name) => (variables[name] ??= listed) !== '*',
   );

@@ -78,13 +78,13 @@ export class RealCluster implements Cluster {
   readonly #failures: string[] = [];
   readonly #suspicions: SuspicionWatch | null;
   /**
-   * Nodes whose exit was already reported as a finding or an environment failure, so that it does not also fail the
-   * start.
+   * Nodes whose exit was already reported as a finding or an environment failure. Such an exit must not also fail
+   * `start`.
    */
   readonly #reported = new Set<NodeId>();
   /**
-   * Nodes that have passed the readiness check. It is not repeated after a pause, because other faults may then keep
-   * them from serving.
+   * Nodes that have passed the readiness check. The check is not repeated after a pause, because other faults may then
+   * keep the node from serving.
    */
   readonly #served = new Set<NodeId>();
   /** A mistake in the store's definition that the user must fix before any request can succeed. */

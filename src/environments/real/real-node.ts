@@ -253,7 +253,7 @@ export class RealNode {
       exit !== null && (await incarnation.isGone()) ? true : null,
     );
     if (gone === null) {
-      // Kill it again for the next attempt: the first signal may have been lost.
+      // Send the kill again before the next attempt, because the first signal may have been lost.
       incarnation.kill();
       throw new HarnessError(`${this.name} still exists ${within} ms after SIGKILL`);
     }

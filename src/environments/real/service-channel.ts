@@ -50,7 +50,7 @@ interface ServiceEnds extends ChannelEnds {
 
 class ServiceChannel implements Channel {
   readonly #system: ServiceSystem;
-  /** A function, because a node's address is only known after it has started. */
+  /** Resolves a node's address lazily, because it is only known after the node has started. */
   readonly #address: (node: NodeId) => Address;
   readonly #place: () => ConnectionContext;
   readonly #ends: ServiceEnds;
@@ -112,9 +112,9 @@ class ServiceChannel implements Channel {
   }
 
   /**
-   * Returns the current connection, or a new one if it failed or a request has been pending for longer than `allowed`.
-   * A client runs one operation at a time, so any pending response is late and could be mistaken for the response to
-   * the next operation.
+   * Returns the current connection. Opens a new one if it has failed or if a request has been pending for longer than
+   * `allowed`. A client runs one operation at a time, so any pending response is late and could be mistaken for the
+   * response to the next operation.
    */
   #usable(allowed: number): Promise<ServiceConnection> {
     const [oldest] = this.#pending;

@@ -42,7 +42,10 @@ export interface ServiceStart {
   readonly world: Pick<World, 'now' | 'after'>;
   /** Starts a node, and resolves when it is ready. */
   readonly startNode: (node: NodeId) => Promise<void>;
-  /** Whether a node or the environment has failed. The run reports that, so the remaining steps are skipped. */
+  /**
+   * Whether a node or the environment has failed. If so, the remaining steps are skipped, and the run reports the
+   * failure.
+   */
   readonly hasFailed?: () => boolean;
 }
 
@@ -119,7 +122,7 @@ export function explainStartFailure(error: unknown, address: Address, { name, pa
       `${name} is not installed here${missing}. On Debian, run: apt-get install ${packages.join(' ')}. Or use --env docker to run it in containers.`,
       { cause: error },
     );
-  // The store is built in, or a script has not found a program. The log shows the cause.
+  // Omit the advice if the store is built in or a script did not find a program. The log shows the cause.
   if (packages !== undefined || error.message.includes('code 127'))
     return new UsageError(error.message, { cause: error });
   const place = address.kind === 'tcp' ? `${address.host}:${address.port}` : address.path;

@@ -1,7 +1,7 @@
 /**
- * Finds the false suspicions of real nodes. A node writes each suspicion to its log before it acts on it, so killing the
- * node cannot lose one. A suspicion is correct only if the incarnation was seen to end before the suspicion was logged.
- * An incarnation that is starting, or was sent SIGKILL but has not been seen to end, counts as alive.
+ * Detects false suspicions among real nodes. A node logs each suspicion before it acts on it, so a kill cannot lose the
+ * suspicion. A suspicion is correct only if the suspected incarnation was seen to end before the suspicion was logged.
+ * An incarnation counts as alive while it is starting, and after SIGKILL until it is seen to end.
  */
 import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -37,7 +37,8 @@ export class SuspicionWatch {
 
   /** Must be called as soon as an incarnation is known to have ended. */
   ended(node: NodeId, life: number): void {
-    // The suspicions that are logged by now may precede the end, whatever the clocks of their nodes show.
+    // Read the logs before recording the end. Suspicions that are already logged may precede it, whatever their
+    // timestamps show.
     this.#readLogs();
     this.#ends.set(`${node} ${life}`, this.#cluster.now());
   }

@@ -161,7 +161,8 @@ export class SimulatedCluster implements Cluster {
     this.#servers = servers;
     this.#nodes = new Map(nodes.map((self) => [self, this.#createNode(self, deployment, random, watchers)]));
     this.world = servers?.world ?? world;
-    // Membership requests are never delayed. A late one could revert a newer change, through no fault of the system.
+    // Membership requests are never delayed. A late request could revert a newer change, and the system would not be to
+    // blame.
     const operators: World = { ...this.world, connect: (client, receiver) => clients.connect(client, receiver, true) };
     this.faults = new SimulatedFaults(
       {
@@ -255,8 +256,9 @@ export class SimulatedCluster implements Cluster {
   async #runUntil(isDone: () => boolean): Promise<void> {
     const loop = this.#loop;
     if (loop instanceof RealTime) return await loop.runUntil(isDone);
-    // A step of a program that spins can take seconds, and signals are handled only between steps. The control
-    // requests of a store are promises, which must settle before the next event.
+    // Programs and stores yield after every event. A step of a spinning program can take seconds, and signals are
+    // handled only between steps. The control requests of a store are promises, which must settle before the next
+    // event.
     const yieldEvery = (this.#programs ?? this.#servers) === undefined ? loop.yieldEvery : 1;
     const runEvents = (): void => {
       for (let events = 0; events < yieldEvery && !isDone(); events++) {
@@ -364,7 +366,7 @@ export class SimulatedCluster implements Cluster {
       this.#falseSuspicions.push({ node, suspect, life, at: this.#timeline.now(), wasAlive });
   }
 
-  /** Programs and services address clients like nodes. */
+  /** Programs and services send to clients in the same way as to nodes, so the recipient may be a client. */
   #send(from: NodeId, to: NodeId, frame: Encoded): void {
     if (this.#programs !== undefined && isClient(to)) this.#clients.answer(from, to as string as ClientId, frame, true);
     else this.#network.send(from, to, frame);
@@ -395,7 +397,7 @@ export class SimulatedCluster implements Cluster {
   }
 }
 
-/** A start that fails after a refused call is a limit of the simulation. */
+/** Turns a failed start into an UnsupportedError if the simulation had refused a system call. */
 function explainRefusedStart(error: unknown, refusals: readonly Refusal[]): unknown {
   if (refusals.length === 0 || !(error instanceof UsageError) || error instanceof UnsupportedError) return error;
   const calls = refusals.map(({ node, call }) => `${call} on ${node}`).join(' and ');
@@ -405,7 +407,9 @@ function explainRefusedStart(error: unknown, refusals: readonly Refusal[]): unkn
   );
 }
 
-/** A loop that yields after every event serves an async test, in which watching each event would take too long. */
+/**
+ * Creates no detector if the loop yields after every event, as in async tests: watching each event would be too slow.
+ */
 const createRunawayDetector = (
   { system, nodes }: Deployment,
   loop: LoopOptions,
@@ -447,7 +451,7 @@ function createInterruptions(
   return new Interruptions(timeline, random.fork('interruptions'), profile.delay[1]);
 }
 
-/** Creates the network between the nodes, with its echoes. */
+/** Creates the network between the nodes, including the replay of old frames (echoes.ts). */
 function createNetwork({ timeline, random, profile, hooks, receive }: NetworkParts): {
   readonly network: SimulatedNetwork;
   readonly echoWatchers: readonly StepWatcher[];

@@ -30,7 +30,7 @@ interface FrameKind {
   readonly sender: NodeId | undefined;
   readonly name: string;
   readonly shape: number;
-  /** Null if only one such frame has arrived, because the first frame is already saved. */
+  /** Null if only one frame of this kind has arrived, because that frame is already saved as the first. */
   latest: SavedFrame | null;
 }
 

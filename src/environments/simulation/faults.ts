@@ -31,7 +31,7 @@ export const simulatedFaultKinds: ReadonlySet<FaultKind> = new Set([
   'membership',
 ]);
 
-/** A node's disk is idle if another node wrote this much later. */
+/** A node's disk counts as idle if another node's last write is more than this much later than its own. */
 const maxWriteLag = milliseconds(500);
 
 export class SimulatedFaults implements Faults {
@@ -75,7 +75,10 @@ export class SimulatedFaults implements Faults {
     this.#handlerFor(removed.value).heal(id, removed.value, done);
   }
 
-  /** Must be called when a node's program has exited. Returns true if a fault explains that, and will restart it. */
+  /**
+   * Must be called when a node's program has exited. Returns true if a fault explains the exit and will restart the
+   * node.
+   */
   excuseExit(node: NodeId): boolean {
     return this.#serverDisks?.excuseExit(node) ?? false;
   }

@@ -57,8 +57,8 @@ export class LinkFaults implements FaultHandler<Partition> {
   }
 
   /**
-   * Reports whether no active fault affects the link. Cuts are taken from the requested partitions rather than from the
-   * state of the network, which is the thing being checked.
+   * Reports whether no active fault affects the link. Cuts are taken from the requested partitions, because the
+   * network's own state is what is being checked.
    */
   #shouldDeliver([from, to]: Link): boolean {
     if (this.#parts.network.hasFault(from, to)) return false;

@@ -8,13 +8,16 @@ type Envelope = Pick<ObservedMessage, 'from' | 'to' | 'frame' | 'sentAt'>;
 /** The send times of at least this many frames are remembered, so that a replayed frame can be traced back. */
 const minRemembered = 100_000;
 
-/** A storm leaves millions of messages in flight, and reporting them all would take a minute. */
+/**
+ * Limits the reports at the end of a run. A storm leaves millions of messages in flight, which would take a minute to
+ * report.
+ */
 const maxPendingReports = 100_000;
 
 export class MessageLog implements MessageObserver {
   readonly #now: () => number;
   readonly #report: (message: ObservedMessage) => void;
-  /** The messages of which no copy has been handled or dropped yet. */
+  /** The messages for which no copy has been handled or dropped yet. */
   readonly #pending = new Set<Envelope>();
   readonly #stalled = new WeakSet<Envelope>();
   /** When each handled frame was sent, in two generations. The older one is discarded when the newer one is full. */

@@ -82,7 +82,10 @@ export class NodeFaults implements FaultHandler<NodeFault> {
     this.confirmResponding(nodes, this.#describeRunning('resumed'), done);
   }
 
-  /** Returns the evidence for `confirmResponding`. It sends no request to a server, which may still be recovering. */
+  /**
+   * Returns the evidence for `confirmResponding`. That check sends no request to a server, which may still be
+   * recovering.
+   */
   #describeRunning(action: string): string {
     return this.#parts.servers === undefined ? `${action} and responding` : action;
   }
@@ -109,8 +112,8 @@ export class NodeFaults implements FaultHandler<NodeFault> {
   }
 
   /**
-   * Reads a value from a node. Fails if the node is down, or stays paused until the timeout. A query by the control
-   * node `isPassive`: it is not part of a script.
+   * Reads a value from a node. Fails if the node is down, or stays paused until the timeout. Set `isPassive` for
+   * queries by the control node, which are not part of a script.
    */
   query<T>(id: NodeId, read: (node: SimulatedNode) => T | null, done: Done<T>, isPassive = false): void {
     let responded = false;

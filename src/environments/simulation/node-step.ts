@@ -47,7 +47,10 @@ export const withWatchers = <D extends ProtocolTypes>(
   },
 });
 
-/** Names inputs. A name is built only once, because watchers use it as a key, and a new string must be hashed first. */
+/**
+ * Builds and caches the names of inputs. Watchers use the names as map keys, and each new string would have to be
+ * hashed.
+ */
 class InputNames {
   readonly #names = new Map<string, Map<string, string>>();
 

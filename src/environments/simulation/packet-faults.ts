@@ -217,7 +217,7 @@ function reorderDetector(
   { slowShare, delay }: SimulatedProfile,
   links: number,
 ): Detector {
-  // Far enough apart that normal frames keep their order.
+  // Space the probes far enough apart that they keep their order without a fault.
   const spacing = nanoseconds(delay[1] - delay[0]);
   if (spacing < within) {
     const overtaken = share * (1 - spacing / within) * (1 - share / 2);
@@ -227,7 +227,7 @@ function reorderDetector(
       return { ...detector, plan: { perLink: Math.max(minProbes, detector.plan.perLink), spacing: microseconds(1) } };
     if (sendDuration(detector.plan) <= maxSendDuration) return detector;
   }
-  // The normal delays vary so much that probes this far apart rarely swap, so the added delay is detected instead.
+  // The normal delays vary so much that the widely spaced probes are rarely reordered. Detect the added delay instead.
   const late = share * (spacing < within ? 1 - spacing / (2 * within) : within / (2 * spacing));
   return fractionDetector('late', [slowShare, late], atOnce, links);
 }

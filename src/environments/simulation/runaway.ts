@@ -16,15 +16,17 @@ import { findSystemPosition, mapStackToSources } from '../source-positions.ts';
 import type { Finding } from '../environment.ts';
 import { ownWatchdog, tickMs } from './watchdog.ts';
 
-/** The CPU time that one step may take in addition to that of the run before it. A typical step takes microseconds. */
+/** A step may use this much CPU time, plus as much as the run has used before it. A typical step takes microseconds. */
 export const defaultStepLimitMs = 3_000;
 
-/** A window of virtual time may take this multiple of the step limit. This catches storms of ever slower steps. */
+/**
+ * A window of virtual time may use `factor` times the step limit in CPU time. This catches storms of ever slower steps.
+ */
 const window = { length: milliseconds(100), factor: 5, minTicks: 20 };
 
 /**
- * The state of a run may grow by this much per step. The steps of the current virtual second count less, or a storm of
- * messages could fill the heap before it reaches its limit on steps.
+ * The allowed memory growth per step. Steps in the current virtual second get a lower allowance, because a message
+ * storm could otherwise fill the heap before it reaches the storm limit.
  */
 const maxBytesPerStep = { earlier: 4096, current: 1024 };
 
@@ -128,7 +130,7 @@ export class RunawayDetector {
     return this.#runFinding('memory', mapStackToSources(text));
   }
 
-  /** Must be called on top of the step's stack. */
+  /** Must be called while the stuck step is still on the stack, because it captures the stack trace. */
   #stepFinding(owner: string, evidence: string): Finding {
     const { stackTraceLimit } = Error;
     Error.stackTraceLimit = 30;
@@ -161,7 +163,7 @@ export class RunawayDetector {
     if (at - this.#window.at >= window.length) this.#window = { at, startMs: now, bytes: usedBytes(), ticks: 0 };
     const { startMs, bytes } = this.#window;
     const limitMs = this.#limitMs(window.factor, startMs, usedBytes() - bytes);
-    // The ticks tell many slow steps from one long check by the harness.
+    // Requiring several ticks distinguishes many slow steps from one long check by the harness.
     if (++this.#window.ticks < window.minTicks || now - startMs < limitMs) return null;
     return this.#runFinding(
       'runaway',
@@ -209,7 +211,10 @@ function collectGarbage(): void {
   (gc ??= runInNewContext('gc') as () => void)();
 }
 
-/** Falls back to the time of the whole process. A step must also last for many ticks, which bounds that error. */
+/**
+ * Returns this thread's CPU time, or else that of the whole process. The fallback overestimates, but the error is
+ * bounded because a step must also last for many ticks.
+ */
 function threadCpuMs(): number {
   const { threadCpuUsage } = process as { readonly threadCpuUsage?: () => NodeJS.CpuUsage };
   const linux = threadCpuUsage === undefined ? readLinuxCpuMs() : null;

@@ -19,7 +19,7 @@ export interface SimulationOptions {
   readonly yieldEvery?: number;
   /** The run is aborted as a message storm after this many steps within one second of virtual time. */
   readonly stormLimit?: number;
-  /** The CPU time after which a step of a protocol counts as endless, in addition to that of the run before it. */
+  /** A step of a protocol counts as endless after this much CPU time, plus as much as the run has used before it. */
   readonly stepLimitMs?: number;
   /** Called before every step of every node, with the data that goes into the trace hash. */
   readonly observe?: StepObserver;
@@ -28,9 +28,11 @@ export interface SimulationOptions {
    * the same, and faster. Default: true.
    */
   readonly isHashed?: boolean;
-  /** Aborting it makes a run reject with an Interruption, without healing its faults or checking its history. */
+  /**
+   * Aborting this signal makes a run reject with an Interruption, without healing its faults or checking its history.
+   */
   readonly abandon?: AbortSignal;
-  /** Aborting it ends a run without healing its faults. Its history is still checked. */
+  /** Aborting this signal ends a run without healing its faults. Its history is still checked. */
   readonly cutOff?: AbortSignal;
 }
 

@@ -39,7 +39,7 @@ export class TriggerDetector implements StepWatcher {
   readonly #random: Random;
   /** Keyed by role, then input name, then shape and changes. Nesting avoids building a string for each step. */
   readonly #kinds = new Map<string, Map<string, Map<number, StepKind>>>();
-  /** The input of each node's last step, and the type of the last message that it has sent since. */
+  /** For each node, the input of its last step and the type of the last message that it has sent since. */
   readonly #latest = new Map<NodeId, { readonly input: string; sent: string | null }>();
   #steps = 0;
   #listener: Listener | null = null;

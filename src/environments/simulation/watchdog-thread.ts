@@ -1,6 +1,7 @@
 /**
- * The thread of a watchdog (see `watchdog.ts`). It sets the tick flag, which the watched thread clears between events.
- * While the flag stays set, it calls the check of that thread through the inspector, and ends the task if told to.
+ * The watchdog's thread (see `watchdog.ts`). It sets the tick flag, which the watched thread clears between events.
+ * While the flag stays set, the watchdog runs the watched thread's check through the inspector, and terminates the task
+ * if the check requests it.
  */
 import { Session } from 'node:inspector';
 import { workerData } from 'node:worker_threads';
@@ -30,7 +31,7 @@ async function attach(session: Session): Promise<Send> {
     });
 }
 
-/** Waits for the next tick. Returns whether a task is running and has not seen the previous one. */
+/** Waits for the next tick. Returns whether a task is running and has not cleared the previous tick. */
 async function isStuckAfterTick(): Promise<boolean> {
   await new Promise((resume) => setTimeout(resume, tickMs));
   return Atomics.exchange(flags.tick, 0, 1) === 1 && Atomics.load(flags.busy, 0) === 1;

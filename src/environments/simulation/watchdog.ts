@@ -1,7 +1,8 @@
 /**
- * Interrupts synchronous code that does not return. JavaScript cannot do that from within a thread, and the timeout of
- * `node:vm` counts real time and cannot be withdrawn, so it would end correct code on a busy machine. A second thread
- * therefore uses V8's inspector, which can call a function in the middle of a task and then let the task continue.
+ * Interrupts synchronous code that does not return. A JavaScript thread cannot interrupt itself. The timeout of
+ * `node:vm` counts real time and cannot be canceled, so it would terminate correct code on a busy machine. A second
+ * thread therefore uses V8's inspector, which can call a function in the middle of a task and then let the task
+ * continue.
  */
 import { randomUUID } from 'node:crypto';
 import type { Session } from 'node:inspector';
@@ -9,17 +10,17 @@ import { Worker, threadId } from 'node:worker_threads';
 import { compiledPath } from '../real/compiled-path.ts';
 
 export interface WatchdogSettings {
-  /** Each holds 0 or 1, in shared memory. `busy` is set during a task. */
+  /** Flags in shared memory, each 0 or 1. `busy` is set during a task. */
   readonly flags: { readonly tick: Int32Array; readonly busy: Int32Array };
   readonly tickMs: number;
   readonly threadId: number;
-  /** The expression that decides in the watched thread whether to end the task. */
+  /** The expression that is evaluated in the watched thread to decide whether to terminate the task. */
   readonly check: string;
 }
 
 export const tickMs = 50;
 
-/** The inspector ends a task within milliseconds. */
+/** How long to wait for a pending termination. The inspector normally ends a task within milliseconds. */
 const maxTerminationMs = 60_000;
 
 const createFlag = (): Int32Array => new Int32Array(new SharedArrayBuffer(4));
@@ -49,8 +50,9 @@ class Watchdog {
   }
 
   /**
-   * Runs a task. While it takes longer than a tick, `check` is called on top of its stack at every tick. A result other
-   * than null ends the task, without running its `catch` and `finally` blocks, and is returned.
+   * Runs a task. If it takes longer than a tick, `check` is called at every tick, on top of the task's stack. If
+   * `check` returns a verdict, the task is terminated without running its `catch` and `finally` blocks, and the verdict
+   * is returned.
    */
   run<Verdict>(task: () => void, check: () => Verdict | null): Verdict | null {
     const state: { hasStarted: boolean; verdict: Verdict | null; errors: unknown[] } = {
@@ -68,16 +70,17 @@ class Watchdog {
         state.errors.push(error);
       }
       hooks.check = () => false;
-      // The termination is on its way, and must not hit other code.
+      // A termination is pending. Spin until it arrives, so that it does not hit other code.
       if (state.verdict !== null) for (const end = performance.now() + maxTerminationMs; performance.now() < end;);
     };
     Atomics.store(this.#flags.tick, 0, 0);
     Atomics.store(this.#flags.busy, 0, 1);
-    // A termination unwinds the stack up to the nearest evaluation by the inspector.
+    // Run the task through the inspector, because a termination unwinds the stack only up to the nearest such
+    // evaluation.
     this.#session?.post('Runtime.evaluate', { expression: this.#call('run') });
     Atomics.store(this.#flags.busy, 0, 0);
     [hooks.run, hooks.check] = [() => {}, () => false];
-    // The inspector does not see the global names of a test runner's sandbox.
+    // Run the task directly if the inspector could not. It does not see the globals of a test runner's sandbox.
     if (!state.hasStarted) task();
     if (state.errors.length > 0) throw state.errors[0];
     return state.verdict;

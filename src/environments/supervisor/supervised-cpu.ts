@@ -25,7 +25,8 @@ function readStat(pid: string): readonly string[] {
 export async function totalCpuSeconds(): Promise<number> {
   const launcher = launcherPid();
   if (launcher === null) return ownCpuSeconds();
-  // The time of a supervisor is added to the launcher's when it is reaped, shortly after it has closed its channel.
+  // Wait until the launcher has reaped its supervisors, because only then does it count their CPU time. A supervisor is
+  // reaped shortly after it closes its channel.
   const isChild = (name: string): boolean => /^\d+$/.test(name) && readStat(name)[field.parent] === String(launcher);
   for (let poll = 0; poll < maxPolls && readdirSync('/proc').some(isChild); poll++) await setTimeout(pollMs);
   const stat = readStat(String(launcher));

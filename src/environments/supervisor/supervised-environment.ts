@@ -23,7 +23,7 @@ export const runtimeVariables: ReadonlyMap<string, string> = new Map([
 const fixed = {
   LANG: 'C.UTF-8',
   TZ: 'UTC',
-  // Otherwise the first run would compile modules, and later runs would load them.
+  // Disable Python's bytecode cache. Otherwise the first run would compile modules, and later runs would load them.
   PYTHONDONTWRITEBYTECODE: '1',
 };
 
@@ -54,8 +54,8 @@ export function supervisedEnvironment(
 }
 
 /**
- * PATH often differs between shells, and runtimes copy it to the heap. A last folder that does not exist gives it a fixed
- * length. Relative folders are dropped, because the program has another working directory.
+ * Pads PATH to a fixed length with a nonexistent last folder, because PATH often differs between shells and runtimes
+ * copy it to the heap. Relative folders are dropped, because the program has a different working directory.
  */
 function padSearchPath(path: string): string {
   const kept = [...path.split(':').filter((folder) => isAbsolute(folder)), '/nonexistent'].join(':');

@@ -30,7 +30,9 @@ interface Seeds {
 }
 
 interface Limits {
-  /** The CPU time that a thread may use between two system calls. The program may use twice that without waiting. */
+  /**
+   * The maximum CPU time of a thread between two system calls. The whole program may use twice as much between waits.
+   */
   readonly cpuLimitMs: number;
   /** The resident memory of each process. */
   readonly memoryLimitMib: number;
@@ -89,7 +91,8 @@ export class Supervisor {
 
   constructor(from: Launcher, launch: ProgramLaunch, numbers: Seeds & Limits, settings: readonly RequestEvent[] = []) {
     const { random, pid, cpuLimitMs, memoryLimitMib } = numbers;
-    // In nanoseconds. By default, no two readings are equal even in microseconds.
+    // The virtual time that a clock read takes, in nanoseconds. The default makes all readings distinct, even at
+    // microsecond resolution.
     const clockReadTime = launch.hasFreeClock === true ? 0 : 1000;
     this.#onRefusal = launch.onRefusal;
     this.#startEvents = [
@@ -121,7 +124,7 @@ export class Supervisor {
     const last = events.at(-1);
     if (last !== undefined && last.kind >= eventKinds.exit && last.kind <= eventKinds.unsupported) {
       this.#end = decodeEnd(last);
-      // Closing the channel may overwrite the bytes.
+      // Copy the bytes, because closing the channel may overwrite them.
       events = events.slice(0, -1).map(({ kind, number, bytes }) => ({ kind, number, bytes: Buffer.from(bytes) }));
     }
     if (this.#end !== null) this.stop();

@@ -63,7 +63,7 @@ const requestHeaderBytes = 24;
 const responseHeaderBytes = 16;
 const eventHeaderBytes = 12;
 
-/** Holds all messages that fit, to avoid an allocation per step. */
+/** A shared buffer for every message that fits in it, which avoids an allocation per step. */
 const scratch = Buffer.allocUnsafeSlow(2 ** 16);
 
 /** Two blocking pipes. The process at the other end exits when they are closed, also if this thread is terminated. */

@@ -57,8 +57,9 @@ export const formatLine = (id: number, { src, dest, body }: Envelope): string =>
   `${formatJson({ id, src, dest, body })}\n`;
 
 /**
- * Converts a message that `sender` wrote to a body for the network, which expects the type first. The network goes by
- * the real sender, so the body carries a different `src`: programs forward requests under the client's name.
+ * Converts a message from `sender` to a network body, with the type first as the network expects. The network uses the
+ * real sender, so a different `src` is stored in the body. Programs set one when they forward a request under the
+ * client's name.
  */
 export function toNetwork({ src, body }: Envelope, sender: string): RequestBody {
   const { type } = body;

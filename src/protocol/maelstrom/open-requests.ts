@@ -20,7 +20,7 @@ export class OpenRequests {
     return this.#hasAnswer;
   }
 
-  /** Ignores a request that a later one of the same client has overtaken, for example at a paused node. */
+  /** Records a request, unless a later request from the same client has overtaken it, for example at a paused node. */
   open(client: string, request: RequestBody): void {
     const id = request['msg_id'] as number;
     if (id < (this.#latestIds.get(client) ?? 0)) return;
@@ -52,7 +52,8 @@ export function findReplyMistake(request: RequestBody, { type, in_reply_to: id }
   const expected = `${request.type}_ok`;
   if (typeof id !== 'number' && type === expected)
     return `sent ${expected} without a number in "in_reply_to"; copy the request's "msg_id" into the body of the reply`;
-  // A client numbers its requests from 1, so a lower number may belong to a request that has timed out.
+  // A client numbers its requests from 1. An id below the current one is valid, because that request may have timed
+  // out.
   if (typeof id === 'number' && type === expected && (id < 1 || id > (request['msg_id'] as number)))
     return `answered ${request.type} with an "in_reply_to" that is not the request's "msg_id"`;
   if (id !== request['msg_id'] || type === expected || type === 'error') return null;

@@ -1,6 +1,6 @@
 /**
- * Infers a node's role and term from its messages, because a program cannot be inspected. The result aims faults and
- * labels diagrams; no verdict depends on it.
+ * Infers a node's role and term from its messages, because a program cannot be inspected. The result is used to target
+ * faults and label diagrams; no verdict depends on it.
  */
 import type { Inspection } from '../../core/inspection.ts';
 import type { SystemOptions } from '../protocol.ts';
@@ -10,7 +10,7 @@ const replicationType = /append.?entr|^append$|heartbeat|replicat/i;
 const responseType = /(?:ok|res|resp|response|reply|result|ack)$/i;
 
 export class RoleInference {
-  /** The type of the messages that only a leader sends. Empty if it is guessed. */
+  /** The type of the messages that only a leader sends. If empty, such messages are recognized heuristically. */
   readonly #leaderType: string;
   readonly #termField: string;
   #role = 'follower';

@@ -107,7 +107,7 @@ const visibleVersions = 32;
 
 /**
  * Runs each request on a random version between the last one that its sender observed and the latest. A request that
- * would change that version runs on the latest instead.
+ * would modify that version runs on the latest version instead.
  */
 class SequentialStore implements Store {
   readonly #random: Random;

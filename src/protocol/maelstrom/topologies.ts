@@ -1,10 +1,10 @@
-/** The neighbours that the broadcast workload suggests to each node. They match Maelstrom's. */
+/** The neighbors that the broadcast workload suggests to each node. They match Maelstrom's. */
 import type { NodeId } from '../../core/ids.ts';
 
 export const topologyNames = ['grid', 'line', 'total', 'tree', 'tree2', 'tree3', 'tree4'] as const;
 export type TopologyName = (typeof topologyNames)[number];
 
-/** Returns the indices of a node's neighbours. Indices beyond the cluster are allowed. */
+/** Returns the indices of a node's neighbors. Indices beyond the cluster are allowed. */
 type Neighbours = (index: number, count: number) => readonly number[];
 
 /** A tree that is filled level by level. */

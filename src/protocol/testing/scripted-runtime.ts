@@ -96,7 +96,7 @@ export class ScriptedNode {
     flush.done(error);
   }
 
-  /** Fires all timers, including cancelled ones: the host must ignore late callbacks. */
+  /** Fires all timers, including canceled ones: the host must ignore late callbacks. */
   fireAll(): void {
     for (const timer of this.timers.splice(0)) timer.fire();
   }

@@ -91,9 +91,15 @@ export interface PollOptions {
   readonly keys: readonly string[];
   readonly world: Pick<World, 'after'>;
   readonly faults: Pick<Faults, 'peek'>;
-  /** The keys that must not end absent. Polling continues while one is, because it may be in transit. Default: none. */
+  /**
+   * The keys that must exist at the end. Polling continues while one of them is absent, because it may be in transit.
+   * Default: none.
+   */
   readonly kept?: readonly string[];
-  /** Whether a key for which every node abstains is unknown, so that polling continues. Default: it is absent. */
+  /**
+   * If set, a key for which every node abstains counts as unknown, and polling continues. By default it counts as
+   * absent.
+   */
   readonly needsOwner?: boolean;
   /** Whether to increase the pause after every round. */
   readonly backoff?: boolean;
@@ -178,8 +184,9 @@ function describeDifference(answers: ReadonlyMap<NodeId, Values>): string | null
 }
 
 /**
- * Reads every key from every node. Passes on the values, in node order, of the nodes that answered for every key. A
- * node's values omit the keys for which it abstains. Without `needsOwner`, a key that no node holds is null on all.
+ * Reads every key from every node. Calls `answered` with the values of the nodes that answered for every key, in node
+ * order. A node's values omit the keys for which it abstains. Without `needsOwner`, a key that no node holds is null on
+ * all nodes.
  */
 function readReplicas(options: PollOptions, answered: (answers: ReadonlyMap<NodeId, Values>) => void): void {
   const { nodes, keys, faults, needsOwner = false } = options;

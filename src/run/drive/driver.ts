@@ -344,7 +344,7 @@ class Driver {
   }
 
   #main(): void {
-    // A cluster that is not ready may not have named all of its groups.
+    // Check the targets only if the cluster is ready. Until then, it may not have reported all of its groups.
     if (this.#watch.ready().ready)
       checkGroupTargets(
         this.#test.selections.flatMap(({ variants }) => variants),
@@ -469,7 +469,10 @@ class Driver {
   }
 }
 
-/** One false suspicion decides the verdict. The others only help to explain a failure. */
+/**
+ * Limits the recorded false suspicions. The first one decides the verdict, and the others only help to explain a
+ * failure.
+ */
 const maxFalseSuspicions = 10_000;
 
 /** Records events from outside the driver: findings, false suspicions, environment failures and interruptions. */

@@ -197,7 +197,10 @@ const schedulePlan = (test: Test, nodes: readonly NodeId[]): SchedulePlan => ({
   matchesRoles: test.plan.schedule?.matchesRoles,
 });
 
-/** Only several periodic nemeses need quiet periods. Short faults leave their own, and given faults have fixed times. */
+/**
+ * Quiet periods are needed only with several periodic nemeses. Short faults leave their own gaps, and the faults of a
+ * schedule or a script have fixed times.
+ */
 const needsQuietPeriods = (test: Test): boolean =>
   faultNemesisNames(test).length > 1 && (test.plan.faultBursts ?? test.plan.schedule ?? test.plan.script) === undefined;
 

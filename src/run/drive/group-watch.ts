@@ -6,7 +6,9 @@ import type { Mark } from '../results/marks.ts';
 
 export class GroupWatch {
   readonly #mark: (mark: Mark) => void;
-  /** The last response of each node that named its groups. A node stays in them while it is down or starting. */
+  /**
+   * For each node, the last response that named its groups. A node stays in its groups while it is down or starting.
+   */
   readonly #inspections = new Map<NodeId, Inspection>();
   readonly #silent = new Set<NodeId>();
   #groups = splitByGroup(this.#inspections);

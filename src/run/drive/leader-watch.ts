@@ -101,8 +101,8 @@ export class LeaderWatch {
   }
 
   /**
-   * Like `ready`, but uses the system's own test if it has one. Byzantine nodes are left out. One of them may be the
-   * leader, so without such a test the honest nodes only have to respond.
+   * Like `ready`, but ignores Byzantine nodes and uses `System.atRest` if the system has it. A Byzantine node may be
+   * the leader, so without `System.atRest` the honest nodes only have to respond.
    */
   atRest(test: Pick<Test, 'system' | 'plan'>): Readiness {
     const options = optionsWithByzantine(test);

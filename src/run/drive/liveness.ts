@@ -63,9 +63,11 @@ const defaultRecovery = seconds(30);
 /** The number of operations that may time out at a client before one succeeds. */
 const maxTimeouts = 12;
 
-/** The number of calls that must fail. Fewer may fail in any system, for example because of a conflict. */
+/** The number of calls that must fail for a finding. Any system may fail fewer, for example because of a conflict. */
 const minTries = 3;
-/** The phase lasts up to `maxPeriods` times its limit, until the unmet requirements have had this many failures. */
+/**
+ * The phase is extended until the unmet requirements have had this many failures, up to `maxPeriods` times its limit.
+ */
 const conclusiveFailures = 10;
 const maxPeriods = 5;
 
@@ -148,7 +150,7 @@ export class Liveness {
   ended({ home, call, invokedAt, outcome }: EndedOperation): void {
     if (this.#settledAt === null || invokedAt < this.#settledAt || !this.#healthy.includes(home)) return;
     if (call.f === 'txn' && !committedWrite(call, outcome)) return;
-    // A script makes only a few calls, so those that fail within the recovery time must not count.
+    // In a script, ignore calls that fail within the recovery time, because a script makes only a few calls.
     const isTooEarly =
       this.#options.test.plan.script !== undefined && invokedAt < this.#settledAt + recoveryTime(this.#recovery);
     for (const requirement of this.#requirements) {

@@ -11,7 +11,7 @@ import { type Test, isFaulty } from '../plan/plan.ts';
 import { marksOf } from '../results/marks.ts';
 import type { FaultInjector } from './fault-injector.ts';
 
-/** Each check reads the whole history, so an extension has only this many. */
+/** The maximum number of checks during an extension. Each check reads the whole history. */
 const maxChecks = 10;
 
 export class MainExtension {
@@ -26,8 +26,9 @@ export class MainExtension {
   }
 
   /**
-   * Must be called on every tick after the time limit, until it returns false. Stops the faults if the phase goes on.
-   * The operations get the time limit once more, and a disk fault has a timeout of its own.
+   * Returns whether the main phase continues, and stops the faults if so. Must be called on every tick after the time
+   * limit, until it returns false. The extension for operations lasts at most another time limit; a disk fault has its
+   * own timeout.
    */
   continues(now: number, events: readonly HistoryEvent[]): boolean {
     if (!mayExtend(this.#test)) return false;
@@ -40,18 +41,24 @@ export class MainExtension {
   }
 }
 
-/** A schedule has fixed times. The short faults of a protocol leave enough time, and their runs must be fast. */
+/**
+ * Schedules are not extended, because their times are fixed. Neither are protocols with short faults, which leave
+ * enough time and must run fast.
+ */
 const mayExtend = (test: Test): boolean =>
   test.plan.environment === 'sim' &&
   isFaulty(test) &&
   test.plan.schedule === undefined &&
   (test.plan.faultBursts === undefined || capabilitiesOf(test.system).isSupervised);
 
-/** Ignores the functions that have not been called, because they may belong to the final phase. */
+/**
+ * Whether coverage needs more operations. Ignores functions that were never called, because they may belong to the
+ * final phase.
+ */
 function needsOperations({ workload, plan }: Test, events: readonly HistoryEvent[]): boolean {
   const operations = operationsIn(events);
   const faults = faultLog(marksOf(events));
-  // A write in the extension must not pass for one during quorum churn.
+  // Do not extend if no write succeeded during quorum churn: a write in the extension would be mistaken for one.
   if (plan.quorumChurn !== undefined && !wroteDuringChurn({ operations, faults }, Infinity).met) return false;
   const called = new Set(operations.map(({ f }) => f));
   return checkOperationCoverage({

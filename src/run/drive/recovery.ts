@@ -72,7 +72,10 @@ export function settlesWithin(test: Test, cluster: Pick<Cluster, 'trace'>): Dura
  */
 export type ServiceRequirement = 'healed' | 'members' | null;
 
-/** Half of the time that the harness spends retrying a request to add a node back. */
+/**
+ * The longest claimed recovery time that is enforced while a membership fault is unhealed. It is half of the time that
+ * the harness spends retrying a request to add a node back.
+ */
 const maxMembershipRecovery = seconds(10);
 
 export function serviceRequirement(

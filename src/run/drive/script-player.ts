@@ -44,8 +44,8 @@ export class ScriptPlayer implements Generator {
   }
 
   /**
-   * Skips the remaining actions. The generator is done once the calls of the main phase that still wait for their
-   * clients have been invoked.
+   * Skips the remaining actions. Calls of the main phase that are already waiting for their clients are still invoked,
+   * and then the generator is done.
    */
   stop(): void {
     for (const [client, { calls, next }] of this.#due) {

@@ -88,7 +88,7 @@ export class TermWatch {
       else if (!current.isStable && term > 0 && (leads || now - current.since >= minFollowerTime)) {
         current.isStable = true;
         if (leads) this.#addLeader(current.since, node, name, term);
-        // Some protocols need no durable term on a follower.
+        // Tolerate a lower term on a protocol's follower, because some protocols do not persist it.
         if (leads || this.#isStore || term >= replica.stableTerm)
           this.#setTerm(current.since, node, name, term, replica);
       }

@@ -36,7 +36,10 @@ export function convertHistory(
   return history.events;
 }
 
-/** Returns the first invocation of the final phase. Some workloads do not flag it, but it always follows a pause. */
+/**
+ * Returns the first invocation of the final phase. Some workloads do not flag it as `final?`, but it always follows a
+ * pause.
+ */
 function findFinalPhase(entries: readonly Entry[]): Entry | undefined {
   const ofClients = entries.filter(({ process }) => process !== 'nemesis');
   return (
@@ -58,8 +61,8 @@ class ConvertedHistory {
   /** The processes that ended with an indeterminate operation. */
   readonly #ended = new Set<number>();
   /**
-   * The processes that got a malformed reply. Maelstrom kept them running, but here their operation is indeterminate,
-   * so each continues under the number in this map.
+   * Maps each process that got a malformed reply to its new number. Maelstrom kept such a process running, but here its
+   * operation is indeterminate, so it must be replaced.
    */
   readonly #renamed = new Map<number, number>();
   #nextProcess = 1_000_000;

@@ -70,8 +70,8 @@ export function findExceededAssumption(claim: Claim, conditions: RunConditions):
 }
 
 /**
- * Separates the findings on progress and agreement that only claims with exceeded assumptions forbid. All others, such
- * as crashes, depend on no assumption. `functions` are those of the workload.
+ * Separates out the excused findings: those on progress or agreement that violate only claims whose assumptions were
+ * exceeded. Other findings, such as crashes, depend on no assumption. `functions` are the workload's functions.
  */
 export function excuseFindings(
   recorded: readonly FindingReport[],
@@ -90,7 +90,7 @@ export function excuseFindings(
     const healthy = findHealthyNodes(conditions, at);
     const countLive = (some: readonly Claim[]): number =>
       functions.filter((f) => some.some((claim) => claim.live(healthy, conditions.nodes).includes(f))).length;
-    // The stalled function may be one that only an exceeded claim guarantees.
+    // The stalled function may be guaranteed only by a claim whose assumptions were exceeded.
     return countLive(enforced) < countLive(claims);
   };
   return { findings: recorded.filter((one) => !isExcused(one)), excused: recorded.filter(isExcused) };

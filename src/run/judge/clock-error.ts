@@ -1,6 +1,7 @@
 /**
- * Computes how far the wall clocks were from true time, from their initial offsets and the clock faults of the history.
- * A real fault takes effect at some time between its request and its confirmation, so the result is an upper bound there.
+ * Computes how far the wall clocks were from true time, using their initial offsets and the clock faults in the
+ * history. On real nodes the result is an upper bound, because a fault takes effect at some time between its request
+ * and its confirmation.
  */
 import { formatElapsed } from '../../core/time-format.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -69,7 +70,10 @@ function findOffsets({ offsets, skews }: Omit<ClockHistory, 'error'>, { from, to
   });
 }
 
-/** Returns the extremes of a skew's contribution to the offset at a time. Only drift leaves an offset after healing. */
+/**
+ * Returns the bounds on how much a skew contributes to the clock offset at time `at`. Only drift leaves an offset after
+ * healing.
+ */
 function possibleEffects({ skew, possible, certain }: TimedSkew, at: number): readonly number[] {
   const elapsed = ({ from, to }: Interval): number => Math.max(0, Math.min(at, to) - from);
   if (skew.type === 'drift') return [skew.rate * elapsed(certain), skew.rate * elapsed(possible)];

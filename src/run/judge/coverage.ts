@@ -24,7 +24,7 @@ export interface CoverageInput extends FaultCoverageInput {
   readonly servers?: readonly string[];
   /** The functions that the workload generates. */
   readonly functions: readonly string[];
-  /** Whether the workload checks a property of its own. That check decides whether the results tested enough. */
+  /** Whether the workload checks a property of its own. If so, that check decides whether the results tested enough. */
   readonly hasProperty?: boolean;
   /** See `Workload.mayFailOften`. */
   readonly mayFailOften?: boolean;
@@ -337,7 +337,10 @@ export interface FunctionTally {
   readonly refusedOutside: number;
 }
 
-/** Whether a store's client threw `Refused` for another reason than a failed connection. A redirect has another code. */
+/**
+ * Whether a store's client threw `Refused` for a reason other than a failed connection. Redirects have a different
+ * code.
+ */
 const threwRefused = (completion: HistoryEvent | undefined): boolean =>
   completion?.error?.code === codes.abort && !/fetch failed|ECONNREFUSED/.test(completion.error.text);
 
@@ -402,7 +405,10 @@ export function finalReadId(
 
 type FinalReadsInput = Pick<CoverageInput, 'operations' | 'finalFrom' | 'clients' | 'servers' | 'mayFailOften'>;
 
-/** Counts the planned final reads, and those that succeeded in some attempt. `nodes` kept failing the others. */
+/**
+ * Counts the planned final reads, and those that succeeded in some attempt. `nodes` lists the nodes on which the others
+ * kept failing.
+ */
 function tallyFinalReads({ operations, finalFrom, clients, servers = clients.nodes }: FinalReadsInput): {
   readonly planned: number;
   readonly ok: number;
@@ -418,7 +424,7 @@ function tallyFinalReads({ operations, finalFrom, clients, servers = clients.nod
     else if (!reads.has(id)) reads.set(id, operation);
   }
   const failed = [...reads.values()].filter((read) => read !== null);
-  // A client whose home serves no clients connects to one of the servers instead.
+  // A client whose home node does not serve clients connects to one of the servers instead.
   const contacted = failed.flatMap((read) =>
     servers.includes(homeOfOperation(read)) ? homeOfOperation(read) : (read.node ?? servers),
   );
@@ -427,8 +433,8 @@ function tallyFinalReads({ operations, finalFrom, clients, servers = clients.nod
 }
 
 /**
- * Returns a final read that failed although its node had been serving others for `recoveryTime`, and no node had served
- * its key in that time. A follower refuses all reads, so that does not explain it.
+ * Returns a starved final read: it failed although its node had been serving other reads for `recoveryTime`, and no
+ * node served its key in that time. Being a follower cannot explain this, because a follower refuses all reads.
  */
 function findStarvedRead({ operations, finalFrom, clients }: FinalReadsInput): Operation | undefined {
   const servingSince = new Map<string, number>();
@@ -473,8 +479,8 @@ export function finalReadRemarks(input: FinalReadsInput): readonly string[] {
 }
 
 /**
- * Returns a remark if the workload's keys missed a replication group. That is known only if every operation can be
- * attributed to a group, which a router prevents.
+ * Returns a remark if no operation succeeded in some replication group. This requires that every operation can be
+ * attributed to a group, which is impossible behind a router.
  */
 export function idleGroupRemarks(
   { operations, marks }: Pick<CoverageInput, 'operations' | 'marks'>,

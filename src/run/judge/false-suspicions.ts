@@ -21,7 +21,7 @@ export const findFalseSuspicions = (
     })
     .toSorted((one, other) => one.at - other.at);
 
-/** Whether the fault can keep `node` from hearing `suspect`. */
+/** Whether the fault can keep messages from `suspect` from reaching `node` in time. */
 function silences(fault: Fault, { node, suspect }: Pick<FalseSuspicion, 'node' | 'suspect'>): boolean {
   if (fault.kind === 'partition' || fault.kind === 'packets')
     return (fault.kind === 'partition' ? fault.cut : fault.links).some(([from, to]) => from === suspect && to === node);

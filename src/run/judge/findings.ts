@@ -30,7 +30,10 @@ export function identifyCrash({ kind, node, text }: Pick<FindingReport, 'kind' |
   };
 }
 
-/** Either the location or the message may differ, because edits move the one and values change the other. */
+/**
+ * Two crashes are the same if their locations or their messages match. Source edits move the location, and values
+ * change the message.
+ */
 export const isSameCrash = (one: CrashIdentity, other: CrashIdentity): boolean =>
   one.finding === other.finding &&
   (one.message === other.message || (one.location !== null && one.location === other.location));

@@ -54,7 +54,10 @@ export class GroupHistory {
     );
   }
 
-  /** Merges the roles in each group with the role changes of the node logs, which show when a node was down. */
+  /**
+   * Merges the per-group roles from the history with the role changes from the node logs, which show when a node was
+   * down.
+   */
   withGroups(logged: readonly RoleChange[]): readonly RoleChange[] {
     const grouped = new Set(this.#changes.flatMap(({ node, groups }) => (groups.length > 0 ? [node] : [])));
     if (grouped.size === 0) return logged;

@@ -89,7 +89,9 @@ export function areClaimsDecidable(test: Test): boolean {
   return claims.length > 0 && claims.every(({ model }) => isDecidable(test, model));
 }
 
-/** Whether the claim can give a run a verdict: it covers the whole workload, which can check its model. */
+/**
+ * Whether the claim can give a run a verdict: it covers all of the workload's functions, and its model can be checked.
+ */
 export const isEnforceable = (claim: Claim, test: Test): boolean =>
   uncoveredBy(claim, test).length === 0 && isDecidable(test, claim.model);
 

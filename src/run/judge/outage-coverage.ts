@@ -15,21 +15,24 @@ export interface OutageInput {
   readonly faults: readonly LoggedFault[];
   /** The main phase, in nanoseconds. */
   readonly main: Span;
-  /** Set if the faults left a majority working, so that they excuse no outage. */
+  /** Set if the faults always left a working majority, in which case they excuse no outage. */
   readonly keepsMajority: boolean;
   /** The time that the system may take to fail over, in nanoseconds. 0 if it is unknown. */
   readonly failover: number;
 }
 
-/** A period in which all reads failed, or all other calls. */
+/** A period in which either all reads or all other calls failed. */
 interface Outage extends Span {
   readonly failed: readonly Operation[];
 }
 
-/** Fewer calls in a row can fail by chance, for example because they all reach followers. */
+/**
+ * The minimum number of consecutive failures in an outage. Fewer can occur by chance, for example if all calls reach
+ * followers.
+ */
 const minFailures = 20;
 
-/** Clients that wait for their timeouts make few calls, so this many slow failures are enough. */
+/** Clients that wait for their timeouts make few calls, so `minCalls` slow failures also count as an outage. */
 const hanging = { minCalls: 3, minLatency: seconds(1) };
 
 /** Allows for a few elections with Maelstrom's timeouts of 2 to 4 s. */
@@ -55,14 +58,20 @@ export function checkOutages(input: OutageInput): CoverageItem {
   return { name, met: false, text };
 }
 
-/** `length` must exceed every latency, because a call that a fault has blocked keeps its client waiting after healing. */
+/**
+ * Whether the calls of an outage hung. `length` must exceed every latency, because a call that a fault has blocked
+ * keeps its client waiting after healing.
+ */
 function hasHung({ failed }: Outage, length: number): boolean {
   const latencies = failed.map(({ invokedAt, completedAt }) => completedAt - invokedAt);
   const slow = latencies.filter((latency) => latency >= hanging.minLatency);
   return slow.length >= hanging.minCalls && length >= Math.max(...slow) + hanging.minLatency;
 }
 
-/** An outage that never ended gets less time in a short run, because nothing shows that the cluster could recover. */
+/**
+ * Returns the longest tolerated outage. In a short run, the limit is lower for an outage that never ended, because
+ * nothing shows that the cluster could recover.
+ */
 function maxLength(outage: Outage, { main, keepsMajority, failover }: OutageInput): number {
   const total = main.to - main.from;
   const recovery = Math.max(recoveryTime, 3 * failover);

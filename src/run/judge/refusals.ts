@@ -1,6 +1,6 @@
 /**
- * Excuses the failures that follow a system call which works on Linux, but which the simulation has refused. A failure
- * that was complete before the first refusal still counts.
+ * Excuses failures that occur after the simulation has refused a system call that works on Linux. A failure that was
+ * complete before the first refusal still counts.
  */
 import type { Operation } from 'knossos-ts';
 import { formatElapsed } from '../../core/time-format.ts';
@@ -37,7 +37,7 @@ export function excuseAfterRefusals(
   const isEarlier = ({ model, impliedBy = model }: ModelReport): boolean =>
     models.some((one) => one.model === impliedBy && isViolatedBefore(one, first.at));
   const violated = models.filter((one) => one.judged && one.valid === false && !isEarlier(one));
-  // The availability is that of the whole run.
+  // An availability finding is always excused, because it covers the whole run.
   const excused = findings.filter(({ kind, at }) => at >= first.at || kind === 'availability');
   return {
     models: models.map((one) => (violated.includes(one) ? { ...one, judged: false } : one)),

@@ -112,7 +112,9 @@ export function checkConvergence(
   return { report, found, divergent: [], comparedKeys: nodes.length === 1 ? 0 : compared };
 }
 
-/** Requires that replicas were compared, if the verdict on a cluster of several nodes depends on their convergence. */
+/**
+ * Requires that replicas were compared, if the cluster has several nodes and the verdict depends on their convergence.
+ */
 export function checkReplicaCoverage(
   replicas: Replicas | null,
   models: readonly ModelReport[],
@@ -128,7 +130,9 @@ export function checkReplicaCoverage(
   return [{ name: 'replicas compared', met: keys > 0, text }];
 }
 
-/** Returns the registers that must not end absent: a write was acknowledged, and no operation may have written null. */
+/**
+ * Returns the registers that must exist at the end: a write was acknowledged, and no operation may have written null.
+ */
 export function findKeptKeys(operations: readonly Operation[]): readonly string[] {
   const [written, cleared] = [new Set<Value>(), new Set<Value>()];
   for (const operation of operations) {

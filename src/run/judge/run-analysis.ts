@@ -164,7 +164,7 @@ function checkEventual(
 ): { readonly replicas: ReturnType<typeof checkConvergence> } & ReturnType<typeof checkSettlement> {
   const { workload } = test;
   const onlyCompare = !hasTraceableReads(keyType(workload) ?? '');
-  // If the cluster missed a deadline that no claim sets, an absent key may still be in transit.
+  // If the cluster missed a deadline without violating a claim, an absent key may still be in transit.
   const options = { isComplete, onlyCompare, keepsKeys: keepsKeys(test) && missedDeadlines(marks).length === 0 };
   const replicas = checkConvergence(operations, marks, honestNodes(test), options);
   // If no node held a value, as when all abstain, their agreement shows nothing.
@@ -189,7 +189,8 @@ function findCoverage(
   const { operations, faults, marks } = injected;
   const ended = end !== undefined;
   const interrupted = end?.interrupted === true;
-  // The run of a program ends at its first finding, and any run at an endless loop. That explains what was not tested.
+  // Skip coverage if a finding ended the run early, because the finding explains the gaps. A program's run ends at its
+  // first finding, and any run ends at an endless loop.
   if (capabilitiesOf(system).endsAtFinding && marks.some(({ mark }) => mark.mark === 'finding' && mark.node !== ''))
     return [];
   if (marks.some(({ mark }) => mark.mark === 'finding' && mark.kind === 'runaway')) return [];
@@ -219,7 +220,7 @@ function findCoverage(
     churnEnd: plan.quorumChurn === undefined ? undefined : (mainPhase(marks)?.to ?? Infinity),
   });
   const main = imported === undefined ? mainPhase(marks) : null;
-  // A protocol may need all its nodes, and the liveness phase checks its claimed availability.
+  // Protocols are exempt: they may need all their nodes, and the liveness phase checks their claimed availability.
   const keepsMajority = plan.quorumChurn !== undefined && system.kind !== 'protocol';
   const failover = system.failoverWithin ?? 0;
   const outages = main === null ? [] : [checkOutages({ operations, faults, main, keepsMajority, failover })];
@@ -249,7 +250,10 @@ const measureDurations = ({ setup, events }: Recording, checkStart: number): Run
   check: (performance.now() - checkStart) / 1000,
 });
 
-/** The causes that shrinking established hold only for a run that takes the same steps. */
+/**
+ * Returns the result of shrinking only if the trace hash matches. The causes that it established hold only for the same
+ * steps.
+ */
 const findShrinkage = ({ shrunk }: RunPlan, hash: string | undefined): RunPlan['shrunk'] =>
   shrunk?.trace === undefined || shrunk.trace === hash ? shrunk : undefined;
 
@@ -465,7 +469,10 @@ function describeCluster(
   };
 }
 
-/** Returns the remarks on exceeded assumptions: the findings that they excuse, or the one that `--claim` overrides. */
+/**
+ * Returns the remarks on exceeded assumptions: the excused findings or, with `--claim`, the false suspicion that it
+ * ignores.
+ */
 function assumptionNotes(
   { plan, system }: Test,
   { faults, falseSuspicions }: RunConditions,

@@ -4,7 +4,10 @@ import { nanoseconds } from '../../core/time.ts';
 import type { BoundedClocks } from '../../nemesis/nemesis.ts';
 import { type Test, ownClaims, systemOptionsOf } from './plan.ts';
 
-/** The largest initial offset, as a fraction of the bound. The rest leaves room for a step in either direction. */
+/**
+ * The largest initial offset, as a fraction of the bound. The remainder leaves room for a clock step in either
+ * direction.
+ */
 const maxInitialFraction = 0.9;
 
 /** Returns undefined if the system has no bound. `--claim` does not change the result. */

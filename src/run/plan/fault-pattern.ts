@@ -22,7 +22,7 @@ export function withFaultPattern(test: Test, requested: string | undefined, isAl
     );
   if (plan.environment === 'sim') return withSimulatedPattern(test, hasChurnSettings ? 'churn' : named);
   const faultPattern = named ?? defaultPattern(test, isAll);
-  // A matrix passes the same flags to its run without faults.
+  // Accept the flag in a run without faults, because a matrix passes the same flags to all of its runs.
   if (faultPattern === 'long' || !isFaulty(test)) return test;
   if (!supportsPatterns(test))
     throw new UsageError(
@@ -54,7 +54,7 @@ function withSimulatedPattern(test: Test, pattern: FaultPattern | undefined): Te
   return { ...test, plan: { ...plan, faultBursts: realPace(test), ...churn } };
 }
 
-/** Quorum churn found the most violations in the comparison of docs/fault-patterns.md. */
+/** Prefers quorum churn, which found the most violations in the comparison in docs/fault-patterns.md. */
 function defaultPattern(test: Test, isAll: boolean): FaultPattern {
   if (!supportsPatterns(test) || test.plan.schedule !== undefined) return 'long';
   if (test.plan.faultBursts !== undefined) return 'bursts';
@@ -62,7 +62,10 @@ function defaultPattern(test: Test, isAll: boolean): FaultPattern {
   return canChurn(test.selections.filter(hasRealShortFaults), test.plan.nodes.length) ? 'churn' : 'long';
 }
 
-/** Long faults overlap, but churn uses the nemeses one after another. A shorter run may end before each has had a turn. */
+/**
+ * Whether the run is long enough for every nemesis to get a turn. Long faults overlap, but churn uses the nemeses one
+ * after another.
+ */
 const hasTimeForChurn = (test: Test): boolean =>
   test.plan.timeLimit >= Math.max(seconds(60), 10 * test.plan.nemesisInterval, 30 * realPace(test));
 
@@ -72,7 +75,9 @@ function findPattern(name: string): FaultPattern {
   return pattern;
 }
 
-/** The pattern that a run follows. A plan that was derived from another, for example by shrinking, may override it. */
+/**
+ * The pattern that a run actually follows. It may differ from `faultPattern` in a derived plan, such as a shrunk one.
+ */
 export const activePattern = ({ faultPattern = 'long', environment, schedule }: RunPlan): FaultPattern =>
   environment === 'sim' || schedule !== undefined ? 'long' : faultPattern;
 

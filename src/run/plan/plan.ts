@@ -168,7 +168,7 @@ export function defaultsForSystem(environment: EnvironmentName, { failoverWithin
 /** The number of nodes of a run that sets none. */
 export const defaultNodeCount = ({ nodeCount = 5 }: Pick<System, 'nodeCount'>): number => nodeCount;
 
-/** The seed of the run's random streams. A script may come from another seed than the run that it was shrunk from. */
+/** The seed of the run's random streams. A script's seed may differ from that of the run that it was shrunk from. */
 export const simulationSeed = ({ script, seed }: RunPlan): number => script?.seed ?? seed;
 
 export const systemOptionsOf = (plan: RunPlan): SystemOptions => ({ bug: plan.bug, values: plan.systemOptions });
@@ -183,7 +183,7 @@ export function claimsOf({ system, plan, workload }: Pick<Test, 'system' | 'plan
   const claim = plainClaim(plan.claim, system.operations);
   const eventual = own.find(({ model }) => model === 'eventual');
   if (plan.claim !== 'eventual' || eventual === undefined) return [claim];
-  // The system's own claim still defines what it converges to, and how long that may take.
+  // Keep the convergence rules of the system's own claim: what it converges to, and how long that may take.
   const { recoversWithin: _recovery, ...convergence } = eventual;
   return [{ ...convergence, ...claim }];
 }
@@ -203,13 +203,13 @@ export const claimsNothing = (test: Pick<Test, 'system' | 'plan'>): boolean =>
 export const claimsAbout = (functions: readonly string[], claims: readonly Claim[]): readonly Claim[] =>
   claims.filter(({ operations }) => functions.some((f) => operations.includes(f)));
 
-/** Whether one of the system's own claims assumes that no suspicion is false, even if `--claim` replaces them. */
+/** Whether one of the system's own claims assumes `noFalseSuspicion`. Ignores `--claim`. */
 export const assumesNoFalseSuspicion = (test: Pick<Test, 'system' | 'plan' | 'workload'>): boolean =>
   claimsOf({ ...test, plan: { ...test.plan, claim: undefined } }).some(
     ({ assumes }) => assumes.noFalseSuspicion === true,
   );
 
-/** Whether a claim guarantees that a key with an acknowledged write does not end absent. */
+/** Whether a claim guarantees that a key with an acknowledged write still exists at the end. */
 export const keepsKeys = (test: Test): boolean => claimsOf(test).some((claim) => claim.keepsKeys === true);
 
 /** Whether the harness can read each node's local value of a key. */
@@ -235,7 +235,10 @@ export const hasShortFaults = ({ environment, faultBursts, schedule, script }: R
   (faultBursts !== undefined ||
     (environment === 'sim' && schedule?.faults.some(({ at, until }) => until - at < short) === true));
 
-/** Whether fault bursts may follow broadcasts: the system's crashes interrupt them, and `kill` has the only short faults. */
+/**
+ * Whether fault bursts may be triggered by broadcasts: the system's crashes interrupt broadcasts, and `kill` is the
+ * only nemesis with short faults.
+ */
 export const canFollowBroadcasts = ({ system, selections }: Pick<Test, 'system' | 'selections'>): boolean =>
   system.kind === 'protocol' &&
   system.interruptsBroadcasts === true &&

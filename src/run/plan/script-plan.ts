@@ -8,8 +8,8 @@ import { type OptionOwner, parseSettings, withFallbacks, workloadFallbacks } fro
 import { type RunPlan, type Test, ownClaims } from './plan.ts';
 
 /**
- * Options that the plan lacks get their defaults. Throws a UsageError that names `file` if an option or a call is
- * invalid, because the run would blame the system for it.
+ * Fills in defaults for the options that the plan lacks. Throws a UsageError that names `file` if an option or a call
+ * is invalid, because the run would otherwise blame the system.
  */
 export function resolveScript(plan: RunPlan, script: Script, catalogue: Catalogue, file: string): Test {
   try {

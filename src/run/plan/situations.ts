@@ -66,8 +66,8 @@ export const oneDown: Nemesis = situation(
 );
 
 /**
- * Cuts off the largest possible minority from `from` to `until` seconds of the main phase. It consists of the first
- * nodes, except that the primary, if there is one, takes the place of the first node.
+ * Cuts off the largest possible minority between `from` and `until`, in seconds of the main phase. The minority
+ * consists of the first nodes, but the primary, if there is one, replaces the first of them.
  */
 export function primaryCutOff(nodes: readonly NodeId[], from: number, until: number): PlannedSchedule {
   const sides = [nodes.slice(0, maxMinority(nodes)), nodes.slice(maxMinority(nodes))] as const;

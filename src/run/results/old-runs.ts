@@ -72,7 +72,7 @@ function folderSize(folder: string): number {
 /** False for a symlink to a folder. */
 const isFolder = (entry: Dirent): boolean => entry.isDirectory();
 
-/** Deletes a run that has been superseded. Ignores errors, because a leftover folder must not cost the verdict. */
+/** Deletes a run that has been superseded. Ignores errors, because a leftover folder must not prevent the verdict. */
 export function discardRun(resultsFolder: string, run: Pick<StoredRun, 'name'>): void {
   try {
     removeRun(resultsFolder, run);

@@ -41,8 +41,9 @@ export function readRecording(
 }
 
 /**
- * Removes the operations that the system did not support in the run. Those of a store are known only while its client
- * is connected, but the plan shows them: their weight is 0 although `command` does not set it.
+ * Removes the operations that the system did not support in the run. A store's operations are known only while its
+ * client is connected, so they are inferred from the plan: an unsupported operation has weight 0 although `command`
+ * does not set it.
  */
 function withoutUnsupported(test: Test, command: string): Test {
   const { plan, system, workload } = test;

@@ -274,8 +274,8 @@ export interface StoredSource extends Omit<Source, 'path'> {
 }
 
 /**
- * Makes the paths of a source relative. A node program keeps those outside the working directory, such as that of its
- * interpreter. `runFolder` need not exist yet.
+ * Makes the paths of a source relative. For a node program, paths outside the working directory, such as that of its
+ * interpreter, are left unchanged. `runFolder` need not exist yet.
  */
 const toStoredSource = ({ args, ...source }: Source, runFolder: string): StoredSource => ({
   ...source,

@@ -1,8 +1,8 @@
 /**
  * Injects fault bursts that kill nodes just after they have sent messages, for systems whose crashes interrupt a
- * broadcast. The first kill of a burst follows a kind of broadcast that occurs without faults. The second follows a kind
- * that such a kill has caused before, and so interrupts the recovery. All times are multiples of `pace`, the longest
- * timeout of the system.
+ * broadcast. The first kill of a burst follows a routine kind of broadcast, which also occurs without faults. The
+ * second kill interrupts the recovery: it follows a kind of broadcast that was seen after earlier first kills. All
+ * times are multiples of `pace`, the longest timeout of the system.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
@@ -15,7 +15,9 @@ import { FaultTracker } from './fault-tracker.ts';
 import { FaultScheduler } from './scheduler.ts';
 import type { SchedulerContext } from './scheduler-context.ts';
 
-/** `until` is the time at which the stage ends at the latest. `first` and `second` are kinds of broadcasts. */
+/**
+ * `until` is the deadline of the stage. `first` and `second` are the kinds of broadcasts that trigger the two kills.
+ */
 type Stage = { readonly until: Instant } & (
   | { readonly kind: 'starting' | 'learning' | 'resting' }
   | { readonly kind: 'awaiting'; readonly first: string }
@@ -35,7 +37,7 @@ export class BroadcastScheduler extends FaultScheduler<Stage> {
   readonly #quickRestarts: number;
   /** The kinds of broadcasts that occurred before the first kill. */
   readonly #routine = new Set<string>();
-  /** For each other kind, the routine kinds whose interruption it has followed. */
+  /** Maps each non-routine kind of broadcast to the routine kinds whose interruption preceded it. */
   readonly #causes = new Map<string, Set<string>>();
 
   constructor(plan: ShortFaultPlan, context: SchedulerContext, random: Random) {
@@ -102,7 +104,9 @@ export class BroadcastScheduler extends FaultScheduler<Stage> {
     return [...this.#causes].flatMap(([name, causes]) => (causes.has(first) ? [name] : []));
   }
 
-  /** Is 1 for a step of a recovery that only one kind of interruption has led to, and less for more common ones. */
+  /**
+   * Returns 1 for a recovery broadcast that has followed only one kind of interruption, and less for more common ones.
+   */
   #rarity(name: string): number {
     return 1 / (this.#causes.get(name)?.size ?? 1) ** 2;
   }

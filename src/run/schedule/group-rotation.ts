@@ -7,7 +7,7 @@ import { primary } from '../../nemesis/targets.ts';
 /** A group's name, or undefined for the nodes outside all groups, such as routers. */
 type Turn = string | undefined;
 
-/** With this many attempts per node, a random choice misses a given node less than once in 20,000 faults. */
+/** With this many attempts per node, random choices miss a given node in fewer than one in 20,000 faults. */
 const attemptsPerNode = 10;
 
 export class GroupRotation {

@@ -1,14 +1,14 @@
 /**
- * Holds back new periodic faults while writes keep failing. One nemesis pauses for half of the time, but the pauses of
- * several rarely coincide. Without quiet periods, a correct system may serve almost nothing, and a system that has
- * stopped serving could not be told apart from it.
+ * Holds back new periodic faults while writes keep failing. Each nemesis is idle half of the time, but several are
+ * rarely idle at once. Without quiet periods, a correct system may serve almost nothing, and would be indistinguishable
+ * from one that has stopped serving.
  */
 import type { Duration, Instant } from '../../core/time.ts';
 import type { CompletedOperation } from './scheduler.ts';
 
 /**
- * In multiples of the nemesis interval. A quiet period starts once writes have only failed for `stall`. It lasts until
- * `rest` after the next successful write, or until no fault has been active for `maxRecovery`.
+ * In multiples of the nemesis interval. A quiet period starts once all writes have failed for `stall`. It ends `rest`
+ * after the next successful write, or once no fault has been active for `maxRecovery`.
  */
 const times = { stall: 2, rest: 0.5, maxRecovery: 3 };
 

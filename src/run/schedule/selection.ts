@@ -155,7 +155,10 @@ function restrictToAssumptions({ nemesis, variants }: NemesisSelection, context:
   return { nemesis, variants, exceedsAssumptions: true };
 }
 
-/** The faults that can keep a running node from being heard. Drift changes timeouts by only a few percent. */
+/**
+ * The faults that can make a running node appear dead. Drift is excluded, because it changes timeouts by only a few
+ * percent.
+ */
 const silencingFaults: ReadonlySet<FaultKind | FaultVariant | undefined> = new Set([
   'partition',
   'pause',

@@ -41,7 +41,7 @@ const moments: { readonly [Position in 'first' | 'later']: readonly Moment[] } =
   later: ['leader', 'leader', 'write', 'sync'],
 };
 
-/** `until` is the time at which the stage ends at the latest. */
+/** `until` is the deadline of the stage. */
 type Stage = { readonly until: Instant } & (
   | { readonly kind: 'resting' }
   | { readonly kind: 'awaiting'; readonly moment: Moment }
@@ -52,7 +52,7 @@ type Stage = { readonly until: Instant } & (
 );
 
 interface ReadBack {
-  /** The keys that are left. The first is read until that succeeds or the deadline has passed. */
+  /** The keys still to read. The first key is retried until a read succeeds or the deadline has passed. */
   readonly keys: readonly string[];
   readonly deadline: Instant;
   /** The time until the next attempt, in multiples of the pace. It grows, because a recovery may take long. */
@@ -122,7 +122,7 @@ export class TriggeredScheduler extends FaultScheduler<Stage> {
     const stage = this.stage;
     if (stage?.kind === 'awaiting' && stage.moment === 'acknowledgement' && result === 'write-ok')
       this.#inspect(now, node === undefined ? [] : [node], effects);
-    // Any success counts, because the workload may be unable to read a key that it has retired.
+    // Any successful operation counts, because the workload may be unable to read a key that it has retired.
     if (stage?.kind === 'reading' && (result === 'read-ok' || result === 'write-ok'))
       this.#readBack(now, { ...stage, keys: stage.keys.slice(1) }, effects);
   }
@@ -156,7 +156,8 @@ export class TriggeredScheduler extends FaultScheduler<Stage> {
     }
     const { nemesis, planned } = drawn;
     const until = this.#after(now, this.#drawDuration(planned));
-    // No call can succeed without a majority, and a write right after the restart would hide a lost one.
+    // Pause the clients. No call can succeed without a majority, and a write right after the restart would hide a lost
+    // write.
     if (planned.fault.kind === 'kill' && 2 * planned.nodes.length > view.nodes.length)
       effects.pauseClients(this.#plan.until);
     this.tracker.start(now, { nemesis, variant: shortFaultVariant, ...planned }, () => until, effects);

@@ -129,7 +129,7 @@ export class ScriptRecorder implements Choices {
     const index = stream.sent++;
     const isNormal = delay !== null && delay <= normal[1];
     if (isNormal) stream.entries.push(at, delay);
-    // The crashes of a script interrupt no messages.
+    // A script's crashes interrupt no messages, so a normal message in a scripted run is never revised.
     if (isNormal && duplicates.length === 0 && this.#scripted !== null) return chosen;
     const message = { ...route, at, ...(index === 0 ? {} : { index }) };
     if (delay === null) this.#disturbances.push({ kind: 'lost', ...message });

@@ -6,7 +6,7 @@ import type { Fault } from '../../environments/faults.ts';
 import { fault as anyFault, json } from '../results/marks.ts';
 import { type Script, type ScriptedDisturbance, maxTime } from './script.ts';
 
-/** Validating a value takes a stack frame for each level. */
+/** Limits the nesting of values, because validation takes one stack frame per level. */
 const maxDepth = 32;
 
 const isShallow = (given: unknown, depth: number): boolean =>

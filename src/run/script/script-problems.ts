@@ -15,12 +15,12 @@ type Plan = Pick<RunPlan, 'nodes' | 'concurrency' | 'attemptTimeout' | 'operatio
 /** The limits of `--node-count` and `--concurrency`. */
 const [maxNodes, maxClients] = [99, 10_000];
 const minStrobePeriod = milliseconds(1);
-/** A sync that is in progress when its fault is healed delays the recovery. */
+/** Limits slow syncs, because a sync that is still in progress when its fault is healed delays the recovery. */
 const maxSync = seconds(1);
-/** The final phase reads every key up to the highest one. */
+/** Limits key numbers, because the final phase reads every key up to the highest one. */
 const maxKeyNumber = 100_000;
 const maxIncrement = 1_000_000;
-/** Each step of the schedule visits every active fault. */
+/** Limits concurrent faults, because each step of the schedule visits every active fault. */
 const maxActiveFaults = 1_000;
 
 /** Returns the first reason why the script cannot be performed with this plan, or null. */
@@ -50,7 +50,9 @@ function findIn<Item>(
   return null;
 }
 
-/** A node's name is part of file names and of the names of draws. Names such as `c1` belong to clients. */
+/**
+ * A node's name appears in file names and in the names of random streams. Names such as `c1` are reserved for clients.
+ */
 const isNodeName = (name: string): boolean => /^(?!c\d)[a-z]\w{0,31}$/i.test(name);
 
 function findPlanProblem({ nodes, concurrency, attemptTimeout, operationTimeout }: Plan): string | null {
@@ -82,8 +84,8 @@ function findActionProblem({ actions, end, ending }: Script, { nodes, concurrenc
 }
 
 /**
- * Checks what `Workload.accepts` does not. `added` collects the elements of sets, because their checker takes an element
- * that appears twice for a violation.
+ * Finds the problems that `Workload.accepts` misses. `added` collects the elements added to sets, because the set
+ * checker reports a duplicate element as a violation.
  */
 function findCallProblem({ f, key, value }: CallAction, added: Set<string>): string | null {
   if (f === 'increment' && typeof value === 'number' && value > maxIncrement)

@@ -1,6 +1,6 @@
 /**
- * Whether a script lets the system make progress after its main phase. A recorded script does, but an edited one can
- * obstruct the system in ways that no claim covers. A lack of progress is then no finding.
+ * Decides whether a script lets the system make progress after its main phase. A recorded script does, but an edited
+ * one can obstruct the system in ways that no claim covers. A lack of progress is then not a finding.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Fault } from '../../environments/faults.ts';
@@ -10,8 +10,9 @@ import type { RunPlan } from '../plan/plan.ts';
 import { type LivenessPlan, type Script, byThread, routeName } from './script.ts';
 
 /**
- * The counterpart of `allowsProgress` for the disturbances after the main phase. Each route is checked on its own,
- * because losing every vote takes few losses. A message that is slower than any such network counts as lost.
+ * The counterpart of `allowsProgress` for the disturbances after the main phase. Each route is checked separately,
+ * because a few losses are enough to drop every vote. A message that is slower than `allowsProgress` permits counts as
+ * lost.
  */
 export function scriptAllowsProgress(
   { end, disturbances, draws }: Script,
@@ -54,7 +55,7 @@ export function isLivenessClaimed(
   );
 }
 
-/** Whether the fault spares the healthy nodes, and separates each other node from all of them or from none. */
+/** Whether the fault spares the healthy nodes, and cuts every other node off from either all healthy nodes or none. */
 function disablesOnlyOthers(fault: Fault, healthy: readonly NodeId[]): boolean {
   if (fault.kind === 'kill' || fault.kind === 'pause') return !fault.nodes.some((node) => healthy.includes(node));
   if (fault.kind !== 'partition') return false;

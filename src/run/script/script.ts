@@ -20,7 +20,7 @@ export interface Script {
   readonly needsSuccess?: true | undefined;
   /** Set if the recorded run failed. A replay that passes then also tries nearby schedules. */
   readonly failed?: true | undefined;
-  /** Set if that run had a failover. A replay is then inconclusive unless its leader changes too. */
+  /** Set if the recorded run had a failover. A replay is then inconclusive unless its leader changes too. */
   readonly needsFailover?: true | undefined;
   /** The other roles that failed over in that run, such as `tail`. */
   readonly needsTakeover?: readonly string[] | undefined;
@@ -41,13 +41,13 @@ export interface Script {
 
 export interface Position {
   readonly at: Instant;
-  /** The number of the cluster's events that come first at the same instant. Defaults to 0. */
+  /** The number of cluster events that precede this position at the same instant. Defaults to 0. */
   readonly order?: number | undefined;
 }
 
 export type Action = CallAction | InjectAction | HealAction;
 
-/** If the client is busy, the call waits for its operation to complete. */
+/** A call by a client. If the client is busy, the call waits until the current operation completes. */
 export interface CallAction extends Position, Call {
   readonly type: 'call';
   /** The index of the client's thread. */

@@ -1,7 +1,7 @@
 /**
- * Makes the choices of a simulated run from a script. A run that takes the recorded steps finds each choice at exactly
- * its time. A run that has drifted gets the choice that is nearest in time, which lets it fall back into step. A stream
- * that is read in sequence could not: one more message would shift all later numbers.
+ * Makes the choices of a simulated run from a script, looking them up by time. A run that takes the recorded steps
+ * finds an exact match for each choice. A run that has drifted gets the nearest choice in time, so it can realign with
+ * the recording. Reading the choices in sequence would not allow that: one extra message would shift all later numbers.
  */
 import type { Choices, Replay, Route, Transmission } from '../../core/choices.ts';
 import { type Instant, instant, seconds } from '../../core/time.ts';
@@ -10,14 +10,14 @@ import { type Script, type ScriptedDisturbance, byThread, routeName } from './sc
 
 type MessageDisturbance = Extract<ScriptedDisturbance, { kind: 'lost' | 'delayed' | 'duplicated' }>;
 
-/** A disturbance may apply to a message that is sent this many normal latencies too early. */
+/** A disturbance also applies to a message that is sent earlier than recorded, by up to this many normal latencies. */
 const maxEarlyLatencies = 4;
 
 export class ScriptedChoices implements Choices {
   readonly replays: readonly Replay[];
   readonly #script: Script;
   readonly #concurrency: number;
-  /** The greatest distance in time at which a choice is still used. */
+  /** The maximum time between a recorded choice and its use. */
   readonly #reach: number;
   readonly #streams = new Map<string, Stream>();
   /** The disturbances of each route that have not been applied yet. */
@@ -52,8 +52,8 @@ export class ScriptedChoices implements Choices {
   }
 
   /**
-   * A message that the script knows nothing about takes the mean latency. Only a disturbance can take a message out of
-   * the normal range, so that every unusual delay is visible.
+   * A message that is not in the script gets the mean latency. Only a disturbance can cause a latency outside the
+   * normal range, so that every unusual delay is visible in the script.
    */
   transmission(route: Route, [min, max]: readonly [number, number]): Transmission {
     const stream = this.#stream(routeName(route));
@@ -120,7 +120,7 @@ class Stream {
     this.#entries = entries;
   }
 
-  /** Returns the next of the numbers that were drawn at the nearest instant, or undefined if there is none in reach. */
+  /** Returns the next number drawn at the nearest recorded instant, or undefined if there is none within `reach`. */
   take(now: number, reach: number): number | undefined {
     const entries = this.#entries;
     if (now !== this.#takenAt) {

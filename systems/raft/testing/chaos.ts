@@ -44,7 +44,10 @@ function disturb(cluster: TestCluster, random: Random): void {
   else if (membership.members.length > 2) cluster.request(self, remove(name));
 }
 
-/** Adds the removed servers back. One leader must then have all nodes as members, and all must apply a new entry. */
+/**
+ * Adds the removed servers back. Then checks that there is one leader, that all nodes are members, and that they all
+ * apply a new entry.
+ */
 function leftovers(cluster: TestCluster): string | null {
   for (const name of cluster.names) {
     const leader = leaderOf(cluster);

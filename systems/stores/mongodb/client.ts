@@ -41,7 +41,7 @@ export function createClient(mongo: MongoClient, { w, readConcern, readPreferenc
     classified(documents.updateOne({ _id }, versioned(change), { upsert: true, writeConcern }));
   const read = async (key: string): Promise<Json> => {
     if (readPreference === 'primary' && readConcern === 'linearizable') return await find(key, readConcern);
-    // On a direct connection, the driver lets any member serve the read.
+    // Check the member's role first, because on a direct connection the driver lets any member serve the read.
     const hello = await admin({ hello: 1 });
     if (hello[readPreference === 'primary' ? 'isWritablePrimary' : 'secondary'] !== true)
       throw new Redirect(`not ${readPreference}`);
@@ -67,7 +67,8 @@ export function createClient(mongo: MongoClient, { w, readConcern, readPreferenc
         await session.commitTransaction();
         return results;
       } finally {
-        // This aborts an open transaction. Waiting for that could turn a definite failure into a timeout.
+        // Ending the session aborts an open transaction. Do not wait for it, or a definite failure could become a
+        // timeout.
         session.endSession().catch(() => {});
       }
     },

@@ -12,7 +12,7 @@ export function classifyError(error: unknown): unknown {
   if (!(error instanceof Error)) return error;
   // The driver selects a server before it sends the command.
   if (error.name === 'MongoServerSelectionError') return new Refused(error.message);
-  // A MongoWriteConcernError can have the same codes, although the node has applied the write.
+  // Check the name too: a MongoWriteConcernError can have the same codes, although the node has applied the write.
   const isRejection = error.name === 'MongoServerError' && 'code' in error && notPrimaryCodes.has(error.code);
   return isRejection ? new Redirect(error.message) : error;
 }

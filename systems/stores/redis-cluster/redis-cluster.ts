@@ -30,7 +30,7 @@ export const redisCluster: ServiceSystem = defineStore({
       `cluster-port ${busPort}`,
       `cluster-announce-ip ${host}`,
       'cluster-node-timeout 1500',
-      // Healthy shards keep serving while another one is down, and keep their replicas.
+      // Keep healthy shards serving while another shard is down, and keep replicas from migrating between shards.
       'cluster-require-full-coverage no',
       'cluster-migration-barrier 99',
     ];
@@ -51,7 +51,7 @@ export const redisCluster: ServiceSystem = defineStore({
   async client(address) {
     const server = await connect(address);
     const plain = operations(server, Number(address.options['wait']));
-    // An existing cluster may have more shards than there are tags.
+    // Tag keys only in clusters that the harness started. An existing cluster may have more shards than there are tags.
     const tag = (key: string): string => (isStartedByHarness(address) ? tagKey(key) : key);
     return {
       server,
@@ -71,7 +71,8 @@ export const redisCluster: ServiceSystem = defineStore({
   version: ({ server }) => readVersion(server),
   status: async ({ server }) => parseStatus(String(await server.cluster('NODES'))),
   async peek({ server, read }, key) {
-    // READONLY lets a replica serve its own shard. The commands are sent together, so that it affects no other read.
+    // READONLY lets a replica serve reads for its shard. The commands are pipelined, so that the mode affects no other
+    // read.
     const [, value] = await Promise.all([server.readonly(), read(key), server.readwrite()]);
     return value;
   },

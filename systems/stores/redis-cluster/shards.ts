@@ -9,8 +9,8 @@ const hashTags = ['b', 'c', 'a'];
 export const shardCount: number = hashTags.length;
 
 /**
- * Assigns numbered keys to the shards in turn. Without a tag, five keys would miss a shard in more than a third of all
- * runs.
+ * Assigns numbered keys to the shards round-robin. Without hash tags, five keys would leave a shard unused in more than
+ * a third of all runs.
  */
 export function tagKey(key: string): string {
   const number = /\d{1,9}$/.exec(key)?.[0];

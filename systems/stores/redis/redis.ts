@@ -15,7 +15,7 @@ export const redis: ServiceSystem = defineStore({
   summary: 'Redis with Sentinel: replication is asynchronous, so a failover may lose acknowledged writes.',
   packages: ['redis-server', 'redis-sentinel'],
   ports: { client: 6379, peer: sentinelPort },
-  // Otherwise the Sentinels might replace a primary that is still starting.
+  // Start the primary first. Otherwise the Sentinels might replace it while it is still starting.
   order: ['n1'],
   environment: configuration,
   command: ({ folder }) => serverAndSentinelCommand(folder),

@@ -43,7 +43,7 @@ export function configuration(me: StartedNode, all: readonly StoreNode[]): { rea
     `sentinel auth-pass main ${password}`,
     'sentinel down-after-milliseconds main 1000',
     'sentinel failover-timeout main 5000',
-    // Discovery takes up to ten seconds, during which no failover would be possible.
+    // List the replicas in advance. Discovery takes up to ten seconds, during which no failover would be possible.
     ...replicas.map(({ client }) => `sentinel known-replica main ${hostAndPort(client)}`),
     ...all
       .filter(({ name }) => name !== me.name)

@@ -17,9 +17,9 @@ interface LogAnalysis {
   readonly acknowledged: number;
   /** The number of acknowledged sends whose offset no poll returned. */
   readonly unpolled: number;
-  /** The longest time, in nanoseconds, for which a message had been known to exist when an empty poll missed it. */
+  /** The maximum lag in nanoseconds: how long a message had been known to exist when an empty poll missed it. */
   readonly maxLag: number;
-  /** A poll that shows that the nodes were still catching up toward the end of the final phase. */
+  /** A poll showing that the nodes were still catching up toward the end of the final phase. */
   readonly lateDelivery: Operation | undefined;
 }
 
@@ -30,7 +30,10 @@ export interface FinalPhase {
   readonly nodes: ReadonlySet<string | undefined>;
 }
 
-/** How long the final polls must have lasted for a message to count as unseen. Maelstrom's last just under 10 s. */
+/**
+ * How long the final polls must have lasted for a message to count as unseen. Maelstrom's final polls last just under
+ * 10 s.
+ */
 const minFinalWait = seconds(9);
 /** A message that first appears this far into the final phase shows that the nodes have a backlog. */
 const lateAfter = seconds(10);
@@ -115,7 +118,7 @@ const anomaly = (
   others: others.filter((other) => other !== offending),
 });
 
-/** Checks that a message comes from a send that may have succeeded, and has one offset. */
+/** Checks that a message comes from a send that may have succeeded, and that it appears at only one offset. */
 function checkMessage(log: Log, same: readonly [Entry, ...Entry[]]): readonly PropertyViolation[] {
   const [first] = same;
   const send = log.sends.get(first.message);
@@ -207,8 +210,8 @@ function findSkips(log: Log, hasFinalPhase: boolean): readonly PropertyViolation
 }
 
 /**
- * Finds listed offsets from which a consumer would miss a message that no client has committed. Programs variously
- * list the last processed offset, the next one, or a default such as 0. All of these are accepted.
+ * Finds listed committed offsets that would make a consumer skip an uncommitted message. Programs variously list the
+ * last processed offset, the next one, or a default such as 0. All of these are accepted.
  */
 function findUncommittedOffsets(log: Log): readonly PropertyViolation[] {
   let [committed, count] = [-Infinity, 0];
@@ -245,7 +248,7 @@ function findUnseen(log: Log, unpolled: readonly Entry[], final: FinalPhase): re
     });
 }
 
-/** Finds a late poll that was the first to return a message which an earlier final poll had not found. */
+/** Finds a late poll that delivered a message for the first time, after an earlier final poll had missed it. */
 function findLateDelivery(log: Log, { startedAt }: FinalPhase): Operation | undefined {
   const empty = log.polls.filter(({ operation, isEmpty }) => isEmpty && operation.invokedAt >= startedAt);
   return [...log.deliveries].find(

@@ -26,7 +26,7 @@ export interface Consumer {
 
 export const newConsumer: Consumer = { positions: new Map(), commit: null };
 
-/** The input maps each key to null, so that all calls on several keys have an object with those keys. */
+/** The input maps each key to null, so that every multi-key call has an object with those keys as its input. */
 export const listCall = (keys: readonly string[]): Call => ({
   f: 'list_committed_offsets',
   key: noKey,

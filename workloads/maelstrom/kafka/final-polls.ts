@@ -20,7 +20,10 @@ import {
 /** Maelstrom waits for 10 s and then polls for 10 s. */
 const timeout = seconds(20);
 const backoff = milliseconds(200);
-/** A reader takes one key at a time, or `maxBatchSize` keys after a poll this fast, so that polls do not time out. */
+/**
+ * After a poll faster than this, a reader takes `maxBatchSize` keys at once. Otherwise it takes one, so that polls do
+ * not time out.
+ */
 const fastPoll = milliseconds(50);
 const maxBatchSize = 8;
 

@@ -6,7 +6,7 @@ import type { Call } from '../../../src/protocol/client.ts';
 import { type Consumer, advanceConsumer, listCall, newConsumer, pollCall } from './consumer.ts';
 
 const sendFraction = 0.5;
-/** The probability of the first active key, so that sends and polls meet even at low rates. */
+/** The probability of choosing the first active key. A hot key makes sends and polls overlap even at low rates. */
 const hotFraction = 0.5;
 /** The probability that a consumer takes new keys instead of polling. */
 const assignFraction = 1 / 8;

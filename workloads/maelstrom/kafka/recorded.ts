@@ -11,7 +11,7 @@ import { listCall } from './consumer.ts';
 interface Client {
   /** Null if the position is unknown. */
   positions: Map<string, number | null>;
-  /** Whether the last poll has not succeeded. If only its commit failed, the client has advanced all the same. */
+  /** Whether the last poll did not succeed. If only its commit failed, the client's position has still advanced. */
   hasFailedPoll: boolean;
 }
 

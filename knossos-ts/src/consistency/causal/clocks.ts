@@ -90,7 +90,7 @@ class ClockBuilder {
     this.#chain = new Int32Array(index.vertices).fill(-1);
     this.#position = new Int32Array(index.vertices);
     this.#latest = new Int32Array(index.sessionStart.length).fill(-1);
-    // Estimate the number of chains. A session always starts a new chain if its first operation writes without reading.
+    // Estimate the number of chains: a session always starts a new chain if its first operation is a blind write.
     const initialChains = index.sessionStart.reduce(
       (count, first) => count + (index.writes[first] === 1 && index.source[first] === nothing ? 1 : 0),
       0,

@@ -65,9 +65,8 @@ function deriveSessionEdges(index: HistoryIndex, session: number, watch: Watch):
 }
 
 /**
- * Compares two consecutive reads of a key. Where one read lacks an element that the other returned, adds an edge from
- * the read that lacks the element to the element's append. If the second list extends the first, an edge to the first
- * new element is enough.
+ * Compares two consecutive reads of a key. If only one read returned an element, adds an edge from the other read to
+ * that element's append. If the second list extends the first, an edge to the first new element is enough.
  */
 function addDifferenceEdges(index: HistoryIndex, first: number, second: number, edges: DerivedEdges): void {
   const { source, versions, operations } = index;

@@ -124,8 +124,8 @@ export class View {
     const columns = this.#base.columnsOf(of);
     const row = (read - this.#first) * this.#columns;
     const rowBefore = (before - this.#first) * this.#columns;
-    // Never skip the column that contains `before`. If `before` is a cas, it is also a write that precedes this read,
-    // and the scan of `before` left that write out.
+    // Never skip the column that contains `before`. If `before` is a cas, its write precedes this read and was not
+    // covered by the scan of `before`.
     const columnBefore = before < 0 ? nothing : this.#base.columnOf(before);
     for (let number = 0; number < columns.length; number++) {
       const column = columns[number] as number;
@@ -238,10 +238,7 @@ export interface BaseOrder {
   columnsOf(key: number): Int32Array;
   /** Merges the clock of a write into a row. Returns true if the row changed. */
   join(rows: Int32Array, at: number, write: number): boolean;
-  /**
-   * Counts the writes in `column` that precede or equal `write`. The count is the entry for `column` in the clock of
-   * `write`.
-   */
+  /** Returns the number of writes in `column` that precede or equal `write`, as recorded in the clock of `write`. */
   before(write: number, column: number): number;
   /** Whether writes in other columns may precede `write`. False means that none does. */
   hasForeignPredecessors(write: number): boolean;

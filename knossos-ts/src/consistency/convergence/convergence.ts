@@ -39,8 +39,8 @@ export interface ConvergenceOptions {
   /** Replicas that must have been read for every key. Default: all replicas that occur in the peeks. */
   readonly replicas?: readonly string[];
   /**
-   * Whether the replica ended without holding the key, as a cache may. Its earlier peeks of that key are ignored, and it
-   * need not have been read for it. Default: every replica holds every key.
+   * Whether the replica does not hold the key at the end of the run, as may happen in a cache. If so, its peeks of that
+   * key are ignored, and none are required. Default: every replica holds every key.
    */
   readonly abstains?: (replica: string, key: Value) => boolean;
   /**
@@ -259,10 +259,10 @@ function settledAt(peeks: readonly Peek[], agreed: ReadonlyMap<ValueKey, Value>)
 const producedKey = (write: Operation): ValueKey => valueKey(producedBy(write) as Value);
 
 /**
- * Finds lost writes. An acknowledged write is lost if its value is not the final value and nothing could have
- * overwritten it, meaning that no other write completed after it started and no cas observed its value. An append is
- * lost if it is missing from the final list. If several concurrent writes could have overwritten each other but the
- * final value is older than all of them, the write that returned last counts as lost.
+ * Finds lost writes. An acknowledged write is lost if its value is not final and nothing could have overwritten it: no
+ * other write completed after it started, and no cas observed its value. Concurrent writes may have overwritten each
+ * other, but if the final value is older than all of them, the last to return counts as lost. An append is lost if it
+ * is missing from the final list.
  */
 function lostWrites(writes: Writes, final: Value): Operation[] {
   const surviving = new Set(toElements(final, writes).map(valueKey));
@@ -325,8 +325,7 @@ export class CatchingUp {
 
   /**
    * Whether the replica reached a new value in the last quarter of the observation period. The period ends at the
-   * latest peek instead of the current time. This way the checker gets the same result as the code that decided to stop
-   * observing.
+   * latest peek, not at the current time, so that the checker agrees with the code that decided when to stop polling.
    */
   includes(replica: string): boolean {
     const watched = this.#replicas.get(replica);

@@ -72,9 +72,9 @@ function staleSentence(edge: Edge, cycle: readonly Edge[], byId: OperationsById)
 }
 
 /**
- * Returns the innermost edge in a chain of nested `seen-before-source` edges, where each edge depends only on the next.
- * Such a chain arises from cas operations: a write is ordered before a cas only because the write precedes a read of
- * the value that the cas wrote.
+ * Returns the innermost edge in a chain of nested `seen-before-source` edges, each of which depends only on the next.
+ * Cas operations produce such chains: a write is ordered before a cas only because it precedes a read of the cas's new
+ * value.
  */
 function throughSwaps(edge: Edge): Edge {
   let last = edge;

@@ -232,8 +232,8 @@ export interface Draft {
   readonly observed: Value | undefined;
   readonly produced: Value | undefined;
   /**
-   * A value that the register did not hold. Set only for a failed cas that did not report the current value, and equal
-   * to the value that the cas expected.
+   * For a failed cas that did not report the current value: the expected value, which the register did not hold.
+   * Undefined for other operations.
    */
   readonly absent: Value | undefined;
 }

@@ -1,7 +1,6 @@
 /**
- * Finds two cas operations that both replaced the value of the same write. Sequential consistency forbids this. Weaker
- * models allow it until some process sees both results. Their checks then report a later cycle, which obscures the
- * original cause.
+ * Finds two cas operations that both replaced the value of the same write, which sequential consistency forbids. Weaker
+ * models allow this until some process sees both results, so their checks report a later cycle that obscures the cause.
  */
 import type { Operation } from '../../history/operation.ts';
 import { buildCounterexample } from '../evidence/counterexample.ts';

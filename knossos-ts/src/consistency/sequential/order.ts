@@ -12,8 +12,8 @@ import type { Absence, HistoryIndex } from '../index/history-index.ts';
 export function isLegalOrder(order: readonly Operation[], history: readonly Operation[], initial: Value): boolean {
   const required = history.reduce((count, { type }) => count + (type === 'ok' ? 1 : 0), 0);
   const last = new Map<number, number>();
-  // Decide this from the whole history. A read that returns a list is not enough, because a register can hold a list
-  // too.
+  // Detect lists from the whole history. One read that returns a list proves nothing, because a register can hold a
+  // list too.
   const areLists = isListHistory(history);
   const values = new Map<ValueKey, Value>();
   const lists = new Map<ValueKey, Value[]>();

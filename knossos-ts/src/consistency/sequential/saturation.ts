@@ -114,8 +114,8 @@ class Saturation {
     let read = 0;
     let own = 0;
     const visit = (write: number): void => {
-      // `own` is never the initial value, because the loop below skips such reads. They already have an edge to every
-      // write to their key, so a preceding write forms a cycle without a further edge.
+      // `own` is never the initial value, because the loop below skips reads of it. Such a read already has an edge to
+      // every write to its key, so any write that precedes the read already closes a cycle.
       if (!isBefore(this.#clocks, write, own)) this.#add(write, own, read, 'seen-before-source');
     };
     for (read = 0; read < source.length; read++) {

@@ -182,8 +182,7 @@ export class Conflicts {
 
   /**
    * Yields the operations that block the write `blocked` because they have yet to read the key's current value. If
-   * `blocked` could instead have come before the write of that value, each blocker includes that ordering as its
-   * resolution.
+   * `blocked` could be moved before the write of that value, each blocker carries that ordering as its resolution.
    */
   *#readersBefore(partial: PartialOrder, blocked: number): Generator<Blocker, undefined> {
     const { key, source, operations } = this.#index;

@@ -21,8 +21,8 @@ interface Stale {
   /** A write that precedes the read and follows the read's source. */
   readonly newer: number;
   /**
-   * The newest write from the source's session that the reading process had observed before writing `newer`. Set only
-   * if the stale value was written by another process.
+   * Set only if another process wrote the stale value. The newest write by that process that the reader had observed
+   * before writing `newer`.
    */
   readonly observed: number | undefined;
 }
@@ -61,7 +61,7 @@ export function checkReadYourWrites(index: HistoryIndex): Outcome {
 export function checkMonotonicReads(index: HistoryIndex): Outcome {
   const { sessionStart, key, source, session } = index;
   for (let of = 0; of + 1 < sessionStart.length; of++) {
-    /** For each key, the read in which the process first observed the value that it saw most recently. */
+    /** For each key, the read in which the process first observed its most recently seen value. */
     const last = new Map<number, number>();
     /** For each key, the newest write that the process has observed from each session. */
     const seen = new Map<number, Map<number, number>>();

@@ -15,7 +15,7 @@ export interface Certificate {
   readonly operations: readonly number[];
   /** The cas operations at which a chain was cut off. They are treated as plain writes. */
   readonly cut: readonly number[];
-  /** The offending operation. Among the proof's operations that observed a value, it is the last to return. */
+  /** The offending operation: the last to return among the proof's operations that observed a value. */
   readonly offender: number;
   /**
    * The central operations of the proof, by kind of violation:
@@ -167,7 +167,7 @@ const isCalledAfter = ({ log }: ChainZone, operation: number, position: number):
 
 /**
  * Builds the proof for two blocks that would each have to precede the other. The proof needs two operations from each
- * block: one that returned before a call in the other block, and one that was called after a return there.
+ * block: one that returned before a call in the other block, and one that was called after a return in the other block.
  */
 function overlap(zone: ChainZone, kind: RegisterViolation['kind'], one: number, other: number): Proof {
   const { log, zones } = zone;
@@ -195,9 +195,8 @@ function overlap(zone: ChainZone, kind: RegisterViolation['kind'], one: number, 
 }
 
 /**
- * Returns the shortest evidence that an indeterminate operation took effect. The evidence is a sequence of operations
- * that ends with a completed operation. The first observed the value that `operation` wrote, and each of the others
- * observed the value that its predecessor wrote. Returns an empty list if `operation` itself completed.
+ * Returns the shortest evidence that an indeterminate operation took effect: a reads-from chain that starts at an
+ * observer of `operation` and ends with a completed operation. Returns an empty list if `operation` itself completed.
  */
 function causeOf(zone: ChainZone, operation: number): number[] {
   const { log } = zone;

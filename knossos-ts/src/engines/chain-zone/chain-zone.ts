@@ -50,7 +50,10 @@ export class ChainZone {
   readonly zones: Zones = new Zones();
   /** The operations and values that are ignored because values are not unique. */
   ambiguity: Ambiguity | undefined;
-  /** The number of effective operations in the blocks so far. Any that remain at the end imply a cas cycle. */
+  /**
+   * The number of effective operations in the blocks walked so far. An effective operation that ends up in no block
+   * implies a cas cycle.
+   */
   #covered = 0;
   #effectiveCount = 0;
   #violation: RegisterViolation | undefined;
@@ -252,8 +255,8 @@ export type RegisterViolation =
   /** Several cas operations depend on each other in a cycle. */
   | { readonly kind: 'cas-cycle' }
   /**
-   * An operation returned before one of its predecessors in the cas chain was called. That operation is the writer of
-   * `value` if `isWriter` is set, and a read of `value` otherwise.
+   * An operation returned before one of its predecessors in the cas chain was called. The operation that returned is
+   * the writer of `value` if `isWriter` is set, and a read of `value` otherwise.
    */
   | { readonly kind: 'order'; readonly value: number; readonly isWriter: boolean }
   /** Two blocks, identified by their first values, conflict: each would have to precede the other. */

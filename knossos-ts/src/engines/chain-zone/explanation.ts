@@ -120,8 +120,8 @@ function codesAt({ operations: { observed, produced } }: RegisterSlice, indices:
 /** Returns all operations on the certificate's values, including failed attempts to write them. */
 function related(slice: RegisterSlice, resolved: ResolvedCertificate, codes: IntTable): Operation[] {
   const { observed, produced } = slice.operations;
-  // If the proof contains a failed cas and a write of the value that the cas expected, return all operations of the
-  // register. Any of them may have overwritten that value, which would explain the failure.
+  // If the proof contains a failed cas and a write of its expected value, return all operations on the register. Any of
+  // them may have overwritten that value, which would explain the failure.
   const all = resolved.operations.some((operation) => {
     const expected = refusal(operation) === undefined ? undefined : expectedValue(operation);
     return expected !== undefined && resolved.operations.some((other) => writesValue(other, expected));
@@ -146,10 +146,7 @@ const observedCodes = (
   return seen.filter((value) => value !== undefined).map(codeOf);
 };
 
-/**
- * Whether every operation that may have written one of `values` before the offending operation returned is part of the
- * proof.
- */
+/** Whether the proof includes all possible writers of `values`, up to the return of the offending operation. */
 function hasNoOtherWriters(slice: RegisterSlice, { indices, end }: ProofLocation, values: readonly number[]): boolean {
   const { operations, from, to } = slice;
   const { produced, kind, called, returned } = operations;

@@ -49,9 +49,8 @@ export class FirstViolation implements Violation {
     if (this.#undecidedEnd !== undefined) this.#searched = yield* this.#searchUntil(this.#undecidedEnd);
     if (this.#searched !== undefined) return;
     if (this.#proof.operations.includes(offender)) this.#proof = { ...this.#proof, offender };
-    // The proof does not contain the offending operation, so a different explanation is needed. This happens when the
-    // offending operation is a failed cas, and another operation had already observed the value that the cas tried to
-    // write.
+    // The proof does not contain the offending operation, so build a different explanation. This happens if the
+    // offending operation is a failed cas whose new value another operation had already observed.
     else this.#searched = yield* explainFirst(...this.#operations(), this.#object(offender));
   }
 
@@ -130,8 +129,8 @@ export class LogPrefixes {
   }
 
   /**
-   * Returns a number that identifies the prefix that ends with the return of `operation`. This number is called the end
-   * of the prefix, and it is larger for later returns.
+   * Returns the end of the prefix in which `operation` is the last to return. An end is a number that identifies a
+   * prefix, and is larger for later returns.
    */
   endOf(operation: number): number {
     const { operations, from } = this.#slice;
@@ -139,9 +138,9 @@ export class LogPrefixes {
   }
 
   /**
-   * Returns the end of a prefix that is certain to contain the violation whose offending operation is `offender`. The
-   * prefix may extend past the return of `offender`. The reason is that the proof may assume that a concurrent
-   * operation had no effect, which is known only once that operation returns.
+   * Returns the end of a prefix that is certain to contain the violation by `offender`. The prefix may extend past the
+   * return of `offender`, because the proof may assume that a concurrent operation had no effect, which is known only
+   * once that operation returns.
    */
   endOfProof(offender: number): number {
     const { operations, from } = this.#slice;

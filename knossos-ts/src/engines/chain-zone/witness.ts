@@ -156,8 +156,8 @@ function statesOf(
 }
 
 /**
- * Returns a function that maps a history position to the last gap that still precedes every operation called after that
- * position.
+ * Returns a function that maps a history position to the gap just before the witness's first operation that was called
+ * after that position.
  */
 function earliestGapByCall({ log }: ChainZone, witness: Int32Array): (position: number) => number {
   const byCall = rankedBy(witness, (operation) => log.called[operation] as number);

@@ -72,8 +72,8 @@ export class BreadthFirst implements Search {
       if (next >= 0) this.#next.push(next);
       return;
     }
-    // The intermediate configurations of an expansion must not be compared for dominance with the configurations that
-    // arrived at this event, so they get a level of their own.
+    // Give the expansion's intermediate configurations their own level, so that they are not compared for dominance
+    // with the configurations that arrived at this event.
     this.#expansion = new Expansion(moves, event, levelOf(event) + 1, configuration, this.#marks);
   }
 

@@ -17,8 +17,8 @@ export const none = 0;
 export const later = -1;
 
 /**
- * Flags for `#marks`. `owed` means that the search has tried an operation with this effect that must be linearized.
- * `free` means that it has tried an operation with this effect that may be skipped (rule R6).
+ * Flags for `#marks`, which record that the search has tried an operation with a given effect: `owed` if that operation
+ * must be linearized, and `free` if it may be skipped (rule R6).
  */
 const owed = 1;
 const free = 2;
@@ -92,8 +92,8 @@ export class Expansion {
   }
 
   /**
-   * Whether any remaining mutator may produce a state in which the returning operation is legal. Single mutators are
-   * enough to check: if mutators overwrite the state, a sequence ends in the state of its last mutator. Without this
+   * Whether any remaining mutator may produce a state in which the returning operation is legal. Checking single
+   * mutators is enough: if mutators overwrite the state, the last one in a sequence determines the result. Without this
    * check, a stale read would make the search try every subset of the pending operations.
    */
   #canBeEnabled(): boolean {

@@ -12,7 +12,10 @@ import { buildPlan, type Plan } from './plan.ts';
 import { States } from './states.ts';
 import { UsedClasses } from './used-classes.ts';
 
-/** Returns the data type with hints for each function, which no transition in `states` contradicts. */
+/**
+ * Returns the data type with inferred hints for each function. The hints are consistent with every transition in
+ * `states`.
+ */
 export function inferHints(dataType: DataType<unknown>, { effects }: Plan, states: States): DataType<unknown> {
   const [mutating, rejected, dependent] = [new Set<string>(), new Set<string>(), new Set<string>()];
   const results = new Map<number, number>();

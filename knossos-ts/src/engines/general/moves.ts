@@ -59,7 +59,7 @@ export class Moves {
     this.used = used;
     this.timeline = new Timeline(plan);
     const { total } = this.timeline;
-    // At the start of a window, every pending mutator is free. Otherwise it takes a blind operation to free one.
+    // At the start of a window, every pending mutator is free. Otherwise only a blind operation can free a mutator.
     const freeable = isWindow ? total.map(() => -1) : plan.blind.includes(1) ? total : total.map(() => 0);
     this.configurations = new Configurations(plan.widths, freeable, used, this.meter);
     this.from = this.configurations.blank();

@@ -22,7 +22,10 @@ const initialBudget = { atLeast: 100_000, perReturn: 60 };
 
 const workPerTurn = 50_000;
 
-/** The search with inferred hints is the most likely to find an order, so it gets one long turn. */
+/**
+ * The work for the one long turn that the search with inferred hints gets, because that search is the most likely to
+ * find an order.
+ */
 const longHintedTurn = 2_000_000;
 
 type Turn = 'hinted' | 'windows' | 'breadth' | 'depth';
@@ -109,7 +112,8 @@ export class PortfolioSearch implements Search {
 
   #nextTurn(): void {
     this.#turn = turnAfter[this.#turn];
-    // Every strategy gets a short turn before the long one, in case it decides the history quickly.
+    // The long turn is the hinted search's second. Every strategy gets a short turn first, in case it decides the
+    // history quickly.
     this.#left = this.#turn === 'hinted' && ++this.#hintedTurns === 2 ? longHintedTurn : workPerTurn;
   }
 
@@ -134,7 +138,7 @@ export class PortfolioSearch implements Search {
     return this.#speculative?.order?.slice() ?? this.#further.order(work);
   }
 
-  /** Whichever of the depth-first and breadth-first searches has passed more events. */
+  /** The search that has passed more events: depth-first or breadth-first. */
   get #further(): DepthFirst | BreadthFirst {
     const [depth, breadth] = [this.#depth, this.#breadth];
     return breadth !== undefined && breadth.reached.events > depth.reached.events ? breadth : depth;

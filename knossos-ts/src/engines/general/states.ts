@@ -66,7 +66,7 @@ export class States {
     return this.after(state, effect) >= 0;
   }
 
-  /** Whether no operation reads this state or a state derived from it. A blind operation starts a new derivation. */
+  /** Whether no operation reads this state, or any state that follows from it before the next blind operation. */
   isUnread(state: number): boolean {
     return this.#lookahead?.isUnread?.(this.#states[state]) === true;
   }

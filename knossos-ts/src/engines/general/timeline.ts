@@ -79,8 +79,8 @@ export class Timeline {
     const { mutators } = this;
     const returns = returnOf[operation] as number;
     let at = this.pending++;
-    // An operation that is restored by backtracking returns first, so it belongs at the front. A newly called operation
-    // usually belongs at the end.
+    // An operation restored by backtracking returns before all other pending operations, so it belongs at the front. A
+    // newly called operation usually belongs at the end.
     if (at > 0 && returns < (returnOf[mutators[0] as number] as number)) {
       mutators.copyWithin(1, 0, at);
       at = 0;

@@ -72,8 +72,8 @@ export class Choices {
   }
 
   /**
-   * Whether linearizing `operation` before the returning operation can help. A write whose value no operation needs
-   * does not help, because that write can still be hidden later.
+   * Whether it can help to linearize `operation` before the returning operation. It cannot if `operation` writes a
+   * value that no operation needs, because such a write can still be hidden later.
    */
   #isUseful(operation: number, wanted: number): boolean {
     const { log, value } = this.#linearization;

@@ -80,8 +80,8 @@ export class GreedySearch {
   }
 
   /**
-   * The operation at whose return the search got stuck on its furthest attempt, or `absent` if it never got stuck. The
-   * operations that returned earlier have a legal order. Only meaningful after `find` has returned false.
+   * The operation whose return is the furthest point at which the search got stuck, or `absent` if it never got stuck.
+   * The operations that returned earlier have a legal order. Only meaningful after `find` has returned false.
    */
   get stuckAt(): number {
     return this.#stuck === 0 ? absent : (this.#events.events[this.#stuck] as number) >> 1;

@@ -87,8 +87,8 @@ export class ListPrefixes {
   }
 
   /**
-   * Returns a number that identifies the prefix that ends with the return of `members[index]`. This number is called
-   * the end of the prefix, and it is larger for later returns.
+   * Returns the end of the prefix in which `members[index]` is the last to return. An end is a number that identifies a
+   * prefix, and is larger for later returns.
    */
   endOf(index: number): number {
     const { returned, members } = this.#history;

@@ -23,7 +23,7 @@ export interface Shortage {
 }
 
 export interface Change {
-  /** An operation that left the register with another value. */
+  /** An operation after which the register held a different value. */
   readonly before: Operation;
   /** An operation that was called after `before` returned, and observed the value. */
   readonly after: Operation;
@@ -54,11 +54,15 @@ export const lastObserver = ({ changes }: Shortage): Operation => (changes.at(-1
 
 const keyOf = (value: Value | undefined): ValueKey | undefined => (value === undefined ? undefined : valueKey(value));
 
-/** Returns the changes to each value. No change contains another, so they are sorted by both start and end. */
+/**
+ * Returns the changes to each value. No change's interval contains another's, so the changes are sorted by both start
+ * and end.
+ */
 function* findChanges(history: readonly Operation[]): Generator<void, ReadonlyMap<ValueKey, readonly Change[]>> {
   const returns = completed(history);
   const changes = new Map<ValueKey, Change[]>();
-  // The operation that was called last among those that have returned, and the last one that left a different value.
+  // Of the operations that have returned, `latest` was called last, and `other` was called last among those that left a
+  // different value than `latest`.
   let latest: Operation | undefined;
   let other: Operation | undefined;
   let latestValue: ValueKey | undefined;
@@ -93,7 +97,10 @@ interface Chain {
   readonly deficit: number;
 }
 
-/** The number of recent chains to extend besides the best one. They may share writes with the next change. */
+/**
+ * How many recent chains to try extending, besides the best chain. A recent chain may share writes with the next
+ * change.
+ */
 const recentChains = 4;
 
 /** Selects disjoint changes to one value that outnumber the writes that overlap them. */
@@ -103,7 +110,8 @@ function* selectChanges(
 ): Generator<void, Shortage | undefined> {
   const chains: Chain[] = [];
   let overlapping: Operation[] = [];
-  // The chain with the largest deficit among the first `ended`, which end before the current change starts.
+  // The chain with the largest deficit among the first `ended` chains, all of which end before the current change
+  // starts.
   let best: Chain | undefined;
   let [ended, called, indeterminate] = [0, 0, 0];
   for (const change of changes) {

@@ -129,7 +129,7 @@ function findHolder(
   subject: Operation,
 ): Operation | undefined {
   const released = new Map(releases.filter(mayHaveHappened).map(({ process, called }) => [process, called]));
-  // If processes release the lock for each other, several acquires remain open, and the holder is unknown.
+  // If one process releases a lock that another acquired, several acquires remain unmatched, and the holder is unknown.
   const open = acquires.filter(({ process, called }) => (released.get(process) ?? -1) < called);
   const [holder] = open;
   return open.length === 1 && holder?.process !== subject.process ? holder : undefined;

@@ -42,8 +42,8 @@ export function findQueueViolation(
   const passages = passagesOf(listInflows(traffic, initial), indeterminate);
   const empties = certain.filter((one) => foundEmpty(one) && suspected(one));
   const violation = (isOrdered ? findReordering(passages, suspected) : undefined) ?? findFalseEmpty(passages, empties);
-  // The proof may need later results: an indeterminate dequeue may have removed any value, and only a later dequeue
-  // that returns the value rules this out.
+  // The proof may need later results. An indeterminate dequeue may have removed any value, unless a later dequeue
+  // returns that value.
   return violation && { ...violation, needsLaterResults: true };
 }
 
@@ -128,8 +128,8 @@ function findDuplicate(
 const formatTimes = (times: number): string => (times === 1 ? 'once' : times === 2 ? 'twice' : `${count(times)} times`);
 
 /**
- * Detects a value that was dequeued before an older value. For each dequeued value, only one older value needs
- * checking: the last to leave among those that were definitely enqueued before it.
+ * Detects a value that was dequeued before an older value. Each dequeued value is compared with only one other: of the
+ * values that were definitely enqueued before it, the last to leave.
  */
 function findReordering({ all, untaken }: Passages, suspected: Suspected): DirectViolation | undefined {
   const late = all.filter(({ rank }) => rank < 0).toSorted((one, other) => one.inCalled - other.inCalled);
@@ -202,8 +202,8 @@ function findCover({ called, returned }: Operation, { all, untaken }: Passages):
       if (slowest === undefined || (all[next] as Passage).outCalled > slowest.outCalled) slowest = all[next];
     }
     if (slowest === undefined) break;
-    // Several values that no dequeue returned may stay in the queue until the call ends. Pick the oldest of them,
-    // because it has the shortest explanation.
+    // Several values that were never dequeued may stay in the queue until the call ends. Pick the oldest, because it
+    // has the shortest explanation.
     cover.push(slowest.rank >= 0 && slowest.outCalled > returned ? (enough ?? slowest) : slowest);
     moment = slowest.outCalled;
   }

@@ -14,7 +14,10 @@ export interface DirectViolation {
   readonly subject: Operation;
   /** Whether the proof may depend on results that arrived after the subject returned. Default: false. */
   readonly needsLaterResults?: boolean;
-  /** Set if the violation became certain only when a later operation returned. This is that operation. */
+  /**
+   * Set if the violation became certain only after `subject` returned: the later operation whose return made it
+   * certain.
+   */
   readonly since?: Operation;
 }
 

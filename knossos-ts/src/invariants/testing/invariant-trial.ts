@@ -39,7 +39,7 @@ const total = (numbers: readonly number[]): number => numbers.reduce((sum, one) 
 const isBefore = (one: Call, other: Call): boolean => one.type === 'ok' && one.end < other.start;
 const mayReach = (update: Call, read: Call): boolean => update.type !== 'fail' && !isBefore(read, update);
 
-/** Returns the reads that are flagged as final, unless an update that may have taken effect started later. */
+/** Returns the reads that are flagged as final and started after every update that may have taken effect. */
 const finalOf = (reads: readonly Call[], updates: readonly Call[]): readonly Call[] =>
   reads.filter((read) => read.isFinal && updates.every(({ type, start }) => type === 'fail' || start < read.start));
 

@@ -87,7 +87,7 @@ export function describeListFinding(
   }
 }
 
-/** Describes the position at which two of these transactions' reads of the key diverge. */
+/** Describes where two reads of the key by these transactions diverge. */
 function describeFork(operations: readonly Operation[], key: Value): string {
   const lists = operations.flatMap((operation) => listsRead(operation, key));
   const longest = lists.reduce((one, other) => (other.length > one.length ? other : one), []);

@@ -65,8 +65,8 @@ export function judgeLevels(
   if (isAcyclic(graph, strictestRules(known))) return { levels: levelsBy(({ base }) => base < floor), cycles: [] };
   const verdicts: LevelVerdict[][] = [];
   const cycles: LevelCycle[] = [];
-  // Only the first search for suspects visits all transactions. That search follows every kind of edge, so its result
-  // includes the suspects of every level, and later searches can be restricted to that result.
+  // Only the first search for suspects visits all transactions. It follows every kind of edge, so it finds the suspects
+  // of all levels, and later searches are restricted to those suspects.
   let widest: readonly number[] | undefined;
   const suspectsIn = (order: number): Selection =>
     findSuspects(
@@ -95,9 +95,9 @@ export function judgeLevels(
       const steps = findShortestCycle(graph, rules, among);
       const found = steps === undefined ? findWriteConflictCycle(graph, rules, among) : { steps };
       if (found !== undefined) cycles.push({ level: levelAt({ form, base }), ...found });
-      // A history can violate snapshot isolation without containing a cycle that shows it. This happens if only the
-      // combination of several keys' version orders is impossible. In that case, report a cycle that violates
-      // serializability instead.
+      // A history can violate snapshot isolation without any single cycle that shows the violation: each key's version
+      // order may be possible alone, but not in combination. In that case, report a cycle that violates serializability
+      // instead.
       const skew =
         found === undefined && isSnapshot
           ? findShortestCycle(graph, { ...rules, isSnapshot: false }, among)
@@ -152,7 +152,10 @@ function findWriteConflictCycle(graph: VersionGraph, rules: Rules, among: Select
   return undefined;
 }
 
-/** Returns the shortest path from `from` to `to` that would close a cycle if `to` had written the key before `from`. */
+/**
+ * Assumes that `to` wrote the key before `from`, and returns the shortest path from `from` to `to` that closes a cycle
+ * with that ww edge.
+ */
 function pathBetween(
   graph: VersionGraph,
   rules: Rules,

@@ -75,8 +75,8 @@ export function knownHistory(
 }
 
 /**
- * Counts the transactions invoked at or before `position`. The search starts at transaction `from`, which must be one
- * of them.
+ * Counts the transactions invoked at or before `position`. The search starts at transaction `from`, which must have
+ * been invoked by then.
  */
 export function countInvokedBy(called: Int32Array, position: number, from: number): number {
   let step = 1;

@@ -126,8 +126,8 @@ const widthPerInstant = 34;
 const endpoints = (spans: readonly Span[]): readonly number[] => spans.flatMap(({ from, to }) => [from, to]);
 
 /**
- * Returns the instants that the axis must keep apart. Role changes count only if all of them fit, because some nodes
- * change roles constantly.
+ * Returns the instants that the axis must keep apart. Role changes are included only if all of them fit, because some
+ * nodes change roles constantly.
  */
 function axisInstants({ faults }: Scene, items: readonly Item[], maxWidth: number): readonly number[] {
   const all = new Set(endpoints([...faults, ...items]));

@@ -20,8 +20,8 @@ const exponents = [1, 0.7, 0.5, 0.35] as const;
 const minGap = 14;
 const quietFraction = 0.12;
 /**
- * An interval is drawn as an axis break if its scale, in pixels per second, is this many times smaller than that of a
- * wide interval. An interval is wide if it takes at least `wideFraction` of the axis.
+ * An interval is drawn as an axis break if it is compressed this many times more than a wide interval, in pixels per
+ * second. A wide interval takes at least `wideFraction` of the axis.
  */
 const breakRatio = 4;
 const wideFraction = 0.1;

@@ -27,7 +27,7 @@ export function paintLaneHeads(
     .map(({ period }) => period);
   const skewed = lanes.filter(({ clock }) => clock !== '').length;
   const length = columns.laneWidth / charWidth;
-  // The offsets of narrow lanes alternate between two lines, so that they do not overlap.
+  // In narrow lanes, the clock offsets alternate between two lines, so that they do not overlap.
   const clockLines = Math.min(skewed, length < 10 ? 2 : 1);
   const byzantineLine = 3 + clockLines;
   const extraLines = clockLines + Number(lanes.some(({ isByzantine }) => isByzantine === true));

@@ -100,8 +100,8 @@ export interface PlacedRow extends MeasuredRow {
 export const margin = 12;
 
 /**
- * Places the rows at a zoom factor. Where rows are too close for all of their text, it prefers the failure, then the
- * rows of the `selected` sentence, then faults, then the story.
+ * Places the rows at a zoom factor. If rows are too close for all to show text, the priority is: the failure, the rows
+ * of the `selected` sentence, faults, and the rest of the story.
  */
 export function placeRows(
   measured: readonly MeasuredRow[],

@@ -107,7 +107,7 @@ class MessagesView {
     });
   }
 
-  /** Performs the action of a key, and returns whether it has one. */
+  /** Performs the action bound to a key. Returns false if the key has no action. */
   #press(key: string): boolean {
     const viewport = this.#viewport;
     const action = new Map([
@@ -171,7 +171,8 @@ class MessagesView {
       this.#setFilter({ hiddenTypes: new Set([...this.#filter.hiddenTypes].filter((type) => !own.has(type))) });
     }
     this.#viewport.select(sentence, shouldMove);
-    // Next to the diagram, the story scrolls by itself. Below the diagram this has no effect, so the page stays put.
+    // Scroll the sentence into view within the story pane. If the story is below the diagram, the pane does not scroll,
+    // and the page stays put.
     const [story, button] = [
       this.#root.querySelector('.story'),
       this.#root.querySelector(`[data-sentence="${sentence}"]`),

@@ -90,7 +90,10 @@ export class Painter {
     return selected === null ? '' : sentences.includes(selected) ? 'chosen' : 'faded';
   }
 
-  /** Shades the duration of each fault, and its nodes more strongly. The shades are opaque, so overlaps do not darken. */
+  /**
+   * Shades the duration of each fault, with a stronger shade on the affected nodes. The shades are opaque, so overlaps
+   * do not darken.
+   */
   #faults(bars: Rows['bars']): readonly PageElement[] {
     const { left, right, laneWidth } = this.#picture.columns;
     const parts = bars.map(({ period, start, end }) => {
@@ -195,7 +198,10 @@ export class Painter {
     return text === '' ? [] : [this.#pill(text, `is-${event.kind} ${event.color}`, x, y)];
   }
 
-  /** Writes the type along the flattest arrow of a row. It is horizontal if all arrows are steep or too near an edge. */
+  /**
+   * Writes the message type along the flattest arrow of a row. The label is horizontal if all arrows are steep or too
+   * near an edge.
+   */
   #typeLabel(arrows: Rows['arrows']): readonly PageElement[] {
     const { left, right } = this.#picture.columns;
     const [course] = arrows.map((arrow) => this.#course(arrow)).toSorted((one, other) => slope(one) - slope(other));

@@ -41,7 +41,7 @@ export interface Rows {
   readonly sentenceRows: readonly number[];
 }
 
-/** A longer time between two rows gets a row of its own, in nanoseconds. */
+/** A gap between two rows of at least this many nanoseconds gets its own row. */
 const minGap = 50e6;
 
 /** The order of rows at one instant: causes come before their effects. */
@@ -65,9 +65,9 @@ function rankOf(row: Row): number {
   if (row.kind === 'gap') return ranks.gap;
   const item = row.kind === 'event' ? row.event : row.kind === 'send' ? row.messages[0] : row.message;
   if (item.position !== undefined) return ranks[item.position];
-  // The result of a call takes no time, and completes the operation.
+  // A call's result has no latency and completes the operation, so it has its own rank.
   if ('call' in item && item.call === 'result') return ranks.result;
-  // A message that arrives at once must still follow its own sending.
+  // If a message arrives at the instant it is sent, its receive row must still follow its send row.
   if (row.kind === 'receive' && logTime(row.at) === logTime(row.message.sentAt)) return ranks.gap;
   return ranks[row.kind === 'event' ? row.event.kind : row.kind];
 }
@@ -141,7 +141,7 @@ const timeTolerance = 1.5e3;
 
 /**
  * Anchors each sentence at the row closest to its time, but never above the previous sentence. Among simultaneous rows,
- * it prefers the first that the sentence refers to.
+ * prefers the first row that the sentence refers to.
  */
 function anchorSentences(rows: readonly Row[], times: readonly number[]): readonly number[] {
   let previous = 0;

@@ -23,7 +23,7 @@ export function listenForGestures(viewport: Viewport, click: (event: PageEvent) 
     if (event.pointerType === 'touch') fingers.set(event.pointerId, event.clientY);
     // A press on the scrollbar has the viewport itself as its target.
     else if (event.button === 0 && event.target !== element) grip = { y: event.clientY, scrollTop: element.scrollTop };
-    // Zooming replaces the touched elements, which would end their events.
+    // Capture the pointers, because zooming replaces the touched elements, which would then receive no more events.
     if (fingers.size === 2) for (const finger of fingers.keys()) element.setPointerCapture(finger);
   });
   element.addEventListener('pointermove', (event) => {
@@ -39,7 +39,7 @@ export function listenForGestures(viewport: Viewport, click: (event: PageEvent) 
       element.scrollTop = grip.scrollTop + grip.y - event.clientY;
     }
   });
-  // Without this, the browser takes two fingers for a scroll and cancels their pointers.
+  // Without this listener, the browser treats a two-finger gesture as a scroll and cancels its pointers.
   element.addEventListener('touchmove', (event) => {
     if (fingers.size === 2) event.preventDefault();
   });

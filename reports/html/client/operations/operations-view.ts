@@ -22,7 +22,7 @@ export class OperationsView {
   readonly #events: readonly ClusterEvent[];
   readonly #filters: FilterView;
   readonly #list: ListView;
-  /** The range of the rows. During a gesture, it lags behind the shared range. */
+  /** The time range of the listed rows. During a gesture, it lags behind the shared range. */
   #range: ViewState['range'];
   #rows: Rows;
 
@@ -59,7 +59,8 @@ export class OperationsView {
     this.#count();
     const impossible = this.#rows.operations.find((index) => ((marked[index] as number) & flags.impossible) !== 0);
     if (impossible !== undefined) this.#state.select(impossible);
-    // A range or a filter in the URL that hides the operation in its fragment was chosen later, and takes precedence.
+    // Ignore the URL fragment if the URL's range or filter hides its operation. The range or filter was chosen later,
+    // so it takes precedence.
     const linked = id.indexOf(parseOperationId(this.#page.location.hash) ?? NaN);
     if (linked === -1 || this.#rows.rowOf(linked) !== null) this.#follow();
   }

@@ -42,8 +42,8 @@ export class Rows {
   readonly #eventRows: Uint32Array;
 
   /**
-   * `invoked` has the times of all operations, including unlisted ones. If the list is filtered, an event is omitted
-   * unless a listed operation was invoked while it was relevant.
+   * `invoked` has the invocation times of all operations, including unlisted ones. A filtered list omits an event
+   * unless a listed operation was invoked between the event's `from` and `to`.
    */
   constructor(operations: Uint32Array, invoked: Float64Array, events: readonly ClusterEvent[]) {
     const isWhole = operations.length === invoked.length;

@@ -12,8 +12,8 @@ export interface Lanes {
 }
 
 /**
- * Returns the lane of each process. If there are many, a process takes over the lane of one that has ended. It prefers
- * the lane of its predecessor: after an indeterminate operation, a client continues as process + concurrency.
+ * Returns the lane of each process. If there are many processes, a new process reuses the lane of a finished process.
+ * It prefers its predecessor's lane: after an indeterminate operation, a client continues as process + concurrency.
  */
 export function assignLanes({ process, invoked, latency }: OperationColumns, concurrency: number): Lanes {
   const lifetimes = new Map<number, { readonly from: number; to: number }>();
@@ -80,9 +80,9 @@ export function fillLanes(columns: OperationColumns, lanes: Lanes, matching: Uin
 }
 
 /**
- * Visits the operations of a track that may be in view, with the start of the next one. Of those that start within
- * `resolution` of each other, it visits only the first, and the last if that is longer than `resolution`. The cost
- * therefore depends on the width of the view and not on the number of operations.
+ * Visits the operations of a track that may be in view, and passes the start time of the following operation. Time is
+ * divided into cells of width `resolution`. In each cell, only the first operation is visited, plus the last if it is
+ * longer than `resolution`. The cost therefore depends on the width of the view, not on the number of operations.
  */
 export function sampleTrack(
   { operations, starts }: Track,

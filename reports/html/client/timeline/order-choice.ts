@@ -26,7 +26,7 @@ export class OrderChoice {
     this.#byKey = new Map(orders.orders.map((order) => [keyOf(order), order]));
   }
 
-  /** The order of the key in the filter, or else of the key of the selected operation. */
+  /** The order of the filter's key, or else of the selected operation's key. */
   get current(): ChosenOrder {
     const { filter, selected, run } = this.#state;
     const { names, index } = run.operations.key;
@@ -73,7 +73,10 @@ export class OrderChoice {
 
 const none = (text: string): ChosenOrder => ({ placed: null, text });
 
-/** Describes the step of an operation, as in `step 3 of 20, state after: 7`. Returns null if it has none. */
+/**
+ * Describes the step of an operation, as in `step 3 of 20, state after: 7`. Returns null if the operation is not in the
+ * order.
+ */
 export function describeStep({ order, operations, end }: PlacedOrder, index: number): string | null {
   const step = operations.lastIndexOf(index);
   if (step !== -1)

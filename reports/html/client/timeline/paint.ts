@@ -28,7 +28,7 @@ export interface Frame {
   readonly highlighted: readonly number[];
 }
 
-/** Operations that start within this many pixels share a bar. */
+/** Operations that start within this many pixels of each other share a bar. */
 const cellWidth = 2;
 const minLabelWidth = 34;
 

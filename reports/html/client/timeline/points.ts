@@ -33,7 +33,8 @@ export function placeOrder(order: Order, columns: OperationColumns, axisEnd: num
   if (last === null || found.includes(null)) return null;
   const operations = Uint32Array.from(found as number[]);
   const end = last === undefined ? null : { operation: last, time: returned(last) };
-  // A step must come before its own operation and all later ones return. `sharing` counts the steps with one deadline.
+  // A step's deadline is the earliest return of its own operation or of a later step's operation. `sharing` counts the
+  // steps with the same deadline.
   const [deadlines, sharing] = [new Float64Array(order.length), new Uint32Array(order.length)];
   for (let step = order.length - 1; step >= 0; step--) {
     const index = operations[step] as number;
@@ -45,7 +46,8 @@ export function placeOrder(order: Order, columns: OperationColumns, axisEnd: num
   const times = deadlines.map((deadline, step) => {
     const index = operations[step] as number;
     const earliest = Math.max(previous, invoked[index] as number);
-    // An indeterminate operation may take effect after its client gave up, but stays within its bar if it can.
+    // An indeterminate operation may take effect after its client gave up, but its point stays within its bar if
+    // possible.
     const latest = returned(index) > earliest ? Math.min(deadline, returned(index)) : deadline;
     previous = earliest + Math.max(0, latest - earliest) / ((sharing[step] as number) + 1);
     return previous;

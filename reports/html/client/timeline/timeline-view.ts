@@ -138,7 +138,10 @@ export class TimelineView implements Plots {
     return from > to ? null : zoom({ from, to }, 1.25);
   }
 
-  /** Selects the previous or next operation: in the linearization if the selected one has a step, or else by invocation. */
+  /**
+   * Selects the previous or next operation. Follows the linearization if the selected operation is part of it, and
+   * invocation order otherwise.
+   */
   #step(event: PageEvent): void {
     const by = { ArrowUp: -1, ArrowDown: 1 }[event.key ?? ''];
     if (by === undefined) return;

@@ -28,10 +28,10 @@ const pullTimeoutMs = 600_000;
 const registryTimeoutMs = 6_000;
 
 /**
- * Returns a hash of an image's content, or null if the engine does not have the image. The image's `Id` is unsuitable
- * because it can change with `docker save | docker load`: it is the digest of the configuration in Docker's classic
- * image store, but of the manifest in the containerd store. The digests of the uncompressed layers are the same in
- * both.
+ * Returns a hash of an image's content, or null if the engine does not have the image. The hash uses the digests of the
+ * uncompressed layers. The image's `Id` is unsuitable because `docker save | docker load` can change it: Docker's
+ * classic image store uses the digest of the configuration, whereas the containerd store uses the digest of the
+ * manifest.
  */
 export async function hashImage(docker: Docker, name: string): Promise<string | null> {
   try {
@@ -50,7 +50,7 @@ export async function hashImage(docker: Docker, name: string): Promise<string | 
 export async function ensureImage(docker: Docker, recipe: Recipe, buildOptions: BuildOptions): Promise<string> {
   const name = await imageName(recipe);
   if ((await hashImage(docker, name)) !== null) return name;
-  // The builder would pull a missing parent by itself, and its API has no option to prevent that.
+  // Check that the parent exists. The builder would pull a missing parent, and its API has no option to prevent that.
   if (recipe.parent !== null && (await hashImage(docker, recipe.parent.name)) === null)
     throw new UsageError(`The image ${recipe.parent.name} was removed before ${name} could be built on it. Try again.`);
   await build(docker, recipe, name, buildOptions);

@@ -14,12 +14,15 @@ const imageRoot = 'root';
 
 export const inImage = (path: string): string => `${imageRoot}${path}`;
 
-/** The folders that a container's mounts cover. A build has no such mounts, so it would not notice a hidden file. */
+/**
+ * Matches the folders that a container's mounts hide. Builds run without these mounts, so they would not detect a
+ * hidden file.
+ */
 const mountedFolder = /^\/(?:tmp|run|var\/run|data|dev)\//;
 
 /**
- * Returns the path that a file of this machine gets in the image. Moved files keep their positions relative to each other,
- * so a relocatable installation, such as conda's, still finds its libraries.
+ * Maps a host path to its path in the image, moving files out of mounted folders. Moved files keep their relative
+ * layout, so a relocatable installation, such as conda's, still finds its libraries.
  */
 const visiblePath = (path: string): string => (mountedFolder.test(path) ? `/harness/host${path}` : path);
 
@@ -95,8 +98,8 @@ const isFolder = (path: string): Promise<boolean> =>
 type DockerFolder = string;
 
 /**
- * Returns entries for this machine's Node, linked at the path that the harness expects, and for its shell, which runs
- * nodes that consist of several programs.
+ * Returns entries for this machine's Node and shell. Node is linked at the path that the harness expects. The shell
+ * runs nodes that consist of several programs.
  */
 export async function hostNode(
   faketime: string | null,
@@ -190,7 +193,7 @@ export const script = async (docker: DockerFolder, name: string): Promise<Contex
   executable: true,
 });
 
-/** Returns an entry that links a path to the copy of a file of this machine. */
+/** Returns an entry that links `path` to the image's copy of the host file `file`. */
 const link = (path: string, file: string): ContextEntry => ({
   kind: 'link',
   path: inImage(path),

@@ -11,9 +11,9 @@ import type { PushResult, ShapingRule } from '../../real/shaping.ts';
 import type { SidecarCapabilities, SidecarMessage, SidecarReport, SidecarRequest } from './protocol.ts';
 
 /**
- * The container's entry point, to which the program's arguments are appended. It starts as a shell, which keeps the
- * network namespace alive and starts twenty times faster than the program. The shell execs the program when it reads an
- * empty line, which is sent before the first request.
+ * The container's entry point, to which the program's arguments are appended. The container first runs a shell, which
+ * keeps the network namespace alive and starts twenty times faster than the program. Before the first request, the
+ * harness sends an empty line, and the shell then execs the program.
  */
 export const sidecarEntrypoint: readonly string[] = [
   '/bin/sh',

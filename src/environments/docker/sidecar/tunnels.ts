@@ -19,7 +19,8 @@ export class Tunnels {
   }
 
   /**
-   * Connects to the node. It shares this network namespace, but may listen only on its own address and not on loopback.
+   * Connects to the node. The node shares this network namespace, but might listen only on its own address and not on
+   * loopback.
    */
   open(channel: number, host: string, port: number): void {
     const socket = connect({ host, port, noDelay: true });

@@ -43,7 +43,7 @@ export class RealDisk implements NodeDisk {
       const bytes = await readFile(path);
       const text = bytes.toString('utf8');
       const { records, validLength, torn } = parseLogFile(path, text);
-      // A torn character decodes to a different length, but only after the valid part.
+      // A torn character changes length when it is decoded, but it can occur only after the valid prefix.
       const valid = torn ? Buffer.byteLength(text.slice(0, validLength)) : bytes.length;
       if (torn) await log.truncate(valid);
       await log.sync();

@@ -14,7 +14,7 @@ export class ProgramLog {
   #partial = '';
   #remaining: number;
 
-  /** `previous` is the log of the node's previous incarnation, with which this one shares the limit. */
+  /** `previous` is the log of the node's previous incarnation. All incarnations share one size limit. */
   constructor(previous?: ProgramLog) {
     this.#remaining = previous === undefined ? maxLogLength : Math.max(minLogLength, previous.#remaining);
   }
@@ -29,7 +29,7 @@ export class ProgramLog {
     return this.#remaining < 0;
   }
 
-  /** Passes the lines that `text` completes to `log`, except empty ones, and all of them to `onLine`. */
+  /** Appends `text`. Each completed line is passed to `onLine` and, unless it is empty, to `log`. */
   add(text: string, log: ((line: string) => void) | undefined, onLine?: (line: string) => void): void {
     this.#tail = (this.#tail + text.slice(-tailLength)).slice(-tailLength);
     if (log === undefined || this.isFull) return;

@@ -60,8 +60,8 @@ export class ProgramNode implements Machine<ProtocolTypes> {
   /** The requests of clients that have arrived during the setup. */
   #held = '';
   /**
-   * The messages of faster nodes that have arrived before the program's first message. A program that handles messages
-   * concurrently would answer them before it knows its id. Null once they have been released.
+   * Messages from faster nodes, held back until the program sends its first message. A program that handles messages
+   * concurrently would otherwise answer them before it knows its id. Null once they have been released.
    */
   #early: string | null = '';
   #input = '';
@@ -84,9 +84,10 @@ export class ProgramNode implements Machine<ProtocolTypes> {
       const topology = buildTopology(context.options.values['topology'] as TopologyName, nodes);
       this.#setup.push({ type: 'topology', msg_id: 2, topology });
     }
-    // After a restart, a fault may keep the node from answering in time.
+    // Only the first start has a setup timeout. After a restart, a fault may keep the node from answering in time.
     if (life === 1) effects.setTimer('setup', setupTimeout(nodes.length));
-    // A program may wait for a peer before it answers `init`.
+    // Release the early messages after half the timeout, because a program may wait for a peer before it answers
+    // `init`.
     effects.setTimer('early', nanoseconds(setupTimeout(nodes.length) / 2));
     this.#continueSetup(effects);
     this.#run(now, effects);
@@ -167,7 +168,7 @@ export class ProgramNode implements Machine<ProtocolTypes> {
   }
 
   #readOutput(text: string, now: Instant, effects: Effects<ProtocolTypes>): void {
-    // A flood may have millions of lines, of which only the first are read before the program is stopped.
+    // A flood may have millions of lines. Split off only enough to exceed the rate limit, which stops the program.
     const lines = text.split('\n', maxMessagesPerSecond + 2);
     lines[0] = this.#partial + lines[0];
     this.#partial = lines.pop() ?? '';
@@ -183,7 +184,9 @@ export class ProgramNode implements Machine<ProtocolTypes> {
       throw this.#mistake(`wrote a line of more than ${maxFrameBytes / 2 ** 20} MiB and was stopped`, this.#partial);
   }
 
-  /** Returns the mistake in the line, as a sentence that continues after the node's name, or null if it has none. */
+  /**
+   * Handles a line of output. Returns null if it is valid, and otherwise an error message to follow the node's name.
+   */
   #handleLine(line: string, effects: Effects<ProtocolTypes>): string | null {
     if (line.trim() === '') return null;
     this.#options.onLine?.('stdout', line);

@@ -90,13 +90,13 @@ export class Programs {
     return this.#ready.size;
   }
 
-  /** Explains the first node that has ignored all requests. Returns nothing if some node has answered. */
+  /** Returns a warning about the first node that has ignored all requests, unless some node has answered a request. */
   warnings(): readonly string[] {
     const reasons = [...this.#machines.values()].flatMap((machine) => machine.explainIgnoredRequests() ?? []);
     return this.#requests.hasAnswer ? [] : reasons.slice(0, 1);
   }
 
-  /** Makes the node's processes follow its state. */
+  /** Pauses, resumes or stops the node's processes to match its state. */
   follow(node: NodeId, state: NodeState): void {
     const process = this.#processes.get(node);
     if (state !== 'down') return process?.setPaused?.(state === 'paused');

@@ -31,8 +31,8 @@ export class SimulatedDisk implements NodeDisk {
   readonly #random: Random;
   readonly #after: (delay: Duration, fire: () => void) => void;
   /**
-   * The complete records. They are framed only on demand, because checksums take time and a complete record always
-   * passes.
+   * The complete records. They are framed only on demand, because checksums are costly and always match for a complete
+   * record.
    */
   #records: Encoded[] = [];
   /** The torn record that a crash left after `#records`. */

@@ -102,7 +102,9 @@ export class Interruptions {
     revise?.(null);
   }
 
-  /** Makes the message arrive `wait` from now, but later than any normal message, as a script requires of a delay. */
+  /**
+   * Makes the message arrive `wait` from now. Its total delay always exceeds the normal maximum, as scripts require.
+   */
   #delay(flight: Flight, wait: number): void {
     const elapsed = this.#timeline.now() - flight.sentAt;
     const delay = Math.max(this.#normal + 1, elapsed + Math.ceil(wait));

@@ -82,7 +82,7 @@ interface Link {
   cuts: number;
   /** The number of frames that cuts have dropped. */
   dropped: number;
-  /** The number of the last frame that `sever` dropped. */
+  /** The value of `#sent` at the last call of `sever`. Frames up to this number are not delivered. */
   severed: number;
   readonly faults: Set<LinkFault>;
   /** The packets that a fault is holding back. */
@@ -132,7 +132,7 @@ export class SimulatedNetwork {
     this.#send(from, to, frame, this.#hooks.messages?.sent(from, to, frame.toString()), this.#deliver);
   }
 
-  /** Sends a segment of a stream like a frame of this type. Only `transit` learns what becomes of it. */
+  /** Sends a stream segment as if it were a frame of this type. Its delivery or loss is reported only to `transit`. */
   sendSegment(from: NodeId, to: NodeId, type: string, transit: Transit): void {
     this.#send(from, to, `{"type":"${type}"}`, transit, () => transit.handled());
   }
@@ -218,7 +218,9 @@ export class SimulatedNetwork {
     return link;
   }
 
-  /** Every fault of the link applies to a probe and to a packet that `wasHeld`, whatever its message type. */
+  /**
+   * Probes and previously held packets (`wasHeld`) are subject to all faults of the link, regardless of message type.
+   */
   #transmit(link: Link, packet: Packet, wasHeld = false): void {
     const { from, to, frame, transit } = packet;
     if (link.cuts > 0) {
@@ -272,7 +274,7 @@ export class SimulatedNetwork {
     return { delay, duplicates: this.#random.chance(duplication) ? [...late, this.#drawDelay(normal)] : late };
   }
 
-  /** Adds the delays that have no useful bound. Probes are exempt, so that faults can be confirmed quickly. */
+  /** Adds long-tail delays, which have no useful bound. Probes are exempt, so that faults can be confirmed quickly. */
   #addTail(drawn: Transmission): Transmission {
     const { heldShare = 0, longestHold = 0, exponential = 0 } = this.profile;
     if (drawn.delay === null || (heldShare === 0 && exponential === 0)) return drawn;

@@ -196,7 +196,10 @@ export class SimulatedNode {
     return this.#host?.sawProbe(nonce) ?? false;
   }
 
-  /** A script has no inspections, so it records the rank of each other input instead of the shuffle's random numbers. */
+  /**
+   * Shuffles the queued inputs. Scripts omit inspections, so they record the position of every other input instead of
+   * the shuffle's random numbers.
+   */
   #shuffle(backlog: readonly Delivery[]): readonly Delivery[] {
     const { choices, self } = this.#options;
     const shuffled = this.#order.shuffle(backlog);

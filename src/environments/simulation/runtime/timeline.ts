@@ -50,7 +50,7 @@ export class Timeline {
     return this.#events;
   }
 
-  /** The number of counted events that have started at the current instant. It tells simultaneous events apart. */
+  /** The number of counted events that have started at the current instant. It orders simultaneous events. */
   get order(): number {
     return this.#order;
   }
@@ -67,7 +67,10 @@ export class Timeline {
     };
   }
 
-  /** Runs `fire` at the instant, as soon as `order` counted events have run at it, or after its last event. */
+  /**
+   * Runs `fire` at the instant `at`, after `order` counted events of that instant, or after its last event if it has
+   * fewer.
+   */
   place(at: Instant, order: number, fire: () => void, isCounted = false): Cancel {
     const entry: Placed = { fire, isCounted, order };
     this.#placed.push(Math.max(at, this.#now), entry);

@@ -1,6 +1,6 @@
 /**
- * The inside of the supervised process in which a store's definition runs. It holds the same connections as the control
- * node of a real cluster, and exchanges lines of JSON with `StoreClients`.
+ * The code of the supervised process that runs a store's definition. It holds the same connections as the control node
+ * of a real cluster, and exchanges lines of JSON with `StoreClients`.
  */
 import { createInterface } from 'node:readline';
 import { isUsageError, messageOf } from '../../../core/errors.ts';
@@ -28,7 +28,7 @@ export interface HostSettings {
 }
 
 export type HostRequest =
-  /** Must come first. */
+  /** Must be the first request. */
   | { readonly kind: 'load'; readonly settings: HostSettings }
   | { readonly kind: 'launch'; readonly node: NodeId; readonly life: number }
   | {
@@ -65,8 +65,8 @@ export const messageMarker = '\u001E';
 const nodeFolder = '/dev/shm/node';
 
 /**
- * A garbage collection can delay a client by a timer tick. If the heap's size started it, a run would depend on the
- * environment variables and paths of harness, so it starts after a fixed number of requests.
+ * Garbage is collected after this many requests. A collection can delay a client by a timer tick, so triggering it by
+ * heap size would make a run depend on the environment variables and paths of harness.
  */
 const requestsPerCollection = 256;
 

@@ -23,7 +23,7 @@ export interface Resize {
   readonly destroyed: readonly Extent[];
 }
 
-/** `replace` removes the target of the rename that follows. */
+/** The removal of a name. A `replace` removes the target of the rename in the next event. */
 export interface Removal {
   readonly kind: 'remove' | 'replace';
   readonly path: string;
@@ -31,7 +31,7 @@ export interface Removal {
   readonly mode: number;
   readonly oldSize: number;
   readonly hasOtherName: boolean;
-  /** The contents of a file or the target of a symbolic link, unless it has another name. */
+  /** The file's contents or the symbolic link's target, unless another hard link remains. */
   readonly destroyed: readonly Extent[];
 }
 

@@ -40,7 +40,7 @@ const maxNamedFiles = 3;
 
 /** Cuts the power. With `tearing`, each file keeps only a part of its last unsynced write, or none of it. */
 export function losePower(folder: string, changes: UnsyncedChanges, random: Random, tearing: boolean): PowerLoss {
-  // Most often nothing has been written back, and that also exposes the most bugs.
+  // Usually lose all unsynced changes. That is the most common case in practice, and it exposes the most bugs.
   const style = tearing ? 'tear' : random.chance(0.5) ? 'all' : 'some';
   if (style !== 'all') changes.commit(tearing ? changes.journal.length : random.below(changes.journal.length + 1));
   const rollback = new Rollback(folder, changes.files, changes.journal[0]?.position ?? Infinity);
@@ -70,15 +70,17 @@ function describe({ node, bytes, metadataChanges, tornWrites, paths }: NodePower
   return `${node} lost ${amounts.join(' and ')} in ${paths.slice(0, maxNamedFiles).join(', ')}${others}`;
 }
 
-/** The writes before `count` survive, and so does the part of the next one before the offset `end`. */
+/** The first `count` writes survive. Of the next write, the bytes before the offset `end` survive. */
 interface Survivors {
   readonly count: number;
   readonly end: number;
-  /** Returns the number of writes that have reached the overwritten unit at an offset. Null if the order was kept. */
+  /**
+   * Returns how many writes reached the disk for the overwritten unit at an offset. Null if writes were not reordered.
+   */
   readonly reached: ((offset: number) => number) | null;
 }
 
-/** Returns the size of the aligned unit that contains an offset, and that reaches the disk entirely or not at all. */
+/** Returns the size of the atomic write unit that contains an offset. Units are aligned. */
 type UnitAt = (offset: number) => number;
 
 type DrawSurvivors = (writes: readonly Write[], unitAt: UnitAt) => Survivors;
@@ -109,7 +111,7 @@ function drawSurvivors(
   return { count, end, reached };
 }
 
-/** Returns the units of a file whose unsynced writes these are. Only a block with durable data can be torn. */
+/** Determines a file's atomic write units from its unsynced writes. Only a block with durable data can be torn. */
 function findUnits(descriptor: number, writes: readonly Write[]): UnitAt {
   const writesByBlock = new Map<number, Write[]>();
   for (const write of writes)
@@ -167,7 +169,7 @@ class Rollback {
     this.#paths.add(change.path);
     const path = realPath(this.#folder, change.path);
     if (change.kind === 'rename') {
-      // A socket or a pipe that has been removed is not restored.
+      // The path may be missing, because removed sockets and pipes are not restored.
       if (lstatSync(path, { throwIfNoEntry: false })) renameSync(path, realPath(this.#folder, change.from));
     } else if ('mode' in change) this.#restore(change, file, path);
     else rmSync(path, { force: true, recursive: true });
@@ -219,7 +221,7 @@ class Rollback {
   }
 
   #restore(removal: Removal, file: TrackedFile, path: Buffer): void {
-    // A socket or a pipe may have taken the name, and their creation is not tracked.
+    // Clear the path first. A socket or pipe may occupy it, because their creation is not tracked.
     rmSync(path, { force: true });
     if (removal.hasOtherName) {
       const other = listFiles(this.#folder).get(file.inode);
@@ -242,7 +244,7 @@ class Rollback {
 const realPath = (folder: string, path: string): Buffer =>
   Buffer.concat([Buffer.from(`${folder}/`), Buffer.from(path, 'latin1')]);
 
-/** Returns a path for the inode of everything but directories, in the order of the paths. */
+/** Maps the inode of each non-directory to one of its paths, in path order. */
 function listFiles(folder: string, directory = '.', found = new Map<bigint, string>()): ReadonlyMap<bigint, string> {
   for (const name of readdirSync(realPath(folder, directory), 'latin1').toSorted()) {
     const path = `${directory}/${name}`;
@@ -283,7 +285,7 @@ function restoreRange(descriptor: number, write: Write, start: number, end: numb
   writeSync(descriptor, readDestroyed(write, start, end), 0, end - start, start);
 }
 
-/** Returns what a part of a write's range held before it. Holes and the space after the end are zeros. */
+/** Returns the bytes that a write overwrote in a range. Holes and bytes past the end of the file read as zeros. */
 function readDestroyed({ destroyed }: Write, start: number, end: number): Buffer {
   const old = Buffer.alloc(end - start);
   for (const { offset, bytes } of destroyed)

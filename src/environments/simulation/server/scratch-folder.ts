@@ -7,7 +7,7 @@ import { inTemporary, noSpace } from '../../../core/machine-error.ts';
 import { copyData } from '../../real/copy-data.ts';
 import { makeTemporary } from '../../real/temporary-folder.ts';
 
-/** With less free space, a write of a program may have failed. */
+/** If less space than this is free, a program's write may have failed. */
 const minFreeBytes = 2 ** 16;
 
 export class ScratchFolder {
@@ -22,8 +22,8 @@ export class ScratchFolder {
   }
 
   /**
-   * Throws a MachineError if the disk is full. Call it after every step, because a program may react to the failed call
-   * in any way, and must not be blamed for that.
+   * Throws a MachineError if the disk is full. Call it after every step: a program may react to a failed write in any
+   * way, and must not be blamed for it.
    */
   requireSpace(): void {
     const { blocks, bfree, bavail, bsize, files, ffree } = statfsSync(this.#path);
@@ -45,7 +45,7 @@ export class ScratchFolder {
 
 /** Starts a shell that removes the folder when its input ends, which also happens if the harness is killed. */
 function startRemover(folder: string): ChildProcess {
-  // A program may still create files until its supervisor notices that the harness is gone.
+  // Retry, because a program may still create files until its supervisor notices that the harness is gone.
   const script = 'read line; for attempt in 1 2 3 4 5; do rm -rf -- "$0" && break; sleep 1; done';
   const shell = spawn('/bin/sh', ['-c', script, folder], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
   // Without the shell, the folder is still removed at the end of the run.

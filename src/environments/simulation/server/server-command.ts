@@ -5,12 +5,16 @@ import type { ServiceLaunch } from '../../../protocol/service.ts';
 import type { ProgramLaunch } from '../../program-process.ts';
 import { runtimeVariables } from '../../supervisor/supervised-environment.ts';
 
-/** The supervisor's link to the user's home. Servers copy HOME to their heap, so its real path would change the run. */
+/**
+ * The supervisor's symlink to the user's home. Servers copy HOME to their heap, so the run would depend on the real
+ * path.
+ */
 const homeLink = '/dev/shm/home';
 
 /**
- * A shell looks up the program. Local processes start in the working directory of harness, but a server that sees that
- * path may not repeat from another one. It therefore starts in its own folder, unless its command needs the other.
+ * Runs the command through a shell, which looks up the program. A server starts in its own folder, so that the run does
+ * not depend on where harness was started. If its command has a relative path, it starts in the working directory of
+ * harness instead, as local processes do.
  */
 export function toProgramLaunch({ command, environment = {} }: ServiceLaunch, directory: string): ProgramLaunch {
   const words = splitWords([...command, ...Object.values(environment)].join(' '));
@@ -22,8 +26,9 @@ export function toProgramLaunch({ command, environment = {} }: ServiceLaunch, di
 }
 
 /**
- * Returns the runtimes that the words of a command name, or undefined if it runs a script, which may start any. Each
- * further variable changes the heap of a server, and with it the run, so a server inherits only those that it may need.
+ * Returns the language runtimes that a command names, or undefined if it runs a script, which may start any runtime. A
+ * server inherits only the environment variables that these runtimes may need, because each extra variable changes its
+ * heap and therefore the run.
  */
 export function findRuntimes(words: readonly string[], searchPath: string): readonly string[] | undefined {
   const runtimes = new Set<string>();
@@ -33,7 +38,7 @@ export function findRuntimes(words: readonly string[], searchPath: string): read
     const path = paths.find((one) => existsSync(one));
     if (path === undefined) continue;
     if (runtimeVariables.has(name)) runtimes.add(name);
-    // The scripts that follow a runtime are its arguments.
+    // A script that follows a runtime is only that runtime's argument.
     else if (runtimes.size === 0 && isScript(path)) return undefined;
   }
   return [...runtimes];
@@ -53,8 +58,8 @@ function isScript(path: string): boolean {
 }
 
 /**
- * Returns the absolute paths of the executables, followed by those that the arguments name, such as scripts. `executed`
- * has real paths. Each is replaced by the link through which a command found it, such as redis-server.
+ * Returns the absolute paths of the executables, followed by the files that the arguments name, such as scripts. Each
+ * real path in `executed` is replaced by the symlink through which a command found it, such as redis-server.
  */
 export function listBinaries(
   executed: Iterable<string>,

@@ -26,11 +26,11 @@ export class ServerDiskFaults implements FaultHandler<DiskFault> {
   readonly #parts: SimulatedParts;
   readonly #servers: Servers;
   readonly #nodes: NodeFaults;
-  /** How long to wait for a call of the server. */
+  /** How long to wait for the server to write or sync. */
   readonly #callTimeout: Duration;
   /** The functions that undo each active fault. */
   readonly #cancels = new Map<FaultId, readonly Cancel[]>();
-  /** The latest fault that has failed a call of each node. */
+  /** For each node, the latest fault that made one of its disk calls fail. */
   readonly #causes = new Map<NodeId, FaultId>();
 
   constructor(parts: SimulatedParts, servers: Servers, nodes: NodeFaults) {
@@ -63,7 +63,7 @@ export class ServerDiskFaults implements FaultHandler<DiskFault> {
     }
   }
 
-  /** Must be called when a server has exited. Returns true if a fault explains that, and then restarts it later. */
+  /** Must be called when a server has exited. If a fault explains the exit, schedules a restart and returns true. */
   excuseExit(node: NodeId): boolean {
     const id = this.#causes.get(node);
     if (id === undefined || !this.#servers.disk(node).hasFailed) return false;
@@ -85,7 +85,7 @@ export class ServerDiskFaults implements FaultHandler<DiskFault> {
     const disk = this.#servers.disk(node);
     const cutPower = (when: string): void => {
       cancel();
-      // A write is reported in the middle of the server's step.
+      // Defer the kill, because a write is reported in the middle of the server's step.
       timeline.after(nanoseconds(0), () => {
         this.#nodes.kill(id, node);
         done(success(`the power of ${node} was cut ${when}; ${describePowerLosses([disk.losePower(true)])}`));

@@ -1,6 +1,6 @@
 /**
- * The disk of a supervised server: a real folder that outlives the server's incarnations. It decides how long writes and
- * syncs take, and whether they fail. A write takes effect when its time has passed.
+ * The disk of a supervised server: a real folder that outlives the server's incarnations. It decides how long writes
+ * and syncs take, and whether they fail. A write takes effect once its latency has elapsed.
  */
 import { constants } from 'node:os';
 import type { Random } from '../../../core/random.ts';
@@ -115,7 +115,7 @@ export class ServerDisk {
     this.#changes.flush();
   }
 
-  /** Returns what the user should know about the limits of the tracking, in whole sentences and by kind. */
+  /** Returns warnings about the limits of the change tracking, as whole sentences keyed by kind. */
   warnings(): ReadonlyMap<string, string> {
     return this.#warnings;
   }
@@ -158,7 +158,7 @@ export class ServerDisk {
     return () => void this.#writeWatchers.delete(watcher);
   }
 
-  /** Performs a call that concerns no file, with the duration and the outcome of a call of the server. */
+  /** Simulates a write or sync without a file. It has the same latency and outcome as a call by the server. */
   probe(call: DiskCall, done: (hasFailed: boolean) => void): void {
     this.#perform(call, false, done);
   }
@@ -197,7 +197,7 @@ export class ServerDisk {
     if (call === 'sync') onActivity('sync');
   }
 
-  /** Returns an answer that also sets the number of writes that need no request. */
+  /** Returns an answer that also tells the supervisor how many writes it may perform without a request. */
   #grantWrites(thread: number, error: number): RequestEvent {
     const needsRequests = this.isFailing('write') || this.#maxQuickWrites === 0;
     const count = needsRequests ? 0 : this.#options.random.below(this.#maxQuickWrites + 1);

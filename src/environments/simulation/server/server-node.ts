@@ -105,7 +105,7 @@ export class ServerNode implements Machine<ProtocolTypes> {
 
   #readOutput(text: string, effects: Effects<ProtocolTypes>): void {
     this.#outputLength += text.length;
-    // The comparison of two runs keeps all their steps in memory.
+    // Beyond the log limit, trace only the output's length, because comparing two runs keeps all their steps in memory.
     this.#options.timeline.trace(this.#self, 'output', this.#outputLength > maxLogLength ? `${text.length}` : text);
     this.#options.log.add(text, effects.log && ((line) => effects.log?.(line)));
   }

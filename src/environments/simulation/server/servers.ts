@@ -44,7 +44,7 @@ export interface ServersOptions {
   /** The clock of the control node. */
   readonly clock: Omit<World, 'connect'>;
   readonly node: (id: NodeId) => SimulatedNode;
-  /** They see the steps `write`, `sync`, `reply`, `message` and `status`. */
+  /** The watchers see the steps `write`, `sync`, `reply`, `message` and `status`. */
   readonly watchers: readonly StepWatcher[];
   readonly logClient: ((line: string) => void) | undefined;
   readonly onRefusal: (node: string, call: string) => void;
@@ -62,19 +62,21 @@ interface Server {
   machine: ServerNode | null;
   /** The role that the current incarnation has last reported. */
   role: Inspection;
-  /** Why the last incarnation has ended on its own. */
+  /** Why the last incarnation exited on its own. */
   exit: string | null;
-  /** Whether that was an exit with code 0, as that of a server that daemonizes. */
+  /** Whether the last incarnation exited with code 0, as a server does when it daemonizes. */
   hasExitedCleanly: boolean;
 }
 
 const clientHost: StreamHost = { name: 'clients', address: '10.0.0.254', isNode: false };
 const unknownRole: Inspection = { role: 'up' };
-/** The other files of a node are taken for configuration, which changes with the size of the cluster. */
+/**
+ * Matches the scripts among a node's files. The other files count as configuration, which varies with the cluster size.
+ */
 const scriptName = /\.(?:py|[cm]?[jt]s|sh|rb|pl|lua|java)$/;
 const readinessInterval = milliseconds(200);
 
-/** The threads of an incarnation are preempted at one in this many system calls. 0 stands for never. */
+/** The threads of an incarnation are preempted at one in this many system calls. 0 means never. */
 const preemptionPeriods = [0, 0, 200, 20];
 
 export class Servers {
@@ -136,13 +138,13 @@ export class Servers {
     const first = system.startFirst ?? [];
     await startService({ system, nodes, first, world: this.world, control: this.#control, startNode }, signal);
     const version = await queryVersion(system, this.#control, nodes, signal);
-    // A store must tolerate the loss of its own writes, but not that of its installation.
+    // Flush the disks: a store must tolerate losing its own writes, but not the files of its installation.
     for (const { disk } of this.#servers.values()) disk.flush();
     this.#poller.start();
     return version;
   }
 
-  /** Makes the node's processes follow its state. */
+  /** Applies a change of the node's state: stops its processes if it is down, and polls it only while it is running. */
   follow(node: NodeId, state: NodeState): void {
     const server = this.#server(node);
     if (state === 'down') {
@@ -178,7 +180,7 @@ export class Servers {
   }
 
   warnings(): readonly string[] {
-    // The warnings of one kind differ only in their example, so that of the first node suffices.
+    // Warnings of the same kind differ only in their example, so keep only the first node's.
     const all = [...this.#servers.values()].toReversed().flatMap(({ disk }) => [...disk.warnings()]);
     return [...new Map(all).values()];
   }
@@ -223,7 +225,8 @@ export class Servers {
     const server = this.#server(node);
     const within = startTimeoutOf(system);
     const deadline = timeline.now() + within;
-    // A mistake in the definition must reach the user as such, and not as a crash of the node.
+    // Build the command before the node starts, so that a mistake in the definition is not reported as a crash of the
+    // node.
     this.#clients.launch(node, 1);
     this.#options.node(node).start();
     let why: string | null = '';
@@ -291,7 +294,7 @@ export class Servers {
     const before = server.role;
     server.role = status.ok && status.value.role !== 'node' ? status.value : unknownRole;
     if (sameJson(before as Json, server.role as Json)) return;
-    // The role is logged after each step.
+    // Trigger a step, because the role is only logged after a step.
     server.machine?.wake();
     this.#announce(node, 'status', before);
   }
@@ -326,7 +329,7 @@ function explainServerEnd(node: NodeId, end: ProgramEnd, output: string): Progra
     const how = end.signal === null ? `exited with code ${end.code}` : `was ended by ${end.signal}`;
     return new ProgramError('exit', withOutput(`${node} ${how}`, output));
   }
-  // A server that logs too much exceeds a limit of the simulation, and violates no protocol.
+  // Too much log output exceeds a limit of the simulation, but is not a protocol violation.
   const reason = `it wrote more than ${maxOutputBytes / 2 ** 20} MiB of output within a second`;
   return explainEnd(node, end.kind === 'flood' ? { kind: 'unsupported', reason } : end, output);
 }

@@ -1,6 +1,6 @@
 /**
- * Polls the status of simulated servers. A request changes the course of a run, and a script contains no inspections.
- * The polls therefore follow a schedule of their own, and an inspection returns the last result.
+ * Polls the status of simulated servers. A status request affects the run, but scripts do not record inspections. The
+ * polls therefore follow their own schedule, and an inspection returns the last result.
  */
 import { messageOf } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/ids.ts';

@@ -1,7 +1,8 @@
 /**
- * The clients of a simulated store. They run in one supervised Node process (`client-host.ts`), because a client library
- * could escape fake timers and sockets inside harness. The commands of the nodes come from that process too, so that a
- * definition that draws a password or reads the clock repeats, and agrees with its clients.
+ * The clients of a simulated store. They run in one supervised Node process (`client-host.ts`), because a client
+ * library could escape fake timers and sockets inside harness. That process also builds the commands of the nodes. A
+ * definition that generates a password or reads the clock is thus deterministic, and its nodes and clients see the same
+ * values.
  */
 import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
@@ -81,9 +82,9 @@ export class StoreClients {
   #mistake: UsageError | null = null;
   /** Why the process has ended, or null while it runs. */
   #failure: string | null = null;
-  /** The monotonic clock of the process when the timeline shows 0. */
+  /** The process's monotonic time at time 0 of the timeline. */
   #origin = 0;
-  /** The time of the next step on that clock. */
+  /** The time of the next step, on the process's monotonic clock. */
   #next: number | null = null;
   #cancelStep: Cancel = () => {};
 
@@ -102,12 +103,15 @@ export class StoreClients {
     this.#supervisor = supervise(launch, { random: seed, pid: 0 }, [network]);
   }
 
-  /** The first error of a client that the user must fix, or null. */
+  /** The first client error that the user must fix, or null. */
   get mistake(): UsageError | null {
     return this.#mistake;
   }
 
-  /** Loads the store's definition. It takes no time in the run, so that the run does not depend on the files involved. */
+  /**
+   * Loads the store's definition. Loading takes no virtual time, so that the run does not depend on the files that are
+   * loaded.
+   */
   load(settings: Omit<HostSettings, 'directory' | 'variables'>): void {
     const variables = Object.fromEntries(Object.entries(process.env).filter(([name]) => !isProxyVariable(name)));
     this.#ask({ kind: 'load', settings: { ...settings, directory: process.cwd(), variables } });
@@ -218,7 +222,10 @@ export class StoreClients {
     entry.receiver.reply(attempt, outcome.body);
   }
 
-  /** Reports a request or a reply of a workload's client. Its segments are opaque, so they are not reported. */
+  /**
+   * Reports a request or a reply of a workload's client. The client's TCP segments are opaque, so they are not
+   * reported.
+   */
   #observe(client: ClientId, from: string, to: string, body: { readonly type: string }): void {
     if (client !== 'harness') this.#options.messages?.sent(from, to, encodeFrame(from, to, body)).handled();
   }

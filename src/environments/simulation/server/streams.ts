@@ -75,7 +75,7 @@ class End {
   readonly early: Map<number, Segment> = new Map();
   /** The segments that wait for the retransmission timer. */
   lost: Segment[] = [];
-  /** Whether it was a partition that dropped the last of the lost segments. */
+  /** Whether the most recently lost segment was dropped by a partition. */
   isCut = false;
   retransmissionTimeout: number = minRetransmissionTimeout;
   undeliveredBytes = 0;
@@ -231,7 +231,7 @@ export class Streams {
   #retransmit(end: End): void {
     const { lost } = end;
     end.lost = [];
-    // A program that has given up connecting leaves nothing to retransmit.
+    // Do not retransmit if the program has abandoned the connection attempt.
     if (end.socket === null && lost.some(({ type }) => type === 'connect') && end.delivered === 0) {
       for (const { transit } of lost) transit?.dropped(end.isCut ? 'cut' : 'lost');
       return;

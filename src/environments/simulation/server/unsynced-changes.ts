@@ -59,7 +59,7 @@ export class UnsyncedChanges {
 
   /** Records an event. Returns true if it is a write that a power loss can undo. */
   record(event: FileEvent, at: Instant): boolean {
-    // A rename may be the second half of a replacement, which is atomic.
+    // Do not flush just before a rename, which may be the second half of an atomic replacement.
     if (event.kind === 'flush' || (this.#bytes > maxBytes && event.kind !== 'rename')) this.flush();
     if (event.kind === 'flush' || event.inode === 0n) return false;
     const stamp = { position: ++this.#position, at };
@@ -117,7 +117,7 @@ export class UnsyncedChanges {
     this.startSync(0n)();
   }
 
-  /** Makes the changes durable that the kernel would have written back by now. */
+  /** Makes changes durable once they are old enough for the kernel to have written them back. */
   age(now: Instant): void {
     this.#commitWhile(({ at }) => now - at >= commitInterval);
     for (const file of new Set([...this.files.values(), ...this.journal.map((entry) => entry.file)]))

@@ -9,7 +9,7 @@
 #include <time.h>
 #include <unistd.h>
 
-// Longer times are cut to this, which is over 100 years, so that sums do not overflow.
+// Longer times are clamped to this value (over 100 years), so that sums do not overflow.
 #define MAX_SECONDS ((Time)4000000000)
 
 // A thread that spins on the clock yields after this many readings.
@@ -31,7 +31,7 @@ void clock_set(Time monotonic, Time wall) {
   step_monotonic = MONOTONIC_START + monotonic;
   clock_advance_to(step_monotonic);
   clocks->wall_offset = WALL_START + wall - step_monotonic;
-  // While the program is ahead, a wall clock that merely runs slowly must not go back.
+  // Keep the wall clock from going back when it merely runs slowly and the program is ahead of harness.
   if (wall >= step_wall && clock_wall() < last_wall_reading)
     clocks->wall_offset = last_wall_reading - clocks->monotonic;
   step_wall = wall;
@@ -93,8 +93,8 @@ bool time_write(const Thread *thread, Address address, Time unit, Time time) {
   return address == 0 || memory_write(thread, address, parts, sizeof parts);
 }
 
-// A stop costs as much CPU time as hundreds of readings through the vDSO. A thread that spins with such calls therefore
-// sleeps in between. Returns false if it does so now.
+// Throttles a thread that spins on clock system calls, because each stop costs as much CPU time as hundreds of vDSO
+// reads. Returns false if the thread must sleep first.
 static bool may_read_clock(Thread *thread) {
   return thread->wake != WAKE_NONE || !thread_throttle(thread, WAITS_FOR_TIME);
 }

@@ -31,7 +31,7 @@ static void send_descriptor(Thread *thread, int number) {
   struct sockaddr *address = (struct sockaddr *)&transfer.address;
   if (receiver < 0) {
     receiver = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-    // Without a name, the kernel chooses one.
+    // Binding without a name makes the kernel choose one (autobind).
     if (receiver < 0 || bind(receiver, address, sizeof(sa_family_t)) != 0) fail("bind");
   }
   getsockname(receiver, address, &transfer.header.msg_namelen);

@@ -59,7 +59,7 @@ static bool drop_capabilities(void) {
 static bool enter_namespaces(void) {
   if (!network_is_enabled()) return unshare(CLONE_NEWNS) == 0 || enter_user_namespace();
   if (!enter_user_namespace() || unshare(CLONE_NEWUTS | CLONE_NEWIPC | CLONE_NEWNET) != 0) return false;
-  // Where /proc/sys is read-only, the program still finds ::1 in the list of its addresses.
+  // This fails where /proc/sys is read-only. The program then still finds ::1 among its addresses.
   write_file("/proc/sys/net/ipv6/conf/lo/disable_ipv6", "1");
   return network_configure();
 }
@@ -71,7 +71,8 @@ static bool rename_current_directory(void) {
          mount(".", FIXED_DIRECTORY, NULL, MS_BIND | MS_REC, NULL) == 0 && chdir(FIXED_DIRECTORY) == 0;
 }
 
-// Tries it in a child, because some systems allow a user namespace but no mounts in it, and there is no way back.
+// Tests namespaces in a child process, because some systems allow a user namespace but no mounts in it, and entering
+// one cannot be undone.
 void directory_probe(void) {
   pid_t pid = fork();
   if (pid == 0) _exit(chdir("/usr") == 0 && rename_current_directory() && drop_capabilities() ? 0 : 1);
@@ -105,7 +106,7 @@ static const char *find_restriction(void) {
 }
 
 static void isolate_server(const char *directory) {
-  // A new user namespace has its own limits, so the settings are read first.
+  // Read the settings before entering a new user namespace, which has its own limits.
   const char *restriction = find_restriction();
   temporary_prepare(directory);
   if (!rename_current_directory())

@@ -51,7 +51,7 @@ static uint32_t digest(const char *bytes, size_t length) {
 // Writes `data`, and returns the result of the call.
 static long write_data(int file, off_t offset) {
   int flags = fcntl(file, F_GETFL);
-  // O_DIRECT bypasses the page cache but not the cache of the device, so it promises nothing.
+  // Drop O_DIRECT. It bypasses the page cache but not the device's cache, so it does not guarantee durability.
   if (flags & O_DIRECT) fcntl(file, F_SETFL, flags & ~O_DIRECT);
   struct stat before = status_of(file);
   if (before.st_blocks * S_BLKSIZE > DISK_BYTES) disk_report_overflow();
@@ -71,8 +71,8 @@ static long write_data(int file, off_t offset) {
 
 static bool starts_with(const char *text, const char *prefix) { return strncmp(text, prefix, strlen(prefix)) == 0; }
 
-// Checks a write or a sync that is not on the disk. A file of the machine outlives the run and is shared by all nodes,
-// so a server that keeps its data there would read the values of other runs.
+// Checks a write or sync of a file outside the simulated disk. Such a file outlives the run and is shared by all nodes,
+// so a server that keeps its data there would read values from other runs.
 static void check_outside(Thread *thread, int index, bool is_sync) {
   int number = (int)argument(thread, index);
   if (descriptor_cached(thread->process, number).kind != DESCRIPTOR_FILE) return;
@@ -91,7 +91,7 @@ static void check_outside(Thread *thread, int index, bool is_sync) {
 // Performs a write, and returns the result of the call.
 typedef long Writer(Thread *thread, int file);
 
-// A write takes effect when its time has passed. With O_SYNC or O_DSYNC, a sync follows.
+// A write takes effect once its simulated latency has elapsed. With O_SYNC or O_DSYNC, a sync follows.
 static bool handle_write(Thread *thread, int index, Writer *writer) {
   if (thread->wake != WAKE_NONE && thread->written > 0 && thread->waited_for_disk) {
     call_return(thread, thread->disk_error != 0 ? -thread->disk_error : (long)thread->written);
@@ -237,7 +237,8 @@ static bool find_mapped_file(const Thread *thread, ino_t *inode) {
     Entry entry;
     if (!disk_find_path(path, true, &entry)) continue;
     bool is_only_file = entry.exists && (!found || *inode == entry.status.st_ino);
-    // Writes to a mapping are not seen, and Linux sets the times by this call at the latest.
+    // Update the file's times now, because writes to a mapping are invisible here. Linux updates them by msync at the
+    // latest.
     if (entry.exists && rest[strlen(" r")] == 'w') inode_touch_contents(entry.status.st_ino, clock_wall());
     *inode = is_only_file ? entry.status.st_ino : ALL_FILES;
     found = true;

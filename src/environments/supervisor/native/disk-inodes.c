@@ -1,5 +1,5 @@
-// The numbers and times of the files on the disk. Each change is reported, and harness passes the inodes on to the next
-// incarnation, after it has undone the changes that a power loss takes back.
+// The inode numbers and timestamps of the files on the disk. Each change is reported to harness, which rolls back the
+// changes lost in a power loss and passes the inodes to the next incarnation.
 #include "disk.h"
 
 #include <fcntl.h>
@@ -11,7 +11,7 @@
 #include <time.h>
 #include <utime.h>
 
-// Later and earlier times are cut to this, so that they fit in a Time.
+// Timestamps are clamped to plus or minus this value, so that they fit in a Time.
 #define MAX_SECONDS (INT64_MAX / SECOND - 1)
 
 static uint64_t last_number = 1;
@@ -24,7 +24,7 @@ static int compare_inodes(const void *one, const void *other) {
 
 static Inode new_inode(ino_t real, Time time) { return (Inode){real, 0, time, time, time, time}; }
 
-// A file that harness has installed dates from the start of the wall clock.
+// Finds or creates an inode. Files that harness installed get the wall clock's start time as their timestamps.
 static Inode *find_inode(ino_t real) {
   static void *inodes;
   Inode **known = (Inode **)tfind(&(Inode){.real = real}, &inodes, compare_inodes);

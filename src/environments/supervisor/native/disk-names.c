@@ -30,7 +30,7 @@ bool on_disk_open(Thread *thread) {
   if (truncates) disk_save(entry.path, 0, entry.status.st_size);
   long result = -1;
   if (flags & O_DIRECT) {
-    // Not all real file systems support it.
+    // Drop O_DIRECT, which some real file systems do not support.
     result = call_with(thread, path + 1, flags & ~O_DIRECT);
     call_return(thread, result);
   } else if (call_finish(thread)) {

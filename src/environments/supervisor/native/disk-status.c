@@ -37,7 +37,7 @@ static struct stat virtual_status(struct stat status, const Inode *inode) {
   status.st_dev = makedev(DEVICE_MAJOR, 0);
   if (S_ISDIR(status.st_mode)) {
     status.st_size = BLOCK_BYTES;
-    // This means that the number of subdirectories is unknown.
+    // A link count of 1 means that the number of subdirectories is unknown.
     status.st_nlink = 1;
   }
   status.st_blksize = BLOCK_BYTES;

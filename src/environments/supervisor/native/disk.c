@@ -47,7 +47,7 @@ static DiskHandler *const handlers[LAST_KNOWN_CALL + 1] = {
 };
 
 static bool is_tracked;
-// The number of writes that need no request, and the time that each of them takes.
+// The number of writes that may proceed without a request to harness, and the latency of each.
 static long quick_writes;
 static Time quick_write_time;
 
@@ -78,7 +78,7 @@ bool disk_tracks_call(unsigned number) { return is_tracked && handlers[number] !
 
 bool disk_handle(Thread *thread) {
   if (!disk_tracks_call(call_number(thread))) return false;
-  // A call that has failed leaves its extents behind.
+  // Discard any extents left over from a failed call.
   saved.length = 0;
   is_saved_incomplete = false;
   return handlers[call_number(thread)](thread);
@@ -129,7 +129,7 @@ bool disk_find(const Thread *thread, int directory, int path, bool follow, Entry
   char name[PATH_MAX];
   char full[PATH_MAX + 64];
   if (!memory_read_string(thread, argument(thread, path), name, sizeof name) || name[0] == '\0') return false;
-  // These paths have another meaning in the supervisor.
+  // These paths would resolve differently in the supervisor than in the program.
   if (strncmp(name, "/proc/", strlen("/proc/")) == 0 || strncmp(name, "/dev/fd/", strlen("/dev/fd/")) == 0)
     return false;
   int base = directory < 0 ? AT_FDCWD : (int)argument(thread, directory);
@@ -182,7 +182,8 @@ void disk_report(ReportKind kind, Report report, const char *path) {
   bytes = mempcpy(mempcpy(bytes, &report, sizeof report), path, report.path_length);
   if (saved.length > 0) memcpy(bytes, saved.bytes, saved.length);
   saved.length = 0;
-  // A replacement is atomic, so the flush must follow its rename.
+  // A change that could not be saved completely is made durable by a flush. A replacement is atomic, so its flush waits
+  // for the rename.
   if (!is_saved_incomplete || kind == REPORT_REPLACE) return;
   memset(channel_add_event(EVENT_DISK, REPORT_FLUSH, sizeof report), 0, sizeof report);
   is_saved_incomplete = false;

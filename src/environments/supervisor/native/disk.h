@@ -92,7 +92,7 @@ typedef struct {
 
 // Returns the inode of a file that the program is about to see.
 const Inode *inode_reveal(ino_t real);
-// Gives a new file a new number. Whether the real number is new depends on the file system.
+// Assigns a new virtual inode number to a new file. The file system may have reused the real number.
 void inode_create(ino_t real);
 // These update the times. They must follow the report of the change, so that a power loss undoes both or neither.
 void inode_touch_contents(ino_t real, Time time);
@@ -105,7 +105,7 @@ DiskHandler on_disk_set_times, on_disk_set_status;
 
 // Looks up the descriptor in the first argument without making a copy of it.
 bool disk_find_descriptor(const Thread *thread, Entry *entry);
-// Looks up the existing file that the first two arguments and the flags of a call such as fstatat name.
+// Looks up an existing file from the first two arguments and the flags of a call such as fstatat.
 bool disk_find_at(const Thread *thread, uint64_t flags, Entry *entry);
 DiskHandler on_disk_stat, on_disk_statfs, on_disk_getdents;
 

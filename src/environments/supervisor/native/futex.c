@@ -11,7 +11,7 @@
 #include <sys/uio.h>
 #include <time.h>
 
-// Of several waiters on one futex, only the first is woken. It may restore the value, and the others then keep waiting.
+// Wakes only the oldest waiter on a futex. That thread may restore the value, and the others then keep waiting.
 static void wake_if_first(Thread *const *waiters, const bool *changed, size_t count, size_t index) {
   for (size_t i = 0; i < count; i++)
     if (changed[i] && waiters[i]->futex.address == waiters[index]->futex.address &&
@@ -28,7 +28,7 @@ static void check_waiters(Thread *const *waiters, size_t count) {
   for (size_t i = 0; i < count; i++) remote[i] = (struct iovec){(void *)waiters[i]->futex.address, sizeof *values};
   struct iovec local = {values, count * sizeof *values};
   ssize_t bytes = process_vm_readv(waiters[0]->tid, &local, 1, remote, count, 0);
-  // Reading ends at a futex that has been unmapped. Its waiter is woken.
+  // The read stops at the first unmapped futex, whose waiter is then woken.
   size_t readable = bytes < 0 ? 0 : bytes / sizeof *values;
   for (size_t i = 0; i < count; i++) changed[i] = i < readable ? values[i] != waiters[i]->futex.value : i == readable;
   for (size_t i = 0; i < count; i++)

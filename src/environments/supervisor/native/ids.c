@@ -14,7 +14,7 @@ enum { FIRST_ID = 4200000, REMEMBERED_PROCESSES = 1024, MAX_ZOMBIES = 1000 };
 
 static pid_t next_id;
 
-// The latest processes. A process keeps its id after its death, until its parent has waited for it.
+// The ids of the most recent processes. A dead process keeps its id until its parent has waited for it.
 static struct {
   pid_t real;
   pid_t id;

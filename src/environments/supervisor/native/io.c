@@ -121,7 +121,7 @@ void on_receive(Thread *thread) {
 // Writes until the pipe is full. Returns 0 if everything has been written, otherwise an errno.
 static int write_without_blocking(Thread *thread, const Vector *vector, int copy) {
   static char chunk[65536];
-  // The flag is shared with the program, but none of its threads is running.
+  // Setting O_NONBLOCK also affects the program's descriptor, but that is safe because none of its threads is running.
   int flags = fcntl(copy, F_GETFL);
   fcntl(copy, F_SETFL, flags | O_NONBLOCK);
   int error = 0;
@@ -148,7 +148,7 @@ static void write_pipe(Thread *thread, int copy, uint64_t flags) {
     call_return(thread, (long)thread->written);
   else if (error == EAGAIN)
     call_interrupt(thread);
-  // Otherwise the kernel repeats the failure, and raises SIGPIPE if that is due.
+  // On any other error, the kernel executes the call, which fails in the same way and raises SIGPIPE if appropriate.
 }
 
 // Handles write and writev.
@@ -191,7 +191,8 @@ void on_sendmsg(Thread *thread) {
     write_pipe(thread, descriptor.copy, argument(thread, 2));
 }
 
-// Local services such as nscd run on real time. The C library does without them if their socket is missing.
+// Refuses every connection, because local services such as nscd run on real time. The C library works without them if
+// their socket is missing.
 void on_connect(Thread *thread) {
   refuse_internet_address(thread, argument(thread, 1));
   call_return(thread, -ENOENT);

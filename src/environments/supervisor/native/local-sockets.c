@@ -35,7 +35,7 @@ void local_bind(Thread *thread) {
   struct sockaddr_nl netlink = {0};
   memory_read(thread, argument(thread, 1), &netlink, sizeof netlink);
   if (netlink.nl_family == AF_NETLINK) {
-    // The kernel would choose the real pid.
+    // Assign a deterministic port id. The kernel would use the real pid.
     netlink.nl_pid = ++last_netlink_port;
     call_return(thread, call_with(thread, 1, vdso_share(thread, &netlink, sizeof netlink)));
     return;

@@ -41,7 +41,7 @@ static bool starts_with(const char *text, const char *prefix) { return strncmp(t
 static bool is_hidden(const char *path) {
   // The JVM shares statistics through a file that is named after its pid.
   if (strstr(path, "/hsperfdata_") != NULL) return true;
-  // Whether the user's Python modules are cached depends on earlier runs on real time.
+  // Hide the bytecode cache of the user's Python modules, because it depends on earlier runs on real time.
   if (strstr(path, "/__pycache__/") != NULL) return strstr(path, "/lib/") == NULL && strstr(path, "/lib64/") == NULL;
   for (size_t i = 0; i < COUNT(visible_prefixes); i++)
     if (starts_with(path, visible_prefixes[i])) return false;
@@ -67,7 +67,7 @@ void on_open(Thread *thread) {
     open_fixed_file(thread, path_index, fixed_files[i].content);
     return;
   }
-  // The list would hold the real ids of all processes of the machine.
+  // A listing of /proc would reveal the real ids of all processes on the machine.
   if (network_is_enabled() && (strcmp(path, "/proc") == 0 || strcmp(path, "/proc/") == 0))
     unsupported("it lists the processes in /proc, as ps does, which the supervisor does not emulate");
   const char *content = network_fixed_file(path);

@@ -24,7 +24,8 @@ static pid_t fork_with_channel(Pipes *pipes, char *offer) {
   return pid;
 }
 
-// The kernel would reap the supervisors if SIGCHLD were ignored, but it would not add up their CPU time.
+// Reaps supervisors explicitly. The kernel would reap them if SIGCHLD were ignored, but would not add up their CPU
+// time.
 static void reap_supervisors(int unused) {
   (void)unused;
   int saved = errno;

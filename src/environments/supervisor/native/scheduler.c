@@ -11,8 +11,8 @@ enum {
   // Threads that keep making system calls use up a millisecond with this many stops.
   STOPS_PER_MILLISECOND = 10000,
   MAX_STOPS_WITHOUT_WAITING = 500000,
-  // A server's thread that has had this many turns in a row sleeps until the next step at least. Go's monitor thread
-  // would otherwise wake every 20 microseconds. It needs two sleeps to hand over the work of a thread that blocks.
+  // After this many consecutive turns, a sleep of a server's thread lasts at least until the next step. Go's monitor
+  // thread would otherwise wake every 20 microseconds. It needs two sleeps to hand over a blocked thread's work.
   MAX_LONE_TURNS = 3,
 };
 
@@ -71,11 +71,11 @@ static void preempt(Thread *thread) {
   thread->state = PREEMPTED;
   thread->call_postponed = true;
   thread->deadline = deadline_after((Time)random_choice(MAX_PREEMPTION_DELAY));
-  // The watchdog must not take this for a wait.
+  // Keeps the watchdog from counting the preemption as a voluntary wait.
   thread->is_throttled = true;
 }
 
-// The number of lookups depends on the folders in PATH, so they must not use up random choices.
+// Path lookups are never preempted. Their number depends on PATH, so they must not consume random numbers.
 static bool is_path_lookup(const Thread *thread) {
   long number = call_number(thread);
   return number == SYS_stat || number == SYS_lstat || number == SYS_newfstatat || number == SYS_statx;
@@ -187,8 +187,8 @@ static bool is_any_throttled(void) {
 }
 
 Time scheduler_run(void) {
-  // Other waits than for futexes are checked only when no thread can run or one has yielded, because the check takes a
-  // system call.
+  // Non-futex waits are checked only when no thread can run or a thread has yielded, because the check costs a system
+  // call.
   bool check_waits = true;
   pid_t last_id = 0;
   while (clock_lead() < MAX_LEAD) {

@@ -117,7 +117,7 @@ void unsupported(const char *format, ...) {
 }
 
 void report_refusal(const char *call) {
-  // A program may repeat the call in a loop.
+  // Skip consecutive duplicates, because a program may repeat the call in a loop.
   static const char *last;
   if (call != last) memcpy(channel_add_event(EVENT_REFUSED, 0, strlen(call)), call, strlen(call));
   last = call;

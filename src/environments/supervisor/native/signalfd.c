@@ -31,7 +31,7 @@ void on_signalfd(Thread *thread) {
   uint64_t signals = 0;
   if (!memory_read(thread, argument(thread, 1), &signals, sizeof signals)) return;
   int number = (int)argument(thread, 0);
-  // Both calls use the same values for their flags.
+  // signalfd4 and eventfd2 use the same flag values.
   uint64_t flags = call_number(thread) == SYS_signalfd4 ? argument(thread, 3) : 0;
   if (number == -1) number = (int)call_inject(thread, SYS_eventfd2, (const uint64_t[6]){0, flags});
   if (descriptor_find(thread, number).kind == DESCRIPTOR_EVENT) {

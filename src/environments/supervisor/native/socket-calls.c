@@ -122,7 +122,7 @@ void on_accept(Thread *thread) {
 int socket_take_error(Descriptor descriptor) {
   int error = descriptor.socket->error;
   descriptor.socket->error = 0;
-  // The kernel's own error keeps POLLERR set until it is read.
+  // Also clear the kernel's own error, which keeps POLLERR set until it is read.
   int ignored = 0;
   if (error != 0) getsockopt(descriptor.copy, SOL_SOCKET, SO_ERROR, &ignored, &(socklen_t){sizeof ignored});
   return error;
@@ -236,7 +236,8 @@ static Endpoint find_destination(const Thread *thread, const Socket *socket) {
   return (Endpoint){address.sin_addr.s_addr, ntohs(address.sin_port)};
 }
 
-// Many programs look up names at startup. That fails on Linux too if the name server in resolv.conf does not run.
+// A failed send to a local name server is not reported as a refusal. Many programs look up names at startup, and that
+// also fails on Linux if the name server in resolv.conf is not running.
 static bool is_name_server(Endpoint endpoint) { return endpoint.port == DNS_PORT && is_loopback(endpoint.address); }
 
 bool socket_refuse_write(Thread *thread, Descriptor descriptor, uint64_t flags) {

@@ -17,15 +17,18 @@
 #include <unistd.h>
 
 enum {
-  // The kernel doubles this. It is set because the default differs between machines.
+  // The size of a socket's buffer, which the kernel doubles. It is set explicitly because the default varies by
+  // machine.
   BUFFER_BYTES = 106496,
-  // The kernel reports a socket as writable while at most a quarter of its buffer is in use.
+  // The filler that makes a socket unwritable. The kernel reports a socket as writable while at most a quarter of its
+  // buffer is in use.
   PLUG_BYTES = BUFFER_BYTES / 2,
   MAX_OPEN_SOCKETS = 4096,
   MAX_MIB_PER_SECOND = 256,
 };
 
-// All sockets that the program has ever had, from the newest. Descriptors may refer to one after its pair is closed.
+// All sockets that the program has created, newest first. A descriptor may still refer to a socket whose pair is
+// closed.
 static Socket *newest;
 static Socket *open_sockets[MAX_OPEN_SOCKETS];
 static size_t open_count;
@@ -226,7 +229,7 @@ bool socket_is_port_taken(const Socket *socket, Endpoint local) {
 static void finish_connect(Socket *socket, int error) {
   socket->error = error;
   if (error != 0 && !socket->may_retry) {
-    // The unread plug makes the kernel report POLLERR.
+    // Closing the supervisor's end while the filler bytes from `plug` are unread makes the kernel report POLLERR.
     release(socket);
     return;
   }

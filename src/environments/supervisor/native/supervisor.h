@@ -318,8 +318,8 @@ void scheduler_set_preemption(uint32_t period);
 Time scheduler_run(void);
 void thread_wait(Thread *thread, ThreadState state);
 void thread_wake(Thread *thread, Wake wake);
-// Ends the turn of a thread whose call has found nothing to do. Returns true if it does that so often that it should
-// wait in `state` instead, and then starts that wait.
+// Ends the turn of a thread whose call found nothing to do. If that happens too often, makes the thread wait in `state`
+// and returns true.
 bool thread_throttle(Thread *thread, ThreadState state);
 Handler on_sched_yield;
 
@@ -349,7 +349,8 @@ void syscalls_handle(Thread *thread);
 // filter.c
 
 bool filter_install(void);
-// Makes writes to descriptors 1 and 2 stop the process and its future children, because they may lead elsewhere.
+// Makes writes to descriptors 1 and 2 stop the process and its future children, because the descriptors may have been
+// redirected.
 void filter_stop_at_output(Thread *thread);
 
 // exec.c
@@ -568,7 +569,8 @@ bool sockets_drain(void);
 
 // socket-calls.c
 
-// Returns `result`, and a value through the argument at `index` and the pointer to a length that follows it.
+// Completes the call with `result`, and writes a value to the buffer in argument `index`. The next argument points to
+// the buffer's length.
 void socket_return_value(Thread *thread, long result, int index, const void *bytes, socklen_t length);
 int socket_take_error(Descriptor descriptor);
 // These handle the call and return true if the descriptor is an IPv4 socket whose state does not allow the transfer.

@@ -28,7 +28,7 @@ static Handler on_unsupported, on_missing, on_pwritev2;
 #define UNSUPPORTED(name) [SYS_##name] = {#name, on_unsupported, 0}
 // The call succeeds without effect.
 #define IGNORE(name) [SYS_##name] = {#name, NULL, 0}
-// The call fails, as it does on older kernels or in containers, so programs expect that. Many runtimes probe for it.
+// The call fails, which programs expect from older kernels or containers. Many runtimes probe for such calls.
 #define REFUSE(name, error) [SYS_##name] = {#name, NULL, error}
 // The call fails although a program may rely on it. Most fall back to other calls, so the program continues.
 #define MISSING(name, error) [SYS_##name] = {#name, on_missing, error}
@@ -132,7 +132,7 @@ static const Call calls[LAST_KNOWN_CALL + 1] = {
     UNSUPPORTED(recvmmsg),
     UNSUPPORTED(sendmmsg),
 
-    // Files. A crash of the program loses no writes, so waiting for the disk would only cost time.
+    // Files. Syncs are skipped: a crash of the program loses no writes, so waiting for the disk would only cost time.
     HANDLE(open, on_open),
     HANDLE(openat, on_open),
     REFUSE(openat2, ENOSYS),
@@ -194,7 +194,7 @@ static void on_missing(Thread *thread) {
   call_return(thread, -call->error);
 }
 
-// Without flags, the C library falls back to pwritev.
+// Always fails with ENOSYS. If the call has no flags, the C library falls back to pwritev.
 static void on_pwritev2(Thread *thread) {
   if ((int)argument(thread, 5) != 0) report_refusal("pwritev2 with flags");
   call_return(thread, -ENOSYS);

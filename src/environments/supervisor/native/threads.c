@@ -74,7 +74,7 @@ static void record_death(Thread *thread, int status) {
   process_release_vfork_parent(process);
   descriptors_forget_all(process);
   timers_remove(process, false);
-  // The parent gets SIGCHLD, and children may have asked for a signal.
+  // The parent gets SIGCHLD, and children may have requested a parent-death signal.
   for (size_t i = 0; i < process_count; i++) signals_expect(processes[i]);
   for (size_t i = 0; i < thread_count; i++)
     if (threads[i]->state == WAITS_FOR_CHILD) thread_wake(threads[i], WAKE_READY);
@@ -212,7 +212,7 @@ void threads_kill_all(void) {
   }
 }
 
-// The kernel would not report the exit of a main thread while other threads live, so that exit is postponed.
+// Postpones the exit of a main thread while other threads are alive, because the kernel would not report it.
 void on_exit_thread(Thread *thread) {
   if (thread->tid != thread->process->pid || count_threads(thread->process) == 1) return;
   const pid_t zero = 0;

@@ -177,7 +177,7 @@ void on_timer_delete(Thread *thread) {
 }
 
 void on_timerfd_create(Thread *thread) {
-  // Both calls use the same values for their flags.
+  // timerfd_create and eventfd2 use the same flag values.
   long descriptor = call_inject(thread, SYS_eventfd2, (const uint64_t[6]){0, argument(thread, 1)});
   if (descriptor_find(thread, (int)descriptor).copy >= 0)
     add_timer(thread->process, TIMER_DESCRIPTOR, (int)descriptor, (clockid_t)argument(thread, 0));

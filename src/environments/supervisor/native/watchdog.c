@@ -1,6 +1,6 @@
-// Looks after a thread that does not stop by itself, and a program that never waits or keeps growing. A periodic signal
-// interrupts the supervisor while it waits for a thread. The limits on computing do not use wall time, because the
-// machine may be busy.
+// Detects a thread that never stops, and a program that never waits or keeps growing. A periodic signal interrupts the
+// supervisor while it waits for a thread. The limits use CPU time instead of wall time, because the machine may be
+// busy.
 #include "supervisor.h"
 
 #include <stdlib.h>
@@ -14,9 +14,10 @@
 #define MIN_TICK (100 * MICROSECOND)
 #define MAX_TICK (50 * MILLISECOND)
 #define MAX_BLOCKED_TIME (2 * SECOND)
-// The CPU time that a pipe full of output adds to the limit, so that an endless writer reaches the output limit first.
+// Each full pipe of output raises the CPU limit by this much, so that an endless writer hits the output limit first.
 #define OUTPUT_ALLOWANCE (100 * MILLISECOND)
-// A program that keeps stopping may compute this many times longer than a thread that does not, as a JVM does on start.
+// A program that stops at system calls but never waits, like a starting JVM, may use this multiple of a thread's CPU
+// limit.
 #define BUSY_FACTOR 2
 
 static Time cpu_limit;

@@ -63,7 +63,8 @@ function classifyRegister(offending: Operation, { operations, finalValues }: Key
   const isUnique = others.filter((one) => written(one) === seen).length + Number(isInitial) === 1;
   if (isUnique && isUpdate(offending) && others.some((one) => isUpdate(one) && one.called < offending.returned))
     return 'lost update';
-  // A write has taken effect once it returned. If it is the only source, it has also taken effect once it was read.
+  // A write has taken effect by the time it returns. If no other write has its value, it has also taken effect once
+  // that value is read.
   const readers = isUnique && !isInitial ? others.filter((one) => observed(one) === seen) : [];
   const effective = readers.reduce(
     (first, { returned }) => Math.min(first, returned),
@@ -91,7 +92,10 @@ function classifyRegister(offending: Operation, { operations, finalValues }: Key
 const held = (operation: Operation): string | undefined =>
   operation.type === 'ok' ? (written(operation) ?? observed(operation)) : undefined;
 
-/** Names a read of a value that no write can have produced by then. `attempts` tried to write that value. */
+/**
+ * Names the anomaly of reading a value that no write could have produced yet. `attempts` are the operations that tried
+ * to write it.
+ */
 function nameUnfoundedRead(offending: Operation, attempts: readonly Operation[]): string {
   if (attempts.length === 0) return neverWritten;
   return attempts.some(({ called }) => called < offending.returned) ? 'aborted read' : 'read of a future write';

@@ -31,8 +31,8 @@ export function withCircumstances(sentence: string, faults: readonly LoggedFault
 const minSlowLatency = 1e8;
 
 /**
- * Adds when a slow operation returned, and whether one of `faults` ended while it was pending. The checker's sentence
- * measures only up to the invocation.
+ * Appends a sentence on when a slow operation returned, and whether one of `faults` ended while it was pending. The
+ * checker's sentence measures time only up to the invocation.
  */
 export function withLateReturn(sentence: string, offending: Operation, faults: readonly LoggedFault[]): string {
   const { f, invokedAt, completedAt } = offending;
@@ -40,7 +40,7 @@ export function withLateReturn(sentence: string, offending: Operation, faults: r
   const ended = faults.find(({ endedAt }) => endedAt !== null && endedAt > invokedAt && endedAt <= completedAt);
   const { target } = effectsOf(offending);
   const name = target === 'transaction' ? target : target === 'register' || target === 'any' ? f : `call to ${f}`;
-  // The sentence may describe other operations than the read that revealed the anomaly.
+  // Name the process if the sentence may describe operations other than the read that revealed the anomaly.
   const needsProcess = target === 'transaction' || (target === 'any' && !sentence.includes(f));
   const noun = needsProcess ? `${name} of process ${offending.process}` : name;
   const latency = formatElapsed(completedAt - invokedAt);

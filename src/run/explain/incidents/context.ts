@@ -96,7 +96,7 @@ const explanations: { readonly [kind in TermWarning['kind']]: string } = {
   'term-regression': 'A node that forgets its term can vote twice or follow a deposed leader.',
 };
 
-/** Offers the last warning that precedes a failure at time `at` as its cause, unless it concerns another group. */
+/** Suggests the last term warning before time `at` as the cause of a failure. Ignores warnings about other groups. */
 export function suggestWarning(
   warnings: readonly TermWarning[],
   at: number,

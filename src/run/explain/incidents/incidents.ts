@@ -53,7 +53,9 @@ export interface Failures {
   /** The model reports, with the counterexamples of all violated keys. */
   readonly models: readonly ModelReport[];
   readonly findings: readonly FindingReport[];
-  /** Omits violations of unclaimed models, which would be mistaken for the failure of a run that has no incident. */
+  /**
+   * Omits violations of unclaimed models. If the run's actual failure has no incident, they would be mistaken for it.
+   */
   readonly onlyClaims?: boolean;
   readonly faults: readonly LoggedFault[];
   /** Default: none. */
@@ -353,8 +355,8 @@ const describeByzantine = ({ byzantine = [] }: RunContext): string =>
     : ` ${byzantine.join(' and ')} ${byzantine.length === 1 ? 'was' : 'were'} Byzantine throughout.`;
 
 /**
- * Returns the anomaly of the first symptom. A lost write on any other key is named too, because a write that was lost
- * and then overwritten shows only as a stale read.
+ * Returns the anomaly of the first symptom. Also names a lost write on any other key, because a write that was lost and
+ * then overwritten shows up only as a stale read.
  */
 function nameGroup([{ anomaly }, ...others]: Group): string | undefined {
   if (anomaly === lostWrite || !others.some((other) => other.anomaly === lostWrite)) return anomaly;
@@ -382,7 +384,7 @@ function findDeposedLeader(
     ({ type, node = '', completedAt }) =>
       type === 'ok' && nodes.has(node) && completedAt >= window.from && completedAt <= window.to,
   );
-  // If the cluster has shards and the key's shard is unknown, so is its leader.
+  // If the cluster has shards and the key's shard is unknown, its leader is unknown too.
   return findDeposed(served, rolesByGroup(roles).get(symptom.shard) ?? []);
 }
 

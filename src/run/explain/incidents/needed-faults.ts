@@ -1,4 +1,4 @@
-/** States which faults and disturbances the failure of a shrunk run needs. No other run has a known cause. */
+/** States which faults and disturbances the failure of a shrunk run needs. Only shrunk runs have a known cause. */
 import { findSides } from '../../../nemesis/grudge.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
 import { pluralize } from '../../../core/format.ts';

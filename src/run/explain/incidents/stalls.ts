@@ -8,7 +8,7 @@ export interface Stall {
   readonly name: string;
   /** When the stalled operations last succeeded, in nanoseconds. */
   readonly lastSuccess: number;
-  /** When the first of the stalled operations was overdue: it had taken longer than a typical success. */
+  /** When the first stalled operation became overdue, that is, had taken longer than a typical success. */
   readonly onset: number;
 }
 

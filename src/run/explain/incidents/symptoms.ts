@@ -126,8 +126,9 @@ export function cycleSymptom(
 }
 
 /**
- * Returns when the violation of a workload's own property may have started. Other successful operations do not show that
- * the state was still correct, so a wrong final read on its own may stem from any time of the run.
+ * Returns the earliest time at which the violation of a workload's own property may have started. Other successful
+ * operations do not prove that the state was still correct, so if a wrong final read is the only evidence, this is the
+ * start of the run.
  */
 const earliestCause = ({ operations, needsFinalPhase }: Refutation, all: readonly Operation[]): number =>
   (needsFinalPhase === true && operations.length === 1 ? all : operations)[0]?.invokedAt ?? 0;
@@ -179,7 +180,7 @@ const divergedReplicas = 'diverged replicas';
 
 export const isDivergence = ({ kind }: FindingReport): boolean => kind === 'divergence';
 
-/** Returns the symptom of divergent replicas, whether or not a claim forbids them. Returns null if they agree. */
+/** Returns the symptom of divergent replicas, whether or not a claim forbids divergence. Returns null if they agree. */
 export function replicaSymptom({ models, divergence, findings, peeks, operations }: DivergenceInput): Symptom | null {
   const model = models.find((one) => one.model === 'eventual' && one.valid === false);
   const finding = findings.find(isDivergence);
@@ -298,8 +299,9 @@ export function stallSymptoms(
 }
 
 /**
- * A stall cannot have started before a fault that it needs. If the estimated onset is that early, the stall is dated by
- * its detection, and its sentence states the last success. `causes` are the times of the needed faults and disturbances.
+ * Corrects the onset of a stall, which cannot precede a fault that the stall needs. If the estimated onset is that
+ * early, uses the time of detection instead, and adds the last success to the sentence. `causes` are the times of the
+ * needed faults and disturbances.
  */
 export function withKnownOnset(symptom: Symptom, causes: readonly number[]): Symptom {
   const { stalled, onset, window, sentence } = symptom;

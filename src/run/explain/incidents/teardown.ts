@@ -6,7 +6,9 @@ import type { ReadLogs } from '../../results/node-logs.ts';
 /** Logs round their times to this many nanoseconds. */
 const logResolution = 1e3;
 
-/** Returns a reader that skips the lines after the end of the run, and the nodes that go down exactly at its end. */
+/**
+ * Returns a reader that skips the lines after the end of the run, and the lines of nodes that stop exactly at its end.
+ */
 export function withoutTeardown(read: ReadLogs, marks: readonly MarkEvent[]): ReadLogs {
   const end = marks.findLast(({ mark }) => mark.mark === 'phase' && mark.phase === 'end')?.at ?? Infinity;
   return async (onLine) =>

@@ -1,6 +1,6 @@
 /**
- * Captures the messages of a failed simulation by repeating it. The window and the keys are known by then, so memory
- * stays bounded however long the run is, and a run that passes pays nothing.
+ * Captures the messages of a failed simulation by rerunning it. The window and the keys are known by then, so memory
+ * stays bounded however long the run is, and passing runs have no overhead.
  */
 import type { HistoryEvent } from 'knossos-ts';
 import { HarnessError } from '../../../core/errors.ts';

@@ -16,7 +16,10 @@ interface Wording {
   readonly shortEnd?: string;
 }
 
-/** Beyond the last few faults, each earlier one scores this much less, so that many faults do not crowd out their effects. */
+/**
+ * Before the last few faults, the score drops by this much per fault, so that many faults do not crowd out their
+ * effects.
+ */
 const decay = 6;
 
 export function faultEvents(sources: StepSources): readonly StoryEvent[] {
@@ -40,7 +43,9 @@ export function faultEvents(sources: StepSources): readonly StoryEvent[] {
   return [...offsets, ...described, ...(falseSuspicion === undefined ? [] : [suspicionEvent(falseSuspicion)])];
 }
 
-/** The event precedes the lines that the node logged in the same step, whose time the log rounds to microseconds. */
+/**
+ * The event is backdated so that it precedes the log lines of the same step, whose times are rounded to microseconds.
+ */
 const suspicionEvent = (suspicion: FalseSuspicion): StoryEvent => ({
   at: suspicion.at - 501,
   score: scores.falseSuspicion,
@@ -60,7 +65,7 @@ function startAndEnd(fault: LoggedFault, score: number, sources: StepSources): r
   } = describe(begin.fault, begin.nodes, proof.held, sources.focus.isStore === true);
   const stopsNodes = kind === 'kill' || kind === 'pause';
   const common = { subject, isPlural: stopsNodes && begin.nodes.length > 1, actors: begin.nodes, faults: [begin.id] };
-  // A fault may be triggered by a step, whose time the log rounds to microseconds. The step must come first.
+  // Postdate the fault so that it follows the step that may have triggered it. Log times are rounded to microseconds.
   const started = {
     ...common,
     at: Math.min(begunAt + 501, sources.focus.window.to),

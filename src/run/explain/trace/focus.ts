@@ -62,7 +62,10 @@ export function findFocus(
   };
 }
 
-/** A stall is detected long after its onset. Its trace ends before the first later fault, which did not start it. */
+/**
+ * Returns the end of the trace. A stall is detected long after its onset, so its trace ends before the next fault,
+ * which cannot have caused it.
+ */
 function findEnd(
   { evidence, window, onset = window.to }: Incident,
   own: readonly LoggedFault[],

@@ -44,11 +44,16 @@ export function messageEvents(
 export const isNeeded = (message: TracedMessage, { disturbances }: Focus): boolean =>
   disturbances.some((one) => isDisturbed(message, one));
 
-/** A few needed disturbances are all included. Many would fill the story, so they compete with the other events. */
+/**
+ * Up to four needed disturbances are all included. More would fill the story, so they compete with the other events.
+ */
 const disturbanceScore = ({ disturbances }: Focus): number =>
   disturbances.length <= 4 ? scores.disturbance : scores.oneOfManyDisturbances;
 
-/** The delay that is worth a mention, in nanoseconds. Before shrinking, a run is full of harmless delays. */
+/**
+ * The shortest delay worth mentioning, in nanoseconds. It is higher for unshrunk runs, which are full of harmless
+ * delays.
+ */
 const minNotableDelay = { shrunk: 5e6, other: 1e8 };
 
 export function isIrregular(message: TracedMessage | undefined, { isShrunk }: Focus): boolean {
@@ -65,7 +70,7 @@ const maxUntestedArrivals = 5;
 export function scoreArrivals(focus: Focus, messages: readonly TracedMessage[]): ReadonlyMap<TracedMessage, number> {
   const unusual = messages.filter(({ fate }) => fate === 'late' || fate === 'duplicate');
   const found = new Map(unusual.filter((one) => isNeeded(one, focus)).map((one) => [one, disturbanceScore(focus)]));
-  // The few late messages that have survived an incomplete shrinking are likely to matter.
+  // If shrinking was incomplete but left only a few late messages, they are likely to matter.
   const untested = focus.hasUntestedCauses === true ? unusual.filter((one) => isIrregular(one, focus)) : [];
   if (untested.length <= maxUntestedArrivals) for (const one of untested) found.set(one, scores.disturbance);
   const latest = focus.evidence

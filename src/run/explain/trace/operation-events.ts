@@ -13,7 +13,9 @@ import { type StoryEvent, scores, shorten } from './story-event.ts';
 /** The number of operations in the evidence that outrank every other event. */
 const maxEvidence = 5;
 
-/** With more other operations than this, none of them stands out, so the story includes none. */
+/**
+ * If there are more operations than this outside the evidence, none of them stands out, so the story omits them all.
+ */
 const maxOthers = 20;
 
 /** The duration of an operation is stated if it exceeds this many nanoseconds. */
@@ -41,7 +43,7 @@ export function operationEvents(
     index >= evidence.length - maxEvidence ? scores.evidence : scores.furtherEvidence;
   return [
     ...evidence.flatMap((one, index) => (one.id === described ? [] : describe(one, score(index)))),
-    // The error of a store's call may come from the client library, so it says nothing about the node's work.
+    // Skip the errors of a store's calls. They may come from the client library, so they do not show what the node did.
     ...(isStore === true ? [] : evidence.slice(-maxEvidence)).flatMap((one) => lateErrorEvents(one, messages)),
     ...others.map((one, index) => describe(one, scores.operation - index)),
   ];
@@ -90,7 +92,10 @@ function toEvent(
 /** With more concurrent processes than this, a sentence only counts them. */
 const maxNamedProcesses = 3;
 
-/** A story tells an operation at its completion, so operations that overlap would otherwise read as serial. */
+/**
+ * Mentions concurrent operations. A story lists each operation at its completion, so overlapping ones would otherwise
+ * seem serial.
+ */
 function describeOverlap({ process, invokedAt, completedAt }: Operation, included: readonly Operation[]): string {
   const overlapping = included.filter(
     (other) => other.process !== process && other.invokedAt < completedAt && invokedAt < other.completedAt,
@@ -102,8 +107,8 @@ function describeOverlap({ process, invokedAt, completedAt }: Operation, include
 }
 
 /**
- * Describes the error that a node returned after it had worked longest on a request for the key. Such a request may
- * have had an effect. The final error of a failed operation is part of the operation's own event.
+ * Describes the slowest error response to a request for the key. Such a request may have had an effect. The final error
+ * of a failed operation is excluded, because it is part of the operation's own event.
  */
 function lateErrorEvents(operation: Operation, all: readonly TracedMessage[]): readonly StoryEvent[] {
   const messages = messagesOf(operation, all);

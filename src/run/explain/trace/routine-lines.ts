@@ -10,7 +10,7 @@ export interface NodeLine {
   readonly term: number | null;
 }
 
-/** A line can repeat only the lines of this many nanoseconds before it. */
+/** A line counts as a repetition only within this many nanoseconds of the earlier line. */
 const repeatWindow = 1e9;
 
 /** `lines` must be sorted by time. Until `startUpEnd`, nothing has gone wrong and no operation has succeeded. */
@@ -18,11 +18,11 @@ export function findRoutineLines<T extends NodeLine>(lines: readonly T[], startU
   const keyedOpenings = new Set(lines.filter(({ topic }) => topic !== 'general').map(({ text }) => opening(text)));
   const mentions = new Map<string, T>();
   const decisions = new Map<string, T>();
-  // An announcement is left out if a later line has the same object.
+  // An announcement such as `preparing t1` is omitted if a later line has the same object.
   const lastMentions = new Map(lines.map((line) => [object(head(line.text)), line]));
   const isRoutine = (line: T): boolean => {
     const { at, text, topic } = line;
-    // The story tells the response to a client as the result of its operation.
+    // The story already shows the response to a client, as the result of its operation.
     if (/^replied to |\w_ok\b/.test(text)) return true;
     if (topic === 'general')
       return at < startUpEnd || (!listsNodes(text) && (namesOnlyTerm(line) || keyedOpenings.has(opening(text))));
@@ -30,7 +30,8 @@ export function findRoutineLines<T extends NodeLine>(lines: readonly T[], startU
     if (earlier === undefined || at - earlier.at > repeatWindow)
       mentions.set(object(text), line).set(object(mainClause(text)), line);
     else if (!earlier.text.startsWith(opening(text))) return true;
-    // Of the lines that differ only after their parentheses, the first is the decision and the others follow it.
+    // Among lines that differ only after their parentheses, the first states the decision and the others are
+    // follow-ups.
     const first = decisions.get(head(text)) ?? line;
     decisions.set(head(text), first);
     const isFollowedUp = isProgressive(text) && (lastMentions.get(object(head(text))) ?? line).text !== text;
@@ -40,8 +41,8 @@ export function findRoutineLines<T extends NodeLine>(lines: readonly T[], startU
 }
 
 /**
- * Whether the line only repeats a message, as the libraries for Maelstrom's protocol do for everything that a node sends
- * or receives. The diagram already shows the message.
+ * Whether the line only echoes a message. Maelstrom libraries log every message that a node sends or receives, and the
+ * diagram already shows it.
  */
 export const repeatsMessage = (text: string): boolean =>
   (/\bsrc\b/.test(text) && /\bdest\b/.test(text)) || /^(?:Received|Sent|Sending)\b[^{]*\{.*"type"/.test(text);
@@ -54,14 +55,17 @@ const head = (text: string): string => /^[^;)]*\)/.exec(text)?.[0] ?? text;
 /** Returns the first two words, such as `committed entry`. A line with such an opening but no key is bookkeeping. */
 const opening = (text: string): string => text.split(' ', 2).join(' ');
 
-/** Returns the text from its first word with a digit. It is the same as one write is appended, committed and applied. */
+/**
+ * Returns the text from the first word with a digit onward. This part stays the same while a write is appended,
+ * committed and applied.
+ */
 const object = (text: string): string => text.replace(/^(?:[^\d ]+ )+/, '');
 
 const listsNodes = (text: string): boolean => /\bn\d+ n\d+\b/.test(mainClause(text));
 
 /**
  * Whether the only number in the line is the node's current or next term, as in the steps of an election. A component
- * has terms of its own, so any single number counts for it.
+ * has its own terms, so in its lines any single number qualifies.
  */
 function namesOnlyTerm({ text, term }: NodeLine): boolean {
   const words = wordsOf(text.replaceAll(/\([^()]*\)|\b[\d.]+ m?s\b/g, ''));

@@ -22,7 +22,10 @@ const outcomes: { readonly [fate in TracedMessage['fate']]?: string } = {
 /** Data that a node sends to its peers within this many nanoseconds shares an event. */
 const broadcastWindow = 1e6;
 
-/** Describes the first data of each sender and fate that names the key, from the first operation of the evidence on. */
+/**
+ * For each sender and fate, describes the first data segment that names the key, starting at the first operation of the
+ * evidence.
+ */
 function dataEvents(focus: Focus, segments: readonly SegmentMessage[]): readonly StoryEvent[] {
   const since = focus.evidence[0]?.invokedAt ?? focus.firstInvocation;
   const keyed = segments.filter(

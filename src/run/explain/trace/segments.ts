@@ -14,7 +14,7 @@ interface SegmentBody extends Body {
 
 const maxTextLength = 200;
 
-/** Shorter runs of letters occur in binary data by chance. */
+/** Matches strings of at least eight characters. Shorter ones occur in binary data by chance. */
 const longString = /[\w/][\w ./:=-]{7,}/g;
 
 /** The number of bytes after a key that are shown, because they often hold its value. */
@@ -34,7 +34,7 @@ export function toSegment(body: Body, keys: readonly string[]): Segment | null {
   return { port, connection, bytes, isBinary, text: shorten(text, maxTextLength), ...(found && { key: found.key }) };
 }
 
-/** Finds a key as a word, which may follow the prefix of the run. In the excerpt, a dot stands for any other byte. */
+/** Finds a key as a whole word, optionally after the run's key prefix. The excerpt shows unprintable bytes as dots. */
 function findKey(data: string, keys: readonly string[]): { readonly key: string; readonly excerpt: string } | null {
   for (const { 0: word, index } of data.matchAll(/[\w-]+/g)) {
     const key = keys.find((one) => word === one || word.endsWith(`-${one}`));

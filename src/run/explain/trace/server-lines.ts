@@ -16,7 +16,7 @@ const maxQuotations = { perNode: 2, total: 5 };
 const isQuotation = ({ action, result }: StoryEvent): boolean => (action ?? result) === undefined;
 const byScore = (one: StoryEvent, other: StoryEvent): number => other.score - one.score;
 
-/** Keeps the best few of the events that only quote lines, so that they do not fill the story. */
+/** Keeps only the best few quotation-only events, so that log quotations do not fill the story. */
 export function limitQuotations(events: readonly StoryEvent[]): readonly StoryEvent[] {
   const byNode = groupBy(events.filter(isQuotation).toSorted(byScore), ({ actors }) => actors?.[0]);
   const best = [...byNode.values()].flatMap((own) => own.slice(0, maxQuotations.perNode));

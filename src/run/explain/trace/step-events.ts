@@ -131,7 +131,7 @@ function collectSteps(
 const isIncidentSuspicion = ({ node, at, text }: LogLine, { incident: { falseSuspicion: own } }: Focus): boolean =>
   own !== undefined && stepId(node, at) === stepId(own.node, own.at) && text === formatSuspicion(own.suspect, own.life);
 
-/** Whether a fault of the story explains a restart. Other restarts are left out, like the faults behind them. */
+/** Whether a fault in the story explains a restart. Other restarts are omitted, as are the faults that caused them. */
 const isUnderFault = (node: string, at: number, { faults }: Focus): boolean =>
   faults.some(
     ({ begin, begunAt, endedAt }) => begin.nodes.includes(node) && at >= begunAt && at <= (endedAt ?? Infinity) + 1e3,
@@ -235,7 +235,7 @@ function findDecidingSteps(
 function toEvent(step: Step, scored: readonly ScoredLine[], focus: Focus, isStartUp: boolean): StoryEvent | null {
   const { node, at, message, role, arrivalScore = 0 } = step;
   const change = role && describeChange(role, focus);
-  // The node's own account of its new role may say more, such as who voted for it.
+  // Prefer the node's own log line about its new role, which may have more detail, such as who voted for it.
   const account = isStartUp || change === undefined ? undefined : step.lines.find((text) => text.startsWith(change));
   const best = scored
     .filter(({ text, score }) => text !== account && score > lineScores.threshold)
@@ -263,7 +263,9 @@ function toEvent(step: Step, scored: readonly ScoredLine[], focus: Focus, isStar
 const describeRole = ({ role, term }: RoleChange, verb: string): string =>
   `${verb} ${role}${term === null ? '' : ` in term ${term}`}`;
 
-/** The role of a server is polled, so it has changed at some time before it is reported. */
+/**
+ * Describes a role change. A server's role is polled, so only the time of the report is known, not that of the change.
+ */
 function describeChange(change: RoleChange, { isStore }: Focus): string {
   if (isStore === true)
     return change.leads ? describeRole(change, 'reported that it was') : 'no longer reported that it was leader';

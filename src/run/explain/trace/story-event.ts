@@ -15,7 +15,7 @@ export interface StoryEvent extends Partial<Omit<StorySentence, 'text' | 'at' | 
   readonly sequel?: string;
   /** Lines that the subject logged. */
   readonly lines?: readonly string[];
-  /** Set if the lines must be quoted, because a server's log does not have the server as its subject. */
+  /** Set if the lines must be quoted, because a server's log lines do not read as predicates about the server. */
   readonly isQuoted?: boolean;
   /** The change of role that ended the step. */
   readonly result?: string;
@@ -56,18 +56,18 @@ export const lineScores = {
   otherKey: 16,
   /** The line names a key together with a value that the evidence wrote or read. */
   value: 17,
-  /** The run has few lines like it. */
+  /** The run has few similar lines. */
   rare: 18,
-  /** The node that logged it returned the wrong result, diverged, crashed or stalled. */
+  /** The line's node returned the wrong result, diverged, crashed or stalled. */
   node: 9,
   restart: 22,
-  /** A server's line has a word of lost data or of a failure. */
+  /** A server's line contains a word that suggests data loss or a failure. */
   damage: 24,
-  /** Added if a server's line has a word of replication or recovery, and subtracted if it has none. */
+  /** Added if a server's line contains a word about replication or recovery, and subtracted otherwise. */
   replication: 10,
-  /** The last line of a kind that nodes still log late in a stall. */
+  /** The line is the last of its kind, and was logged in the second half of a stall. */
   persistent: 40,
-  /** The last line of any other kind during a stall. */
+  /** The line is the last of its kind, and was logged in the first half of a stall. */
   lastOfStall: 18,
   /** Subtracted if the line precedes every operation and fault that matters. */
   early: 55,

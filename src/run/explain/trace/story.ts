@@ -28,7 +28,7 @@ const maxSharedLength = 180;
 /** Events share a sentence only if they are at most this many nanoseconds apart, or belong to one fault. */
 const maxSharedGap = 1e9;
 
-/** Once the story has no room for an event, it accepts only events that score at most this much less. */
+/** Once an event does not fit in the story, further events are accepted only if they score at most this much less. */
 const maxScoreGap = 12;
 
 type Sentence = readonly [StoryEvent, ...StoryEvent[]];
@@ -87,7 +87,7 @@ function formatSentence(events: Sentence): string {
     const { lines = [], isQuoted = false } = event;
     const own = isQuoted && lines.length > 0 ? [quoteLines(lines)] : lines.map((line) => toPredicate(line, isPlural));
     for (const predicate of own) {
-      // A node that logs its restart completes the end of the kill.
+      // Merge the node's own log line about its restart with the end of the kill.
       const isRestart = /^restarted(?: .* later)?$/.test(predicates.at(-1) ?? '') && predicate.startsWith('restarted ');
       predicates.push(isRestart ? `${predicates.pop()}${predicate.slice('restarted'.length)}` : predicate);
     }

@@ -194,7 +194,7 @@ export class ChurnController {
     if (operation.result === 'write-ok') {
       this.#progress.recordWrite(now);
       this.#writeFunction = operation.f;
-      // Unfreeze once the read has arrived, so that the node sees the read before it can learn of the write.
+      // Unfreeze the node once the read has arrived, so that it handles the read before it can learn of the write.
       if (clients.readBack(effects, operation))
         this.#timers.add(plus(now, maxLatency.request), (at, next) => this.#faults.replace(at, 'freeze', null, next));
     }
@@ -279,7 +279,9 @@ export class ChurnController {
     return true;
   }
 
-  /** Draws nothing at probability 0, so that a new profile field leaves the runs of the other profiles unchanged. */
+  /**
+   * Draws no random number at probability 0, so that adding a profile field does not change the runs of other profiles.
+   */
   #chance(probability: number): boolean {
     return probability > 0 && this.#random.chance(probability);
   }

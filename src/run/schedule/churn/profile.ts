@@ -56,9 +56,12 @@ export interface ChurnProfile {
 
   /** Whether each restart affects the whole working majority. */
   readonly restartsMajority: boolean;
-  /** The number of reads that reach each new majority before any write, which would hide what it has lost. */
+  /**
+   * The number of reads sent to each new majority before any write. A write would hide any data that the majority has
+   * lost.
+   */
   readonly readsPerTransition: number;
-  /** Probability that those reads are all that happens before the next transition. */
+  /** Probability that only those reads, and no writes, happen before the next transition. */
   readonly onlyReads: number;
   /** Whether a node receives a read as soon as it takes a new role. */
   readonly readsOnNewRole: boolean;

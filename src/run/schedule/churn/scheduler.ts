@@ -77,7 +77,8 @@ export class ChurnScheduler extends FaultScheduler<Stage> {
     if (stage.kind === 'inspecting') return this.#advance(now, stage.controller, effects);
     stage.controller.expire(now, effects);
     if (stage.controller.due > now) return;
-    // The few transitions of a simulated store may all pass before it recovers. Without a write, they tested nothing.
+    // Continue until a write has succeeded. A simulated store has few transitions, which may all pass before it
+    // recovers and so test nothing.
     const needsWrite = this.#plan.isStore === true && this.#plan.isReal !== true && !this.#hasWritten;
     if (needsWrite || stage.controller.transitionCount < this.#plan.transitions)
       return this.#inspect(now, stage.controller, effects);

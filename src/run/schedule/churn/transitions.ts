@@ -114,7 +114,7 @@ export function drawTransition(state: ChurnState): Transition {
   const leader = primary(view);
   return {
     leader: leader === null ? 'none' : nextSidelined.includes(leader) ? 'sidelined' : 'active',
-    // Half of a group may still fail over, with the votes of other groups.
+    // Count all nodes, not just the group's: half of a group may still fail over with the votes of other groups.
     isEvenSplit: 2 * nextSidelined.length === view.nodes.length,
     ...(changesSides ? { sideline } : {}),
     ...(profile.hasLag && transitionCount % transitionsPerLag === 0
@@ -148,7 +148,8 @@ export function planChurnFault(
   const { nemesis, variants } = view.random.pick(
     preferred.length > 0 && view.random.chance(probability) ? preferred : capable,
   );
-  // A short fault may spread to any node in its view. A partition must also cut the links to other groups.
+  // Limit the view to the group, because a short fault may spread to any node in it. A partition needs the full view to
+  // cut the links to other groups too.
   const scope = groupNodes === undefined || nemesis.needs.includes('partition') ? view : { ...view, nodes: groupNodes };
   const planned =
     hook === 'shortFault'
@@ -302,7 +303,10 @@ export class ChurnFaults {
     return this.tracker.start(now, planned, () => until, effects);
   }
 
-  /** Whether the fault kills or pauses a node that is already killed or paused. Real nodes cannot confirm that. */
+  /**
+   * Whether the fault kills or pauses a node that is already killed or paused. Such a fault cannot be confirmed on real
+   * nodes.
+   */
   #hitsStoppedNode(planned: ChurnFault): boolean {
     const lasting = [...this.#context.active.values()].filter(({ id }) => this.tracker.stageOf(id) !== 'ending');
     const stopped = new Set(lasting.flatMap(({ fault }) => stoppedNodes(fault)));

@@ -6,7 +6,10 @@ export const faultPatterns = ['long', 'bursts', 'churn', 'mixed'] as const;
 
 export type FaultPattern = (typeof faultPatterns)[number];
 
-/** Other faults take seconds to confirm on real nodes, and need running nodes and open links meanwhile. */
+/**
+ * The fault kinds that real nodes confirm quickly. Others take seconds, and need running nodes and open links
+ * meanwhile.
+ */
 const quickKinds: ReadonlySet<FaultKind> = new Set(['partition', 'kill', 'pause']);
 
 /** Whether the nemesis can inject short faults on real nodes. Short faults never exceed the assumptions of a claim. */

@@ -27,7 +27,10 @@ type Stage =
   | { readonly kind: 'long'; readonly round: Schedule; readonly until: Instant }
   | { readonly kind: 'short'; readonly round: ShortRound }
   | { readonly kind: 'recovering'; readonly until: Instant }
-  /** No further round starts: the schedule was stopped, or a fault was not healed and still counts against the assumptions. */
+  /**
+   * No further round starts. Either the schedule was stopped, or an unhealed fault still counts against the
+   * assumptions.
+   */
   | { readonly kind: 'idle' | 'done' };
 
 /** In multiples of the pace. `rest` is the fault-free time once all nodes respond and a write has succeeded. */
@@ -112,7 +115,7 @@ export class RoundSchedule implements FaultSchedule {
     const isMixed = this.#options.pattern === 'mixed';
     const selections = this.#plan.selections.filter((selection) => isMixed || !hasRealShortFaults(selection));
     if (selections.length === 0) return this.#recover(now);
-    // The last pause and fault of a nemesis take about two intervals.
+    // Reserve two intervals for the last pause and the last fault of each nemesis.
     const lastTurn = nanoseconds(2 * this.#plan.interval);
     const length = Math.ceil(longFraction * this.#options.timeLimit) - lastTurn;
     const lastFaultsFrom = plus(now, nanoseconds(Math.max(0, length)));
@@ -124,7 +127,10 @@ export class RoundSchedule implements FaultSchedule {
     return { kind: 'recovering', until: plus(now, this.#paces(times.maxRecovery)) };
   }
 
-  /** Replication groups take turns, in shorter rounds. A mixed run changes the pattern once each has had its turn. */
+  /**
+   * Replication groups take turns, in shorter rounds. A mixed run switches between churn and bursts once every group
+   * has had a turn.
+   */
   #createShortRound(now: Instant): ShortRound {
     const { pattern, pace, isStore, hasByzantineQuorums } = this.#options;
     const { inspections } = this.#poller;

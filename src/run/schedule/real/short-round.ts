@@ -89,7 +89,7 @@ export class ShortRound {
     if (input.kind !== 'completed') return [input];
     // The operation may have preceded the fault, so it is no sign of progress.
     if (this.#requests.length > 0) return [];
-    // Writes to other groups would end a fault before its own group has failed over.
+    // Ignore operations in other groups. Their writes would end a fault before the targeted group has failed over.
     if (this.#options.churn !== undefined && this.#schedule.active > 0 && this.#otherGroups.has(input.node)) return [];
     if (!this.#awaitsStep || input.node === undefined) return [input];
     this.#awaitsStep = false;
@@ -119,7 +119,7 @@ export class ShortRound {
       },
       watchTriggers: () => {},
       countSteps: () => void (this.#awaitsStep = true),
-      // Quorum churn pauses clients to save CPU time, which does not make a real run shorter.
+      // Ignore the client pauses of quorum churn. They only save CPU time, which does not shorten a real run.
       pauseClients: (until) =>
         host.pauseClients(this.#options.churn === undefined && until > this.#clock ? plus(now, maxStandstill) : now),
       finished: () => step({ kind: 'stop' }),

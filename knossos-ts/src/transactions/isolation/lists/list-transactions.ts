@@ -94,8 +94,8 @@ export class ListTransactions extends TransactionReader {
   }
 
   /**
-   * Whether a read returned the result of the transaction's previous read of the key, followed by the transaction's
-   * appends since that read.
+   * Whether a read is consistent with its own transaction: it must equal the previous read of the key plus the
+   * transaction's appends since then.
    */
   #isExpected(part: number, key: number, list: readonly Value[]): boolean {
     const { columns } = this;

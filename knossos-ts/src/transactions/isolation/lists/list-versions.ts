@@ -119,7 +119,7 @@ class Numbering {
       else if (at === 0 && happened[owner.cells[write] as number] === 1) unread.push(write);
     }
     const aborted: number[] = [];
-    /** The length of the shortest prefix of the longest read that includes the last version. */
+    /** The length of the longest read up to and including its last version, which excludes trailing failed appends. */
     let whole = 0;
     for (let at = 0; at < end; at++) {
       const write = ordered[at] as number;

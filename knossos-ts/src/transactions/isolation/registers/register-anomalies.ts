@@ -95,7 +95,7 @@ export class RegisterAnomalies {
       ({ kind }) => (formDependencies(this.#known)[form]! & kind) !== 0,
     );
     const precedes: Precedes = (one, other) => orders.some((order) => order.precedes(one, other));
-    // If the transactions alone do not confirm the anomaly, retry with the writers of the values that they read. Those
+    // If the transactions alone do not confirm the anomaly, add the writers that they read from and retry. Those
     // writers must have committed, and their position in the order decides whether each read is legal.
     const related = this.#sources.withWriters(transactions).map((one) => this.#operation(one));
     const verified = [operations, related].some((some) => hasNoOrder(this.#initial, some, precedes));

@@ -29,7 +29,7 @@ export class RegisterBlocks {
   readonly #sources: RegisterSources;
   /** The write that overwrote the initial value of each key, or `missing`. */
   readonly #onInitial: Int32Array;
-  /** 1 for each write whose transaction first read the overwritten version. */
+  /** 1 for each write whose transaction read the version before overwriting it. */
   readonly #follows: Uint8Array;
   /** 1 for each internally inconsistent read. Such reads reveal nothing about the version order. */
   readonly #isContradiction: Uint8Array;

@@ -211,8 +211,8 @@ function findSessions({ size, previous }: TransactionColumns): Int32Array {
 
 const maxTransactions = 1_200;
 /**
- * If a contradictory set has more transactions than this, it is first reduced to the transactions that the solver's
- * refutation used. That shortcut is faster, but may miss a smaller contradiction.
+ * A contradictory set with more transactions than this is first reduced to the solver's unsatisfiable core. That
+ * shortcut is faster, but may miss a smaller contradiction.
  */
 const maxWithoutCore = 100;
 

@@ -15,8 +15,8 @@ export type Repair =
   | {
       readonly kind: 'impossible';
       /**
-       * Returns the unsatisfiable core, a subset of the transactions. The core has no legal order once the writers of
-       * the values that it read are added.
+       * Returns the unsatisfiable core: a subset of the transactions that, together with the writers that they read
+       * from, has no legal order.
        */
       readonly core: () => readonly number[];
       readonly estimate: Estimate;

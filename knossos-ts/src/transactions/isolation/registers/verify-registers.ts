@@ -79,7 +79,7 @@ const hasWritten = (writer: Operation, { key, value = null }: Micro): boolean =>
 const hasSeen = (reader: Operation, writer: Operation): boolean =>
   readsOf(reader).some((read) => hasWritten(writer, read));
 
-/** Whether `second` read the last value that `first` wrote to a key, and wrote that key afterward. */
+/** Whether `second` read the final write of `first` to a key, and then wrote the same key. */
 const hasOverwritten = (second: Operation, first: Operation): boolean =>
   parseParts(second).some(
     ({ f, key, value }, index, parts) =>

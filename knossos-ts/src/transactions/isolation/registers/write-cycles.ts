@@ -6,7 +6,7 @@ import { findShortestCycle, findSuspects, type Step } from '../../graph/cycles.t
 import { Dependency, type DependencyGraph } from '../../graph/dependency-graph.ts';
 import type { RegisterSources } from './register-sources.ts';
 
-/** Returns the read in which `second` saw a write of `first` that it then overwrote, if there is one. */
+/** Returns the read, if any, in which `second` saw a write of `first` before overwriting it. */
 export function findOverwrittenRead(sources: RegisterSources, first: number, second: number): number | undefined {
   const { owner, key } = sources.registers.columns;
   let found: number | undefined;
@@ -17,7 +17,7 @@ export function findOverwrittenRead(sources: RegisterSources, first: number, sec
   return found;
 }
 
-/** Returns a shortest cycle of certain write dependencies and of the `Dependency` kinds in `orders`. */
+/** Returns a shortest cycle that consists of known write dependencies and the `Dependency` kinds in `orders`. */
 export function findWriteCycle(
   graph: DependencyGraph,
   sources: RegisterSources,
@@ -34,7 +34,7 @@ export function findWriteCycle(
     kind,
     over,
     isVertex: (vertex) => graph.isVertex(vertex),
-    // Every certain write dependency is also a read dependency, so this graph is a subgraph.
+    // Each known write dependency is also a read dependency, so this graph only filters the edges of `graph`.
     edgesFrom(vertex, kinds) {
       let kept = 0;
       for (let edge = 0, edges = graph.edgesFrom(vertex, kinds); edge < edges; edge++) {

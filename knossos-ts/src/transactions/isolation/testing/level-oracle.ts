@@ -135,7 +135,8 @@ function agrees(transactions: readonly TinyTransaction[], key: number, order: re
         if (list.length === 0) return true;
         const source = elements.indexOf(list.at(-1)!);
         if (source < 0) return false;
-        // A write follows another transaction's final write that its own transaction has read.
+        // If a transaction reads another transaction's final write and then writes the same key, its write must come
+        // later in the version order.
         const { by } = order[source]!;
         const overwrites = parts.slice(position).some((later) => later.isWrite && later.key === key);
         return (

@@ -208,8 +208,8 @@ export class ChainSearch {
       this.#trail.length === this.#decisions.at(-1)!.trail + 1 &&
       conflict.literals[0] === (this.#trail.at(-1)! ^ 1)
     ) {
-      // The latest decision closed a cycle by itself. Such a conflict is cheap to find again, so undo only that
-      // decision and keep the earlier ones.
+      // The latest decision alone closed a cycle. Such a conflict is cheap to rediscover, so undo only that decision
+      // and keep the earlier decisions.
       this.#backtrack(level - 1);
       this.#assign(conflict.literals[0], conflict);
       return;

@@ -144,8 +144,8 @@ export class Pruning {
   }
 
   /**
-   * Returns the vertices that are needed to derive these edges. The caller must add the writers of the values that
-   * those vertices' transactions read.
+   * Returns the vertices needed to derive these edges. The caller must add the writers that the vertices' transactions
+   * read from.
    */
   premises(edges: Iterable<number>): ReadonlySet<number> {
     const { graph, orderEdges } = this.#polygraph;
