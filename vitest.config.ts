@@ -28,8 +28,8 @@ export default defineConfig(({ mode }) => {
   const samples = process.env['SAMPLES'] ?? (mode === 'random' ? 'many' : 'more');
   const slow = endings !== '';
   const others = slow ? [] : ['**/*.{slow,extended,random}.test.ts'];
-  // Fast tests use all cores. Slow tests keep vitest's default of one free core, because they start clusters and
-  // threads that need it.
+  // The fast tests use all cores. The slow tests keep vitest's default of leaving one core free, which the clusters and
+  // threads that they start need.
   const programs = { sequence: { groupOrder: 1 }, ...(slow ? {} : { maxWorkers: '100%' }) };
   const project = (
     name: string,
@@ -44,9 +44,10 @@ export default defineConfig(({ mode }) => {
       testTimeout: 900_000,
       hookTimeout: 300_000,
       expect: { poll: { timeout: 120_000, interval: 10 } },
-      // Programs that tests start should print the same everywhere, and contact no image registry.
+      // Make the programs that tests start print the same output in CI as locally, and keep them from contacting an
+      // image registry.
       env: { SAMPLES: samples, CI: '', GITHUB_ACTIONS: '', HARNESS_PULL: 'never' },
-      // Node loads compiled code faster than vitest does.
+      // Let Node load the compiled program directly, which is faster than loading it through vitest.
       server: { deps: { external: [/\/dist\/program\//] } },
       ...more,
       exclude: [...configDefaults.exclude, ...others, ...exclude],

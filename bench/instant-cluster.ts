@@ -102,7 +102,7 @@ class DirectClient implements ClientMachine {
   }
 }
 
-/** Never deployed: the instant cluster replaces its nodes. */
+/** A placeholder system. It is never deployed, because the instant cluster replaces its nodes. */
 export const instantSystem: AnyProtocolSystem = {
   kind: 'protocol',
   name: 'instant',
@@ -137,7 +137,10 @@ export const instantStore: ServiceSystem = defineStore({
   claim: 'linearizable',
 });
 
-/** Nothing listens at the address, and the client never connects to it. */
+/**
+ * Starts a cluster of `instantStore`. The node addresses are placeholders: nothing listens there, and the client never
+ * connects.
+ */
 export async function instantStoreCluster(nodes: readonly NodeId[]): Promise<Cluster> {
   const deployment = { system: instantStore, options: { bug: null, values: {} }, bug: null, nodes, seed: 1 };
   const addresses = nodes.map(() => ({ host: '127.0.0.1', port: 1, text: '127.0.0.1:1' }));

@@ -27,9 +27,7 @@ function line(figure: Figure): string {
   ].join(' ');
 }
 
-/**
- * Formats a scaling measurement. It has no baseline: compare these lines only with each other.
- */
+/** Formats a scaling measurement. Scaling has no baseline, so compare the output lines only with each other. */
 const scaling = (figure: Figure): string => {
   const { cpuSeconds, seconds, count, unit } = figure;
   return [

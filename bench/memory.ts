@@ -16,7 +16,10 @@ import { LongHistory } from './long-history.ts';
 
 const checkout = fileURLToPath(new URL('../../', import.meta.url));
 
-/** A preload script that prints the process's peak memory in kilobytes and its CPU time in microseconds on exit. */
+/**
+ * A preload script that runs when the process exits. It prints the peak memory in kilobytes and the CPU time in
+ * microseconds.
+ */
 const meter = `process.on('exit', () => {
   const { maxRSS, userCPUTime, systemCPUTime } = process.resourceUsage();
   console.error('used', maxRSS, userCPUTime + systemCPUTime);

@@ -34,7 +34,7 @@ async function longRun(): Promise<FinishedRun> {
 }
 
 interface Opening {
-  /** Seconds until all operations are listed. */
+  /** Wall-clock seconds until the page lists all operations. */
   readonly real: number;
   /** CPU seconds of the page's main thread, which does nearly all the work. */
   readonly processor: number;

@@ -13,7 +13,7 @@ const { values: flags, positionals: cases } = parseArgs({
   options: {
     patterns: { type: 'string', default: faultPatterns.join() },
     seeds: { type: 'string', default: '3' },
-    /** The number of runs at once. */
+    /** The number of concurrent runs. */
     jobs: { type: 'string', default: '3' },
   },
 });

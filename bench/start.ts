@@ -12,8 +12,8 @@ const programs = {
 };
 
 /**
- * Returns one line per command with its median. The programs are interleaved, so that other load on the machine affects
- * them equally.
+ * Returns one line per command, with the command's median CPU time. The commands are interleaved, so that other load on
+ * the machine affects them equally.
  */
 export function startLines(): readonly string[] {
   const times = Object.entries(programs).map(([name, args]) => ({ name, args, seconds: [] as number[] }));

@@ -1,6 +1,6 @@
 /**
- * Clock faults. The step sizes are those commonly used in tests, from the error of a poorly synchronized clock to a
- * wrong time zone. Drift is the only fault that also affects the monotonic clock, which drives timers.
+ * Clock faults. They shift a clock by amounts that are common in tests, from the error of a poorly synchronized clock
+ * up to a wrong time zone. Drift is the only fault that also affects the monotonic clock, which drives timers.
  */
 import { type Duration, milliseconds, nanoseconds } from '../src/core/time.ts';
 import { choose, describeNodes } from '../src/nemesis/targets.ts';
@@ -12,7 +12,10 @@ const periods = [20, 50, 100, 200].map(milliseconds);
 /** Maximum drift, as a fraction, if the claim sets no limit. This is far worse than any real quartz clock. */
 const defaultMaxDrift = 0.1;
 
-/** Half of the time, targets just the leader, because the leader enforces the guarantees that depend on clocks. */
+/**
+ * Chooses the nodes whose clocks are affected. Half of the time that is only the leader, because the leader enforces
+ * the guarantees that depend on clocks.
+ */
 function chooseTargets(view: NemesisView): NemesisView['nodes'] {
   const { nodes, random } = view;
   const leader = random.chance(0.5) ? choose('primary', view, nodes) : null;
@@ -53,7 +56,10 @@ const strobe: NemesisVariant = {
   },
 };
 
-/** Each step is longer than its period, so the clock runs backward overall and wall-clock timeouts never expire. */
+/**
+ * Each rewind sets the clock back `by` some amount once per `period`. The amount exceeds the period, so the clock runs
+ * backward overall and wall-clock timeouts never expire.
+ */
 const rewinds = [
   { by: milliseconds(250), period: milliseconds(100) },
   { by: milliseconds(500), period: milliseconds(200) },
@@ -80,7 +86,8 @@ const drift: NemesisVariant = {
   plan(view) {
     const { maxDrift } = view.assumes;
     const nodes = chooseTargets(view);
-    // If the claim assumes perfect clocks, any drift exceeds it, so use the default.
+    // Use the default limit if the claim sets none, or if it assumes perfect clocks (a limit of 0), which any drift
+    // would exceed.
     const limit = maxDrift === null || maxDrift === 0 ? defaultMaxDrift : maxDrift;
     const fraction = view.random.chance(0.5) ? 1 : view.random.unit();
     const rate = withRandomSign(limit * Math.max(0.1, fraction), view);

@@ -26,8 +26,9 @@ function likelyWriters(view: NemesisView): NemesisView['nodes'] {
 }
 
 /**
- * Returns only the leader if it is among `nodes` and is fixed (has no term), and otherwise all of `nodes`. A fixed
- * leader is never replaced, so after its crash the other targets would get no writes.
+ * Returns only the leader if it is among `nodes` and is a fixed leader, which is recognized by having no term.
+ * Otherwise returns all of `nodes`. A fixed leader is never replaced, so once a disk fault has crashed it, the other
+ * nodes would get no writes and their faults no effect.
  */
 function soleIfFixedLeader(nodes: NemesisView['nodes'], view: NemesisView): NemesisView['nodes'] {
   const leader = primary(view);

@@ -84,8 +84,9 @@ const transfer: NemesisVariant = {
 };
 
 /**
- * Sends a membership change to the current leader, even if it has no majority. The request does not wait for the change
- * to commit (`hasty`), so a change known only to a deposed leader can conflict with the changes of the next leader.
+ * Sends a membership change to the current leader, even if that leader has no majority. The request is `hasty`: it does
+ * not wait for the change to commit. A change that only a deposed leader knows can therefore conflict with the changes
+ * of the next leader.
  */
 const request: ChurnHook = (free, view, { variants }) => {
   const { nodes, random, inspections, membership: able } = view;
@@ -94,8 +95,8 @@ const request: ChurnHook = (free, view, { variants }) => {
   const inspection = currentLeader === null ? undefined : inspections.get(currentLeader);
   const isTransferring = faults.some((fault) => fault.kind === 'membership' && fault.leads === true);
   if (inspection === undefined || able === undefined || isTransferring) return null;
-  // This fork draws the same number every time in a run, so a run uses either leadership transfers or membership
-  // changes. A leader cannot transfer leadership during a membership change.
+  // A run uses either leadership transfers or membership changes, because a leader cannot transfer leadership during a
+  // membership change. The choice is fixed for the run, since this fork draws the same number every time.
   if (variants.includes(transfer) && random.fork('hands over').chance(0.25)) {
     const planned = transfer.plan(view);
     return planned?.fault.kind === 'membership' ? { ...planned, fault: { ...planned.fault, hasty: true } } : null;
@@ -104,7 +105,7 @@ const request: ChurnHook = (free, view, { variants }) => {
   const others = faults.filter(({ kind }) => kind !== 'membership');
   const joining = largestConnectedGroup(others, nodes).filter((node) => free.includes(node) && !members.includes(node));
   const leaving = members.length > able.fewest ? members.filter((node) => free.includes(node)) : [];
-  // Prefer adding missing members, because a small configuration leaves quorum churn few majorities to choose from.
+  // Prefer adding missing members to removing more. With few members, quorum churn has few majorities to choose from.
   const adds = joining.length > 0 && random.chance(0.85);
   const removes = leaving.length > 0 && (members.length === nodes.length || random.chance(0.35));
   if (!adds && !removes) return null;

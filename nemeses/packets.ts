@@ -89,9 +89,9 @@ const drawMessageFilter = (random: NemesisView['random']): MessageFilter => ({
 });
 
 /**
- * Makes the node's outgoing frames, incoming frames or both arrive stale, by holding them or by delaying them for up to
- * twice the system's longest timeout. Half of the time, only some message types are affected, so that other messages
- * overtake them.
+ * Holds or delays the node's outgoing frames, incoming frames or both, so that they are stale when they arrive. A delay
+ * lasts up to twice the system's longest timeout. Half of the time, only some message types are affected, so that other
+ * messages overtake them.
  */
 const shortFault: Nemesis['shortFault'] = (node, view, { pace }) => {
   const { nodes, random } = view;
@@ -114,8 +114,8 @@ function planAround(view: NemesisView, side: NemesisView['nodes'], interference:
 }
 
 /**
- * Holds the incoming frames of these nodes, their outgoing frames or both, or delays the frames past the nodes'
- * timeouts.
+ * Cuts off the nodes in `side` by holding their frames, or by delaying the frames past the nodes' timeouts. Affects
+ * incoming frames, outgoing frames or both.
  */
 const sideline: ChurnHook = (side, view, { pace }) => {
   const { nodes, random } = view;
@@ -124,8 +124,8 @@ const sideline: ChurnHook = (side, view, { pace }) => {
 };
 
 /**
- * Either delays some message types on some links, or slows down all links slightly, so that elections and other
- * exchanges take long enough to overlap.
+ * Plans a background fault. It either delays some message types on some links, or slows down all links slightly.
+ * Elections and other exchanges then take long enough to overlap.
  */
 const background: Nemesis['background'] = ({ nodes, random }, { pace }) => {
   const interference = random.chance(0.5)

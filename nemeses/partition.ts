@@ -131,8 +131,9 @@ const shortFault: Nemesis['shortFault'] = (node, view, { isStore }) => {
 };
 
 /**
- * Usually a complete partition. Otherwise one direction stays open, or one node stays connected to both sides. Some
- * partitions also drop the frames in flight, so that no peer learns of a node's last step.
+ * Partitions the nodes in `side` from the rest, usually completely. Otherwise one direction stays open, or one node
+ * stays connected to both sides. Some partitions also drop the frames in flight, so that the last messages that a node
+ * sent never arrive.
  */
 const sideline: ChurnHook = (side, view, { isStore }) => {
   const { nodes, random } = view;

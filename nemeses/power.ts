@@ -45,7 +45,7 @@ export const power: Nemesis = {
   ],
   ofTarget: (target) => ({ ...targetVariant(target, conflicting, planPowerLoss), needs: 'kill:power' }),
   churn: { sideline: planPowerLoss, restart: planPowerLoss },
-  /** Usually cuts the power to all nodes, because a surviving replica hides the loss. */
+  /** Usually cuts the power to all nodes, because a surviving replica would hide the loss of unflushed data. */
   shortFault(node, view) {
     const available = availableNodes(view);
     const size = view.random.pick(['all', 'all', 'all', 'majority', 'one'] as const);

@@ -98,7 +98,9 @@ function listFirst<T>(
   return lines;
 }
 
-/** Shortens a message that quotes a node's log to its first line and the last log line. */
+/**
+ * Shortens a message that quotes a node's log. Keeps only the first line of the message and the last line of the log.
+ */
 function condense(text: string): string {
   const [first = '', ...quoted] = text.split('\n').map((line) => line.trim());
   const last = quoted.findLast((line) => line !== '' && !line.startsWith('---'));
@@ -152,11 +154,12 @@ function modelLine(report: ModelReport, run: RunReport, width: number, paint: Pa
   return `${paint(tone, mark)} ${sanitize(model, 24).padEnd(width)}  ${paint(tone, word)} (${claimStatus(report, run)}): ${sanitize(summary)}`;
 }
 
-/** Returns no lines unless some reads were stale. */
+/** Describes the stale reads. Returns no lines if there were none. */
 function stalenessLines({ staleness }: RunReport): readonly string[] {
   if (staleness === undefined || staleness.stale === 0) return [];
   const { reads, stale, writes, age, delta } = staleness;
-  // The age is a lower bound. It is 0 for a read that starts at the instant at which a newer write is acknowledged.
+  // Omit an age of 0 if the read missed writes. The age is only a lower bound, and is 0 for a read that starts at the
+  // instant at which a newer write is acknowledged.
   const lag = (at: 'p50' | 'p99' | 'max'): string =>
     `${pluralize(writes[at], 'write')}${writes[at] > 0 && age[at] === 0 ? '' : ` and ${formatDuration(age[at])}`}`;
   return [
@@ -168,13 +171,13 @@ function stalenessLines({ staleness }: RunReport): readonly string[] {
 
 const optionalLine = (text: string | undefined): readonly string[] => (text === undefined ? [] : [sanitize(text, 600)]);
 
-/** Returns no lines unless the replicas ended with wrong values or some writes were lost. */
+/** Describes replicas that ended with wrong values, and lost writes. Returns no lines if there are neither. */
 function replicaLines(run: RunReport): readonly string[] {
   const { convergence } = run;
   if (convergence === undefined) return [];
   const { valid, agreed, keys, lost } = convergence;
-  // `lost` and `listed` are both lower bounds. Show `lost` only if it is larger, or it would seem to contradict the
-  // list of lost writes.
+  // `lost` and `listed` are both lower bounds on the number of lost writes. Show `lost` only if it is larger, because a
+  // smaller number would seem to contradict the list of lost writes.
   const listed = findLoss(run)?.lostWrites?.count ?? 0;
   return [
     ...(valid === false ? [`the nodes agree on ${formatCount(agreed)} of ${pluralize(keys, 'key')}`] : []),
@@ -327,8 +330,8 @@ function hintLines(run: RunReport): readonly string[] {
 }
 
 /**
- * Returns a line such as `at 18.94 s on n1, during partition n1 | n2 n3, after kill n2 (ended 494 ms earlier)`. Omits
- * the faults that the failure depends on, because a separate line names them as the cause.
+ * Returns a line such as `at 18.94 s on n1, during partition n1 | n2 n3, after kill n2 (ended 494 ms earlier)`. Faults
+ * that are known to have caused the failure are omitted, because a separate line names them.
  */
 function locateIncident(incident: Incident, run: RunReport): string {
   const { nodes, window, group } = incident;
@@ -343,7 +346,7 @@ function locateIncident(incident: Incident, run: RunReport): string {
     const gap = endedBefore(incident, fault);
     return gap === null ? [] : `, after ${faultName(fault)} (ended ${formatDuration(gap)} earlier)`;
   });
-  // Overlapping faults may have the same name.
+  // Remove duplicates, because overlapping faults may have the same name.
   const distinct = [...new Set([...active, ...ended])].slice(0, 2);
   return sanitize([when, where, group === undefined ? '' : ` in ${groupName(group)}`, ...distinct].join(''));
 }

@@ -1,6 +1,6 @@
 /**
- * Provides the incidents of a run. Reports from older versions contain no incidents, so these are derived from the
- * counterexamples and findings. Derived incidents have no node logs or roles.
+ * Provides the incidents of a run. Reports from older versions contain no incidents, so for those reports the incidents
+ * are derived from the counterexamples and findings. Derived incidents have no node logs or roles.
  */
 import type { Operation } from 'knossos-ts';
 import { type Incident, type Interval, keyEvidence } from '../src/report/incident.ts';
@@ -12,7 +12,9 @@ export const getIncidents = (run: RunReport): readonly Incident[] => run.inciden
 export const getIncidentFaults = ({ faults }: Incident, run: Pick<RunReport, 'faults'>): readonly FaultReport[] =>
   faults.flatMap(({ id }) => run.faults.find((fault) => fault.id === id) ?? []);
 
-/** Whether shrinking showed that the failure needs this fault. No other fault may be called a cause. */
+/**
+ * Whether shrinking showed that the failure needs this fault. Reports may call a fault a cause only if this is true.
+ */
 export const isNeeded = ({ faults }: Incident, { id }: FaultReport): boolean =>
   faults.some((fault) => fault.id === id && fault.needed === true);
 
@@ -20,13 +22,19 @@ export const isNeeded = ({ faults }: Incident, { id }: FaultReport): boolean =>
 export const incidentTime = ({ evidence, onset, window }: Incident): number =>
   evidence.kind === 'progress' ? (onset ?? window.to) : window.to;
 
-/** Returns how many nanoseconds before the time of an incident a fault ended, or null if it was still active. */
+/**
+ * Returns the nanoseconds from the end of a fault to the incident, or null if the fault was still active at the
+ * incident.
+ */
 export function endedBefore(incident: Incident, { endedAt }: FaultReport): number | null {
   const at = incidentTime(incident);
   return endedAt === null || endedAt >= at ? null : at - endedAt;
 }
 
-/** Returns the incident of replicas that ended with wrong values, unless it is the `shown` incident. */
+/**
+ * Returns the run's incident about replicas that ended with wrong values. Returns undefined if there is none, or if it
+ * is already `shown`.
+ */
 export const findDivergence = (run: RunReport, shown: Incident | undefined): Incident | undefined =>
   run.incidents?.find((incident) => incident.evidence.kind === 'replicas' && incident !== shown);
 

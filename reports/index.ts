@@ -1,7 +1,7 @@
 /**
  * The only module of this folder that the command line imports. The bundler resolves each import directly to the
- * declaring module, so a command loads only the reports that it uses. It also drops unused modules of this folder,
- * including their side effects (see scripts/build/bundle.js).
+ * declaring module, so a command loads only the reports that it uses. The bundler also drops unused modules of this
+ * folder, including their side effects (see scripts/build/bundle.js).
  */
 import type { Reporter } from '../src/report/reporter.ts';
 import { consoleReport } from './console.ts';

@@ -5,13 +5,13 @@ import type { RunOutcome, RunReport } from '../src/report/run-report.ts';
 export interface Judged {
   readonly outcome: Pick<RunOutcome, 'kind'>;
   readonly plan: Pick<RunReport['plan'], 'bug'>;
-  /** Set only for the run of a script. */
+  /** Set only if the run replayed a script. */
   readonly planCommand?: string | undefined;
 }
 
 /**
- * With a planted bug, a failure is the expected result (`found`), and a pass means that the harness `missed` the bug.
- * A script does not search for the bug, so its pass is `valid`.
+ * The verdict that reports display. With a planted bug, a failure is the expected result (`found`), and a pass means
+ * that the harness `missed` the bug. A scripted run does not search for the bug, so it is `valid` if it passes.
  */
 export type Verdict = RunOutcome['kind'] | 'found' | 'missed';
 
@@ -22,8 +22,8 @@ export function getVerdict({ outcome: { kind }, plan, planCommand }: Judged): Ve
 }
 
 /**
- * Returns the outcome's reasons, except those that repeat a finding, since findings are shown as incidents. An
- * availability shortfall has no incident, so its reason is kept.
+ * Returns the outcome's reasons without those that repeat a finding, because findings are already shown as incidents.
+ * The finding that availability was too low has no incident, so its reason is kept.
  */
 export function getReasons({ outcome, findings }: Pick<RunReport, 'outcome' | 'findings'>): readonly string[] {
   const explained = findings.flatMap(({ kind, text }) => (kind === 'availability' ? [] : text.split('\n', 1)));

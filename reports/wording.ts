@@ -45,7 +45,8 @@ const maxMarkedLength = 59;
 
 /** Formats a value as JSON, truncated to `limit` characters. A big integer is shown as its digits. */
 export function formatValue(value: Value, limit = 200): string {
-  // Do not clip a short string yet. It may be a number encoded as a marked string, which `unmarkNumbers` needs intact.
+  // Clip only long strings at this point. A short string may encode an exact number (see `markNumber`), and
+  // `unmarkNumbers` needs it intact.
   const text = typeof value === 'string' && value.length > maxMarkedLength ? clip(value, limit) : value;
   const json = JSON.stringify(text, (_, part: unknown) => (typeof part === 'bigint' ? String(part) : part));
   return clip(printable(typeof value === 'bigint' ? String(value) : unmarkNumbers(json)), limit);
@@ -69,8 +70,8 @@ const acronyms: ReadonlySet<string> = new Set(['pram']);
 export const modelTitle = (model: string): string => (acronyms.has(model) ? model.toUpperCase() : capitalize(model));
 
 /**
- * Formats a fault as `partition n1 | n2 n3`. Faults of the liveness phase are named by their kind, and last until that
- * phase ends.
+ * Formats a fault as `partition n1 | n2 n3`. A fault of the liveness phase, which lasts until that phase ends, is
+ * labeled with its kind instead of a nemesis.
  */
 export const faultName = ({
   nemesis,
@@ -103,14 +104,14 @@ export function claimStatus({ claimed, judged }: ModelReport, { plan }: Pick<Run
   return claimed ? (judged ? 'claimed' : 'claimed but not enforced') : 'not claimed';
 }
 
-/** Returns a sentence that lists the defaults that the planted bug changed. Empty if it changed none. */
+/** Returns a sentence that lists the default options overridden by the planted bug. Empty if there are none. */
 export const describeBugDefaults = ({
   bug,
   bugDefaults = [],
 }: Pick<RunPlanSummary, 'bug' | 'bugDefaults'>): readonly string[] =>
   bugDefaults.length === 0 ? [] : [`The bug ${bug} changes the defaults to ${bugDefaults.join(' ')}.`];
 
-/** Formats the fraction of calls that succeeded. Only 1 is shown as `100%`. */
+/** Formats the fraction of calls that succeeded. A fraction below 1 is never rounded up to `100%`. */
 export const formatAvailability = (fraction: number): string => formatPercentFloor(fraction, fraction === 1 ? 0 : 1);
 
 /** Describes the fraction that `--availability` requires. */

@@ -51,7 +51,7 @@ interface Settings {
   readonly hotFraction: number;
 }
 
-/** The state of a key is the last value issued for it. Values count up from 1. */
+/** Generates inserts and reads. For each key, `#keys` stores the last value issued. Values count up from 1. */
 class InsertCalls implements Generator {
   readonly #settings: Settings;
   readonly #keys: KeyRotation<number>;

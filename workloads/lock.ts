@@ -1,7 +1,7 @@
 /**
  * Mutual exclusion locks. Each acquire uses a new owner, which releases the lock if the acquire succeeded. Occasionally
  * a non-owner tries to release a lock. If acquires return fencing tokens, the tokens must increase. Locks must not
- * expire during a run, because with leases two owners at once can be correct.
+ * expire during a run: with expiring leases, even a correct store can appear to have two owners at once.
  */
 import type { Operation, Value } from 'knossos-ts';
 import { pluralize } from '../src/core/format.ts';
@@ -71,7 +71,10 @@ interface LockCallsPlan {
   readonly operationsPerKey: number;
   /** Probability that an operation on a held lock releases it. */
   readonly releaseProbability: number;
-  /** Probability that any other operation is a release by an owner that never acquired the lock. */
+  /**
+   * Probability that an operation, unless it is a regular release, is a release by an owner that never acquired the
+   * lock.
+   */
   readonly nonOwnerProbability: number;
 }
 
@@ -117,7 +120,7 @@ class LockCalls implements Generator {
     return { kind: 'call', process: random.pick(free).process, call, rest };
   }
 
-  /** An owner keeps releasing its lock until a release completes with `ok`, because responses can be lost. */
+  /** Tracks the owners. An owner retries its release until one completes with `ok`, because responses can be lost. */
   update(event: GeneratorEvent): Generator {
     if (event.kind !== 'complete') return this;
     const { call, outcome, thread } = event;
@@ -165,7 +168,9 @@ interface Ownership {
   readonly acquired: number;
   /** Number of accepted releases. */
   readonly released: number;
-  /** One message per violation, without a final period. `doubleOwners` is in time order. */
+  /**
+   * Each of these three lists has one message per violation, without a final period. `doubleOwners` is in time order.
+   */
   readonly doubleOwners: readonly string[];
   readonly nonOwnerReleases: readonly string[];
   readonly staleTokens: readonly string[];
@@ -222,7 +227,10 @@ function findNonOwnerReleases(operations: readonly Operation[]): readonly string
     .map(({ key, input }) => `${formatValue(input)} released ${formatValue(key)}`);
 }
 
-/** Finds fencing tokens that do not exceed a token returned before their acquire started. */
+/**
+ * Finds stale fencing tokens. An acquire's token must be greater than every token that was returned before the acquire
+ * started.
+ */
 function findStaleTokens(operations: readonly Operation[]): readonly string[] {
   const tokens = successfulAcquires(operations).filter(({ output }) => typeof output === 'number');
   const returned = tokens.toSorted((a, b) => a.returned - b.returned);

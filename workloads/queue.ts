@@ -103,8 +103,8 @@ function dequeuedValues({ f, type, output }: Operation): readonly Value[] {
 }
 
 /**
- * Whether a drain started after all acknowledged enqueues, and no indeterminate dequeue or drain can have removed a
- * value.
+ * Whether every acknowledged value must have been dequeued. This requires a successful drain that started after all
+ * acknowledged enqueues, and no indeterminate dequeue or drain, which could have removed a value unseen.
  */
 function isEmptied(operations: readonly Operation[]): boolean {
   if (operations.some(({ f, type }) => f !== 'enqueue' && type === 'info')) return false;

@@ -57,14 +57,14 @@ const parseWeights = (values: OptionValues): Weights => ({
   read: number(values, 'read'),
   write: number(values, 'write'),
   cas: number(values, 'cas'),
-  // Older stored plans lack this option.
+  // Default to 0, because older stored plans lack this option.
   delete: Number(values['delete'] ?? 0),
 });
 
 /**
- * Returns the number of read-only threads. With at least two threads per node, each node gets one, so that stale reads
- * are caught even while the writers at that node are blocked. With fewer threads, each node first gets a thread that
- * uses every function, and only the remaining threads are read-only.
+ * Returns the number of read-only threads. With at least two threads per node, each node gets one read-only thread, so
+ * that stale reads are caught even while the writers at that node are blocked. With fewer threads, each node first gets
+ * a thread that uses every function, and only the remaining threads are read-only.
  */
 export const countReaders = ({ concurrency, nodeCount }: Pick<WorkloadPlan, 'concurrency' | 'nodeCount'>): number =>
   Math.min(nodeCount, Math.max(0, concurrency - nodeCount));
@@ -86,8 +86,8 @@ interface Settings {
 }
 
 /**
- * Generates the calls of all threads. `reserve` cannot be used for the read-only threads, because they share the keys
- * and their operation budgets with the other threads.
+ * Generates the calls of all threads, including the read-only ones. Those cannot be split off with `reserve`, because
+ * they share the keys and each key's operation budget with the other threads.
  */
 class RegisterCalls implements Generator {
   readonly #settings: Settings;

@@ -4,10 +4,10 @@
  */
 import { type Operation, type Value, valueKey } from 'knossos-ts';
 
-/** "First" and "last" refer to the order of invocation. */
+/** The operations that concern one element. In the field names, "first" and "last" refer to the order of invocation. */
 export interface ElementHistory {
   readonly value: Value;
-  /** The add of the element. A failed add counts only if there is no other. */
+  /** The operation that added the element. A failed add is used only if the element has no other add. */
   readonly add: Operation | undefined;
   /**
    * The first operation to complete that confirms the element: its acknowledged add, or a read that returned it. Every
@@ -25,8 +25,9 @@ type Tracked = { -readonly [field in keyof ElementHistory]: ElementHistory[field
 const elementsOf = ({ output }: Operation): readonly Value[] => (output ?? []) as readonly Value[];
 
 /**
- * Returns the history of each element: first the acknowledged elements, then the others that were read, then the rest.
- * `reads` must be successful, and both lists must be sorted by invocation.
+ * Returns the history of each element. Acknowledged elements come first, then the other elements that some read
+ * returned, then the rest. `reads` must contain only successful reads. Both `adds` and `reads` must be sorted by
+ * invocation.
  */
 export function traceElements(adds: readonly Operation[], reads: readonly Operation[]): readonly ElementHistory[] {
   const elements = new Map<string | number, Tracked>();

@@ -1,10 +1,10 @@
-/** Combines the library's verdicts on the sets or counters of a run. */
+/** Combines the per-key verdicts of knossos-ts on the sets or counters of a run. */
 import type { EventualAnalysis } from 'knossos-ts';
 import type { Settlement } from '../src/generators/workload.ts';
 
 /**
- * Merges the verdicts of all keys. A key that tested nothing, such as the newest one, is ignored. `describe` returns
- * the clause for a violated key, and `passed` is the clause for a valid run.
+ * Merges the verdicts of all keys. A key with too few operations for a verdict, such as the newest key, is ignored.
+ * `describe` returns the summary for a key with a violation, and `passed` is the summary for a valid run.
  */
 export function mergeSettlements<Analysis extends EventualAnalysis>(
   keys: readonly Analysis[],

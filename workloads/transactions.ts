@@ -70,7 +70,7 @@ interface Settings {
 
 class Transactions implements Generator {
   readonly #settings: Settings;
-  /** The state of a key is the last value issued for it. */
+  /** The active keys, each with the last value issued for it. */
   readonly #keys: KeyRotation<number>;
 
   constructor(settings: Settings, keys: KeyRotation<number>) {

@@ -71,7 +71,7 @@ interface Settings {
 }
 
 interface State {
-  /** The state of each account. An account is missing until some operation has seen it open. */
+  /** The known state of each account. An account has no entry until some operation has shown that it is open. */
   readonly known: ReadonlyMap<string, Account>;
   /** The process that is opening the accounts. */
   readonly opener: ProcessId | null;

@@ -29,7 +29,9 @@ function printResult(name: string, text: string, isMet: boolean): void {
   if (!isMet) process.exitCode = 1;
 }
 
-/** Runs and checks a test, and saves its history and logs. It renders no reports, whose cost is mostly fixed. */
+/**
+ * Runs and checks a test, and saves its history and logs. Reports are not rendered, because their cost is mostly fixed.
+ */
 async function runTest(
   command: ProgramSystem['command'],
   name: 'local' | 'sim',
@@ -45,7 +47,7 @@ async function runTest(
   return finished;
 }
 
-/** Three nodes pass 300 messages around as fast as the harness routes them. */
+/** Measures message throughput: three nodes pass 300 messages around as fast as the harness can route them. */
 async function routing(): Promise<void> {
   let overhead = 0;
   const figure = await measure('routing', 'messages', async () => {
@@ -85,7 +87,7 @@ function theoreticalLatencies(operations: readonly Operation[]): readonly number
     .toSorted((one, other) => one - other);
 }
 
-/** Challenge 3d of Gossip Glomers, with a node that floods the grid. */
+/** Measures broadcast latency in challenge 3d of Gossip Glomers, with a node program that floods the grid. */
 async function latency(): Promise<void> {
   const load = { nodeCount: gridSide ** 2, concurrency: '1n', rate: 100, timeLimit: 10 };
   const request = { workload: 'broadcast', network: `delay=${hopMs}-${hopMs}`, ...load };
@@ -105,7 +107,7 @@ async function latency(): Promise<void> {
   }
 }
 
-/** The example Raft on virtual time, including the start of the nodes and the checks. */
+/** Measures the example Raft program on virtual time, including node startup and the checks. */
 async function raft(): Promise<void> {
   const program = join(folder, 'raft');
   const source = fileURLToPath(new URL('../../../examples/programs/raft.go', import.meta.url));

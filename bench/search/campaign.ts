@@ -1,6 +1,7 @@
 /**
- * Runs seeds of one system until a seed fails or the CPU budget is spent, shrinks the failure if asked to, and
- * prints the result as JSON. Given a plan with a script, it replays that instead. The benchmarks apply a mutation while bundling this program, so the sources stay unchanged.
+ * Runs seeds of one system until a seed fails or the CPU budget is spent. Then shrinks the failure if requested, and
+ * prints the result as JSON. If given a plan with a script, replays the script instead. The benchmarks apply a mutation
+ * while bundling this program, so the sources stay unchanged.
  */
 import { readFileSync } from 'node:fs';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
@@ -14,7 +15,7 @@ import { createSwarm } from '../../src/cli/execution/seed-draws.ts';
 import { type ShrunkCase, replayExitCode, shrinkCase, simulate, startCpuClock } from './shrink-case.ts';
 
 export interface CampaignPlan {
-  /** The request from which the options of each seed are drawn. Its seed is the first one. */
+  /** The request from which the options of each seed are drawn. The search starts at this request's seed. */
   readonly request: PlanRequest;
   /** The planted bug to enable, if any. */
   readonly bug?: string | undefined;
@@ -33,7 +34,7 @@ export interface CampaignResult {
   readonly seeds: number;
   readonly inconclusive: number;
   readonly cpuSeconds: number;
-  /** Null if no seed failed. */
+  /** The failing seed and its failure, or null if no seed failed. */
   readonly found: { readonly seed: number; readonly kind: string; readonly headline: string } | null;
   readonly shrunk?: ShrunkCase;
 }

@@ -18,9 +18,12 @@ import { type Measured, formatSummary } from './summary.ts';
 
 const { values: flags } = parseArgs({
   options: {
-    /** Names separated by commas. Default: all systems that have mutations. */
+    /** A comma-separated list of system names. Default: all systems that have mutations. */
     system: { type: 'string' },
-    /** `tuning`, `held-out` or `all`. The search may be tuned only on the `tuning` half. */
+    /**
+     * Which half of the mutations to run: `tuning`, `held-out` or `all`. The search may be tuned only on the `tuning`
+     * half.
+     */
     half: { type: 'string', default: 'tuning' },
     mutation: { type: 'string' },
     search: { type: 'string' },

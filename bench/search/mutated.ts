@@ -12,7 +12,7 @@ export interface Program {
   readonly output: string;
 }
 
-/** Replaces `from`, which the file must contain exactly once. */
+/** A source edit that replaces the text `from` with `to`. The file must contain `from` exactly once. */
 export interface Edit {
   /** The path of the file, relative to the repository root. */
   readonly file: string;

@@ -35,14 +35,17 @@ export interface Program {
 
 export interface Programs {
   readonly correct: Program;
-  /** Returns the program with the mutation, and the request that exposes it. */
+  /** Returns the mutated program, and the request that exposes the mutation's bug. */
   mutated(mutant: Mutant): Promise<{ readonly program: Program; readonly request: PlanRequest }>;
 }
 
 const isOutOfMemory = (error: unknown): boolean =>
   error instanceof ExecaError && String(error.stderr).includes('JavaScript heap out of memory');
 
-/** The child has the same young generation size (three semi-spaces) as the threads of `explore`. */
+/**
+ * Builds the program. Its child process gets the same young generation size (three semi-spaces) as the threads of
+ * `explore`.
+ */
 async function build(output: string, edits: readonly Edit[]): Promise<Program> {
   await bundleMutated({ root, source, output }, edits);
   const start = async (plan: CampaignPlan | ReplayPlan): Promise<unknown> => {

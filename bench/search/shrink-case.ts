@@ -12,9 +12,9 @@ import { shrinkSimulation } from '../../src/campaigns/shrink/shrink-simulation.t
 import { type RunTrial, runTrial } from '../../src/campaigns/shrink/trial.ts';
 
 export interface ShrunkCase {
-  /** `Failure.kind`. */
+  /** The kind of failure (see `Failure.kind`). */
   readonly failure: string;
-  /** Null if the script of the run did not fail. */
+  /** The plan of the shrunk run, or null if the run's script did not reproduce the failure. */
   readonly plan: RunPlan | null;
   /** The exit code of the shrunk run when it is replayed. */
   readonly exitCode: number | null;

@@ -6,7 +6,7 @@ import type { ShrunkCase } from './shrink-case.ts';
 
 export interface ShrinkResult extends Mutant {
   readonly isPlanted: boolean;
-  /** Null if the bug was not found. */
+  /** The measurement, or null if the bug was not found. */
   readonly result:
     | (Omit<ShrunkCase, 'plan'> & { readonly shrinkage: Shrinkage | null; readonly controlExitCode: number | null })
     | null;
@@ -32,7 +32,7 @@ function formatCells({ result }: ShrinkResult): readonly string[] {
 
 export const describeResult = (one: ShrinkResult): string => formatCells(one).join(', ');
 
-/** A run of this size can be read in full. */
+/** The size up to which a shrunk run is short enough to read in full. */
 const readable = { faults: 8, operations: 25 };
 
 function formatTotals(title: string, all: readonly ShrinkResult[]): readonly string[] {

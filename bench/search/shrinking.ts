@@ -20,7 +20,10 @@ const { values: flags } = parseArgs({
     /** The CPU budgets for finding and for shrinking each bug. */
     seconds: { type: 'string', default: '45' },
     'shrink-seconds': { type: 'string', default: '60' },
-    /** The `--output` of `bench:search`. Its failing seeds are used instead of searching for the mutations again. */
+    /**
+     * A file written by `bench:search --output`. Its failing seeds are reused, so the mutations need not be found
+     * again.
+     */
     found: { type: 'string' },
     jobs: { type: 'string', default: String(availableParallelism()) },
     /** Appends results to this file, and skips the bugs that it already contains. */
@@ -28,7 +31,7 @@ const { values: flags } = parseArgs({
   },
 });
 
-/** `planted` is the request that exposes a planted bug. It is missing for a mutation. */
+/** A bug to shrink: a mutation or a planted bug. For a planted bug, `planted` is the request that exposes it. */
 type Target = Mutant & { readonly planted?: PlanRequest };
 
 const searched = readResults(flags.found) as readonly Measured[];

@@ -10,7 +10,7 @@ export interface Measured extends CampaignResult {
   readonly isFalse: boolean;
 }
 
-/** In the total time, a mutation that was not found counts as `budgetSeconds`. */
+/** Formats the table. A mutation that was not found adds `budgetSeconds` to the total time. */
 export function formatSummary(measured: readonly Measured[], budgetSeconds: number): string {
   const systems = [...new Set(measured.map(({ system }) => system))].toSorted();
   const formatRow = (title: string, results: readonly Measured[]): readonly string[] => {

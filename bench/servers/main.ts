@@ -1,6 +1,6 @@
 /**
- * `npm run bench:servers`: measures the CPU time of a simulated etcd run against its target, and exits with 1 if it is
- * missed. Needs etcd on the PATH, and user namespaces.
+ * `npm run bench:servers`: measures the CPU time of a simulated etcd run, and exits with 1 if it exceeds the target.
+ * Needs user namespaces, and etcd on the PATH.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -37,7 +37,7 @@ async function measureSeed(seed: number, store: string): Promise<number> {
   return total;
 }
 
-// Compiling the supervisor is not part of a run.
+// Compile the supervisor first, so that compilation is not measured as part of a run.
 requireSupervisor();
 const folder = mkdtempSync(join(tmpdir(), 'harness-bench-'));
 try {

@@ -20,7 +20,7 @@ const resultTexts = {
   untested: 'starts, but does not serve clients',
 } as const satisfies Record<Diagnosis['result'], string>;
 
-/** Omits the advice and the quoted logs that follow. */
+/** Returns the first sentence of a message, without the advice and the quoted logs that follow it. */
 const firstSentence = (text: string): string => text.split(/(?<=\.) (?=[A-Z])|\n/)[0]?.replaceAll('|', '\\|') ?? '';
 
 async function measureRow(name: string): Promise<readonly string[]> {

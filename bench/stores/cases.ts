@@ -1,12 +1,15 @@
 /**
- * The known behavior of the stores in `systems/stores/`, as runs that must reproduce it. Cases that expect `violation` are
- * negative controls: a weaker setting is checked against a stronger claim, with the load and faults that expose the
+ * A run that must reproduce a known behavior of a store in `systems/stores/`. Cases that expect `violation` are
+ * negative controls: they check a weak setting against a stronger claim, under the load and faults that expose the
  * difference.
  */
 export interface StoreCase {
   readonly store: string;
   readonly flags: readonly string[];
-  /** `either` means that the store gives no guarantee here, so the verdict depends on luck. The note explains why. */
+  /**
+   * The expected verdict. `either` means that the store gives no guarantee here, so the verdict depends on luck. The
+   * case's note explains why.
+   */
   readonly expected: 'pass' | 'violation' | 'either';
   readonly note: string;
 }
@@ -53,7 +56,7 @@ const linearizable = ['--claim', 'linearizable'];
 const longHeld = 'lease=2,operations-per-key=1000,release-fraction=0.05';
 /** Partitions the primary for long enough to cause a failover. */
 const failover = ['--nemesis', 'partition:primary', '--nemesis-interval', '8', '--time-limit', '40'];
-/** Runs locally, because containers share the engine's disk, which cannot lose power. */
+/** Power loss cases run locally, because containers share the container engine's disk, which cannot lose power. */
 const powerCut = ['--env', 'local', '--nemesis', 'power:all', '--nemesis-interval', '12', '--time-limit', '60'];
 const threeShards = ['--node-count', '6'];
 const allThree = 'partition,kill,pause';

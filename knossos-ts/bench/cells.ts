@@ -6,8 +6,8 @@ export interface Cell {
   readonly name: string;
   readonly summary: string;
   /**
-   * Creates the history as an array or as a stream. A stream is regenerated in each run, so the cost of generating it
-   * is measured separately.
+   * Creates the history as an array or as a stream. A stream is generated again in each run, so its generation time is
+   * measured separately.
    */
   readonly make: () => Iterable<HistoryEvent>;
   readonly valid: boolean;

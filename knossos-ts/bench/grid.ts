@@ -53,9 +53,9 @@ function generateHistory({ operations, clients, keys, info, isValid, values }: G
 }
 
 /**
- * Changes the result of the last read to make the history illegal. If there are few distinct values, any of them may be
- * a legal result, because some client is always about to write it. In that case the read returns a value that was never
- * written, and cells.tsv notes this.
+ * Changes the result of the last read to make the history illegal. With few distinct values, every value may be a legal
+ * result, because some client is always about to write it. The read then returns a value that was never written, and
+ * cells.tsv notes this.
  */
 function withWrongRead(events: readonly HistoryEvent[], values: number): HistoryEvent[] {
   const last = events.findLastIndex(({ type, f, value }) => type === 'ok' && f === 'read' && value !== null);
@@ -94,10 +94,10 @@ interface Run {
 /** The time allowed for the JIT compiler to warm up. */
 const warmUpSeconds = 2;
 const slowSeconds = 10;
-/** Short work is repeated for at least this long, and the mean is taken. */
+/** The minimum duration of a measurement. Faster work is repeated for this long, and the mean time is reported. */
 const minSeconds = 0.05;
 
-/** The verdict and the engines that decided it. */
+/** The verdict, and the engines that reached it. */
 type Result = readonly [valid: string, engines: string];
 
 /** Warms up, then returns the medians of 5 runs, or of fewer if a run takes long. */
@@ -143,7 +143,8 @@ function decide(events: readonly HistoryEvent[]): Result {
 
 /**
  * Prints the verdict, the CPU and wall-clock time in seconds, the memory in MiB, the engines, and the CPU time without
- * explaining a violation. Times are medians of 5 warm runs, 3 if a run takes over a second, and 1 if it takes over ten.
+ * explaining a violation. Each time is the median of 5 warm runs. Only 3 runs are used if a run takes over a second,
+ * and only 1 if it takes over ten seconds.
  */
 async function measure(path: string): Promise<void> {
   const { events } = parseJsonLines(readFileSync(path, 'utf8'));

@@ -12,7 +12,7 @@ export interface Shape {
   readonly clients: number;
   /** Number of registers that share the load; each operation uses a random one. Default 1. */
   readonly keys?: number;
-  /** The fraction of operations with an indeterminate outcome. Half of them take effect, some of them late. */
+  /** The fraction of operations with an indeterminate outcome. Half of these operations take effect, sometimes late. */
   readonly info?: number;
   /** The fractions of writes and cas operations. The rest are reads. */
   readonly writes?: number;
@@ -32,8 +32,8 @@ interface PendingOperation {
 }
 
 /**
- * Nanoseconds between two events, which gives about 20 thousand operations per second. Most times exceed 32 bits, as
- * real ones do.
+ * Nanoseconds between two events. This gives about 20,000 operations per second. Most timestamps exceed 32 bits, as in
+ * real histories.
  */
 const tick = 25_000;
 

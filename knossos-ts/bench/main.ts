@@ -24,8 +24,8 @@ async function runHere(name: string | undefined): Promise<void> {
 }
 
 /**
- * Runs a cell in its own process, so that it does not pay for another cell's garbage and its total time can be
- * measured.
+ * Runs a cell in its own process. This keeps another cell's garbage from slowing it down, and allows measuring its
+ * total time.
  */
 function runInProcess({ name, isLarge = false }: Cell): void {
   const start = performance.now();

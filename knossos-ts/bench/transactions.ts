@@ -82,9 +82,9 @@ export function* transactions(
 }
 
 /**
- * Yields the events of an anomaly that follows `count` transactions. The end of the history is the worst case, because
- * the checker must rule out any earlier violation. An indeterminate transaction connects the anomaly's keys to all
- * other keys.
+ * Yields the events of an anomaly that is planted after `count` transactions. Planting it at the end of the history is
+ * the worst case, because the checker must rule out any earlier violation. An indeterminate transaction connects the
+ * anomaly's keys to all other keys.
  */
 export function* plantedAfter(count: number, { name, transactions: all }: Planted): Generator<HistoryEvent> {
   let index = 2 * count;

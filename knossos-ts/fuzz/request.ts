@@ -17,7 +17,7 @@ const usage = `npm run fuzz -- [--engine NAME] [--count N] [--seed N]
 
 const usageError = (text: string) => ({ text, exitCode: 254 }) as const;
 
-/** Parses the arguments. Returns the text to print instead if they ask for help or are invalid. */
+/** Parses the arguments. If they request help or are invalid, returns the text to print instead. */
 export function parseRequest(
   args: readonly string[],
   known: readonly string[],
@@ -29,7 +29,7 @@ export function parseRequest(
   const { engine = '', count = '1000000', seed = String(now % 2 ** 31) } = values;
   const names = known.filter((name) => name.startsWith(engine));
   if (names.length === 0) return usageError(`Unknown engine "${engine}". Known: ${known.join(', ')}.`);
-  // A run without histories would always pass.
+  // Reject a count of 0, because a run without histories would always pass.
   if (!/^[1-9]\d{0,14}$/.test(count)) return usageError(`--count must be a positive integer; got "${count}".`);
   if (!/^\d{1,15}$/.test(seed)) return usageError(`--seed must be a non-negative integer; got "${seed}".`);
   return { names, count: Number(count), first: Number(seed) };

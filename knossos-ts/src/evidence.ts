@@ -8,8 +8,9 @@ export interface Evidence<Step> {
   /** The operations involved, sorted by invocation. */
   readonly operations: readonly Operation[];
   /**
-   * The id of the first impossible operation, which is one of `operations`. Once it returns, the history is violated,
-   * regardless of how the pending operations end. If the search for it timed out, this may be a later operation.
+   * The id of the impossible operation, which is one of `operations`. Once this operation returns, the history is
+   * violated, regardless of how the pending operations end. Normally this is the first such operation. If the search
+   * for the first one timed out, it is the earliest one found.
    */
   readonly impossible?: number;
   /**
@@ -21,7 +22,10 @@ export interface Evidence<Step> {
   readonly verified: boolean;
 }
 
-/** Restates evidence for another model, whose edges cannot express its cycle. The sentence lists the steps. */
+/**
+ * Copies evidence without its cycle, for use under another model whose edges cannot express that cycle. The sentence
+ * still lists the steps of the cycle.
+ */
 export const withoutCycle = ({
   sentence,
   operations,

@@ -7,7 +7,10 @@ import type { Anomaly } from './transactions/anomalies.ts';
 import type { IsolationLevel } from './transactions/isolation/levels.ts';
 
 export type Verdict =
-  /** `witness`, if requested, lists operation ids in a legal order. Operations that it omits did not take effect. */
+  /**
+   * `witness`, if requested, lists operation ids in a legal order. An operation that is not listed did not take effect
+   * in that order.
+   */
   | { readonly valid: true; readonly witness?: readonly number[] }
   | { readonly valid: false; readonly counterexample: Counterexample }
   | { readonly valid: 'unknown'; readonly reason: UnknownReason; readonly detail: string };
@@ -22,12 +25,15 @@ export interface KeyVerdict {
   readonly engine?: EngineName;
 }
 
-/** `search` handles every model. The other engines are faster, but need histories with a particular structure. */
+/**
+ * The algorithm that checks a key. `search` handles every model. The other engines are faster, but need histories with
+ * a particular structure.
+ */
 export type EngineName = 'chain-zone' | 'list-append' | 'search';
 
 export interface Analysis {
   readonly verdict: Verdict;
-  /** One per key, in the order of their first invocation. */
+  /** The verdict of each key, in the order of the keys' first invocations. */
   readonly keys: readonly KeyVerdict[];
   /** A one-line summary for display, which counts the keys by verdict. */
   readonly summary: string;
@@ -40,9 +46,9 @@ export interface Analysis {
 export interface Counterexample extends Omit<Evidence<never>, 'cycle'> {
   readonly key: Value;
   /**
-   * The id of the first impossible operation, which is among `operations`. The history up to that operation's return
-   * has a legal order only if the operation's result is ignored. If the budget ran out or `shortage` is set, this may
-   * be the id of a later operation.
+   * The id of the offending operation, which is among `operations`. The history up to its return has a legal order only
+   * if its result is ignored. It is normally the first impossible operation, but an earlier one may exist if the budget
+   * ran out or `shortage` is set.
    */
   readonly impossible: number;
   /**
@@ -57,18 +63,19 @@ export interface Counterexample extends Omit<Evidence<never>, 'cycle'> {
   /** Other orders that a reader might try, and why each is illegal. */
   readonly alternatives: readonly { readonly title: string; readonly why: string }[];
   /**
-   * The ids of operations that the proof treats as plain writes. The violation does not depend on the values that they
-   * observed, so the writers of those values are omitted. Absent if there are none.
+   * The ids of operations whose observations the proof ignores, treating them as plain writes. The writers of the
+   * values that they observed are therefore omitted from the counterexample. Absent if there are none.
    */
   readonly cut?: readonly number[];
   /**
-   * A value that the offending operation observed before any write could have produced it. If the object started with
-   * this value, the operation is legal; pass the value to the check as `initial`.
+   * A value that the offending operation observed before any write could have produced it. The operation would be legal
+   * if the object had started with this value. If it did, pass the value to the check as `initial`.
    */
   readonly initial?: Value;
   /**
-   * The id of an operation that is recorded as failed, although the offending operation observed its value. If the
-   * failed operation merely got no response, it may have taken effect and should be recorded as `info`.
+   * The id of an operation that is recorded as failed, although the offending operation observed the value that it
+   * tried to write. If the failed operation merely got no response, it may have taken effect and should be recorded as
+   * `info`.
    */
   readonly failed?: number;
   /**
@@ -81,14 +88,15 @@ export interface Counterexample extends Omit<Evidence<never>, 'cycle'> {
 }
 
 /**
- * Evidence that a register changed to a value more often than the value could have been written. Operations are given
+ * Evidence that a register changed to some value more often than there were writes of that value. Operations are given
  * by id.
  */
 export interface WriteShortage {
   readonly value: Value;
   /**
-   * Disjoint intervals, in order. In each interval, `before` returned with the register at a different value, and then
-   * `after` was called and observed `value`. Each interval therefore needs its own write.
+   * The disjoint intervals in which the register changed to `value`, in order. In each interval, `before` returned with
+   * the register at a different value, and then `after` was called and observed `value`. Each interval therefore needs
+   * its own write.
    */
   readonly changes: readonly { readonly before: number; readonly after: number }[];
   /** All operations that may have written the value in any of the intervals. There are fewer writers than intervals. */

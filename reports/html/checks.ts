@@ -8,7 +8,7 @@ import { mark } from './marks.ts';
 
 const maxEntries = 50;
 
-/** Renders a list, which is collapsed on narrow screens if it is long. */
+/** Renders a list. A long list starts out collapsed on narrow screens. */
 const list = (entries: readonly Markup[], summary: string): Content =>
   fold(
     entries.length > 4 ? 'narrow' : 'none',

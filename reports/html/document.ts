@@ -1,7 +1,7 @@
 /**
  * The HTML skeleton shared by all pages. A page is one self-contained file. Its Content Security Policy allows only the
- * embedded script and stylesheet, by hash, and no external requests, so a value that slipped past the escaping in
- * markup.ts could neither run nor send data anywhere.
+ * embedded script and stylesheet, identified by hash, and forbids external requests. Even a value that markup.ts failed
+ * to escape could therefore neither run nor send data anywhere.
  */
 import { createHash } from 'node:crypto';
 import { capitalize } from '../../src/core/format.ts';
@@ -19,7 +19,7 @@ export interface PageContent {
   readonly skipLink: string;
   /** The breadcrumb next to the logo. */
   readonly breadcrumb: string;
-  /** The navigation links to each `<section>` that has an id. */
+  /** The main content. Each `<section>` in it that has an id gets a navigation link. */
   readonly main: Markup;
   readonly footer: Content;
 }

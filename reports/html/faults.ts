@@ -49,7 +49,7 @@ export function faultsSection({ faults: all, plan }: RunReport, history: readonl
   </section>`;
 }
 
-/** On a phone, three rows fill the screen. */
+/** Chooses the screens on which the table starts collapsed. On a phone, three rows already fill the screen. */
 const foldOn = (rows: number): FoldOn => (rows > 12 ? 'all' : rows > 2 ? 'narrow' : 'none');
 
 /** Returns a line such as `70 faults: 40 kill, 30 partition; 2 not confirmed`. */
@@ -122,7 +122,10 @@ function availability(
     <div class="sub">Clients waited ${formatDuration(waited)} in total. ${writes.all > 0 && again}</div>`;
 }
 
-/** Renders availability for older reports, which count the operations that started during a fault. */
+/**
+ * Renders availability for older reports. Those count the operations that started during a fault, not the ones that
+ * completed during it.
+ */
 function legacyAvailability({ during, writes }: FaultCounts, wasWriteAttempted: boolean): Markup {
   const total = during.ok + during.fail + during.info;
   return html`${meter(during.ok, total)} ${formatPercent(during.ok, total)}

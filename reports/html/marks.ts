@@ -2,8 +2,8 @@
 import { type Markup, html } from './markup.ts';
 
 /**
- * The style of an icon. `found` is a detected planted bug, which is a violation but an expected one. `quiet` is for
- * unclaimed models, and `note` is neutral.
+ * The style of an icon. `found` marks an expected violation, caused by a planted bug. `quiet` is for models that the
+ * system does not claim, and `note` is neutral.
  */
 export type Tone = 'ok' | 'bad' | 'found' | 'open' | 'finding' | 'quiet' | 'note';
 

@@ -1,7 +1,7 @@
 /**
- * The only place where text becomes HTML. The `html` tag escapes every interpolated value except markup that it
- * created, so escaping cannot be forgotten. Long text is truncated, which bounds the page size whatever values a system
- * under test returns. The only other sources of markup are the functions below for the stylesheet, the script and
+ * The only place where text becomes HTML. The `html` tag escapes every interpolated value that is not itself a result
+ * of `html`, so escaping cannot be forgotten. Long text is truncated, so that no value from a system under test can
+ * make the page too large. The only other sources of markup are the functions below for the stylesheet, the script and
  * embedded data.
  */
 import { printable } from 'knossos-ts';

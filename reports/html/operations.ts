@@ -15,7 +15,10 @@ import type { HistoryOutline } from './client/timeline/timeline.ts';
 import { type Content, type Markup, dataElement, html, packedElement } from './markup.ts';
 import { type Tone, mark } from './marks.ts';
 
-/** Keeps the page below 3 MB, and the list below the maximum element height of Firefox. */
+/**
+ * The limits on embedded operations. They keep the page below 3 MB, and the list below Firefox's maximum element
+ * height.
+ */
 const pageBudget: Budget = { characters: 2_200_000, operations: 600_000 };
 
 /** The character budget for the linearizations. They also get any budget that the operations leave unused. */
@@ -24,7 +27,10 @@ const orderCharacters = 300_000;
 export interface ShownHistory {
   readonly all: WholeRun;
   readonly orders: OrderSource;
-  /** The intervals of the violations, whose operations are kept if not all operations fit. */
+  /**
+   * The time intervals of the violations. If not all operations fit in the page, operations in these intervals take
+   * priority.
+   */
   readonly windows: readonly Window[];
   /** The ids of the operations in each counterexample. */
   readonly counterexamples: HistoryOutline['counterexamples'];

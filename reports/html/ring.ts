@@ -10,9 +10,9 @@ type Point = readonly [x: number, y: number];
 interface PlacedNode {
   readonly node: string;
   readonly successor: string | null;
-  /** The next node by position. */
+  /** The correct successor: the next node by position on the ring. */
   readonly expected: string;
-  /** Clockwise from the top, in radians. */
+  /** The node's angle in radians, clockwise from the top. */
   readonly angle: number;
 }
 
@@ -74,7 +74,10 @@ const placeNodes = ({ nodes }: BrokenRing): readonly PlacedNode[] =>
       angle: (2 * Math.PI * index) / all.length,
     }));
 
-/** Follows successor pointers to a cycle or a dead end, and returns the lowest index among the nodes that form it. */
+/**
+ * Follows successor pointers from `start` until they reach a cycle or a dead end. Returns the lowest node index in that
+ * cycle, or the index of the dead end.
+ */
 function findEnd(start: PlacedNode, all: readonly PlacedNode[]): number {
   const path = new Set([start]);
   let last = start;
@@ -95,7 +98,10 @@ function drawNode(one: PlacedNode, color: number, all: readonly PlacedNode[]): M
   </g>`;
 }
 
-/** A wrong arrow bends away from the nodes that it skips. A node that points to itself gets a loop. */
+/**
+ * Draws a successor pointer. The arrow of a wrong pointer bends away from the nodes that it skips. A node that points
+ * to itself gets a loop.
+ */
 function drawArrow(source: PlacedNode, target: PlacedNode): Markup {
   const [from, to] = [polar(source.angle, radius), polar(target.angle, radius)];
   const [dx, dy] = [to[0] - from[0], to[1] - from[1]];

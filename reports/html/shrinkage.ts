@@ -1,4 +1,6 @@
-/** States what a shrunk run was reduced from, and which disturbances its failure depends on. */
+/**
+ * Renders the note on a shrunk run: the run that it was reduced from, and the disturbances that its failure depends on.
+ */
 import { formatDuration, formatExactTime } from '../../src/core/time-format.ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import type { RunReport } from '../../src/report/run-report.ts';

@@ -90,7 +90,7 @@ function foldedList(name: string, title: string, items: readonly Markup[]): Cont
   </div>`;
 }
 
-/** Reports replicas that ended with wrong values, even if no claim forbids that. */
+/** Renders a note if replicas ended with wrong values, even if the system does not claim convergence. */
 function divergenceNote(run: RunReport, shown: Incident | undefined): Content {
   const divergence = findDivergence(run, shown);
   if (divergence === undefined) return null;

@@ -40,7 +40,7 @@ export const outcomes = ['ok', 'fail', 'info'] as const;
 
 export const flags = { impossible: 1, stale: 2 } as const;
 
-/** The ids of the marked operations, per flag. */
+/** For each flag, the ids of the operations that have it. */
 export type Marks = { readonly [flag in keyof typeof flags]: ReadonlySet<number> };
 
 /**

@@ -27,12 +27,13 @@ interface CheckedOperations {
   readonly operations: readonly Operation[];
   readonly model: DataTypeName;
   readonly initial: Value;
-  /** Whether transactions may span keys, so that the history has one order for all keys. */
+  /** Whether the history is linearized as a whole instead of per key, because transactions may span keys. */
   readonly isWhole: boolean;
   /** The keys to linearize first, in case the budget is too small for all keys. */
   readonly firstKeys: readonly Value[];
   /**
-   * Whether the check reached the same verdict for the key. The page must not claim more than the check established.
+   * Whether the history's check also reached the verdict `valid` for this key. The page must not claim more than the
+   * check established.
    */
   readonly isConfirmed: (key: Value, valid: boolean) => boolean;
 }
@@ -49,7 +50,7 @@ export function runOrderSource(run: RunReport, operations: readonly Operation[],
     initial: null,
     isWhole,
     firstKeys: getIncidents(run).flatMap(({ keys }) => keys),
-    // A model that is violated or undecided may still hold for some keys.
+    // Even if the model is violated or undecided for the whole history, single keys may still be linearizable.
     isConfirmed: (_, valid) => checked.valid === valid || (valid && !isWhole),
   };
 }

@@ -13,7 +13,9 @@ export interface Budget {
 export interface Fitted {
   readonly packed: string;
   readonly shown: number;
-  /** Whether all failed, indeterminate and marked operations, and all operations inside a window, are included. */
+  /**
+   * Whether the page includes all notable operations: failed, indeterminate, marked, or inside an incident's window.
+   */
   readonly isComplete: boolean;
 }
 
@@ -27,8 +29,8 @@ export function fit(run: WholeRun, windows: readonly Window[], budget: Budget): 
     if (packed.length <= budget.characters || shown === 0) {
       return { packed, shown, isComplete: chosen?.isComplete ?? true };
     }
-    // Notable operations take more space than others, so this estimate may still be too high. The loop then tries
-    // again.
+    // Estimate how many operations fit. The estimate may still be too high, because notable operations take more space
+    // than others. The loop then tries again.
     shown = Math.floor(shown * Math.min(0.9, (0.98 * budget.characters) / packed.length));
   }
 }
@@ -48,8 +50,8 @@ export interface Selection {
 
 /**
  * Chooses `count` operations. Impossible operations come first, then other notable operations: failed, indeterminate,
- * marked, or inside a window. Half of the remaining budget goes to the nearest neighbors of notable operations, and the
- * other half is spread evenly over the run.
+ * marked, or inside a window. Of the remaining count, half goes to the operations closest in time to notable ones, and
+ * half is spread evenly over the run.
  */
 export function chooseOperations(columns: OperationColumns, windows: readonly Window[], count: number): Selection {
   const { length, marked } = columns;

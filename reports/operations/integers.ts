@@ -1,7 +1,7 @@
 /**
- * Encodes columns of integers as bytes that compress well. A column is written as all its lowest bytes, then all its
- * next bytes, and so on, which puts equal bytes next to each other. The magnitude of an integer must not exceed half of
- * Number.MAX_SAFE_INTEGER.
+ * Encodes columns of integers as bytes that compress well. A column is written as the lowest byte of every integer,
+ * then the second byte of every integer, and so on, so that equal bytes are adjacent. The magnitude of an integer must
+ * not exceed half of Number.MAX_SAFE_INTEGER.
  */
 
 /** The layout of a column: the number of integers, and the bytes per integer. */

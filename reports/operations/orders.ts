@@ -10,7 +10,10 @@ export type OrderHeader = {
   readonly length: number;
 } & (
   | { readonly valid: true }
-  /** The steps cover the longest legal prefix, which ends when the operation `impossible` returns. */
+  /**
+   * Not linearizable. The steps are the longest legal prefix, which ends when the operation with the id `impossible`
+   * returns.
+   */
   | { readonly valid: false; readonly impossible: number }
   | { readonly valid: 'unknown'; readonly detail: string }
 );
@@ -18,7 +21,7 @@ export type OrderHeader = {
 export interface OrdersHeader {
   /** Whether there is one order for the whole history instead of one per key. */
   readonly isWhole: boolean;
-  /** Why the history has no orders at all, as a sentence. Null if it can have them. */
+  /** A sentence that explains why the history has no linearizations at all. Null if linearizing it is possible. */
   readonly whyNone: string | null;
   readonly orders: readonly OrderHeader[];
   readonly states: readonly string[];
@@ -35,7 +38,7 @@ export interface Orders extends Pick<OrdersHeader, 'isWhole' | 'whyNone'> {
   readonly orders: readonly Order[];
 }
 
-/** For each step of the concatenated orders, returns the index of the order that the step belongs to. */
+/** Treats all orders as one list of steps, and returns for each step the index of the order that it came from. */
 export function orderOfSteps(orders: readonly OrderHeader[]): Uint32Array {
   const indexes = new Uint32Array(orders.reduce((sum, { length }) => sum + length, 0));
   let start = 0;

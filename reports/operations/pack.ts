@@ -34,12 +34,12 @@ export const compress = (head: object, { layouts, parts }: IntegerWriter): strin
   // A zero byte ends the header, since JSON never contains one.
   deflateSync(Buffer.concat([Buffer.from(`${JSON.stringify([head, layouts])}\0`), ...parts])).toString('base64');
 
-/** Up to this many operations keep their exact times. */
+/** Times are stored without rounding if a run has at most this many operations. */
 const maxExact = 20_000;
 
 /**
- * Returns the resolution of times as a power of ten in nanoseconds. In a long run, the resolution is at most a 50th of
- * the mean time between two invocations, and never coarser than 10 microseconds.
+ * Returns the exponent n for which times are rounded to 10^n nanoseconds. In a long run, that unit is at most 1/50 of
+ * the mean time between invocations, and at most 10 microseconds.
  */
 function chooseResolution(invoked: Float64Array): number {
   if (invoked.length <= maxExact) return 0;
@@ -51,8 +51,8 @@ export const differences = (values: Float64Array): Float64Array =>
   values.map((value, index) => value - (index === 0 ? 0 : (values[index - 1] as number)));
 
 /**
- * Encodes each key as its distance from the newest key so far. Workloads rotate through a few keys at a time, so the
- * distances are small.
+ * Encodes each key index as its distance from the highest index so far. Workloads rotate through a few keys at a time,
+ * so the distances are small.
  */
 function encodeKeys({ index }: NamedColumn): Float64Array {
   let newest = -1;
@@ -64,8 +64,9 @@ function encodeKeys({ index }: NamedColumn): Float64Array {
 }
 
 /**
- * Encodes a latency in nanoseconds as 8 * digits + exponent, or as -1 if the operation never completed. The result is
- * at least as precise as the packed times, and keeps at least the three significant digits that reports show.
+ * Rounds a latency to digits * 10^exponent nanoseconds, and encodes it as 8 * digits + exponent. Returns -1 if the
+ * operation never completed. The result is at least as precise as the packed times, and keeps at least the three
+ * significant digits that reports show.
  */
 function encodeLatency(seconds: number, maxZeros: number): number {
   if (seconds === Infinity) return -1;

@@ -1,7 +1,7 @@
 /**
  * Encodes many similar strings as a few templates plus numbers: `write 42` is the template `write #` with 42. Each
- * number is stored as the difference from the previous number with the same topic, because most operations on a key see
- * a recent value.
+ * string has a topic, such as its key. A number is stored as the difference from the previous number of that topic,
+ * because most operations on a key see a recent value.
  */
 import type { IntegerReader, IntegerWriter } from './integers.ts';
 

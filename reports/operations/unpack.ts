@@ -11,7 +11,7 @@ export interface PackedHeader extends Omit<RunOperations, 'operations'> {
   readonly node: readonly string[];
   readonly texts: readonly string[];
   readonly errors: readonly string[];
-  /** The resolution of invocation times, as a power of ten in nanoseconds. */
+  /** Invocation times are stored in units of 10^zeros nanoseconds. */
   readonly zeros: number;
 }
 
@@ -57,7 +57,7 @@ const named = (names: readonly string[], index: Float64Array): NamedColumn => ({
   index: new Uint32Array(index),
 });
 
-/** Decodes base64 with a plain loop, which avoids the copies that shorter idioms make. */
+/** Decodes base64 with a plain loop, because the usual one-liners make extra copies of the data. */
 function decodeBase64(text: string): Uint8Array<ArrayBuffer> {
   const characters = atob(text);
   const bytes = new Uint8Array(characters.length);

@@ -92,13 +92,16 @@ export const rowHeight = 17;
 /** The id of the invisible axis that reserves space for the rows. */
 export const rowsAxis = 'rows';
 
-/** If more leader changes than this are in view, their lines are omitted so that they do not hide the plot. */
+/**
+ * The maximum number of vertical lines for leader changes. If more changes are in view, no lines are drawn, because
+ * they would hide the plot.
+ */
 const maxLeaderLines = 40;
 
 export function annotationsPlugin(run: PlottedRun, look: Appearance): Plugin {
   const rows = annotationRows(run);
   const all = rows.flatMap(({ items }) => items);
-  // The shading of concurrent faults adds up and must not hide the plot.
+  // Lighten the shading if faults overlap, because their shades add up and could hide the plot.
   const strength = (look.theme === 'light' ? 0.18 : 0.26) / Math.max(2, maxConcurrent(run.faults));
   return {
     id: 'surroundings',

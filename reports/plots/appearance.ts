@@ -23,8 +23,8 @@ export interface PlottedFunction {
 }
 
 /**
- * Returns the operation types in legend order. A type without its own color borrows the color of a type that the run
- * does not use.
+ * Returns the operation types in legend order. A type without a predefined color gets the color of a type that does not
+ * occur in the run.
  */
 export function plottedFunctions({ names }: OperationColumns['f']): readonly PlottedFunction[] {
   const free = knownFunctions.filter((name) => !names.includes(name));

@@ -50,7 +50,7 @@ export function latencyRange({ latency }: OperationColumns): LatencyRange {
   return { lowest: below ?? 1e-6, highest: above ?? highest };
 }
 
-/** 1 µs, 2 µs, 5 µs, 10 µs and so on, to 5,000 s, in seconds. */
+/** The round latencies, in seconds: 1 µs, 2 µs, 5 µs, 10 µs and so on, up to 5,000 s. */
 const roundSteps = Array.from({ length: 30 }, (_, index) => {
   const factor = [1, 2, 5][index % 3] ?? 1;
   return Number(`${factor}e${Math.floor(index / 3) - 6}`);

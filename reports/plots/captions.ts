@@ -61,7 +61,7 @@ export function rateCaption({ operations, end }: PlottedRun, faults: readonly Fa
     : `${writesText}The longest stall lasted ${length}, starting at ${formatTime(from * 1e9)}.`;
 }
 
-/** A gap of at least this many seconds counts as a stall. */
+/** A period without a successful operation counts as a stall if it lasts at least this many seconds. */
 const minStall = 0.2;
 
 const plurals: { readonly [f: string]: string | undefined } = { read: 'reads', write: 'writes' };
@@ -134,7 +134,8 @@ function worstKind(faults: readonly FaultReport[]): Worst | null {
 }
 
 /**
- * Returns the longest interval in which operations were in flight and none succeeded, or null if none ever succeeded.
+ * Returns the longest interval in which operations were in flight but none succeeded. Returns null if no operation of
+ * the run succeeded.
  */
 function longestGap(operations: OperationColumns, end: number): { from: number; to: number } | null {
   const { invoked, latency, type } = operations;
@@ -145,7 +146,8 @@ function longestGap(operations: OperationColumns, end: number): { from: number; 
   for (let index = 0; index < invoked.length; index++) lastEnd = Math.max(lastEnd, ended(index));
   let longest = { from: 0, to: 0 };
   let last = -Infinity;
-  // The number of operations invoked up to the previous success, and their latest completion time.
+  // `started` counts the operations invoked up to the previous success. `waitingUntil` is the latest completion time
+  // among them.
   let [started, waitingUntil] = [0, -Infinity];
   for (let next = 0; next <= successTimes.length; next++) {
     for (; (invoked[started] ?? Infinity) <= last; started++) waitingUntil = Math.max(waitingUntil, ended(started));

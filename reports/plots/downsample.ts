@@ -1,6 +1,7 @@
 /**
  * Downsamples the latency plot without changing its appearance, by drawing only one operation of each kind per grid
- * cell. Marked operations and operations near incidents are always drawn. So are failures, unless there are too many.
+ * cell. Marked operations and operations near incidents are always drawn. Unsuccessful operations are all drawn too,
+ * unless there are too many.
  */
 import { type OperationColumns, outcomes } from '../operations/columns.ts';
 import { lowerBound } from '../operations/lower-bound.ts';
@@ -52,8 +53,8 @@ export function downsample(
 }
 
 /**
- * Returns a flag for each operation in the index range. It is nonzero if the operation is marked, is near an incident,
- * or is one of at most `few` unsuccessful operations.
+ * Returns a flag for each operation from `start` to `end`, which is nonzero if the operation must be drawn. Marked
+ * operations and those near an incident must be drawn. So must the unsuccessful operations, if there are at most `few`.
  */
 function mustDraw(
   { invoked, type, marked }: OperationColumns,

@@ -64,7 +64,10 @@ export function plot(run: PlottedRun, view: View, { datasets, axes, legend }: Co
   return { type: 'line', data: { datasets: [...datasets] }, options, plugins: [annotationsPlugin(run, look)] };
 }
 
-/** Returns a legend entry per kind of fault, because a long run leaves no space for the labels above the plot. */
+/**
+ * Returns a legend entry per kind of fault. The legend is needed in a long run, where the labels of faults do not fit
+ * above the plot.
+ */
 const faultLegend = ({ faults }: PlottedRun, { hasAnnotations, look }: View): readonly LegendEntry[] =>
   [...new Set(hasAnnotations ? faults.map(({ kind }) => kind) : [])].map((kind) => {
     const own = colour(look, faultColour(kind));

@@ -31,7 +31,7 @@ export function latencyPlot(run: PlottedRun, view: View): Plot {
     series.set(name, points);
   }
   return plot(run, view, {
-    // chart.js draws the first dataset last, on top of the others.
+    // Reverse the series, because chart.js draws the first dataset last, on top of the others.
     datasets: [...seriesStyles(run, look)]
       .filter(([name]) => series.has(name))
       .map(([label, style]) => ({ label, data: series.get(label) ?? [], showLine: false, clip: 4, ...style })),

@@ -26,7 +26,7 @@ export interface Outline {
   readonly summary: Summary | null;
 }
 
-/** The start time of each bucket, followed by the end time of the last. */
+/** The boundaries of the time buckets: the start of each bucket, followed by the end of the last. */
 export type Edges = readonly number[];
 
 /** Statistics per time bucket. */

@@ -8,8 +8,8 @@ import type { ChartConfiguration } from 'chart.js';
 import { ChartJSNodeCanvas } from 'chartjs-node-canvas';
 
 /**
- * The font families. They come from a package, because containers often have no fonts and text would silently be
- * missing.
+ * The font families of the plots. The fonts come from an npm package, because containers often have no system fonts,
+ * and text would then silently be missing.
  */
 export const fonts = { regular: 'harness plots', bold: 'harness plots bold' } as const;
 

@@ -32,7 +32,7 @@ export function ratePlot(run: PlottedRun, view: View): Plot {
       ...shown.flatMap((one) => availabilityAreas(summary, one, look)),
     ],
     axes: {
-      // Axes are stacked from bottom to top.
+      // Reverse the order, because chart.js stacks axes from bottom to top.
       ...Object.fromEntries(shown.toReversed().map((one) => [availabilityAxisId(one), availabilityAxis(one, look)])),
       y: rateAxis(look),
     },
@@ -76,7 +76,7 @@ function rates({ edges, completed }: Rates, one: PlottedFunction, look: Appearan
   return outcomes.flatMap((outcome, type) => {
     const counts = completed[one.index]?.[type] ?? [];
     if (counts.every((count) => count === 0)) return [];
-    // Failures are rare, so leave a gap instead of drawing a line at 0.
+    // Failed and indeterminate operations are rare, so their lines have a gap where the count is 0.
     const isGap = (count: number): boolean => outcome !== 'ok' && count === 0;
     const perSecond = counts.map((count, bucket) => (isGap(count) ? null : count / (lengths[bucket] as number)));
     return {
@@ -91,7 +91,10 @@ function rates({ edges, completed }: Rates, one: PlottedFunction, look: Appearan
   });
 }
 
-/** Returns two areas: the availability, and behind it a lighter area wherever there were operations. */
+/**
+ * Returns two filled areas for an operation type. One shows its availability. A lighter one behind it marks the buckets
+ * that had any operations.
+ */
 function availabilityAreas(
   { edges, availability }: Rates,
   one: PlottedFunction,

@@ -7,7 +7,10 @@ import type { PlotFile } from './files.ts';
 
 type Draw = (run: RunReport, history: readonly HistoryEvent[]) => Iterable<PlotFile>;
 
-/** Creates the reporter. `load` rejects on machines that cannot draw. */
+/**
+ * Creates the reporter. `load` imports the drawing code, and rejects on machines where the native library does not
+ * load.
+ */
 export const plotsReportWith = (load: () => Promise<{ readonly plotFiles: Draw }>): Reporter => ({
   name: 'plots',
   summary: 'latency-raw.png, latency-quantiles.png and rate.png: latency and throughput over time',

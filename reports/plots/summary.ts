@@ -7,8 +7,8 @@ import type { Edges, PlottedRun, Summary, TimeSpan } from './plotted-run.ts';
 export const quantiles = [0.5, 0.95, 0.99, 1] as const;
 
 /**
- * Returns the latency quantiles per bucket. A precomputed summary takes precedence, because it also covers omitted
- * operations.
+ * Returns the latency quantiles per bucket. Uses the run's precomputed summary if there is one, because it also covers
+ * the operations that the page omits.
  */
 export function quantilesIn(run: PlottedRun, span: TimeSpan): Pick<Summary, 'edges' | 'latencies'> {
   if (run.summary !== null) return run.summary;
@@ -24,7 +24,7 @@ export function quantilesIn(run: PlottedRun, span: TimeSpan): Pick<Summary, 'edg
   return { edges, latencies: quantiles.map((fraction) => buckets.map((sorted) => quantile(sorted, fraction))) };
 }
 
-/** Returns the counts and the availability per bucket. A precomputed summary takes precedence. */
+/** Returns the counts and the availability per bucket. Uses the run's precomputed summary if there is one. */
 export function ratesIn(run: PlottedRun, span: TimeSpan): Pick<Summary, 'edges' | 'completed' | 'availability'> {
   if (run.summary !== null) return run.summary;
   const { operations } = run;
@@ -71,13 +71,13 @@ function countCompleted(
   return counts;
 }
 
-/** The number of slices per bucket for computing availability, which may change within a bucket. */
+/** Availability may change within a bucket, so it is computed for this many slices of each bucket. */
 const slicesPerBucket = 10;
 
 /**
- * Returns the availability of one operation type per bucket, averaged over the bucket's slices. A slice's availability
- * is the number of successes divided by the number of operations that completed in the slice or were pending throughout
- * it. Slices without operations are ignored.
+ * Returns the availability of one operation type per bucket, averaged over the bucket's slices. The availability of a
+ * slice is successes / operations, where an operation counts if it completed in the slice or was pending throughout it.
+ * Slices without operations are ignored.
  */
 function computeAvailability(
   { invoked, latency, f, type }: OperationColumns,
@@ -128,7 +128,8 @@ export function bucketWidth({ from, to }: TimeSpan, operations: number): number 
 
 /**
  * Returns the bucket edges for a range. Buckets start at multiples of their width, so that their contents do not change
- * while panning. Only the last bucket of the run, which ends at `end`, may be up to half a width shorter or longer.
+ * while panning. The last bucket of the run ends at `end`, and may therefore be up to half a width shorter or longer
+ * than the others.
  */
 export function bucketEdges({ from, to }: TimeSpan, end: number, width: number): Edges {
   const first = Math.floor(from / width + tolerance);

@@ -22,19 +22,20 @@ export const formatHeading = ({ title, brief }: Pick<Named, 'title' | 'brief'>):
   `${firstLine(title, 120)}: ${firstLine(brief, 120)}`;
 
 /**
- * Returns the row's sentence with a note such as `(first of 13 failures; 7 of 20 seeds run)`, followed by the cause if
- * it is known. Uses the sentence and cause of the shrunk run if there is one. Returns an empty string if the row has no
- * sentence.
+ * Returns the row's summary sentence, then a note such as `(first of 13 failures; 7 of 20 seeds run)`, then the cause
+ * if it is known. If the failure was shrunk, the sentence and the cause come from the shrunk run. Returns an empty
+ * string if the row has no sentence.
  */
 export function formatSentence(row: Pick<RunSummary, 'sentence' | 'cause' | 'failures' | 'seeds' | 'shrunk'>): string {
   const { seeds, shrunk } = row;
   const { sentence, cause } = shrunk ?? row;
-  // The shrunk run lacks the original run's other failures, so count only failed seeds.
+  // A shrunk run has lost the other failures of the original run, so count failed seeds instead of failures.
   const failures = shrunk === undefined ? row.failures : seeds.failed;
   if (sentence === null) return '';
   const noun = seeds.failed > 1 ? 'failed seeds' : 'failures';
   const notes = [...(failures > 1 ? [`first of ${formatCount(failures)} ${noun}`] : []), ...seedsRun(seeds)];
-  // A plan that could not run has no report, so show the whole error. The advice is usually at its end.
+  // If the plan could not run, there is no report to refer to, so show the whole error. Its last lines usually say how
+  // to fix it.
   const text = seeds.count === 0 ? firstLine(joinLines(sentence), 4_000) : firstLine(sentence);
   return `${text}${notes.length === 0 ? '' : ` (${notes.join('; ')})`}${cause === undefined ? '' : ` ${firstLine(cause, 600)}`}`;
 }
@@ -48,8 +49,8 @@ const joinLines = (text: string): string =>
     .join(' ');
 
 /**
- * Returns a note on the number of seeds run. Omitted for a single run, and if the sentence already reports missing
- * seeds.
+ * Returns a note on the number of seeds run. Returns none for a single run, or if the row's sentence already reports
+ * the missing seeds.
  */
 function seedsRun({ count: ran, wanted = ran, left }: RunSummary['seeds']): readonly string[] {
   if (wanted <= 1 || left !== undefined) return [];

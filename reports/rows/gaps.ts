@@ -1,6 +1,6 @@
 /**
- * Lists and formats the missing results of a command, for the log, the job summary, the result files and the HTML
- * pages.
+ * Lists and formats gaps, which are results that a command should have produced but did not. They appear in the log,
+ * the job summary, the result files and the HTML pages.
  */
 import { printable } from 'knossos-ts';
 import { formatCount } from '../../src/core/format.ts';
@@ -8,7 +8,8 @@ import type { CommandRecord, Gap } from '../../src/report/run-summary.ts';
 import { formatHeading } from './brief.ts';
 
 /**
- * Returns the gaps of a record. Older records have no `gaps`, so these are derived from the unfinished matrix cells.
+ * Returns the gaps of a record. Older records have no `gaps` field, so their gaps are derived from the unfinished
+ * matrix cells.
  */
 export const listGaps = ({ gaps, matrix }: Pick<CommandRecord, 'gaps' | 'matrix'>): readonly Gap[] =>
   gaps ??

@@ -12,8 +12,8 @@ import { faultName } from '../wording.ts';
 import { parseIdentity } from './older-identity.ts';
 
 /**
- * Returns the exit code of a row. A row with a planted bug tests whether the harness finds the bug, so a pass counts as
- * undecided.
+ * Returns the exit code of a row. With a planted bug, the row tests whether the harness finds that bug, so a passing
+ * run counts as undecided.
  */
 export const rowExitCode = ({ exitCode }: Pick<RunOutcome, 'exitCode'>, bug: string | null): RunOutcome['exitCode'] =>
   exitCode === 0 && bug !== null ? 2 : exitCode;
@@ -30,8 +30,8 @@ export function summarizeRun(run: RunReport, folder: string | null = run.name): 
     ...(run.versions.store === undefined ? {} : { version: run.versions.store }),
     seeds: { first: plan.seed, count: 1, failed: outcome.exitCode === 1 ? 1 : 0 },
     startedAt,
-    // Reports do not record the wall-clock time of a simulation. The command that ran the simulation overwrites this
-    // value.
+    // A report does not record how long a simulation took in wall-clock time, so count 0. The command that ran the
+    // simulation overwrites `seconds` later.
     seconds: durations.setup + (plan.environment === 'sim' ? 0 : durations.run) + durations.check,
     kind: outcome.kind,
     exitCode: getVerdict(run) === 'valid' ? outcome.exitCode : rowExitCode(outcome, plan.bug),
@@ -46,7 +46,7 @@ export function summarizeRun(run: RunReport, folder: string | null = run.name): 
   };
 }
 
-/** Returns undefined unless the run is the result of shrinking, and failed. */
+/** Summarizes a shrunk run. Returns undefined if the run was not produced by shrinking, or did not fail. */
 export function summarizeShrunkRun(run: RunReport, folder: string): ShrunkSummary | undefined {
   if (run.shrunk === undefined || run.outcome.exitCode !== 1) return undefined;
   const { sentence, cause, during } = summarizeRun(run, folder);
@@ -55,7 +55,8 @@ export function summarizeShrunkRun(run: RunReport, folder: string): ShrunkSummar
 }
 
 /**
- * A script counts as a separate plan, so that its result is not compared with ordinary runs that have the same options.
+ * Identifies the plan of a run. A scripted run counts as a separate plan, so that its result is not compared with
+ * ordinary runs that have the same options.
  */
 function identifyReport(run: RunReport): Identity {
   const { plan, command, planCommand } = run;

@@ -13,8 +13,8 @@ export interface ListedRow {
   /** The verdict label, such as `Valid` or `Planted bug found`. */
   readonly verdict: string;
   /**
-   * The URL of the shrunk run's page or else of the run's page, relative to the results folder. Null if neither page
-   * exists.
+   * The URL of the run's page, relative to the results folder. The page of the shrunk run is preferred. Null if neither
+   * page exists.
    */
   readonly page: string | null;
   /** The URL of the page of the original, unshrunk run. Null if that page does not exist. */
@@ -77,6 +77,7 @@ function listedRow(row: RunSummary, change: Change, hasPage: (folder: string) =>
 }
 
 /**
- * Whether a path names a run in the results folder. Records may come from other machines, so links must be validated.
+ * Whether a path names a run in the results folder. Paths are validated before they become links, because records may
+ * come from other machines.
  */
 const isRun = (folder: string): boolean => /^[\w+-][\w.+-]*\/\d{8}T\d{6}\.\d{3}Z$/.test(folder);

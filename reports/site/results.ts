@@ -39,7 +39,7 @@ const timePart = (iso: string): string => formatDate(iso).replace(/^.*, /, '');
 
 const isMatrix = (record: CommandRecord | undefined): boolean => record?.command === 'matrix';
 
-/** Splits commands into consecutive groups of matrices and of single runs. */
+/** Splits the commands into groups of consecutive commands of one kind: matrices or single runs. */
 function groupByKind(commands: readonly ListedCommand[]): readonly (readonly ListedCommand[])[] {
   const all: ListedCommand[][] = [];
   for (const command of commands) {
@@ -53,7 +53,7 @@ function groupByKind(commands: readonly ListedCommand[]): readonly (readonly Lis
 function matrix({ record, rows }: ListedCommand): Markup {
   const failed = rows.filter(({ row }) => row.exitCode !== 0);
   const passed = rows.length - failed.length;
-  // Cells are left over if the matrix was interrupted or is still running.
+  // Some cells have not run if the matrix was interrupted or is still running.
   const left = listNotRun(record);
   const title = `Matrix started at ${timePart(record.startedAt)}`;
   return html`<article class="matrix card" data-group aria-label="${title}">
@@ -140,7 +140,7 @@ const runsTable = (commands: readonly ListedCommand[]): Markup =>
     </table>
   </div>`;
 
-/** Links to the other runs of a batch, besides the run that explains its verdict. */
+/** Links to the remaining runs of a batch. The run that explains the batch's verdict is not among them. */
 const otherRuns = ({ others: pages }: ListedRow): Content =>
   pages.length > 0 &&
   html`<details class="sub">

@@ -13,8 +13,8 @@ import type { ListedRow, Listing } from './listing.ts';
 const freshDays = 14;
 
 /**
- * Returns the latest row of each plan, newest first. Partial reruns are ignored, because a single passing seed does not
- * clear the failures of a larger batch.
+ * Returns the latest row of each plan, newest first. Reruns of only some seeds are ignored, because one passing seed
+ * does not show that the failures of a larger batch are fixed.
  */
 export function latestPerPlan({ commands }: Listing): readonly ListedRow[] {
   const last = new Map<string, ListedRow>();
@@ -149,7 +149,8 @@ function lastFailure({ change }: ListedRow, { commands }: Listing): ListedRow | 
 }
 
 /**
- * Renders a plan that needs attention. If `hasSameTitle`, another plan shares its title, so the options are shown too.
+ * Renders a plan that needs attention. `hasSameTitle` means that another plan has the same title, in which case the
+ * options are shown too.
  */
 function notableItem(one: ListedRow, before: ListedRow | undefined, hasSameTitle: boolean): Markup {
   const { row, tone, page } = one;

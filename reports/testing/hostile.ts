@@ -20,7 +20,7 @@ export const attacks: readonly string[] = [
 
 const huge = 'x'.repeat(1_000_000);
 
-/** Strings that contain no HTML but are hard to isolate from the surrounding text. */
+/** Strings without HTML that can still disrupt the surrounding text. */
 export const oddities: readonly string[] = [
   'null \0 byte',
   'lone \ud800 surrogate',
@@ -30,7 +30,7 @@ export const oddities: readonly string[] = [
   huge,
 ];
 
-/** Fields with values that the report schema fixes, so a system cannot choose them. */
+/** Fields whose values are fixed by the report schema. A system under test cannot put hostile text in them. */
 const fixed: ReadonlySet<string> = new Set(['kind', 'type', 'rule', 'valid', 'state', 'fate', 'startedAt']);
 
 /** Returns a run in which every string contains an attack, and some are huge. Numbers and structure are unchanged. */

@@ -88,7 +88,7 @@ const violatedModel = (counterexamples: readonly Counterexample[]): ModelReport 
 
 export const valid = (): Fixture => ({ run: base, history: written.events });
 
-/** Returns a violation without a planted bug, which the report must show as an alarm. */
+/** Returns a run with a violation and no planted bug. The report must present it as a real failure. */
 export const violated = (): Fixture => ({
   run: {
     ...base,
@@ -108,7 +108,7 @@ export const violated = (): Fixture => ({
   history: written.events,
 });
 
-/** Returns the `violated` run as written by a version without incidents. */
+/** Returns the `violated` run in the older report format, which has no incidents. */
 export function older(): Fixture {
   const { run, history } = violated();
   const { incidents: _, roles: _roles, ...rest } = run;
@@ -217,7 +217,10 @@ export const faultFree = (): Fixture => ({
   history: [],
 });
 
-/** Returns a run that satisfies a weaker claim. It violates an unclaimed model, which must not look like an alarm. */
+/**
+ * Returns a run that satisfies its weaker claim. It violates a model that the system does not claim, which the report
+ * must not present as a failure.
+ */
 export const weakerClaim = (): Fixture => ({
   run: {
     ...base,

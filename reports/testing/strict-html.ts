@@ -1,12 +1,12 @@
 /**
- * An element from the strict HTML parser. The parser is far stricter than a browser: every `<` must start a tag as the
- * templates write it, attributes must be double-quoted, and all elements must be closed. Any unescaped value is
- * therefore an error.
+ * An element produced by the strict HTML parser. The parser accepts far less than a browser: every `<` must start a tag
+ * in the form that our templates use, attributes must be double-quoted, and all elements must be closed. Any unescaped
+ * value is therefore an error.
  */
 export interface StrictElement {
   readonly name: string;
   readonly attributes: ReadonlyMap<string, string>;
-  /** The element's own text, unescaped except in script and style elements. */
+  /** The text directly inside the element. Entities are decoded, except in script and style elements. */
   text: string;
   readonly children: StrictElement[];
 }

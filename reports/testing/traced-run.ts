@@ -7,7 +7,10 @@ import { partition } from './faults.ts';
 import { type Fixture, violated } from './runs.ts';
 import { writtenHistory } from './written-history.ts';
 
-/** The send time and the latency are in milliseconds. A fate instead of a latency means that the message never arrived. */
+/**
+ * A message of the fixture. Its send time and latency are in milliseconds. A message that never arrived has a fate,
+ * such as `lost`, in place of the latency.
+ */
 type Sent = readonly [
   at: number,
   from: string,

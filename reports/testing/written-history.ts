@@ -10,7 +10,10 @@ export interface WrittenOperation {
   readonly output?: Value;
   /** The invocation time in seconds. */
   readonly from: number;
-  /** The completion time in seconds. For an info, it is the time of the timeout, or null if there was none. */
+  /**
+   * The completion time in seconds. For an indeterminate operation, it is the time of the timeout, or null if the
+   * operation never timed out.
+   */
   readonly to: number | null;
   readonly type?: 'ok' | 'fail' | 'info';
   readonly node?: string;

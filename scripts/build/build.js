@@ -6,7 +6,7 @@ import { hashFiles, hashInputs } from './inputs.js';
 import { withLock } from './lock.js';
 import { isUpToDate, stampFile } from './up-to-date.js';
 
-/** Maximum number of builds in a row. Sources that change during a build require another build. */
+/** The maximum number of consecutive builds. A build is repeated if the sources change while it runs. */
 const maxBuilds = 3;
 
 /**
@@ -19,7 +19,7 @@ export async function build(note, root, isDone = isUpToDate) {
   if (isDone(root)) return;
   try {
     await withLock(join(root, 'dist/.building'), async () => {
-      // Another process may have built while this one waited.
+      // Check before the first build too, because another process may have built while this one waited for the lock.
       for (let builds = 0; !isDone(root); builds++) {
         if (builds === maxBuilds) throw new Error('The sources kept changing during the build. Try again.');
         note('The sources have changed. Building...');

@@ -11,7 +11,8 @@ const unbundledPackages = ['@napi-rs/canvas', 'canvas', 'dockerode', 'jiti'];
 const formatOptions = {
   es: {},
   iife: { minify: true },
-  // Short ASCII text is the fastest to load. Names are kept for profiles. A cached script cannot call `import()`.
+  // Compact ASCII text loads fastest. Names are not mangled, so that CPU profiles stay readable. Dynamic imports are
+  // rewritten, because a script loaded from V8's code cache cannot call `import()`.
   cjs: {
     strict: true,
     dynamicImportInCjs: false,
@@ -101,7 +102,7 @@ function moduleUrlPlugin(root, folder) {
       async handler(code, id) {
         const module = compiled.get(id);
         if (module === undefined) return null;
-        // In an installed harness, the library is a separate package.
+        // When harness is installed, knossos-ts is a separate package in node_modules.
         const modulePath = folder.startsWith('knossos-ts/')
           ? module
           : module.replace(/^knossos-ts\//, 'node_modules/$&');

@@ -13,7 +13,7 @@ import { compareOutputs, library } from './outputs.js';
  */
 export async function compile(root) {
   for (const path of compareOutputs(root).stale) rmSync(join(root, path));
-  // Loaded only now, so that `requirePackages` can report a missing compiler.
+  // Import the compiler only now, so that `requirePackages` can first report if it is missing.
   const { transpile } = await import('./transpile.js');
   const errors = await transpile(root);
   if (errors.length > 0)

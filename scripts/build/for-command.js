@@ -5,8 +5,8 @@ import { bringUpToDate, checkout } from './up-to-date.js';
 const usageExitCode = 254;
 
 /**
- * Builds if the sources have changed. Checking for changes takes as long as a short command. The tests and CI build
- * once, and skip the check by setting HARNESS_BUILT to the checkout's folder.
+ * Builds if the sources have changed. Checking for changes takes as long as running a short command. The tests and CI
+ * therefore build once, and skip the check by setting HARNESS_BUILT to the checkout's folder.
  */
 export async function buildForCommand() {
   if (process.env['HARNESS_BUILT'] !== checkout) await orExit(bringUpToDate(console.error));

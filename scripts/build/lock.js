@@ -77,7 +77,8 @@ function readOwner(path) {
 
 /** @param {number} pid */
 function isAlive(pid) {
-  // A lock with our own id is stale: in containers, every command may have the same process id.
+  // A lock that contains this process's own id is stale. It was left by an earlier command, since every command in a
+  // container may get the same id.
   if (pid === process.pid) return false;
   try {
     return process.kill(pid, 0);

@@ -47,7 +47,10 @@ export const bundles = /** @type {const} */ ([
 /** The module of knossos-ts that harness imports. */
 export const library = 'knossos-ts/dist/index.js';
 
-/** The benchmarks and the fuzzer of knossos-ts are compiled into this folder by other commands. */
+/**
+ * An output folder that this build does not own. Other commands compile the benchmarks and the fuzzer of knossos-ts
+ * into it.
+ */
 const foreign = 'knossos-ts';
 
 /** The entry points of the CLI, which import its chunks. */

@@ -1,7 +1,7 @@
 /**
- * Judges many seeds together. Coverage is required of the batch as a whole: every nemesis must be confirmed and every
- * other coverage goal met by some seed, and at least 80% of the seeds must be conclusive. A violation takes precedence
- * over an unknown outcome.
+ * Judges many seeds together. Coverage is required of the whole batch, not of each seed. Each nemesis must have a
+ * confirmed fault in some seed, each other coverage goal must be met by some seed, and at least 80% of the seeds must
+ * be conclusive. A violation takes precedence over an unknown outcome.
  */
 import { formatPercentFloor, pluralize } from '../core/format.ts';
 import { coverageLabel } from '../report/labels.ts';
@@ -128,9 +128,9 @@ function findCoverageGaps(
 }
 
 /**
- * Turns the outcome into a finding if rerunning a seed produced a different trace. A violation is left unchanged. If
- * `limit` is set, it explains why the system is not to blame: a failure then remains a failure, and any other outcome
- * becomes unknown.
+ * Compares the traces of two runs of a seed. If they differ, the batch's outcome becomes a finding, unless it is a
+ * violation. `limit`, if set, describes a limitation of the harness that explains the difference. In that case, a
+ * failure remains a failure, and any other outcome becomes unknown.
  */
 export function checkRerun(
   report: BatchReport,

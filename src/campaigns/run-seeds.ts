@@ -10,8 +10,8 @@ export interface Seeds {
   /** Whether to continue after a seed has failed. */
   readonly keepGoing?: boolean;
   /**
-   * Whether to try a few more seeds after a node has exited. An exit ends the run of a node program, and may therefore
-   * hide a violation. The totals then list other failures first, followed by the first exit.
+   * Whether to try a few more seeds after a seed has failed because a node exited. An exit ends the run of a node
+   * program, and may therefore hide a violation. The totals then list other failures first, followed by the first exit.
    */
   readonly looksPastExits?: boolean;
   /** Once it returns true, no further seed starts. The first seed always runs. */
@@ -19,8 +19,8 @@ export interface Seeds {
 }
 
 /**
- * Limits `looksPastExits`. The search ends `seeds` seeds after the first exit, or once at least `exits` seeds and half
- * of all seeds have failed.
+ * The limits of `looksPastExits`. The search continues for at most `seeds` seeds after the first exit. It ends earlier
+ * once half of all seeds have failed, provided that there are at least `exits` failures.
  */
 export const pastExits = { seeds: 60, exits: 8 } as const;
 
@@ -40,10 +40,10 @@ const withFirstExitLast = ({ failures, ...totals }: SeedTotals): SeedTotals => (
 const maxAhead = 1_000;
 
 /**
- * Distributes the seeds, in order, over `workers` until a seed fails or the signal aborts. The totals end at the lowest
- * failing seed, so they do not depend on worker speed. `onResult` receives the results that count toward the totals, in
- * seed order. If a seed throws, no more seeds start. The error is passed to `onError` if some seed has failed, and is
- * rethrown otherwise.
+ * Distributes the seeds, in order, over `workers` until a seed fails or the signal aborts. The totals include no seed
+ * above the lowest failing one, so they do not depend on worker speed. `onResult` receives the results that count
+ * toward the totals, in seed order. If a seed throws, no more seeds start. The error is passed to `onError` if some
+ * seed has failed, and is rethrown otherwise.
  */
 export async function runSeeds(
   seeds: Seeds,
@@ -59,7 +59,10 @@ export async function runSeeds(
   /** The lowest seed that has not been added to the totals. */
   let due = seeds.first;
   let end = seeds.first + seeds.count;
-  /** After a seed without a result, only failures count, so that a pass never covers a range with a gap. */
+  /**
+   * Set once a seed has ended without a result. From then on only failing seeds are added to the totals, so that a pass
+   * never covers a range with a missing seed.
+   */
   let hasGap = false;
   const errors: unknown[] = [];
   let wake: (() => void) | undefined;

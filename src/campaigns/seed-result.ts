@@ -20,7 +20,7 @@ export interface SeedResult {
   /** The number of confirmed faults, by variant such as `partition:ring`. */
   readonly provenVariants: { readonly [variant: string]: number };
   readonly coverage: readonly { readonly name: string; readonly met: boolean }[];
-  /** Claimed models that no checker can decide. All other checks were still applied. */
+  /** The claimed models that no checker can decide. The run was still checked for everything else. */
   readonly undecidable: readonly string[];
   /** How often each kind of input reached a node in each role, as in `append > follower`. */
   readonly inputs: { readonly [pair: string]: number };
@@ -39,11 +39,14 @@ export const isRunaway = ({ findings }: Pick<SeedResult, 'findings'>): boolean =
 const ranOutOfMemory = ({ coverage }: Pick<SeedResult, 'coverage'>): boolean =>
   coverage.some(({ name }) => name === memoryItem);
 
-/** Whether two runs of a seed may differ only because of such a limit. */
+/** Whether a limit on CPU time or memory may explain why two runs of a seed differ. */
 export const areRunaways = (one: SeedResult, other: SeedResult): boolean =>
   [one, other].some(ranOutOfMemory) || ([one, other].every(isFailing) && [one, other].some(isRunaway));
 
-/** Whether a rerun repeated the seed. A seed without a trace hash is compared by its step count and outcome. */
+/**
+ * Whether a rerun reproduced the seed's first run. If the first run has no trace hash, the step counts and outcomes are
+ * compared instead.
+ */
 export const isRepeatedBy = (
   { trace, kind, findings, coverage }: SeedResult,
   rerun: Pick<RunReport, 'trace' | 'coverage'> & { readonly outcome: Pick<RunOutcome, 'kind'> },
@@ -80,7 +83,8 @@ export function seedResult(
     seed: plan.seed,
     kind: outcome.kind,
     headline: outcome.headline,
-    // Findings are listed first. The remaining reasons are coverage notes, which did not cause the failure.
+    // For a failed run, keep only the leading reasons, which describe its findings. The remaining reasons are coverage
+    // notes, which did not cause the failure.
     reasons: outcome.exitCode === 1 ? outcome.reasons.slice(0, findings.length) : outcome.reasons,
     counts: { ok, fail, info },
     figures: computeFigures(report),

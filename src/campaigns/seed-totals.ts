@@ -13,7 +13,7 @@ export interface Counts {
 
 /** A reason why seeds were inconclusive. */
 export interface InconclusiveReason {
-  /** The text from the first affected seed. The numbers in it may differ for other seeds. */
+  /** The reason as worded for the first affected seed. The numbers in it may differ for other seeds. */
   readonly reason: string;
   readonly seeds: number;
   readonly first: number;
@@ -49,7 +49,7 @@ export interface SeedTotals {
   readonly failures: readonly SeedResult[];
 }
 
-/** Limits only the list of failures; `kinds` still counts all of them. */
+/** The maximum length of the list of failures. `kinds` still counts all of them. */
 const maxFailures = 10_000;
 const maxInconclusiveReasons = 1_000;
 const maxUndecided = 3;

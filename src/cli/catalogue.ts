@@ -1,6 +1,6 @@
 /**
- * The built-in systems, workloads and nemeses. The existing stores are not included, because they are separate programs
- * that may not be installed.
+ * The built-in systems, workloads and nemeses. Third-party stores such as etcd are not included, because they are
+ * separate programs that may not be installed.
  */
 import { nemeses } from '../../nemeses/index.ts';
 import { systems } from '../../systems/index.ts';

@@ -1,6 +1,8 @@
 /** Lays out text for the terminal: word wrapping, and tables of a term and its description. */
 
-/** Returns the width to wrap at. Longer lines are hard to read, even in a wide terminal. */
+/**
+ * Returns the width at which to wrap text. It is capped even in a wide terminal, because longer lines are hard to read.
+ */
 export const terminalWidth = (): number => Math.min(110, process.stdout.columns || 100);
 
 /** Wraps the text at spaces and indents every line. A word that is too long for a line stays whole. */

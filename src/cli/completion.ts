@@ -105,8 +105,8 @@ function completeList(value: string, names: readonly string[]): readonly string[
 }
 
 /**
- * Completes a list of nemeses. `together` is the suffix of `value` that lists the nemeses of the current run. Variants
- * are offered as soon as a single nemesis matches, as in `kill,part`.
+ * Completes a list of nemeses. `together` is the end of `value` that belongs to the current run; in a matrix, that is
+ * the part after the last comma. Variants are offered as soon as a single nemesis matches, as in `kill,part`.
  */
 function completeNemeses(value: string, together: string, nemeses: readonly Nemesis[]): readonly string[] {
   const words = together.split(/[,+]/);

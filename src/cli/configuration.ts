@@ -79,8 +79,8 @@ function configureProgram(flags: FlagValues, command: ProgramSystem['command']):
 export const isFile = (system: string): boolean => /^\.{0,2}\/|\.[cm]?[jt]s$/.test(system);
 
 /**
- * Loads the definitions that a plan refers to, for a saved run, a worker thread or the clients of a simulated store.
- * `config` is the value of `--config`, which overrides a saved path.
+ * Loads the user's definitions that a plan refers to. Used for saved runs, worker threads and the clients of a
+ * simulated store. `config` is the value of `--config`, which overrides a saved path.
  */
 export async function configureForSavedRun(
   source: Source | null,
@@ -89,17 +89,17 @@ export async function configureForSavedRun(
 ): Promise<Configured> {
   if (config !== undefined) return await configure(await replaceFile(source, config), own);
   if (source === null) return await configure({}, own);
-  // The history of a program can be analyzed without the program.
+  // Do not require the node program to exist, because its history can be analyzed without it.
   if (source.flag === 'bin') return configureProgram({}, { path: source.path, args: source.args ?? [] });
   requireSavedFile(source.path);
-  // Override the configuration's default system, which the run did not use and which may name a file.
+  // Clear the configuration's default system. The run did not use that default, and it may name a file.
   if (source.flag === 'config') return await configure({ config: source.path, system: '' }, own);
   return await configure({ system: source.path, config: findSavedConfig(source) }, own);
 }
 
 /**
- * Returns the flags that substitute `file` for the configuration or the store file of a saved run. If the run had both,
- * it keeps the other one.
+ * Returns the flags that load `file` in place of a saved run's configuration or store file. If the run used both files,
+ * the flags keep the one that is not replaced.
  */
 async function replaceFile(source: Source | null, file: string): Promise<FlagValues> {
   if (source?.flag !== 'system') return { config: file };
@@ -138,7 +138,9 @@ function describeSource(
   return config === undefined ? undefined : { flag: 'config', path: resolve(config), defaults };
 }
 
-/** Whether a flag of the command line replaces the default of another flag. */
+/**
+ * Whether the configured default of `flag` must be ignored, because a different flag on the command line overrides it.
+ */
 function isReplaced(flag: string, given: FlagValues): boolean {
   if (faultPatternSettings.has(flag)) return readString(given, 'fault-pattern')?.includes('=') === true;
   return given['nodes'] !== undefined && ['node-count', 'env'].includes(flag);
@@ -177,8 +179,8 @@ const isSystem = (value: unknown): value is System =>
   typeof value === 'object' && value !== null && 'kind' in value && 'client' in value;
 
 /**
- * Loads this program's own copies of the modules that a configuration imports. A global installation cannot be resolved
- * from the user's folder, and a second copy would break `instanceof` checks on errors.
+ * Loads the harness modules that a configuration imports, from this running program. A globally installed harness
+ * cannot be resolved from the user's folder, and a second copy would break `instanceof` checks on errors.
  */
 const loadPublicModules = async (): Promise<{ readonly [name: string]: unknown }> => ({
   'harness-ts': await import('../index.ts'),
@@ -186,8 +188,8 @@ const loadPublicModules = async (): Promise<{ readonly [name: string]: unknown }
 });
 
 /**
- * Runs `load` so that later errors, for example from connections that the file opens, cause a warning instead of ending
- * the run.
+ * Runs `load`, and catches the asynchronous errors that the file causes after loading, for example through connections
+ * that it opened. Such errors cause a warning instead of ending the run.
  */
 async function loadIsolated(path: string, load: () => Promise<unknown>): Promise<unknown> {
   let isLoaded = false;
@@ -213,7 +215,7 @@ async function loadDefaultExport(path: string): Promise<unknown> {
       virtualModules: await loadPublicModules(),
       fsCache: false,
     });
-    // `jiti.import` would leave .mjs files to Node, which cannot resolve a globally installed harness.
+    // Avoid `jiti.import`, which would leave .mjs files to Node. Node cannot resolve a globally installed harness.
     const loaded = await loadIsolated(path, async () =>
       jiti.evalModule(readFileSync(file, 'utf8'), { filename: file, ext: '.ts', async: true }),
     );

@@ -22,16 +22,16 @@ export interface Flag {
 /** Flags by name, without the leading dashes. */
 export type Flags = { readonly [name: string]: Flag };
 
-/** The names that the descriptions list as choices. */
+/** The names that the help text of flags lists as possible values. */
 export interface Choices {
   readonly systems: readonly string[];
-  /** The existing stores, which are separate programs. */
+  /** The third-party stores, such as etcd, which are separate programs. */
   readonly stores: readonly string[];
   readonly workloads: readonly string[];
   readonly nemeses: readonly string[];
 }
 
-/** Empty choices. They suffice for parsing, which ignores the descriptions. */
+/** Empty lists of choices. They are enough for parsing, which does not use the help text. */
 export const noChoices: Choices = { systems: [], stores: [], workloads: [], nemeses: [] };
 
 /** Loads the catalogue, which is slow. Only the help needs this. */
@@ -63,7 +63,10 @@ export const toggle = (description: string): Flag => ({ description });
 export const inGroup = (group: string, flags: Flags): Flags =>
   Object.fromEntries(Object.entries(flags).map(([name, flag]) => [name, { ...flag, group }]));
 
-/** Released flags for which another flag now says the same, with the placeholders of their values. */
+/**
+ * Defines hidden flags that were released but have been superseded by other flags. Takes a map from each flag's name to
+ * the placeholder of its value.
+ */
 const replaced = (flags: { readonly [name: string]: string }): Flags =>
   Object.fromEntries(Object.entries(flags).map(([name, value]) => [name, { value, description: '', isHidden: true }]));
 

@@ -6,7 +6,10 @@ export type FlagValues = { readonly [flag: string]: unknown };
 
 export const defaultResultsFolder = 'store';
 
-/** Reads an integer from 1 to `max`, or from 0 if `fallback` is 0. For a duration, pass `readSeconds` as `read`. */
+/**
+ * Reads an integer from 1 to `max`. Zero is allowed too if `fallback` is 0. For a duration, pass `readSeconds` as
+ * `read`.
+ */
 export function readCount(
   flags: FlagValues,
   flag: string,

@@ -38,8 +38,8 @@ export async function main(argv: readonly string[], screen: Terminal = terminal)
 }
 
 /**
- * Makes uncaught errors exit with code 255. Node's default, 1, would mean that the system violated its claim. Nodes
- * that are still running are cleaned up by their janitor.
+ * Makes uncaught errors exit with code 255. Node's default, 1, would mean that the system violated its claim. The
+ * janitor process cleans up any nodes that are still running.
  */
 export function guardProcess(argv: readonly string[], screen: Terminal = terminal): void {
   const fail = (error: unknown): void => {
@@ -82,7 +82,10 @@ async function dispatch(argv: readonly string[], screen: Terminal): Promise<numb
   return await run(parseFlags(args, { name, flags: await flags(noChoices), positional }), screen);
 }
 
-/** Returns the file that the error names, or else the disks that every command writes to. */
+/**
+ * Returns the location to report for an error: the file that it names or, if it names none, the disks that every
+ * command writes to.
+ */
 const locateError = (error: unknown): ErrorLocation => ({
   path:
     error instanceof Error && 'path' in error

@@ -26,7 +26,8 @@ export function parseFlags(args: readonly string[], syntax: Syntax): FlagValues 
   const spelled = words.map((word) => spellFileFlag(word, flags));
   for (const [index, word] of spelled.entries()) validateWord(word, spelled[index + 1], { name, flags: accepted });
   const { _: rest, $0: _program, ...values } = parseLeniently([...spelled, ...args.slice(ownArgs.length)], accepted);
-  // A word such as -5x is a value after a flag, and otherwise a group of short flags.
+  // A word such as -5x counts as a value only after a flag. Elsewhere, yargs parses it as a group of short flags, so
+  // check for unknown flags again.
   const unknown = Object.keys(values).find((key) => !Object.hasOwn(accepted, key));
   if (unknown !== undefined) throw unknownFlag(`-${unknown}`, syntax);
   const [extra] = positional?.isVariadic === true ? [] : rest.slice(positional === undefined ? 0 : 1);
@@ -35,7 +36,7 @@ export function parseFlags(args: readonly string[], syntax: Syntax): FlagValues 
   return { ...values, [positional.name]: positional.isVariadic === true ? rest : rest[0] };
 }
 
-/** Returns the arguments before `--`. The others are never flags. */
+/** Returns the arguments before `--`. Arguments after it are never flags. */
 export const beforeSeparator = (args: readonly string[]): readonly string[] =>
   args.includes('--') ? args.slice(0, args.indexOf('--')) : args;
 
@@ -65,7 +66,10 @@ const spellFileFlag = (word: string, flags: Flags): string =>
     flags[name]?.takesFile === true ? `${name}-file` : name,
   );
 
-/** Ignores the errors of yargs, which are only sentences. `validateWord` finds them instead. */
+/**
+ * Parses with yargs and ignores its errors, because they are unstructured text. `validateWord` detects the same
+ * mistakes.
+ */
 function parseLeniently(words: readonly string[], flags: Flags) {
   return yargs([...words])
     .parserConfiguration({
@@ -87,7 +91,7 @@ function toYargsOption({ value, isRepeatable, isOnByDefault }: Flag): Options {
   return isRepeatable === true ? { type: 'string', array: true, nargs: 1 } : { type: 'string', requiresArg: true };
 }
 
-/** A lone dash and a negative number are values. */
+/** Whether a word is a flag. A lone dash and a negative number are values, not flags. */
 const isFlag = (word: string): boolean => /^-(?!$|\.?\d)/.test(word);
 
 /** @throws UsageError if `word` is an unknown flag, lacks its value, or has one that it does not take. */

@@ -78,8 +78,8 @@ async function runSeed({ request, record, needsHash = true }: SeedJob): Promise<
 }
 
 /**
- * A short step limit for trials that shrink an endless loop, since many of them hit the loop. The final run confirms
- * the failure with the full limit.
+ * A short time limit per step, for trials that shrink an endless loop. Many such trials hit the loop and would each
+ * wait for the full limit. The final run confirms the failure with the full limit.
  */
 const trialStepLimitMs = 100;
 

@@ -48,14 +48,15 @@ const escapeExceptColors = (text: string): string =>
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /**
- * Signals within this many milliseconds count as one, because npx forwards a Ctrl-C that the harness has already
- * received.
+ * Signals within this many milliseconds count as one. Under npx, a single Ctrl-C arrives twice: once directly, and once
+ * forwarded by npx.
  */
 const debounceMs = 500;
 
 /**
- * Runs `work`. The first signal aborts it and prints `message`; the second exits immediately. A repeated SIGHUP is
- * ignored, because a closing terminal sends two. Rejects with an Interruption if `work` fails because of the abort.
+ * Runs `work`. The first signal aborts it and prints `message`; a second signal exits the process immediately. A
+ * repeated SIGHUP is ignored, because a closing terminal sends two. Rejects with an Interruption if `work` fails
+ * because of the abort.
  */
 export async function interruptible<T>(
   note: (text: string) => void,

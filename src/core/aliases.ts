@@ -20,10 +20,13 @@ const renamedFlags = aliases({
   'twin-runs': 'control-runs',
 });
 
-/** Synonyms that are not rewritten in stored flags, because a matrix record stores its lists under the plural names. */
+/**
+ * Flag synonyms that are accepted on the command line. Unlike other aliases, they are not rewritten in stored flags,
+ * because a matrix record stores its lists under the plural names.
+ */
 const flagSynonyms = aliases({ 'test-count': 'seeds', systems: 'system', workloads: 'workload', nemeses: 'nemesis' });
 
-/** The flags that became settings of `--fault-pattern`, in the order in which commands list them. */
+/** The older flags that are now settings of `--fault-pattern`, in the order in which printed commands list them. */
 export const faultPatternSettings: Aliases = aliases({
   'fault-bursts': 'timeout',
   'quorum-churn': 'changes',
@@ -80,13 +83,19 @@ interface Owner {
   readonly options: readonly { readonly name: string }[];
 }
 
-/** Returns the current name of an option. A declared option wins over an alias, since users may replace built-in parts. */
+/**
+ * Returns the current name of an option. If the system or workload declares an option with this name, the name is not
+ * treated as an alias, since users may replace the built-in definitions.
+ */
 export function currentOptionName(kind: OwnerKind, { name, options }: Owner, option: string): string {
   if (options.some((declared) => declared.name === option)) return option;
   return optionAliases.get(`${kind} ${name}`)?.get(option) ?? option;
 }
 
-/** Returns the name under which an option was first released. Random draws are labeled with it, so it must never change. */
+/**
+ * Returns the name under which an option was first released. Random streams are labeled with this name, so it must
+ * never change.
+ */
 export const originalOptionName = (kind: OwnerKind, { name }: Pick<Owner, 'name'>, option: string): string =>
   [...(optionAliases.get(`${kind} ${name}`) ?? [])].find(([, current]) => current === option)?.[0] ?? option;
 
@@ -112,7 +121,7 @@ export const storedOptions = (plan: OptionsOfPlan): Pick<OptionsOfPlan, 'systemO
   ),
 });
 
-/** Upgrades the flags that a matrix or a shard has stored. */
+/** Rewrites the stored flags of a matrix or a shard to their current names. */
 export const upgradeFlags = (flags: { readonly [flag: string]: unknown }): { readonly [flag: string]: unknown } =>
   renameKeys(flags, (flag) => renamedFlags.get(flag) ?? flag);
 
@@ -121,7 +130,7 @@ interface Tested {
   readonly workload: string;
 }
 
-/** Upgrades each `name=value` or `owner.name=value` in a text. */
+/** Rewrites the option name in each `name=value` or `owner.name=value` of a text to its current name. */
 export const upgradeSettings = (text: string, { system, workload }: Tested): string =>
   text.replaceAll(
     /(?<=^|[\s,('.])[\w-]+(?==)/g,
@@ -135,10 +144,13 @@ export function upgradeTitle(title: string): string {
   return upgradeSettings(title, { system, workload });
 }
 
-/** A flag and its value, if it has one. The value is a plain word, or in single quotes and may then contain `'\''`. */
+/**
+ * Matches a flag and its optional value. The value is either a plain word or a single-quoted string that may contain
+ * `'\''`.
+ */
 const flagWithValue = /(?<=^| )--([\w-]+)( '(?:[^']|'\\'')*'| (?!--)\S+)?/g;
 
-/** The flags that an older `test` command has in place of one `--fault-pattern`. */
+/** Matches the separate flags that older `test` commands used instead of a single `--fault-pattern`. */
 const separatePatternFlags =
   /(?: --fault-pattern (\w+))? --fault-bursts (\S+)(?: --quorum-churn (\d+))?(?: --churn-profile (\S+))?/;
 

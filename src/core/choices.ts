@@ -1,6 +1,6 @@
 /**
- * The nondeterministic choices of a simulated run. Normally they are drawn from the seed. Recording a script observes
- * them, and replaying one overrides them. Times are in nanoseconds.
+ * The nondeterministic choices of a simulated run. Normally they are drawn from the seed. A script recorder observes
+ * the choices, and a script replay overrides them. Times are in nanoseconds.
  */
 import { type Random, RandomBase } from './random.ts';
 import type { Instant } from './time.ts';
@@ -8,13 +8,13 @@ import type { Instant } from './time.ts';
 export interface Choices {
   /** Sets the clock of the run. Must be called before any choice is made. */
   useClock(now: () => Instant): void;
-  /** Chooses the next number of the named stream. `draw` draws it from the seed. */
+  /** Chooses the next number of the named stream. `draw` returns the number that the seed would produce. */
   number(stream: string, draw: () => number): number;
   /** Chooses how far the node's wall clock is ahead of true time. */
   clockOffset(node: string, drawn: number): number;
   /** Chooses what the network does with a message. `normal` is the range of delays that count as normal latency. */
   transmission(route: Route, normal: readonly [min: number, max: number], draw: () => Transmission): Transmission;
-  /** The old messages to deliver again, or null if they are drawn from the seed. */
+  /** The past messages that a script delivers a second time, or null if the seed decides which messages those are. */
   readonly replays: readonly Replay[] | null;
   /** Called when an old message has been delivered again. */
   replayed(replay: Replay): void;
@@ -30,10 +30,11 @@ export interface Route {
 export interface Transmission {
   /** Null if the message is lost. */
   readonly delay: number | null;
-  /** The delays of further copies. */
+  /** The delay of each duplicate of the message. */
   readonly duplicates: readonly number[];
   /**
-   * Reports that a later fault dropped the message, or delayed it beyond the normal range. Set only while recording.
+   * Called if a fault later drops the message, or delays it beyond the normal range. Set only while a script is being
+   * recorded.
    */
   readonly revise?: ((delay: number | null) => void) | undefined;
 }
@@ -42,7 +43,10 @@ export interface Transmission {
 export interface Replay extends Route {
   readonly at: number;
   readonly delay: number;
-  /** The number of cluster events that run earlier at the same instant. Defaults to 0. */
+  /**
+   * Orders the delivery within its instant: this many other cluster events at the same instant run first. Defaults to
+   * 0.
+   */
   readonly index?: number | undefined;
 }
 
@@ -50,7 +54,10 @@ export interface Replay extends Route {
 export const chosenStream = (choices: Choices | undefined, name: string, random: Random): Random =>
   choices === undefined ? random : new ChosenStream(choices, name, random);
 
-/** `Random.unit` has 32 bits, so scaling by this gives an integer, which is shorter to store. */
+/**
+ * `Random.unit` has 32 random bits, so multiplying it by this gives an integer, which is shorter to store than a
+ * fraction.
+ */
 const scale = 2 ** 32;
 
 class ChosenStream extends RandomBase {

@@ -11,15 +11,15 @@ export class UsageError extends Error {
 }
 
 /**
- * Compares names instead of using `instanceof`, because a user's configuration may have loaded another copy of the
- * class.
+ * Whether an error is a UsageError. Compares error names instead of using `instanceof`, because a user's configuration
+ * may have loaded another copy of the class.
  */
 export const isUsageError = (error: unknown): error is UsageError =>
   error instanceof Error && error.name === 'UsageError';
 
 /**
- * The arguments are valid but incompatible: the environment, its kernel, the system or the node count does not support
- * the fault or the workload. A series of runs can skip such a combination.
+ * The arguments are valid but incompatible. The requested fault or workload is not supported by the environment, its
+ * kernel, the system or the node count. A series of runs can skip such a combination.
  */
 export class UnsupportedError extends UsageError {
   override readonly name: string = 'UnsupportedError';

@@ -1,21 +1,28 @@
 import type { NodeId } from './ids.ts';
 import type { Json } from './json.ts';
 
-/** A node's view of its own role. The primary is the self-declared leader with the highest term. */
+/**
+ * A node's view of its own role. If several nodes consider themselves the leader, the one with the highest term is the
+ * primary.
+ */
 export interface Inspection {
   /** The system's own name for the role, such as `leader` or `tail`. */
   readonly role: string;
   readonly term?: number;
   /** Whether the node considers itself the primary. Default: true if its role is `leader`. */
   readonly leads?: boolean;
-  /** False until the configuration of the node's term has taken effect. The term has no leader until then. */
+  /**
+   * False until the configuration for the node's current term has taken effect. Until then, the term counts as having
+   * no leader.
+   */
   readonly active?: boolean;
   /**
-   * The replication groups that the node belongs to, such as shards. Each has its own leader and terms, so `term` is
-   * absent. Empty for a node outside all groups, such as a router. Default: the whole cluster is one group.
+   * The replication groups that the node belongs to, such as shards. Each group has its own leader and terms, so the
+   * node's own `term` field is absent. Empty for a node outside all groups, such as a router. Default: the whole
+   * cluster is one group.
    */
   readonly groups?: readonly GroupStatus[];
-  /** Whether the node never writes to its disk. Disk faults skip it, because they could not take effect. */
+  /** Whether the node never writes to its disk. Disk faults skip such a node, because they could not take effect. */
   readonly diskless?: boolean;
   /** Set by the simulation if other nodes have been writing to their disks while this one has not. */
   readonly idleDisk?: boolean;
@@ -27,7 +34,10 @@ export interface Inspection {
 /** A node's view of its role in one replication group. */
 export type GroupStatus = { readonly name: string; readonly leads: boolean; readonly term?: number };
 
-/** A node took a role at `at`, in nanoseconds. The role of a node that leads is always `leader`. */
+/**
+ * Records that a node took a role at the time `at`, in nanoseconds. A leading node always has the role `leader` here,
+ * whatever the system calls it.
+ */
 export interface RoleChange {
   readonly at: number;
   readonly node: NodeId;
@@ -48,7 +58,10 @@ export const isLeading = ({ role, leads }: Inspection): boolean => leads ?? role
 export const hasLeadership = ({ role, term, leads }: Inspection): boolean =>
   term !== undefined || leads !== undefined || role === 'leader' || role === 'follower';
 
-/** Splits inspections by group, so that each group looks like a cluster of its own. Sorted by name; empty without groups. */
+/**
+ * Splits inspections by replication group, so that each group looks like a cluster of its own. The result is sorted by
+ * group name, and is empty if the system has no groups.
+ */
 export function splitByGroup(
   inspections: ReadonlyMap<NodeId, Inspection>,
 ): ReadonlyMap<string, ReadonlyMap<NodeId, Inspection>> {

@@ -23,12 +23,12 @@ const exactPrefix = 'harness/number:';
 const markedNumber = /"harness\/number:([\d.eE+-]+)"/g;
 
 /**
- * Encodes a number that JavaScript would alter, such as a 64-bit id or `1.0`, as a string with a prefix. Distinct ids
- * thus stay distinct, and the recipient reads exactly the digits that the sender wrote.
+ * Encodes a number as a string with a marker prefix. Used for numbers that JavaScript would alter, such as a 64-bit id
+ * or `1.0`. Distinct ids thus stay distinct, and the recipient reads exactly the digits that the sender wrote.
  */
 export const markNumber = (digits: string): string => `${exactPrefix}${digits}`;
 
-/** Restores the marked numbers in JSON text. */
+/** Turns the strings that `markNumber` produced back into numbers, in JSON text. */
 export const unmarkNumbers = (text: string): string =>
   text.includes(exactPrefix) ? text.replace(markedNumber, '$1') : text;
 

@@ -37,11 +37,14 @@ export const maxLineLength = 2_000;
 const lineBreaks = /[\n\v\f\r\u0085\u2028\u2029]+/g;
 const plainRole = /^[^",\]\p{C}]+$/u;
 const harnessLine = /^ *(-?\d+\.\d+) (\S+) ([^]*)$/;
-/** Logs of older versions have `life` instead of `incarnation`. */
+/**
+ * Matches the line that logs the start of an external program. Logs of older versions have `life` instead of
+ * `incarnation`.
+ */
 const externalStart = /^(?:incarnation|life) \d+ of .*, started at (\S+)$/;
 const roleLine = /^\[("(?:[^"\\]|\\.)*"|[^",\]]+)(?:, term ([^,\]]+))?(, leads)?\]$/;
 
-/** Every time zone offset is a multiple of 15 minutes. */
+/** The unit to which an inferred time zone offset is rounded. Every real offset is a multiple of 15 minutes. */
 const quarterHour = seconds(900);
 
 export const formatLogLine = (at: Instant, node: NodeId, text: string): string =>
@@ -75,8 +78,8 @@ export const formatExternalStart = (incarnation: number, system: string, wall: s
   `${formatStart(incarnation, system, null)}, started at ${wall}`;
 
 /**
- * Describes the records recovered after a restart. `written` is the number of records when the node stopped, if known.
- * `cut` is the size of a torn record in bytes.
+ * Describes the records recovered after a restart. `written` is the number of records that the node had written when it
+ * stopped, if known. `cut` is the size of a torn record in bytes.
  */
 export function formatRecovery(survived: number, cut: number, written: number | null = null): string {
   const records = written === null || written === survived ? '' : `${survived} of `;
@@ -99,7 +102,10 @@ export function parseSuspicion(text: string): { readonly suspect: NodeId; readon
 /** The last message in the log of a node that was still running when the run ended. */
 export const teardownText = 'was killed with its cluster';
 
-/** Whether the line only reports a role, or that a simulated node started, stopped or paused without losing data. */
+/**
+ * Whether a line reports only a routine event: a role change, or a simulated node that started, stopped or paused
+ * without losing data.
+ */
 export const isLifecycleLine = (text: string): boolean =>
   roleLine.test(text) ||
   /^(?:incarnation \d+ of .*|[\d,]+ records? survived|ready|was (?:killed|paused|resumed))$/.test(text);

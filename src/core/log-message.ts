@@ -5,9 +5,14 @@ const colorCodes = /\u001b\[[\d;]*m/g;
 
 const clock = String.raw`\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z| UTC| GMT|[+-]\d\d:?\d\d)?`;
 const date = String.raw`(?:\d{4}[-/]\d\d[-/]\d\d|\d\d [A-Z][a-z]{2} \d{4})[T ]`;
-/** A process id as in `[7]` or Redis's `7:M`, or the name of etcd's Raft logger, may precede the time. */
+/**
+ * Matches the timestamp at the start of a line. It may be preceded by a process id, as in `[7]` or Redis's `7:M`, or by
+ * the name of etcd's Raft logger.
+ */
 const timestamp = new RegExp(String.raw`^(?:\[\d+\] |\d+:[A-Z] |raft)?\[?${date} ?${clock}\]?\s+(?:\[\d+\] )?`);
-/** Matches routine log levels and Redis's level markers. Warnings and errors keep their level. */
+/**
+ * Matches routine log levels and Redis's level markers, which are stripped. The levels of warnings and errors are kept.
+ */
 const routineLevel = /^(?:[IN] \||\[INFO?\]|\[INF\]|INFO:?|LOG:|[*#.-])\s+/;
 
 /** The fields of a JSON line that say when and where it was logged. */
@@ -42,7 +47,7 @@ function parseFields(text: string): readonly (readonly [string, unknown])[] {
     try {
       return Object.entries(JSON.parse(json) as object);
     } catch {
-      // A server may print anything.
+      // Ignore invalid JSON, because a server may print anything.
     }
   }
   return [];

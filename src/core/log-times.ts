@@ -27,11 +27,14 @@ const date = String.raw`(?<year>\d{4})[-/](?<month>\d\d)[-/](?<day>\d\d)[T ]`;
 
 /** The time may follow the level and the thread, as in `INFO  [main] 2026-11-20 13:45:02,123`. */
 const dated = new RegExp(String.raw`^(?:[A-Z]+ +)?(?:\[[\w.:-]+\] +)?\[?${date}${clock}${zone}`);
-/** `1:M 20 Nov 2026 13:45:02.123 * Ready`. */
+/** Matches Redis's format: `1:M 20 Nov 2026 13:45:02.123 * Ready`. */
 const redis = new RegExp(String.raw`^\d+:[A-Z] (?<day>\d\d) (?<name>[A-Z][a-z]{2}) (?<year>\d{4}) ${clock}`);
-/** `I201120 13:45:02.123456 7 server.go:1`. */
+/** Matches CockroachDB's format: `I201120 13:45:02.123456 7 server.go:1`. */
 const cockroach = new RegExp(String.raw`^[IWEF](?<year>\d\d)(?<month>\d\d)(?<day>\d\d) ${clock}`);
-/** `{"level":"info","ts":"2026-11-20T13:45:02.123Z"`; MongoDB has `"t":{"$date":"..."}`. */
+/**
+ * Matches the time field of a JSON line, as in `{"level":"info","ts":"2026-11-20T13:45:02.123Z"` or MongoDB's
+ * `"t":{"$date":"..."}`.
+ */
 const field = /"(?:ts|time|timestamp|@timestamp|t)": ?(?:\{"\$date": ?)?(?:"([^"]*)"|(\d+(?:\.\d+)?))/;
 
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
@@ -67,7 +70,10 @@ function parseOffset(name: string = 'Z'): number {
   return (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes));
 }
 
-/** Uses the Gregorian calendar. Years start in March here, so that the leap day comes last. */
+/**
+ * Returns the days since 1970-01-01 in the Gregorian calendar. The calculation starts each year in March, so that the
+ * leap day comes last.
+ */
 function daysSince1970(year: number, month: number, day: number): number {
   const years = month < 3 ? year - 1 : year;
   const leapDays = Math.floor(years / 4) - Math.floor(years / 100) + Math.floor(years / 400);

@@ -22,7 +22,7 @@ export const inResultsFolder = (path: string): ErrorLocation => ({
 });
 export const inTemporary = (path: string): ErrorLocation => ({ path, alternative: 'set TMPDIR to another folder' });
 
-/** Node raises the soft limit automatically, so only the hard limit matters. */
+/** The advice for too many open files. Node raises the soft limit automatically, so only the hard limit matters. */
 const raiseLimit =
   'Raise the hard limit ("ulimit -Hn" shows it; LimitNOFILE in a service, --ulimit nofile=4096 in a container).';
 

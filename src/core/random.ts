@@ -1,6 +1,6 @@
 /**
- * Seeded random streams, forked by name. A fork depends only on the seed and the path of names that leads to it, never
- * on earlier draws, so adding or changing one stream does not affect the others. The generator is sfc32 (Chris
+ * Seeded random streams, forked by name. A fork depends only on the seed and its path of fork names, never on earlier
+ * draws. Adding or changing one stream therefore does not affect the others. The generator is sfc32 (Chris
  * Doty-Humphrey, PractRand); seeds are mixed with the murmur3 finalizer.
  */
 export interface Random {
@@ -20,7 +20,7 @@ export interface Random {
 
 export const seeded = (seed: number | string): Random => new Sfc32(String(seed));
 
-/** Derives all kinds of draws from `unit`. */
+/** Implements the draws of `Random` on top of `unit`, which subclasses provide. */
 export abstract class RandomBase implements Random {
   abstract unit(): number;
   abstract fork(name: string): Random;

@@ -1,6 +1,7 @@
 /**
- * Makes a synchronous state machine reentrant. An effect may complete immediately, which steps the machine from within
- * its own step. The inner input is queued until the outer step has returned, so a step never sees half-updated state.
+ * Makes a synchronous state machine safe to call reentrantly. An effect may complete immediately, and so deliver a new
+ * input while a step is still running. That input is queued until the running step has returned, so a step never sees
+ * half-updated state.
  */
 import type { Instant } from './time.ts';
 

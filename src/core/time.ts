@@ -1,6 +1,9 @@
 import type { Brand } from './ids.ts';
 
-/** Nanoseconds since the start of the run. Wall clocks may be negative. Exact below 2^53, which is 104 days. */
+/**
+ * Nanoseconds since the start of the run. A wall clock reading may be negative. Values are exact below 2^53
+ * nanoseconds, which is 104 days.
+ */
 export type Instant = Brand<number, 'Instant'>;
 
 /** A length of time in nanoseconds. */

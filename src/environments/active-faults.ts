@@ -37,7 +37,10 @@ export class ActiveFaults {
     this.#faults.clear();
   }
 
-  /** Returns the state of a node under the kills and pauses. A kill wins over a pause. */
+  /**
+   * Returns the state that a node should have under the active kill and pause faults. A kill takes precedence over a
+   * pause.
+   */
   stateOf(node: NodeId): 'down' | 'stopped' | 'running' {
     const isUnder = (kind: 'kill' | 'pause'): boolean =>
       [...this.#faults.values()].some((fault) => fault.kind === kind && fault.nodes.includes(node));
@@ -45,7 +48,7 @@ export class ActiveFaults {
     return isUnder('pause') ? 'stopped' : 'running';
   }
 
-  /** The links that partitions cut. A link appears once for each partition that cuts it. */
+  /** The links that the active partitions cut. A link appears once for each partition that cuts it. */
   get cuts(): readonly Link[] {
     return [...this.#faults.values()].flatMap((fault) => (fault.kind === 'partition' ? fault.cut : []));
   }

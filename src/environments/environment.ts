@@ -21,11 +21,14 @@ export interface Environment {
   readonly name: EnvironmentName;
   /** The supported fault kinds. */
   readonly faults: ReadonlySet<FaultKind>;
-  /** Unsupported variants of those kinds, and unsupported kinds that the user can enable. */
+  /** Explains what is unsupported: variants of the kinds in `faults`, and further kinds that the user can enable. */
   readonly limitations?: Limitations;
   /** Fault kinds that are supported for services only. */
   readonly serviceFaults?: ReadonlySet<FaultKind>;
-  /** Additional limitations that apply to services. It is a function because detecting them takes time. */
+  /**
+   * Returns the additional limitations that apply to services. They are computed on demand, because detecting them
+   * takes time.
+   */
   readonly serviceLimitations?: () => Limitations;
   /**
    * Starts the nodes. If a node fails to start, rejects with the tail of its log. Crashes and external kills do not
@@ -35,11 +38,11 @@ export interface Environment {
 }
 
 /**
- * A system call that works on Linux, but that the simulation refused. Later failures are not blamed on the system under
- * test.
+ * A system call that works on Linux, but that the simulation refused. Failures after a refusal are not blamed on the
+ * system under test.
  */
 export interface Refusal {
-  /** A node, or `clients`. */
+  /** The caller: the name of a node, or `clients`. */
   readonly node: string;
   /** Completes "The simulation refused ...", as in `a UDP send`. */
   readonly call: string;
@@ -49,8 +52,8 @@ export interface Refusal {
 export interface Deployment {
   readonly system: System;
   /**
-   * The user's file that defines the system, and the flag that loads the file. The simulation loads a store from this
-   * file again.
+   * The user's file that defines the system, and the command-line flag that loaded the file. To simulate a store, the
+   * simulation loads this file again.
    */
   readonly source?:
     | { readonly flag: 'system' | 'config' | 'bin'; readonly path: string; readonly config?: string | undefined }
@@ -61,7 +64,10 @@ export interface Deployment {
   readonly seed: number;
   /** Number of concurrent clients. The environment checks that it can open enough connections for them. */
   readonly clients?: number;
-  /** Whether the run injects partitions or packet faults. Some environments skip the required setup otherwise. */
+  /**
+   * Whether the run injects partitions or packet faults. If not, some environments skip the setup that these faults
+   * need.
+   */
   readonly hasPartitions?: boolean;
   /**
    * Whether the run injects power failures, full disks or slow disks. Applies only to stores run as local processes.
@@ -71,7 +77,7 @@ export interface Deployment {
   readonly hasClockFaults?: boolean;
   /** The initial offsets of the wall clocks, in nanoseconds. Simulation only. Default: random, up to 50 ms. */
   readonly clockOffsets?: ReadonlyMap<NodeId, number> | undefined;
-  /** Whether `Cluster.falseSuspicions` is needed. */
+  /** Whether the environment must track false suspicions for `Cluster.falseSuspicions`. */
   readonly watchesSuspicions?: boolean;
   /** The folder for logs and data, with a subfolder per node. Null if nothing is saved. */
   readonly directory: string | null;
@@ -80,11 +86,11 @@ export interface Deployment {
   /** Overrides the default network conditions. Only for the simulation and for node programs. */
   readonly networkProfile?: Partial<NetworkProfile>;
   /**
-   * If set, partitions also apply to clients: a client reaches only the nodes that its home node reaches. Only for
-   * protocol systems in simulation.
+   * Returns a client's home node. If set, partitions also apply to clients: a client can reach only the nodes that its
+   * home node can reach. Only for protocol systems in the simulation.
    */
   readonly homeOf?: (client: ClientId) => NodeId;
-  /** Called once for each copy of each message, when its fate is known. Simulation only. */
+  /** Called once for each copy of each message, when it is known whether the copy was delivered. Simulation only. */
   readonly onMessage?: (message: ObservedMessage) => void;
   /** Called for each line that a node program reads or writes. */
   readonly onProgramLine?: ((line: ProgramLine) => void) | undefined;
@@ -96,11 +102,11 @@ export interface ProgramLine {
   readonly at: Instant;
   readonly node: NodeId;
   readonly stream: 'stdin' | 'stdout' | 'stderr';
-  /** Without the line break. */
+  /** The text of the line, without the line break. */
   readonly text: string;
 }
 
-/** One copy of a frame between nodes or clients. `TracedMessage` in src/report explains the fields. */
+/** One copy of a message that a node or a client sent. The fields are documented on `TracedMessage` in src/report. */
 export interface ObservedMessage {
   readonly from: string;
   readonly to: string;
@@ -129,7 +135,7 @@ export interface NetworkProfile {
   readonly longestHold?: Duration;
   /** The mean of an exponentially distributed delay, which is added to the normal one. */
   readonly exponential?: Duration;
-  /** Added to every request of a client, and to every reply. */
+  /** An extra delay for every client request and every reply. */
   readonly clientDelay?: Duration;
   /** The probability that a client request is delayed by up to `latest`. */
   readonly lateShare: number;
@@ -139,7 +145,7 @@ export interface NetworkProfile {
    * simulation/echoes.ts.
    */
   readonly echoShare: number;
-  /** How long after its arrival a frame may be replayed. */
+  /** How long a frame remains eligible for replay after it first arrived. */
   readonly echoWithin: Duration;
 }
 
@@ -148,23 +154,26 @@ export interface Cluster extends AsyncDisposable {
   readonly world: World;
   readonly faults: Faults;
   /**
-   * Calls `start` once and resolves when `finish` is called. `start` schedules all further work through `world`. The
-   * simulation runs its event loop here; the other environments only wait. After an abort, `world` keeps working until
-   * `finish` is called.
+   * Calls `start` once, passing it a `finish` callback, and resolves when `finish` is called. `start` must schedule all
+   * further work through `world`. Meanwhile, the simulation runs its event loop, and the other environments only wait.
+   * After an abort, `world` keeps working until `finish` is called.
    */
   run(start: (finish: () => void) => void): Promise<void>;
   /** Returns the failures of the system under test, such as an exception in a step or an unexpected exit of a node. */
   findings(): readonly Finding[];
   /**
    * Returns the failures of the environment in whole sentences, for example that the container engine stopped. They do
-   * not count against the system. The first one ends the run as inconclusive.
+   * not count against the system. The first such failure ends the run, which is then inconclusive.
    */
   failures?(): readonly string[];
-  /** Returns the first refusal of each system call so far, in order. Simulation only. */
+  /**
+   * Returns the system calls that the simulation has refused so far, in order. Each call is listed only once.
+   * Simulation only.
+   */
   refusals?(): readonly Refusal[];
   /**
-   * Returns the suspicions so far in which the suspected incarnation was not known to have ended. Empty unless the
-   * deployment sets `watchesSuspicions`.
+   * Returns the false suspicions so far: cases in which a node presumed an incarnation dead that was not known to have
+   * ended. Empty unless the deployment sets `watchesSuspicions`.
    */
   falseSuspicions?(): readonly Suspicion[];
   /** Returns the problems of the environment that do not end the run, in whole sentences. */
@@ -175,38 +184,47 @@ export interface Cluster extends AsyncDisposable {
   storeVersion?(signal: AbortSignal): Promise<StoreVersion | null>;
   /** Returns the programs and scripts that the nodes of a simulated store have run so far. */
   executables?(): readonly Executable[] | undefined;
-  /** Returns the number of simulated events and their hash (empty if hashing is off), or null outside the simulation. */
+  /**
+   * Returns the number of simulated events and their hash. The hash is empty if hashing is off. Returns null outside
+   * the simulation.
+   */
   trace(): { readonly events: number; readonly hash: string } | null;
   /**
-   * Returns how often nodes handled each kind of input in each role, keyed like `append > follower`. Only environments
-   * that can count cheaply implement it.
+   * Returns how often the nodes handled each kind of input in each role. Keys have the form `input > role`, as in
+   * `append > follower`. Implemented only by environments in which counting is cheap.
    */
   inputs?(): { readonly [pair: string]: number };
   /** Simulation only: the roles that the nodes took, in order. Empty unless the run records or follows a script. */
   roleChanges?(): readonly RoleChange[];
-  /** Returns the counters that the environment keeps for the nodes. If there are none, the nodes report their own. */
+  /**
+   * Returns the counters that the environment keeps on behalf of the nodes. If it keeps none, the nodes report their
+   * own counters.
+   */
   counters?(): { readonly [name: string]: number } | undefined;
   /**
-   * Returns the message counts from the hosts of a protocol system. Real nodes report their counts when inspected, so
-   * messages between the last inspection and the end of an incarnation are missing.
+   * Returns the message counts of a protocol system, as kept by the nodes' hosts. Real nodes report their counts only
+   * when inspected, so the messages after an incarnation's last inspection are not counted.
    */
   messages?(): MessageCounters | undefined;
-  /** Absent outside the simulation. */
+  /** Schedules the actions of a script. Absent outside the simulation. */
   readonly sequencer?: Sequencer | undefined;
 }
 
 /** Schedules the actions of a script in an exact order, even among events at the same instant. */
 export interface Sequencer {
-  /** The number of the cluster's events that have started at the current instant. */
+  /** How many cluster events have started so far at the current instant of virtual time. */
   readonly order: number;
   /**
-   * Runs `fire` at the instant `at`, after `order` events of that instant have run, or after all of them if there are
-   * fewer.
+   * Runs `fire` at the instant `at`, after the first `order` events of that instant. If the instant has fewer events,
+   * `fire` runs after the last one.
    */
   place(at: Instant, order: number, fire: () => void): Cancel;
 }
 
-/** The path of a file, or a script that the store's definition writes into the folder of a node. */
+/**
+ * A program that a node has run: either the path of a file, or a script that the store's definition writes into the
+ * node's folder.
+ */
 export type Executable = string | { readonly path: string; readonly text: string };
 
 export interface StoreVersion {
@@ -217,9 +235,12 @@ export interface StoreVersion {
 }
 
 export interface Finding {
-  /** `memory` is not held against the system, which may just have a large state. It leaves the run undecided. */
+  /**
+   * A `memory` finding does not count against the system, which may just have a large state. It makes the run
+   * inconclusive.
+   */
   readonly kind: 'crash' | 'exit' | 'storm' | 'runaway' | 'memory' | 'protocol';
-  /** Empty if no single node is responsible. */
+  /** The node that failed. Empty if no single node is responsible. */
   readonly node: NodeId | '';
   readonly at: Instant;
   readonly text: string;
@@ -231,14 +252,17 @@ export interface Suspicion {
   readonly suspect: NodeId;
   readonly life: number;
   readonly at: Instant;
-  /** False if the incarnation had not started, or may have been dying. */
+  /** Whether the suspected incarnation was running. False if it had not started yet, or may have been dying. */
   readonly wasAlive: boolean;
 }
 
 /** The control node's clock and connections. Operations are timed only by this monotonic clock. */
 export interface World {
   now(): Instant;
-  /** Set `isCounted` for a client's timer, which counts as a cluster event in `Sequencer.order`. */
+  /**
+   * Calls `fire` after `delay`. Set `isCounted` for a client's timer, so that it counts as a cluster event in
+   * `Sequencer.order`.
+   */
   after(delay: Duration, fire: () => void, isCounted?: boolean): Cancel;
   /** Connects one client to all nodes. The receiver is not called after `close`. */
   connect(client: ClientId, receive: ClientReceiver): ClientConnection;

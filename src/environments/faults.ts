@@ -1,7 +1,8 @@
 /**
- * The faults that environments can inject. A fault is injected and healed by id. Both calls report within a deadline,
- * either with evidence of the effect (a dropped probe, a process that has exited) or with an error. Faults may overlap:
- * a link stays cut, and a node stays down or paused, until the last fault that affects it is healed.
+ * The faults that environments can inject. A fault is injected and healed by id. Both injecting and healing report a
+ * result within a deadline: either evidence of the effect (a dropped probe, a process that has exited) or an error.
+ * Faults may overlap: a link stays cut, and a node stays down or paused, until the last fault that affects it is
+ * healed.
  */
 import type { NodeId } from '../core/ids.ts';
 import type { Inspection } from '../core/inspection.ts';
@@ -13,9 +14,12 @@ import type { Duration } from '../core/time.ts';
 export type Link = readonly [from: NodeId, to: NodeId];
 
 export type Fault =
-  /** `severs` also drops the frames that are in flight, and resets a store's connections. Only the simulation supports it. */
+  /**
+   * With `severs`, the partition also drops the frames that are in flight and resets a store's connections. Only the
+   * simulation supports this option.
+   */
   | { readonly kind: 'partition'; readonly cut: readonly Link[]; readonly severs?: true }
-  /** `power` also discards unflushed writes, as a power failure does. */
+  /** With `power`, the kill also discards unflushed writes, as a power failure does. */
   | { readonly kind: 'kill'; readonly nodes: readonly NodeId[]; readonly power?: true }
   /**
    * `shuffles` makes a resumed node handle its pending timers and frames in random order. Only the simulation supports
@@ -23,7 +27,10 @@ export type Fault =
    */
   | { readonly kind: 'pause'; readonly nodes: readonly NodeId[]; readonly shuffles?: true }
   | { readonly kind: 'clock'; readonly nodes: readonly NodeId[]; readonly skew: ClockSkew }
-  /** `weather` is the released name of the field, in the nemesis API and in stored histories. */
+  /**
+   * `weather` is the effect on the packets. The field must keep this name, because the nemesis API and stored histories
+   * use it.
+   */
   | { readonly kind: 'packets'; readonly links: readonly Link[]; readonly weather: PacketInterference }
   | { readonly kind: 'disk'; readonly nodes: readonly NodeId[]; readonly trouble: DiskProblem }
   /**
@@ -57,13 +64,16 @@ export type ClockSkew =
   | { readonly type: 'drift'; readonly rate: number };
 
 /**
- * Restricts a packet fault to some message types, such as votes. Each message type on each link is selected with
- * probability `share`, using `draw` as the seed. Simulation only.
+ * Restricts a packet fault to some message types, such as votes. Each pair of a message type and a link is selected
+ * with probability `share`. `draw` seeds the selection. Simulation only.
  */
 export interface MessageFilter {
   readonly share: number;
   readonly draw: number;
-  /** If set, the same message types are selected on all links, and only this fraction of their frames is affected. */
+  /**
+   * The fraction of the selected types' frames that the fault affects. If set, the same message types are selected on
+   * all links.
+   */
   readonly frames?: number;
 }
 
@@ -112,9 +122,12 @@ export type Result<T> = { readonly ok: true; readonly value: T } | { readonly ok
 
 export type Done<T> = (result: Result<T>) => void;
 
-/** A node's step that is a promising moment for a fault, because a fault right after it is likely to expose a bug. */
+/** A step of a node right after which a fault is likely to expose a bug. */
 export type Trigger =
-  /** The node changed its role, gained or lost leadership, or, as leader, changed a list such as the membership. */
+  /**
+   * The node changed its role, or gained or lost leadership. Also fires when a leader changes a list in its state, such
+   * as the membership.
+   */
   | { readonly kind: 'turn'; readonly node: NodeId; readonly before: Inspection; readonly after: Inspection }
   /**
    * `counted`: the step completed a countdown. `setback`: the step decreased a field that rarely decreases, for example
@@ -122,19 +135,23 @@ export type Trigger =
    */
   | { readonly kind: 'counted' | 'setback'; readonly nodes: readonly NodeId[] }
   /**
-   * This run selected the step's kind as a trigger. `draw` is a random number from 0 to 1, fixed for each kind of step.
+   * The step is of a kind that this run has randomly selected as a trigger. `draw` is a random number from 0 to 1,
+   * which is the same for all steps of that kind.
    */
   | { readonly kind: 'rarity'; readonly nodes: readonly NodeId[]; readonly draw: number }
   /**
-   * The node has just sent messages that a crash could interrupt. `name` combines the input of the node's last step
-   * with the message type, as `input > type`. Only for systems that set `interruptsBroadcasts`.
+   * The node has just sent messages, so a crash now could interrupt a broadcast. `name` has the form `input > type`:
+   * the input of the node's last step, and the type of the message. Only for systems that set `interruptsBroadcasts`.
    */
   | { readonly kind: 'broadcast'; readonly node: NodeId; readonly name: string };
 
 /** A number of steps to wait for. Steps that handle a client request are not counted. */
 export interface Countdown {
   readonly steps: number;
-  /** Counts only the steps that change this node's inspection. If null, counts the steps of all nodes. */
+  /**
+   * If set, only steps that change the inspected state of this node are counted. If null, the steps of all nodes are
+   * counted.
+   */
   readonly changesOf: NodeId | null;
   /** If set, counts only the steps with this name, such as the `sync` steps of a server. */
   readonly name?: string;
@@ -148,19 +165,24 @@ export interface Faults {
   heal(id: FaultId, done: Done<string>): void;
   inspect(node: NodeId, done: Done<Inspection>): void;
   /**
-   * Picks a kind of input, and calls `done` right after a node has handled an input of that kind. `done` receives that
-   * node and, for a message, its sender. All kinds seen so far are equally likely, so rare inputs are targeted as often
-   * as common ones. A new call cancels the previous call. Absent if the environment cannot observe inputs.
+   * Picks a random kind of input, and calls `done` right after a node has handled an input of that kind. `done`
+   * receives that node and, for a message, its sender. All kinds seen so far are equally likely, so rare inputs are
+   * targeted as often as common ones. Calling this method again cancels the previous wait. Absent if the environment
+   * cannot observe inputs.
    */
   awaitInput?(random: Random, done: (nodes: readonly NodeId[]) => void): void;
   /**
-   * Calls `done` for every trigger from now on. A trigger's `nodes` are as in `awaitInput`. `favoured` is roughly the
-   * fraction of step kinds that fire `rarity` triggers. Absent if the environment cannot observe steps.
+   * Calls `done` for every trigger from now on. A trigger's `nodes` are the node that took the step and, for a message,
+   * its sender. `favoured` is roughly the fraction of step kinds that fire `rarity` triggers. Absent if the environment
+   * cannot observe steps.
    */
   watchTriggers?(favoured: number, done: (trigger: Trigger) => void): void;
   /** Starts a countdown that fires a `counted` trigger. Replaces the previous countdown. */
   countSteps?(countdown: Countdown): void;
-  /** Reads the node's local value of the key. The result is undefined if the node abstains (see `Machine.peek`). */
+  /**
+   * Reads the node's local value of the key. The result is undefined if the node declines to report a value (see
+   * `Machine.peek`).
+   */
   peek(node: NodeId, key: string, done: Done<Json | undefined>): void;
 }
 

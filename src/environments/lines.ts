@@ -1,6 +1,6 @@
 /**
- * Splits a byte stream into complete lines, independently of its chunks. It works on bytes, so a chunk may end inside a
- * multi-byte character, and lines can be forwarded without decoding them.
+ * Splits a byte stream into complete lines, wherever its chunks end. The splitting works on bytes, so a chunk may end
+ * inside a multi-byte character, and lines can be forwarded without being decoded.
  */
 
 /** Maximum line length in bytes. A longer line means that the peer does not speak our protocol. */

@@ -10,7 +10,10 @@ export interface LinkCounts {
   readonly dropped: number;
   /** Number of cut links that still delivered a probe. */
   readonly through: number;
-  /** Number of open links between healthy nodes. These links are a control, which shows that probes work. */
+  /**
+   * Number of open links between healthy nodes. They serve as a control group: probes that arrive on them show that
+   * probing works.
+   */
   readonly open: number;
   readonly delivered: number;
 }

@@ -31,8 +31,8 @@ const backoff = milliseconds(100);
 /** How long to wait for the leader to report an acknowledged change before retrying. */
 const confirmTimeout = seconds(1);
 /**
- * How long a `hasty` leadership transfer keeps trying other targets. `timeout` plus this window must be shorter than
- * the fault scheduler's timeout for a result.
+ * How long a `hasty` leadership transfer keeps trying other targets. The sum of this window and `timeout` must be less
+ * than the time that the fault scheduler waits for a result.
  */
 const retargetWindow = seconds(4);
 /** The delays between inspections of the leader after each request of a `hasty` fault. */
@@ -49,8 +49,8 @@ export class Membership {
   }
 
   /**
-   * Calls `done` within about 20 s. A membership change that is already in effect succeeds, but a transfer to the
-   * current leader fails.
+   * Calls `done` within about 20 s. Requesting a membership change that is already in effect succeeds, but requesting a
+   * leadership transfer to the current leader fails.
    */
   inject({ node, leads, hasty, adds }: MembershipFault, done: Done<string>): void {
     if (leads === true)
@@ -69,8 +69,8 @@ export class Membership {
   }
 
   /**
-   * Transfers leadership to `target`. If other faults cause the target to be elected first, the transfer fails, so a
-   * failed transfer is retried with the next node. `until` is the deadline for those retries.
+   * Transfers leadership to `target`. The transfer fails if other faults cause the target to be elected first. A failed
+   * transfer is therefore retried with the next node as the target, up to the deadline `until`.
    */
   #transfer(target: NodeId, until: Instant | null, done: Done<string>): void {
     const { nodes, world } = this.#parts;
@@ -90,7 +90,7 @@ export class Membership {
   }
 }
 
-/** Retries one request until its goal is reached. */
+/** Sends one request and retries it until its `MembershipGoal` is reached. */
 class Operator {
   readonly #parts: MembershipParts;
   readonly #api: MembershipApi;
@@ -100,9 +100,12 @@ class Operator {
   readonly #connection: ClientConnection;
   #attempt = 0;
   #target: NodeId | undefined;
-  /** The index of the node to try when there is no leader hint. Following a hint does not change it. */
+  /** The index of the node to try when there is no leader hint. Following a hint does not change this index. */
   #nextIndex = 0;
-  /** Number of consecutive hints followed without backoff. It is limited because nodes may point at each other. */
+  /**
+   * Number of consecutive leader hints that were followed without a backoff. The number is limited, because nodes may
+   * redirect to each other in a loop.
+   */
   #hints = 0;
   #lastError = 'no node responded';
   /** Whether some node may have started to execute the request. */
@@ -148,8 +151,8 @@ class Operator {
   }
 
   /**
-   * Polls the leader, and finishes as soon as it reports the change, without waiting for a reply. The first poll never
-   * counts as confirmation, because it may show the state from before the request.
+   * Polls the leader, and finishes as soon as the leader reports the change, without waiting for the reply to the
+   * request. The first poll never counts as confirmation, because it may show the state from before the request.
    */
   #pollForChange(attempt: number, count: number): void {
     this.#findLeader((leader) => {
@@ -204,8 +207,8 @@ class Operator {
   }
 
   /**
-   * Inspects the leader after a node has reported success or the deadline has passed. The cluster may briefly have no
-   * leader, so polling continues up to the deadline `until`.
+   * Confirms the change by inspecting the leader. Called after a node has reported success or the request has timed
+   * out. The cluster may briefly have no leader, so polling continues up to the deadline `until`.
    */
   #verify(until: Instant): void {
     this.#attempt++;
@@ -229,7 +232,10 @@ class Operator {
     this.#done(result);
   }
 
-  /** Finds the node with the highest term that claims to lead, and the members that it reports. */
+  /**
+   * Finds the leader and the members that it reports. If several nodes claim to lead, takes the node with the highest
+   * term.
+   */
   #findLeader(done: (leader: Leader | null) => void): void {
     const seen: Leader[] = [];
     let open = this.#parts.nodes.length;
@@ -282,8 +288,8 @@ function changeGoal(api: MembershipApi, type: 'add' | 'remove', node: NodeId): M
 }
 
 /**
- * Returns the goal of transferring leadership to a node. The goal fails if the node wins an election before any
- * transfer can have started.
+ * Returns the goal of transferring leadership to a node. The goal fails if the node wins an election before any node
+ * can have started the transfer, because the election was then not caused by the request.
  */
 function transferGoal(api: MembershipApi, node: NodeId): MembershipGoal {
   let before: Leader | null = null;

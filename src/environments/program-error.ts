@@ -31,11 +31,15 @@ export function quoteLine(line: string): string {
   return line.length > maxQuoteLength ? `${text}…` : text;
 }
 
-/** Quotes the end of a program's standard error on further lines. Empty if there is none. */
+/**
+ * Formats the end of a program's standard error as extra lines for an error message. Returns an empty string if there
+ * is no such output.
+ */
 export function quoteErrors(stderr: string): string {
   const lines = stderr.split('\n').filter((line) => line.trim() !== '');
   const trace = lines.findLastIndex((line) => /^(?:panic: |fatal error: |Exception in thread )/.test(line));
-  // Go and Java print the cause first, and then a stack trace that may be long.
+  // For a Go or Java crash, quote the start of the report instead of the end: the cause comes first, followed by a
+  // stack trace that may be long.
   const shown = trace < 0 ? lines.slice(-quotedErrorLines) : lines.slice(trace, trace + quotedErrorLines);
   return shown.length === 0
     ? ''

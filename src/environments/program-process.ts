@@ -10,37 +10,46 @@ export interface ProgramLaunch {
   readonly directory: string;
   /** Further environment variables. Only a supervised program gets them. */
   readonly variables?: { readonly [name: string]: string };
-  /** The keys of `runtimeVariables` whose variables a supervised program inherits. Default: all. */
+  /**
+   * The language runtimes whose environment variables a supervised program inherits, as keys of `runtimeVariables`.
+   * Default: all.
+   */
   readonly runtimes?: readonly string[] | undefined;
   /**
-   * Whether reading a virtual clock takes no time. The program's timers then do not depend on how often its runtime
-   * reads the clock, for example to collect garbage.
+   * If set, reading a virtual clock takes no virtual time. The program's timers then do not depend on how often its
+   * runtime reads the clock, for example during garbage collection.
    */
   readonly hasFreeClock?: boolean;
-  /** Called when the supervisor fails a call that works on Linux. `call` completes "The simulation refused ...". */
+  /**
+   * Called when the supervisor refuses a system call that works on Linux. `call` completes "The simulation refused
+   * ...".
+   */
   readonly onRefusal?: (call: string) => void;
 }
 
-/** A running program with all its child processes. Either the supervisor runs it on virtual time, or it runs freely. */
+/**
+ * A running program with all its child processes. It runs either on virtual time under the supervisor, or unsupervised
+ * on real time.
+ */
 export interface ProgramProcess {
   /**
    * Writes `input` to the program's standard input, and returns its output since the previous call. On virtual time, the
    * call sets the program's clocks and blocks until all its threads are waiting.
    */
   step(now: Now, input: string): ProgramOutput;
-  /** Stops or continues the processes. Absent on virtual time, where they run only during a step. */
+  /** Pauses or resumes the processes. Absent on virtual time, because there the processes run only during a step. */
   setPaused?(isPaused: boolean): void;
   /** Kills the program and its child processes. May be called more than once. */
   stop(): void;
 }
 
 export interface ProgramOutput {
-  /** Decoded as UTF-8. May end in the middle of a line. */
+  /** The program's standard output, decoded as UTF-8. May end in the middle of a line. */
   readonly stdout: string;
   readonly stderr: string;
   /** The time on the monotonic clock at which `step` must be called again, or null if only input can wake the program. */
   readonly next: Instant | null;
-  /** Null while the program is running. */
+  /** How the program ended. Null while it is running. */
   readonly end: ProgramEnd | null;
 }
 

@@ -17,9 +17,9 @@ export function mapStackToSources(stack: string): string {
 }
 
 /**
- * Returns the position at which a system's code threw, such as `systems/raft/node.ts:120:7`. If the error came from the
- * harness (an assertion, for example) or from a package, this is the position of the call. Returns null if the stack
- * has no such frame.
+ * Returns the position at which a system's code threw, such as `systems/raft/node.ts:120:7`. If the harness (in an
+ * assertion, for example) or a package threw the error, returns the position at which the system called that code.
+ * Returns null if the stack has no frame of the system.
  */
 export function findSystemPosition(error: unknown): string | null {
   const lines = error instanceof Error ? (error.stack?.split('\n') ?? []) : [];
@@ -71,7 +71,7 @@ function readSourceMap(path: string): SourceMap | null {
   try {
     return new SourceMap(JSON.parse(readFileSync(`${path}.map`, 'utf8')) as SourceMapPayload);
   } catch {
-    // Without a complete map, the position in the compiled program is kept.
+    // The source map is missing or incomplete, so the caller keeps the position in the compiled program.
     return null;
   }
 }

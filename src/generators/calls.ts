@@ -1,7 +1,7 @@
 import type { Call } from '../protocol/client.ts';
 import type { Generator, GeneratorContext, GeneratorStep } from './generator.ts';
 
-/** An endless generator that runs the result of `make` on a random free thread. */
+/** An endless generator. It gets each call from `make`, and assigns it to a random free thread. */
 export const calls = (make: (context: GeneratorContext) => Call): Generator => new Calls(make);
 
 class Calls implements Generator {

@@ -11,20 +11,23 @@ export interface ChangesAndReadsPlan {
   /** Number of objects in use at a time. */
   readonly keys: number;
   readonly operationsPerKey: number;
-  /** Fraction of the operations that are reads, on threads that also update. */
+  /** The fraction of reads among the operations of the threads that both read and update. */
   readonly readFraction: number;
   /** Number of threads that only read. */
   readonly readers: number;
   /** The function that reads an object. */
   readonly read: string;
-  /** The function that updates an object, and the input for its `count`-th update, starting at 1. */
+  /**
+   * `f` is the function that updates an object. `input` returns the input for the object's `count`-th update, where
+   * `count` starts at 1.
+   */
   readonly change: { readonly f: string; readonly input: (count: number, random: Random) => Json };
 }
 
 export const changesAndReads = (plan: ChangesAndReadsPlan): Generator =>
   new ChangesAndReads(plan, KeyRotation.of(plan.keys, plan.operationsPerKey, 0));
 
-/** The state of a key is the number of updates issued for it. */
+/** The state that this generator keeps for each key is the number of updates issued for that key. */
 class ChangesAndReads implements Generator {
   readonly #plan: ChangesAndReadsPlan;
   readonly #keys: KeyRotation<number>;

@@ -58,12 +58,12 @@ class TimeLimit implements Generator {
 }
 
 /**
- * `exponential` models independent clients, with bursts and quiet periods. `uniform` draws gaps from 0 to twice the
- * mean.
+ * The distribution of the gaps between calls. `exponential` models independent clients, with bursts and quiet periods.
+ * `uniform` draws gaps from 0 to twice the mean.
  */
 export type Gaps = 'exponential' | 'uniform';
 
-/** The maximum lag behind schedule that `rate` makes up for. */
+/** How far `rate` may fall behind its schedule and still catch up. */
 export const slack: Duration = milliseconds(20);
 
 /**
@@ -146,7 +146,10 @@ class Sequence implements Generator {
     return { kind: 'done' };
   }
 
-  /** All parts receive every event, so that later parts can use the history before their start. */
+  /**
+   * Forwards the event to all generators of the sequence, so that later generators know the history from before their
+   * start.
+   */
   update(event: GeneratorEvent): Generator {
     const parts = this.#parts.map((part) => part.update?.(event) ?? part);
     return parts.every((part, index) => part === this.#parts[index]) ? this : new Sequence(parts);
@@ -170,9 +173,9 @@ const synchronize = (inner: Generator): Generator => {
 };
 
 /**
- * Takes each call from a random generator, chosen by weight. If that generator is waiting, another one may take its
- * turn. Weights must not be negative, and a generator with weight 0 is never polled. Done when all generators with a
- * positive weight are done.
+ * Takes each call from one of the generators, chosen at random by weight. If the chosen generator has no call ready,
+ * another generator may supply the call. Weights must not be negative, and a generator with weight 0 is never polled.
+ * The mix is done when all generators with a positive weight are done.
  */
 export const mix = (entries: readonly (readonly [weight: number, generator: Generator])[]): Generator => {
   const weighted = entries.filter(([weight]) => weight > 0);
@@ -210,7 +213,10 @@ class Mix implements Generator {
     return children === this.#children ? this : new Mix(this.#weights, children);
   }
 
-  /** Returns the polling order: a generator drawn by weight, followed cyclically by the others. */
+  /**
+   * Returns the order in which to poll the generators. The first is drawn by weight, and the others follow in list
+   * order, wrapping around.
+   */
   #order({ random }: GeneratorContext): number[] {
     const weights = this.#weights.map((weight, index) => (this.#children[index] === null ? 0 : weight));
     let rest = random.unit() * weights.reduce((sum, weight) => sum + weight, 0);
@@ -221,8 +227,9 @@ class Mix implements Generator {
 }
 
 /**
- * Reserves threads 0 to `count` - 1 for the first generator; the others run the second one. Each side sees only its own
- * threads and events. If both sides are ready, one is chosen at random, weighted by its number of free threads.
+ * Reserves threads 0 to `count` - 1 for the generator `reserved`. The remaining threads run `rest`. Each generator sees
+ * only its own threads and their events. If both have a call ready, one is chosen at random, weighted by its number of
+ * free threads.
  */
 export const reserve = (count: number, reserved: Generator, rest: Generator): Generator =>
   new Reserve(count, [reserved, rest]);
@@ -239,7 +246,7 @@ class Reserve implements Generator {
   next(context: GeneratorContext): GeneratorStep {
     const sides = [this.#view(context, 0), this.#view(context, 1)] as const;
     const drawn = context.random.below(context.free.length) < sides[0].free.length ? [0, 1] : [1, 0];
-    // A side without threads can never continue, so it counts as done.
+    // A generator that has no threads can never continue, so it counts as done.
     const order = drawn.filter((side) => (side === 0 ? sides[0] : sides[1]).threads.length > 0);
     return firstReady(this.#children, order, {
       contextOf: (side) => {
@@ -307,13 +314,13 @@ class EachThread implements Generator {
   }
 }
 
-/** A null entry is a generator that is done. */
+/** The child generators of a combinator. A null entry is a child that is done. */
 type Children = readonly (Generator | null)[];
 
 interface Parent {
   /** Returns the context for a child, or null if the child cannot be polled because none of its threads is free. */
   contextOf(child: number): GeneratorContext | null;
-  /** Returns the parent with these children. */
+  /** Returns a copy of the parent generator with these children. */
   with(children: Children): Generator;
 }
 
@@ -345,8 +352,8 @@ const replaceChild = (children: Children, index: number, child: Generator | null
   children[index] === child ? children : children.with(index, child);
 
 /**
- * Returns the earlier wake-up time. An instant takes precedence over `event`, because generators are polled at every
- * event anyway.
+ * Returns the earlier of two wake-up times. An instant takes precedence over `event`, because generators are polled at
+ * every event anyway.
  */
 const earlier = (one: Instant | 'event' | null, other: Instant | 'event'): Instant | 'event' => {
   if (one === null || one === 'event') return other;

@@ -1,8 +1,8 @@
 /**
  * Final reads run after every fault has healed, to find acknowledged writes that were lost. The newest keys and a
  * sample of older keys are read at every node. Every other key is read once, at one node. Failed reads are retried, up
- * to a budget. The keys come from a key rotation and are observed during the main phase; a workload with fixed keys
- * uses `readEverywhere` instead.
+ * to a budget. The generator learns the keys by observing the key rotation during the main phase. A workload with fixed
+ * keys uses `readEverywhere` instead.
  */
 import { type NodeId, noKey } from '../core/ids.ts';
 import type { Call } from '../protocol/client.ts';
@@ -99,7 +99,7 @@ interface Queue {
 
 class KeyReader implements Generator {
   readonly #queues: readonly Queue[];
-  /** Maps each thread to the queue index of its current or last read. */
+  /** Maps each thread to the index of the queue from which its current or last read came. */
   readonly #source: ReadonlyMap<number, number>;
 
   constructor(queues: readonly Queue[], source: ReadonlyMap<number, number>) {
@@ -116,7 +116,7 @@ class KeyReader implements Generator {
       const rest = new KeyReader(queues, new Map(this.#source).set(thread.index, position));
       return { kind: 'call', process: thread.process, call, rest };
     }
-    // Reads in flight may still fail and need a retry.
+    // Wait for the reads in flight before finishing, because they may still fail and need a retry.
     if (context.free.length < context.threads.length) return { kind: 'wait', until: 'event', rest: this };
     return { kind: 'done' };
   }
@@ -132,8 +132,8 @@ class KeyReader implements Generator {
 }
 
 /**
- * Returns the lowest-numbered free thread whose home is `node`. If no thread has that home anymore, any free thread
- * qualifies.
+ * Returns the lowest-numbered free thread whose home node is `node`. If `node` is no longer the home of any thread, any
+ * free thread qualifies.
  */
 function pickThread(node: NodeId, { free, threads }: GeneratorContext): Thread | null {
   const hasThread = threads.some((thread) => thread.home === node);

@@ -17,8 +17,8 @@ export interface Generator {
 export type GeneratorStep =
   | { readonly kind: 'call'; readonly process: ProcessId; readonly call: Call; readonly rest: Generator }
   /**
-   * No call is ready before `until`, or before the next event if it is `event`. The generator is polled again at that
-   * time or earlier.
+   * No call is ready before the instant `until`. If `until` is `event`, no call is ready before the next event. The
+   * generator is polled again at that time or earlier.
    */
   | { readonly kind: 'wait'; readonly until: Instant | 'event'; readonly rest: Generator }
   | { readonly kind: 'done' };
@@ -38,8 +38,8 @@ export interface GeneratorContext {
 
 /**
  * A slot that runs one process at a time. If an operation of process p ends in `info`, process p + concurrency replaces
- * it. The home of process p is node p mod n, so a thread keeps its home if the concurrency is a multiple of the node
- * count.
+ * p. The home of process p is the node that it contacts first: node p mod n. A thread therefore keeps its home if the
+ * concurrency is a multiple of the node count.
  */
 export interface Thread {
   readonly index: number;

@@ -13,7 +13,10 @@ export const integerInput: Input = (value) => Number.isSafeInteger(value);
 const accepts = (inputs: Inputs, f: Json | undefined, value: Json): boolean =>
   typeof f === 'string' && Object.hasOwn(inputs, f) && inputs[f]?.(value) === true;
 
-/** The input of a transaction: a list of parts, each with a function, a key and that function's input. */
+/**
+ * Returns a validator for the input of a transaction. That input is a list of parts, each with a function, a key and
+ * that function's input.
+ */
 export const partsInput =
   (inputs: Inputs): Input =>
   (value) =>
@@ -31,7 +34,10 @@ export const keylessCallsWith =
   ({ f, key, value }: Call): boolean =>
     key === noKey && accepts(inputs, f, value);
 
-/** Returns a `Workload.accepts` function. Only a transaction has no key. */
+/**
+ * Returns a `Workload.accepts` function for a workload with keys. A transaction must have no key, and every other call
+ * must have one.
+ */
 export const callsWith =
   (inputs: Inputs) =>
   ({ f, key, value }: Call): boolean =>

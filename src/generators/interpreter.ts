@@ -15,13 +15,16 @@ import type { Generator, GeneratorEvent, GeneratorStep, Thread } from './generat
 
 export interface InterpreterPlan {
   readonly main: Generator;
-  /** Sees every event of the main phase, and generates calls once the `final` input arrives. */
+  /**
+   * The generator of the final phase. It sees every event of the main phase, but generates calls only after the `final`
+   * input arrives.
+   */
   readonly final: Generator;
   readonly nodes: readonly NodeId[];
   /** Number of threads, at least 1. */
   readonly concurrency: number;
   readonly random: Random;
-  /** The random stream from the final phase on. Defaults to `random`. */
+  /** The random stream to use from the start of the final phase. Defaults to `random`. */
   readonly finalRandom?: Random;
 }
 
@@ -32,8 +35,8 @@ export type InterpreterInput =
   /** Suspends calls until the given instant. Replaces the previous pause. */
   | { readonly kind: 'pauseClients'; readonly until: Instant }
   /**
-   * Invokes one call immediately, even during a pause. It uses a thread whose home is `home`, or any thread if there is
-   * no such thread. Does nothing if all eligible threads are busy.
+   * Invokes one call immediately, even during a pause. The call uses a thread whose home node is `home`, or any thread
+   * if no thread has that home. Does nothing if all eligible threads are busy.
    */
   | { readonly kind: 'sendRequest'; readonly home: NodeId; readonly accepts: (call: Call) => boolean }
   /** Ends the phase. No more calls are invoked, and `done` follows when the operations in flight have completed. */
@@ -46,7 +49,8 @@ export type InterpreterInput =
 /** The host may respond to an effect synchronously, from within the step that requested it. */
 export interface InterpreterEffects {
   /**
-   * Starts an operation. For a new process number, the host must open a client and close that of the previous process.
+   * Starts an operation. If the process number is new, the host must open a client for it, and close the client of the
+   * thread's previous process.
    */
   invoke(process: ProcessId, call: Call): void;
   /** Requests a tick at that instant. Replaces the previous request. */
@@ -113,7 +117,7 @@ export class Interpreter {
   #handle(now: Instant, input: InterpreterInput, effects: InterpreterEffects): void {
     switch (input.kind) {
       case 'tick':
-        // A real timer may fire slightly early. Clearing the deadline makes #wakeAt request it again.
+        // A real timer may fire slightly early. Clear the deadline, so that #wakeAt requests a tick for it again.
         this.#armed = null;
         break;
       case 'completed':
@@ -196,9 +200,9 @@ export class Interpreter {
   }
 
   /**
-   * Draws calls until one is accepted, and falls back to the last one drawn. Generators are immutable, so a discarded
-   * call has no effect. Threads are tried in a fixed order, because a client that has been used before is ready
-   * immediately.
+   * Draws calls from the generator until `accepts` returns true for one, and invokes that call. If none is accepted,
+   * invokes the last call drawn. Generators are immutable, so a discarded call has no effect. Threads are tried in a
+   * fixed order, which favors clients that have been used before and so are ready immediately.
    */
   #sendRequest(now: Instant, { home, accepts }: RequestInput, effects: InterpreterEffects): void {
     let step: GeneratorStep | null = null;

@@ -37,7 +37,10 @@ export class KeyRotation<State> {
     return new KeyRotation(fresh, operationsPerKey, active, count);
   }
 
-  /** Draws an active key: the first one with probability `hotFraction`, and otherwise any key uniformly. */
+  /**
+   * Draws an active key. With probability `hotFraction`, returns the first active key. Otherwise picks uniformly among
+   * all active keys.
+   */
   draw(random: Random, hotFraction: number): { readonly key: string; readonly state: State } {
     const index = hotFraction > 0 && random.chance(hotFraction) ? 0 : random.below(this.#active.length);
     return this.#active[index] as ActiveKey<State>;

@@ -1,7 +1,7 @@
 /**
- * Final reads that are repeated until they show every acknowledged update, or until a timeout. A store with weaker
- * guarantees than linearizability may need this time for its replicas to converge. An update that is still missing
- * afterwards counts as lost.
+ * Final reads that are repeated until they show every acknowledged update, or until a timeout. A store that is not
+ * linearizable may need this time for its replicas to converge. An update that is still missing after the timeout
+ * counts as lost.
  */
 import { groupBy } from '../core/group-by.ts';
 import type { Json } from '../core/json.ts';
@@ -18,7 +18,9 @@ const maxBackoff = seconds(2);
 
 export interface SettledReadsPlan extends FinalReadsPlan {
   readonly f: string;
-  /** Whether the result of a read reflects all of `calls`, the successful updates of its key. */
+  /**
+   * Whether the result of a read reflects all of `calls`, which are the successful updates of the key that was read.
+   */
   readonly shows: (read: Json, calls: readonly Call[]) => boolean;
 }
 
@@ -38,18 +40,24 @@ export const settledReads = (plan: SettledReadsPlan): Generator =>
 
 export type Completion = Extract<GeneratorEvent, { kind: 'complete' }>;
 
-/** Whether the result of a read of `key` is final. */
+/** Whether the result of a read of `key` is final, so that the read need not be repeated. */
 export type IsSettled = (read: Json, key: string) => boolean;
 
 interface RepeatPlan {
   readonly f: string;
   /** The first pass of reads. Any wait before its first read counts toward the timeout. */
   readonly firstPass: Generator;
-  /** Called before each pass with all completions so far, newest first. */
+  /**
+   * Returns the predicate that judges the reads of a pass. Called before each pass with all completions so far, newest
+   * first.
+   */
   readonly expect: (completions: readonly Completion[]) => IsSettled;
 }
 
-/** Runs the first pass, and then reads the unsettled keys at every node until none is left. */
+/**
+ * Runs the first pass of reads. Then rereads, at every node, each key whose read failed or missed an update, until no
+ * such key is left.
+ */
 export const repeatReads = (plan: RepeatPlan): Generator =>
   new SettledReads({
     plan,
@@ -113,7 +121,7 @@ class SettledReads implements Generator {
     const next = reads.update?.(event) ?? reads;
     if (event.kind !== 'complete') return next === reads ? this : this.#with({ reads: next });
     const { call, outcome } = event;
-    // Retry after a failed read too. Otherwise an earlier stale read would count as that node's last one.
+    // Retry after a failed read too. Otherwise an earlier stale read would count as the node's last read of the key.
     const mustRepeat =
       isSettled !== null && call.f === plan.f && (outcome.type !== 'ok' || !isSettled(outcome.value, call.key));
     return this.#with({

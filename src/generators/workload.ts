@@ -14,29 +14,38 @@ export interface Workload {
   check?(values: OptionValues): void;
   /** Returns the functions that the workload generates with these options. */
   functions(values: OptionValues): readonly string[];
-  /** Whether the key and the input of a call have the form that the workload generates. Validates script files. */
+  /**
+   * Whether the key and the input of a call have the form that the workload generates. Used to validate script files.
+   */
   accepts?(call: Call): boolean;
-  /** The functions that change the state without writing a value, such as `increment`. They are not reads. */
+  /**
+   * The functions that change the state without writing a specific value, such as `increment`. Listing them here keeps
+   * them from being treated as reads.
+   */
   readonly updates?: readonly string[];
   /**
-   * Set if a correct system may fail most calls without a fault, for example on followers, during a slow election or
-   * because transactions conflict. Coverage then requires a number of successes instead of a fraction.
+   * Set if a correct system may fail most calls even without a fault, for example on followers, during a slow election
+   * or because transactions conflict. The coverage check then requires a minimum number of successful calls instead of
+   * a minimum fraction.
    */
   readonly mayFailOften?: true;
-  /** The consistency models that can be checked on its histories, each with the knossos-ts data type to use. */
+  /**
+   * The consistency models that can be checked on the workload's histories, each with the knossos-ts data type to use.
+   */
   readonly decides: readonly {
     readonly model: AnyConsistencyModel;
     readonly dataModel: string;
     readonly operations: readonly string[];
   }[];
   /**
-   * Every run ends by reading each node's local value of every key. If `peeks` is set, the run waits for the nodes to
-   * agree for as long as `eventual` allows, regardless of the system's claims.
+   * Every run ends by reading each node's local value of every key. If `peeks` is set, the run also waits for the nodes
+   * to agree, whatever the system claims. The wait lasts at most as long as the `eventual` model allows.
    */
   readonly peeks?: true;
   /**
-   * Checks `eventual` from the final reads, which must be repeated until they show every update or time out. For
-   * workloads without `peeks`. `finalFrom` is the history index at which the final reads started.
+   * Checks the `eventual` model from the final reads, for workloads that do not set `peeks`. The final reads must be
+   * repeated until they show every update or time out. `finalFrom` is the history index at which the final reads
+   * started.
    */
   settlement?(operations: readonly Operation[], finalFrom: number): Settlement;
   /** The guarantee that the workload checks itself, without a data type of knossos-ts. */
@@ -44,8 +53,8 @@ export interface Workload {
   /** Returns remarks about the history, in full sentences, to show next to the verdict. */
   remarks?(operations: readonly Operation[], values: OptionValues, finalFrom?: number): readonly string[];
   /**
-   * Returns the generator of the main phase. It must always have a call ready and never end, because the run adds the
-   * rate and the time limit.
+   * Returns the generator of the main phase. The generator must always have a call ready and never end, because the run
+   * itself applies the rate and the time limit.
    */
   generator(plan: WorkloadPlan): Generator;
   /**
@@ -55,7 +64,7 @@ export interface Workload {
   final(plan: WorkloadPlan): Generator;
 }
 
-/** A workload for node programs (`--bin`). It has the name and the messages of one of Maelstrom's workloads. */
+/** A workload for node programs (`--bin`). It uses the same name and messages as one of Maelstrom's workloads. */
 export interface ProgramWorkload extends Workload {
   readonly api: ProgramApi;
   /** How `harness check` reads the histories that Maelstrom records for this workload. */
@@ -64,13 +73,16 @@ export interface ProgramWorkload extends Workload {
     readonly hasFinalPhase?: true;
     /** The functions that must succeed in the history. Default: all functions of the workload. */
     readonly functions?: readonly string[];
-    /** Returns a converter for one history. It receives the events in order, and may keep state. */
+    /** Returns a converter for one history. The converter receives the events in order, and may keep state. */
     converter(): RecordedConverter;
   };
 }
 
 export interface RecordedConverter {
-  /** Returns the call of an invocation, `skip` to ignore the operation, or null if the workload has no such operation. */
+  /**
+   * Converts an invocation to a call. Returns `skip` to ignore the operation, or null if the workload has no such
+   * operation.
+   */
   call(invocation: RecordedEvent): Call | 'skip' | null;
   /** Reconstructs the fields of the node's reply from an `ok` completion that Maelstrom recorded. */
   reply(completion: RecordedEvent, call: Call): { readonly [field: string]: Json };
@@ -79,7 +91,7 @@ export interface RecordedConverter {
 /** A client's event in Maelstrom's history.edn. A keyword in a value is a string with a leading colon. */
 export interface RecordedEvent {
   readonly process: number;
-  /** Without the colon. */
+  /** The function name, without the leading colon. */
   readonly f: string;
   readonly value: Json;
   /** All fields of the event, such as `final?`. */
@@ -96,8 +108,8 @@ export interface Settlement {
 export interface Property {
   readonly name: Guarantee;
   /**
-   * `operations` are sorted by invocation. The final phase consists of those with `called > finalFrom`. `finalFrom` is
-   * null if the run was interrupted or had no final phase.
+   * Checks the property. `operations` are sorted by invocation. The operations with `called > finalFrom` belong to the
+   * final phase. `finalFrom` is null if the run was interrupted or had no final phase.
    */
   check(operations: readonly Operation[], finalFrom: number | null): PropertyResult;
 }
@@ -105,11 +117,14 @@ export interface Property {
 export type PropertyResult = {
   /** A clause such as `all 512 ids are distinct`. */
   readonly summary: string;
-  /** Measurements: `values` for results.json, and the same as lines of text for people. */
+  /** Measurements in two forms: `values` for results.json, and lines of text for people. */
   readonly figures?: { readonly values: { readonly [name: string]: Json }; readonly lines: readonly string[] };
 } & (
   | {
-      /** `unknown` if the history has too little to test the property. The run is then inconclusive. */
+      /**
+       * True if the property holds. `unknown` if the history has too little data to test the property, which makes the
+       * run inconclusive.
+       */
       readonly valid: true | 'unknown';
     }
   | { readonly valid: false; readonly violation: PropertyViolation }
@@ -130,7 +145,10 @@ export interface PropertyViolation {
   readonly isOverdue?: true;
 }
 
-/** Returns the unknown result for an overdue update. `reason` is a clause that says why it may just have been late. */
+/**
+ * Turns the result for an overdue update into an `unknown` result. `reason` is a clause that explains why the update
+ * may just have been late.
+ */
 export const excuseOverdue = ({ summary, figures }: PropertyResult, reason: string): PropertyResult => ({
   valid: 'unknown',
   summary: `${summary}, but ${reason}, so the nodes may only need more time. Use a lower --rate or, if the machine is busy, --env sim`,

@@ -1,6 +1,7 @@
 /**
- * Computes the combined effect of the active faults: how many nodes are unreachable and how far clocks drift. A claim
- * can assume limits for both. The schedule stays within those limits, and a claim is not judged if they were exceeded.
+ * Computes the combined effect of the active faults: how many nodes are unreachable and how far clocks drift. A
+ * system's claim can assume limits for both. The fault schedule stays within those limits. If they are exceeded anyway,
+ * the claim is not checked.
  */
 import type { NodeId } from '../core/ids.ts';
 import type { Fault } from '../environments/faults.ts';

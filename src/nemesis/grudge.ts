@@ -52,14 +52,20 @@ export function majoritiesRing(ring: readonly NodeId[]): readonly Link[] {
   });
 }
 
-/** Links that lead from every node of `from` to every node of `to`, and if `isSymmetric`, also back. */
+/**
+ * Describes a partition with two sides: the links from every node in `from` to every node in `to`. If `isSymmetric` is
+ * set, the reverse links are included.
+ */
 export interface Sides {
   readonly from: readonly NodeId[];
   readonly to: readonly NodeId[];
   readonly isSymmetric: boolean;
 }
 
-/** Returns the two sides that the links connect, or null if they have another shape, such as a ring or a bridge. */
+/**
+ * Returns the two sides that the links connect. Returns null if the links form another shape, such as a ring or a
+ * bridge.
+ */
 export function findSides(links: readonly Link[]): Sides | null {
   const [source, target] = links[0] ?? [];
   const from = [...new Set(links.flatMap(([one, other]) => (other === target ? [one] : [])))];

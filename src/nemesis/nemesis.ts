@@ -1,7 +1,7 @@
 /**
- * A nemesis decides which fault to inject next. The schedule decides when and for how long, and takes care of
- * confirming and healing the fault. A new nemesis therefore takes about thirty lines: it is a pure function from a view
- * of the cluster to a fault.
+ * A nemesis decides which fault to inject next. It is a pure function from a view of the cluster to a fault. The
+ * schedule decides when the fault starts and how long it lasts, and also confirms and heals it. A new nemesis therefore
+ * takes only about thirty lines.
  */
 import type { NodeId } from '../core/ids.ts';
 import type { Random } from '../core/random.ts';
@@ -13,8 +13,8 @@ export interface Nemesis {
   readonly name: string;
   readonly summary: string;
   /**
-   * The variants, such as `ring` in `partition:ring`. If the user names none, each fault uses a random variant that the
-   * cluster is large enough for.
+   * The variants of the nemesis, such as `ring` in `partition:ring`. If the user names none, each fault uses a random
+   * variant, chosen from those whose minimum size the cluster meets.
    */
   readonly variants: readonly NemesisVariant[];
   /**
@@ -29,7 +29,7 @@ export interface Nemesis {
    * omitted, the nemesis injects only its periodic faults.
    */
   readonly shortFault?: (node: NodeId, view: NemesisView, context: ShortFaultContext) => PlannedFault | null;
-  /** Returns a long-running fault that stays active through most of a run with fault bursts. */
+  /** Returns a long-running fault for a run with fault bursts. The fault stays active through most of the run. */
   readonly background?: (view: NemesisView, context: ShortFaultContext) => PlannedFault;
   /** The hooks that this nemesis offers to quorum churn. Requires `shortFault`. If omitted, churn uses only `shortFault`. */
   readonly churn?: ChurnHooks;
@@ -40,10 +40,11 @@ export interface Nemesis {
   readonly shifts?: ChurnHooks;
 }
 
-/** Adds the current names of the deprecated hooks that a user's nemesis has. */
+/** If a user's nemesis defines hooks under their deprecated names, makes them available under the current names too. */
 export function upgradeNemesis(nemesis: Nemesis): Nemesis {
   const { strike, shifts, shortFault = strike, churn = shifts } = nemesis;
-  // A copy would lose the methods and private fields of a class.
+  // Modify the nemesis in place if possible, because a copy would lose the methods and private fields of a class
+  // instance.
   return Object.assign(Object.isExtensible(nemesis) ? nemesis : { ...nemesis }, { shortFault, churn });
 }
 
@@ -66,7 +67,10 @@ export interface ChurnHooks {
   readonly restart?: ChurnHook;
   /** Stalls the nodes past their timeouts, so that they all react at once when the fault ends. */
   readonly stall?: ChurnHook;
-  /** Freezes sidelined nodes: they take no steps, and their outgoing messages are held back. */
+  /**
+   * Freezes nodes that `sideline` has taken out of the majority: they take no steps, and their outgoing messages are
+   * held back.
+   */
   readonly freeze?: ChurnHook;
   /** Delays some of the messages between the nodes. */
   readonly lag?: ChurnHook;
@@ -79,7 +83,7 @@ export interface ShortFaultContext {
   readonly pace: Duration;
   /** The selected variants that the environment and the system support. */
   readonly variants: readonly NemesisVariant[];
-  /** Whether the system is a store. Its connections cannot be cut in one direction. Default: false. */
+  /** Whether the system is a store. A store's connections cannot be cut in only one direction. Default: false. */
   readonly isStore?: boolean | undefined;
 }
 
@@ -91,8 +95,8 @@ export interface NemesisVariant {
   /** The fault variant that the environment must support, in addition to the nemesis's fault kinds. */
   readonly needs?: FaultVariant;
   /**
-   * Marks a variant that finds many bugs for its cost. The scheduler uses it twice per round of variants, and one of
-   * those turns is at the start of the round.
+   * Marks a variant that finds many bugs relative to its cost. The scheduler cycles through the variants in rounds, and
+   * uses such a variant twice per round, once at the start.
    */
   readonly favoured?: boolean;
   /**
@@ -101,11 +105,14 @@ export interface NemesisVariant {
    */
   readonly byNameOnly?: boolean;
   /**
-   * Whether the variant targets the leader. When selected by name, such a variant waits until there is a leader, and is
-   * rejected for a store that cannot report its leader.
+   * Whether the variant targets the leader. If the user selects such a variant by name, it waits until there is a
+   * leader. The selection is rejected for a store that cannot report its leader.
    */
   readonly targetsPrimary?: boolean;
-  /** Returns the variant for a system's zones. A variant with this field is rejected for a system that has no zones. */
+  /**
+   * Returns this variant adapted to a system's zones. A variant that has this field is rejected for a system without
+   * zones.
+   */
   readonly ofZones?: (zones: readonly (readonly NodeId[])[]) => NemesisVariant;
   /** Returns the next fault, or null if none is possible now. */
   plan(view: NemesisView): PlannedFault | null;
@@ -117,15 +124,20 @@ export interface NemesisView {
   readonly inspections: ReadonlyMap<NodeId, Inspection>;
   /** The nodes that did not respond, if the system supports inspections. Set only for periodic faults. */
   readonly unresponsive?: readonly NodeId[];
-  /** The replication group whose turn it is. `primary` returns the leader of this group. Default: any group. */
+  /**
+   * The replication group that the next fault should target. `primary` returns the leader of this group. Default: any
+   * group.
+   */
   readonly group?: string | undefined;
   /** The active faults of all nemeses. */
   readonly active: readonly ActiveFault[];
   readonly random: Random;
   readonly assumes: Assumptions;
-  /** Set only for periodic faults, and only if the system has a bound on the clock error. */
+  /**
+   * The nodes' wall clocks. Set only for periodic faults, and only if the system assumes a bound on the clock error.
+   */
   readonly clocks?: BoundedClocks | undefined;
-  /** Set only during quorum churn, and only if the system supports membership changes. */
+  /** The cluster's membership. Set only during quorum churn, and only if the system supports membership changes. */
   readonly membership?: ViewedMembership | undefined;
 }
 
@@ -135,7 +147,10 @@ export interface ViewedMembership {
   readonly fewest: number;
 }
 
-/** The limits on faults that the system's claims assume. The strictest claim applies. Null means no limit. */
+/**
+ * The limits on faults that the system's claims assume. If the claims differ, the strictest limit applies. Null means
+ * no limit.
+ */
 export interface Assumptions {
   /** Maximum clock drift of any node, as a fraction: 0.01 is 1%. A nemesis must stay within it. */
   readonly maxDrift: number | null;
@@ -149,15 +164,15 @@ export interface Assumptions {
   /** No fault of any kind is allowed. Default: false. */
   readonly noFaults?: true;
   /**
-   * No running node may be presumed dead, so faults that silence a node are injected only if selected by name. Default:
-   * false.
+   * The claims assume that no running node is presumed dead. Faults that silence a node are then injected only if the
+   * user selects them by name. Default: false.
    */
   readonly noFalseSuspicion?: true;
   /** Nodes that must not be killed, paused or removed, and whose disks must not fail. Default: none. */
   readonly neverDown?: readonly NodeId[];
   /**
-   * Maximum offset of any wall clock. Clock faults that may exceed it are injected only if selected by name. Default:
-   * no limit.
+   * The maximum offset of any wall clock. Clock faults that may exceed this offset are injected only if the user
+   * selects them by name. Default: no limit.
    */
   readonly maxClockError?: Duration;
 }

@@ -1,6 +1,7 @@
 /**
- * Reads and edits the roles in the `targets` label of a fault, such as `n3 (primary) | n1 n2`. Stored runs and users'
- * nemeses record roles nowhere else. Everything else about a fault must be taken from its data.
+ * Reads and edits the roles in the `targets` label of a fault, such as `n3 (primary) | n1 n2`. The label is the only
+ * place where stored runs and user-defined nemeses record roles. Read everything else about a fault from its data, not
+ * from the label.
  */
 import type { NodeId } from '../core/ids.ts';
 

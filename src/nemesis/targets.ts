@@ -10,7 +10,7 @@ import type { NamedTarget, NemesisVariant, NemesisView, PlannedFault } from './n
 
 export type TargetName = 'one' | 'minority' | 'majority' | 'all' | 'primary';
 
-/** The number of targets among `count` nodes. */
+/** For each kind of target, the number of nodes to select in a cluster of `count` nodes. */
 const sizes: { readonly [name in TargetName]: (count: number) => number } = {
   one: () => 1,
   primary: () => 1,
@@ -24,8 +24,8 @@ export const minClusterSize = (name: TargetName): number => (name === 'minority'
 
 /**
  * Selects random nodes from `available` and returns them in cluster order. Returns null if too few are available,
- * because a smaller fault under the same name would make the coverage report wrong. Nodes that a claim assumes to be
- * never down are spared if there are enough others.
+ * because a smaller fault under the same name would make the coverage report wrong. Avoids the nodes in a claim's
+ * `neverDown` assumption if there are enough other nodes.
  */
 export function choose(name: TargetName, view: NemesisView, available: readonly NodeId[]): readonly NodeId[] | null {
   if (name === 'primary') {
@@ -46,7 +46,7 @@ type Inspected = Pick<NemesisView, 'nodes' | 'inspections' | 'group'>;
 
 /**
  * Returns the self-declared leader with the highest term, or null if there is none. In a cluster with replication
- * groups, only the group of the view counts.
+ * groups, only the group that the view names is considered.
  */
 export function primary(view: Inspected): NodeId | null {
   if (view.group !== undefined) return groupPrimaries(view).get(view.group) ?? null;
@@ -91,7 +91,10 @@ export function chooseByRole(role: string, view: NemesisView, available: readonl
   return free.length === 0 ? null : [view.random.pick(free).node];
 }
 
-/** Returns the variant that applies `plan` to a target, sparing the nodes that have a `conflicting` fault. */
+/**
+ * Returns a nemesis variant that chooses the nodes of `target` and calls `plan` with them. Nodes with an active fault
+ * of a `conflicting` kind are not chosen.
+ */
 export const targetVariant = (
   target: NamedTarget,
   conflicting: readonly FaultKind[],
@@ -133,8 +136,8 @@ export function overlap(one: readonly NodeId[], other: readonly NodeId[], count:
 }
 
 /**
- * Lists the nodes and marks the primaries: `n3 (primary) n4`, or `n3 (primary of shard2) n4`. Groups without a node in
- * `affected` are not marked.
+ * Lists the nodes and marks the primaries: `n3 (primary) n4`, or `n3 (primary of shard2) n4`. The primary of a group is
+ * marked only if the group has a node in `affected`.
  */
 export function describeNodes(nodes: readonly NodeId[], view: Inspected, affected: readonly NodeId[] = nodes): string {
   const primaries = groupPrimaries(view);
@@ -145,7 +148,7 @@ export function describeNodes(nodes: readonly NodeId[], view: Inspected, affecte
   const groups = new Set(affected.flatMap((node) => view.inspections.get(node)?.groups ?? []).map(({ name }) => name));
   const describeNode = (node: NodeId): string => {
     const led = [...groups].filter((group) => primaries.get(group) === node);
-    // target-label.ts reads the roles back, so a name must not contain its delimiters.
+    // target-label.ts parses this label, so replace its delimiters in group names.
     const names = led.length > 2 ? `${led.length} groups` : led.join(' and ').replaceAll(/[()|\p{C}]/gu, '_');
     return led.length === 0 ? node : `${node} (primary of ${names})`;
   };

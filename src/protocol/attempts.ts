@@ -1,7 +1,7 @@
 /**
  * Tracks the attempts of the current operation. The operation definitely did not happen only if none of its attempts
- * took effect. So each attempt is settled separately, and one that was given up stays open: a late reply may still
- * settle it. Ids are never reused, so a late reply can never be matched to another attempt.
+ * took effect. Each attempt is therefore settled separately. An abandoned attempt stays in doubt, because a late reply
+ * may still settle it. Ids are never reused, so a late reply can never be matched to another attempt.
  */
 import type { NodeId } from '../core/ids.ts';
 import { invariant } from '../core/errors.ts';
@@ -9,8 +9,8 @@ import type { Attempt } from './client.ts';
 import type { OperationError, Outcome } from './outcomes.ts';
 
 /**
- * `effect`: the attempt can make the operation happen. `harmless`: it cannot, however it ends (a read, or opening a
- * session).
+ * `effect`: the attempt can make the operation take effect. `harmless`: it cannot, whatever its outcome. Reads and
+ * requests that open a session are harmless.
  */
 export type AttemptPurpose = 'effect' | 'harmless';
 

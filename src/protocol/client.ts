@@ -24,7 +24,10 @@ export type Attempt = number;
 export type ClientInput =
   | { readonly kind: 'invoke'; readonly call: Call }
   | { readonly kind: 'reply'; readonly attempt: Attempt; readonly body: ResponseBody }
-  /** The request failed. With `before`, no byte of it reached the node's socket. With `after`, it may have arrived. */
+  /**
+   * The request failed. `before` means that no byte of it reached the node's socket; `after` means that it may have
+   * arrived.
+   */
   | {
       readonly kind: 'undeliverable';
       readonly attempt: Attempt;
@@ -41,7 +44,7 @@ export interface ClientContext {
   /** The random stream of this process. */
   readonly random: Random;
   readonly options: SystemOptions;
-  /** Timeout of one attempt. The next one may go to another node. */
+  /** Timeout of one attempt. The next attempt may go to another node. */
   readonly attemptTimeout: Duration;
   /** Timeout of the whole operation. */
   readonly operationTimeout: Duration;

@@ -12,13 +12,13 @@ import { errorBody } from './wire.ts';
 export interface ControlledNode {
   /** Returns null until the state machine has started. */
   inspect(): Inspection | null;
-  /** Returns undefined if the node abstains. */
+  /** Returns the node's applied value for the key, or undefined if the node is not expected to hold the key. */
   peek(key: string): Json | undefined;
   /** Sends a probe frame to a peer over the normal link. */
   probe(to: NodeId, nonce: number): void;
   now(): Now;
   readonly incarnation: number;
-  /** The messages of this incarnation so far. Every inspection reports them. */
+  /** The message counts of this incarnation so far. They are included in every inspection. */
   readonly messages: Readonly<MessageCounters>;
 }
 

@@ -1,23 +1,23 @@
 /**
- * Encodes messages and records. Either encoder takes a snapshot of the value, and `decode` returns a new copy each time,
+ * Encodes messages and records. Both encoders take a snapshot of the value, and `decode` returns a new copy each time,
  * so nodes never share objects.
  */
 
-/** JSON text, or a copy of the value that `toString` turns into the same text. */
+/** An encoded value: either JSON text, or a deep copy whose `toString` returns that text. */
 export type Encoded = string | JsonCopy;
 
 export type Encoder = (value: object) => Encoded;
 
 export const encodeAsText: Encoder = (value) => JSON.stringify(value);
 
-/** Faster than `encodeAsText` if the text is never needed. */
+/** Encodes a value as a deep copy. Faster than `encodeAsText` if the JSON text is never needed. */
 export const encodeAsCopy: Encoder = (value) => new JsonCopy(copyJson(value));
 
 export const decode = (encoded: Encoded): unknown =>
   typeof encoded === 'string' ? JSON.parse(encoded) : copyJson(encoded.value);
 
 class JsonCopy {
-  /** Must not be changed or passed to a node. */
+  /** The copied value. It must not be changed or passed to a node. */
   readonly value: unknown;
 
   constructor(value: unknown) {

@@ -43,17 +43,17 @@ export interface HostOptions<D extends ProtocolTypes> {
   /** Default: `encodeAsText`. */
   readonly encode?: Encoder | undefined;
   /**
-   * `every-second` implements the planted bug no-fsync: outputs are sent immediately, and the log is written and synced
-   * once a second.
+   * When the log is synced. `every-second` implements the planted bug no-fsync: outputs are sent immediately, and the
+   * log is written and synced once a second.
    */
   readonly sync: 'always' | 'every-second';
   /** Receives the node's log lines: events reported by the machine, and role changes. Default: no logging. */
   readonly log?: ((text: string) => void) | undefined;
-  /** Called during the step in which the machine presumes an incarnation dead. The log gets a line as well. */
+  /** Called during the step in which the machine calls `presumeDead`. The suspicion is also logged. */
   readonly onSuspicion?: ((suspect: NodeId, life: number) => void) | undefined;
   /**
    * Counts the messages that leave the node and the client requests that reach it, except probes and control requests.
-   * Several hosts may share it. Default: counters of this host alone.
+   * Several hosts may share the counters. Default: new counters for this host.
    */
   readonly messages?: MessageCounters | undefined;
   /** Called once if a step throws (a finding) or the disk fails (not a finding). The host has stopped by then. */
@@ -99,7 +99,7 @@ export class Host<D extends ProtocolTypes> {
   readonly #timerChanges = new Map<string, Duration | null>();
   #syncTimer: Cancel | null = null;
 
-  /** Starts the machine immediately. Its `start` is the first step. */
+  /** Starts the machine immediately. The machine's `start` method runs as the first step. */
   constructor(options: HostOptions<D>) {
     this.#options = options;
     this.#runtime = options.runtime;
@@ -142,7 +142,7 @@ export class Host<D extends ProtocolTypes> {
 
   /**
    * Returns the value that the machine has applied for the key, or null if there is none or the machine has stopped.
-   * Returns undefined if the machine abstains.
+   * Returns undefined if the node is not expected to hold the key.
    */
   peek(key: string): Json | undefined {
     const previous = setStepOwner(this.#self);
@@ -333,8 +333,8 @@ export class Host<D extends ProtocolTypes> {
 }
 
 /**
- * Buffers a state machine's writes on their way to disk. At most one flush is in progress at a time (group commit).
- * Rule 2 of the host relies on `durable`.
+ * Buffers a state machine's writes on their way to disk. At most one flush is in progress at a time (group commit). The
+ * host uses `durable` to decide when held outputs may be sent (rule 2 at the top of this file).
  */
 class DurableLog {
   readonly #disk: NodeDisk;

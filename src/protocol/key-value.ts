@@ -1,8 +1,8 @@
 /**
  * The messages of a key-value store: how a call is encoded as a request and how the reply is interpreted. The
- * operations are those of Maelstrom's lin-kv (doc/workloads.md). An error that reveals the state (codes 20, 21 and 22)
- * counts as a result. Three operations are our own: `delete` removes a key whether or not it exists, `insert` writes a
- * key that does not exist yet, and `txn` runs several operations atomically.
+ * operations are those of Maelstrom's lin-kv (doc/workloads.md). An error that reveals the key's state (codes 20, 21
+ * and 22) counts as a result, not as a failure. The harness adds three operations: `delete` removes a key whether or
+ * not it exists, `insert` writes a key that does not exist yet, and `txn` runs several operations atomically.
  */
 import { invariant } from '../core/errors.ts';
 import type { Json } from '../core/json.ts';
@@ -39,7 +39,7 @@ export type Answer =
   | { readonly type: 'definite'; readonly error: OperationError }
   | { readonly type: 'indefinite'; readonly error: OperationError };
 
-/** Interprets the reply to an attempt. A reply that is not understood leaves the attempt open. */
+/** Interprets the reply to an attempt. After an unrecognized reply, the attempt stays in doubt. */
 export function answerOf(call: Call, body: ResponseBody): Answer {
   if (body.type !== 'error') return parseResult(call, body);
   const code = typeof body['code'] === 'number' ? body['code'] : null;
@@ -54,7 +54,7 @@ function parseResult({ f, value }: Call, body: ResponseBody): Answer {
   const results = {
     read: body['value'],
     elements: body['value'],
-    // An increment has no result, because the amount could be mistaken for the new count.
+    // An increment has no result. If it returned its amount, that could be mistaken for the new count.
     increment: null,
     count: body['value'],
     dequeue: body['value'],
@@ -81,7 +81,10 @@ function parseObservation(f: string, code: number | null, current: Json | undefi
   return current === undefined ? refused : merge(refused, { current });
 }
 
-/** The results of operations that the store refused because of its state. */
+/**
+ * The error codes that count as results, by function. They mean that the key's state made the store refuse the
+ * operation.
+ */
 const refusals: readonly { readonly f: string; readonly code: number; readonly refused: Record<string, Json> }[] = [
   { f: 'cas', code: codes.preconditionFailed, refused: { swapped: false } },
   { f: 'insert', code: codes.keyAlreadyExists, refused: { inserted: false } },

@@ -80,7 +80,7 @@ const extendClaim = (claim: Claim): Claim => ({
   ...claim,
   operations: withFunctions(claim.operations),
   derived: objectFunctions,
-  // `drain` needs no liveness guarantee, because workloads call it only after the phases that require progress.
+  // Leave `drain` out of the liveness guarantee. Workloads call it only after the phases that require progress.
   live: (healthy, nodes) => withFunctions(claim.live(healthy, nodes)).filter((f) => f !== 'drain'),
 });
 
@@ -95,7 +95,7 @@ interface Progress {
   readonly call: Call;
   /** The change that the current cas attempts, or null during a read. */
   change: Change | null;
-  /** Deadline on the monotonic clock. No cas starts after it. */
+  /** The operation's deadline on the monotonic clock. No cas starts after it. */
   readonly deadline: number;
 }
 
@@ -104,7 +104,10 @@ interface Completed {
   readonly node: NodeId | undefined;
 }
 
-/** Offset for the attempt ids of the inner client. Both clients count from 1 and share a connection. */
+/**
+ * Added to the attempt ids of the inner client, so that they do not collide with those of the plain client. Both
+ * clients count from 1 and share a connection.
+ */
 const innerAttemptOffset = 2 ** 40;
 
 type MakeClient = (context: ClientContext) => ClientMachine;
@@ -199,7 +202,9 @@ export class ObjectClient implements ClientMachine {
 
 const invoke = (f: string, key: string, value: Json): ClientInput => ({ kind: 'invoke', call: { f, key, value } });
 
-/** A definite failure, because no cas succeeded. */
+/**
+ * The outcome of an operation that gave up because of contention. It is a definite failure, because no cas succeeded.
+ */
 const contentionFailure: Outcome = {
   type: 'fail',
   error: { code: null, text: 'Gave up because other clients kept changing the key' },

@@ -1,7 +1,8 @@
 /**
- * The meaning of error codes in replies. There are three classes. Observations of the state are results and are never
- * dropped. Definite errors mean that the operation has not happened and never will. All other errors are indefinite.
- * The numbers are Maelstrom's (doc/protocol.md, "Errors"); only treating 20, 21 and 22 as results is our own choice.
+ * The meaning of error codes in replies. There are three classes. Codes that reveal a key's state (20, 21 and 22) count
+ * as results and are never dropped. Definite errors mean that the operation has not happened and never will. All other
+ * errors are indefinite. The numbers are Maelstrom's (doc/protocol.md, "Errors"); only the first class is specific to
+ * the harness.
  */
 import type { Json } from '../core/json.ts';
 

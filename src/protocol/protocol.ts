@@ -50,8 +50,8 @@ export interface SystemOptions {
   readonly bug: string | null;
   readonly values: { readonly [name: string]: string | number | boolean };
   /**
-   * The Byzantine nodes of this run (`System.countByzantine`). A correct node may only look up itself, and claims must
-   * not depend on the list. Default: none.
+   * The Byzantine nodes of this run (`System.countByzantine`). A node that is not Byzantine may use the list only to
+   * check whether it is listed itself. Claims must not depend on the list. Default: none.
    */
   readonly byzantine?: readonly NodeId[];
 }
@@ -72,15 +72,15 @@ export interface Machine<D extends ProtocolTypes> {
    */
   inspect(): Inspection;
   /**
-   * Returns the value that this node has applied for the key, or null if there is none. Must not coordinate or have
-   * side effects. A node that is not expected to hold the key, such as a cache, abstains by returning undefined, and is
-   * left out when the replicas of that key are compared. A key for which all nodes abstain counts as absent.
+   * Returns the value that this node has applied for the key, or null if there is none. Must not contact other nodes or
+   * have side effects. A node that is not expected to hold the key, such as a cache, abstains by returning undefined.
+   * It is then left out when the replicas of that key are compared. If all nodes abstain, the key counts as absent.
    */
   peek(key: string): Json | undefined;
 }
 
 /**
- * The actions that a step can request. Valid only during the step that received it. Sends and replies are released in
+ * The actions that a step can request. The object is valid only during that step. Sends and replies are released in
  * order once every record persisted in this step and in earlier steps is durable. Timers take effect at the end of the
  * step.
  */
@@ -96,8 +96,9 @@ export interface Effects<D extends ProtocolTypes> {
   /** Replaces the whole durable log, atomically: a crash leaves either the complete old log or the complete new one. */
   compact(records: readonly D['record'][]): void;
   /**
-   * Declares that this node now acts as if incarnation `life` of `node` had ended, for example after a timeout. If it
-   * has not ended, or has not even started, the run exceeds the assumption `noFalseSuspicion`. Takes effect at once.
+   * Declares that this node now treats incarnation `life` of `node` as dead, for example after a timeout. If that
+   * incarnation is still running or has not started yet, the run exceeds the assumption `noFalseSuspicion`. Takes
+   * effect at once.
    */
   presumeDead(node: NodeId, life: number): void;
   /**

@@ -1,7 +1,7 @@
 /**
  * Scopes for child machines, such as a configuration service inside a chain. Each scope has its own messages, timers,
- * requests and log, which are multiplexed onto the node's by scope name. The root machine's data passes through
- * unchanged. All scopes must be opened in `start`.
+ * requests and log. They are tagged with the scope's name and share the node's network, timers and disk. The root
+ * machine's data passes through unchanged. All scopes must be opened in `start`.
  */
 import { invariant } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
@@ -20,8 +20,8 @@ const scopedRecordPrefix = '{"harness/scope":';
 export class Scopes {
   readonly #names = new Set<string>();
   /**
-   * The encoded log of each scope; '' is the root machine. `compact` needs it, so it is retained only if there are
-   * scopes.
+   * The encoded log of each scope, by name; '' is the root machine. Only `compact` needs these copies, and only if
+   * there are scopes, so they are dropped otherwise.
    */
   readonly #logs = new Map<string, Encoded[]>();
   readonly #encode: Encoder;
@@ -38,7 +38,10 @@ export class Scopes {
     return this.#getLog('').map((encoded) => decode(encoded) as R);
   }
 
-  /** Opens a scope and returns its decoded records. Only the child machine knows their type, hence `never`. */
+  /**
+   * Opens a scope and returns its decoded records. They are typed as `never` because only the child machine knows their
+   * type.
+   */
   open(parent: string | null, name: string): never[] {
     invariant(parent === null, () => `scope ${name} was opened inside scope ${parent}`);
     invariant(this.#opening, () => `scope ${name} was opened after start`);
@@ -47,7 +50,7 @@ export class Scopes {
     return this.#getLog(name).map((encoded) => (decode(encoded) as ScopedRecord).record as never);
   }
 
-  /** Called at the end of `start`. Drops the logs if no scope was opened. */
+  /** Must be called at the end of `start`. Drops the in-memory copies of the logs if no scope was opened. */
   close(): void {
     this.#opening = false;
     if (this.#names.size === 0) this.#logs.clear();

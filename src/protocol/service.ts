@@ -44,7 +44,10 @@ export interface ConnectionContext {
   readonly run: string;
   /** The file that receives the standard error of clients. */
   readonly log?: string;
-  /** Missing for a cluster that the harness did not start. */
+  /**
+   * Maps addresses inside the cluster to the endpoints that clients use. Missing if the harness did not start the
+   * cluster.
+   */
   readonly addresses?: AddressMap;
 }
 
@@ -63,7 +66,7 @@ export interface LaunchContext {
   readonly peerOf: (node: NodeId) => string;
   /** The incarnation number, counting from 1. */
   readonly life: number;
-  /** The only writable folder besides /tmp and /run. It outlives the process. */
+  /** The node's data folder, which survives restarts. It is the only writable folder besides /tmp and /run. */
   readonly directory: string;
 }
 

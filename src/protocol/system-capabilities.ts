@@ -1,21 +1,24 @@
-/** What each kind of system can do. The engine asks for a capability, unless it needs the fields of one kind. */
+/**
+ * What each kind of system can do. The engine checks these capabilities instead of the kind, except where it needs
+ * fields that only one kind has.
+ */
 import type { System } from './system.ts';
 
 export interface SystemCapabilities {
   /**
-   * Whether the simulation runs its nodes under the supervisor. That costs far more CPU time, and the repeatability of a
-   * seed must be checked.
+   * Whether the simulation runs the system's nodes under the supervisor. That costs far more CPU time, and the harness
+   * must check that a seed gives the same run twice.
    */
   readonly isSupervised: boolean;
-  /** Whether its real nodes send and receive the probes that confirm a partition. */
+  /** Whether the system's nodes, outside the simulation, send and receive the probes that confirm a partition. */
   readonly takesProbes: boolean;
   /** Whether its nodes report their roles. Otherwise the roles are inferred from messages, and may be wrong. */
   readonly reportsRoles: boolean;
-  /** Whether its operations may be unknown until a client has connected. */
+  /** Whether the supported operations may be unknown until a client has connected. */
   readonly discoversOperations: boolean;
   /** Whether a node is stopped once it has been removed from the cluster. */
   readonly stopsRemovedNodes: boolean;
-  /** Whether its nodes may write log files among their data. */
+  /** Whether the system's nodes may write log files into their data folders. */
   readonly writesLogFiles: boolean;
   /** Whether a run ends at its first finding, as in Maelstrom. */
   readonly endsAtFinding: boolean;

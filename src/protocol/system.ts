@@ -79,13 +79,17 @@ export interface Claim {
   /** The subset of `operations` that clients build from other functions. Tables of claims omit them. Default: none. */
   readonly derived?: readonly string[];
   /**
-   * The fault assumptions. If a run exceeds them, the model's result is reported but does not affect the verdict, and
-   * neither do the claim's bounds on progress and agreement. Crashes remain findings. Default: no assumptions.
+   * The faults that the claim tolerates. If a run exceeds these assumptions, the model's result is still reported, but
+   * neither it nor the claim's bounds on progress and agreement affect the verdict. Crashes remain findings. Default:
+   * no assumptions.
    */
   readonly assumes: {
     /** Maximum drift of any node's clock, as a fraction: 0.01 is 1%. */
     readonly maxDrift?: number;
-    /** Maximum offset of any node's wall clock from the true time. Simulated clocks start within it. */
+    /**
+     * Maximum offset of any node's wall clock from the true time. Simulated clocks start with offsets within this
+     * bound.
+     */
     readonly maxClockError?: Duration;
     /** Maximum number of nodes that are down or cut off at the same time. */
     readonly maxDown?: number;
@@ -96,18 +100,21 @@ export interface Claim {
     /** No faults are injected. */
     readonly noFaults?: true;
     /**
-     * No node presumes an incarnation dead before it has ended (`Effects.presumeDead`). `--nemesis all` then omits
-     * partitions, pauses, packet faults and slow disks.
+     * No node presumes an incarnation dead before it has ended (`Effects.presumeDead`). With this assumption,
+     * `--nemesis all` omits partitions, pauses, packet faults and slow disks.
      */
     readonly noFalseSuspicion?: true;
   };
   /**
-   * Maximum time until the cluster serves again after the last fault has healed, under normal network conditions. It
-   * also applies to any undisturbed set of healthy nodes for which `live` requires progress. Default: no guarantee, so
-   * failing to recover is not a finding.
+   * Maximum time until the cluster serves again after the last fault has healed, under normal network conditions. The
+   * same bound applies while other nodes stay down, if `live` requires progress of the healthy nodes and no fault
+   * disturbs them. Default: no guarantee, so failing to recover is not a finding.
    */
   readonly recoversWithin?: Duration;
-  /** The time that one operation may need. With a shorter `--operation-timeout`, `recoversWithin` does not apply. */
+  /**
+   * The longest time that one operation may need. If `--operation-timeout` is shorter, `recoversWithin` is not
+   * enforced.
+   */
   readonly operationTime?: Duration;
   /**
    * For `eventual`: the maximum time, after the last fault has healed, until `keys` keys have the same value on all
@@ -122,8 +129,8 @@ export interface Claim {
   /** For `eventual`: a key with an acknowledged write still exists at the end. Default: replicas only have to agree. */
   readonly keepsKeys?: true;
   /**
-   * Maximum time, after the last fault has healed, until `System.atRest` holds. A cluster that takes longer is a
-   * finding, also under `--claim eventual`. Default: no guarantee.
+   * Maximum time, after the last fault has healed, until `System.atRest` holds. Taking longer is a finding, even under
+   * `--claim eventual`. Default: no guarantee.
    */
   readonly settlesWithin?: Duration;
   /** The functions that must succeed while exactly these nodes are healthy and connected. */
@@ -169,8 +176,8 @@ export interface OptionDefinition {
    */
   readonly explored?: readonly (string | number | boolean)[];
   /**
-   * For workload options: the function whose fraction of the calls this option controls. A value of 0 disables the
-   * function, and is the default for systems that do not support it.
+   * For workload options: the name of a function. The option sets the fraction of calls that use this function. A value
+   * of 0 disables the function, and is the default for systems that do not support it.
    */
   readonly shareOf?: string;
   /** Whether non-integer values are allowed. Default: only if `fallback` is not an integer. */
@@ -179,7 +186,7 @@ export interface OptionDefinition {
   readonly unit?: 'ms';
 }
 
-/** The reason why a cluster is not at rest. */
+/** The reason why a cluster has not reached its stable state (`System.atRest`). */
 export interface Unsettled {
   /** A clause without a final period, such as `the successors form 2 rings`. */
   readonly summary: string;
@@ -193,15 +200,15 @@ interface SystemBase {
   /** The display name for reports. Default: the capitalized name. */
   readonly title?: string;
   readonly summary: string;
-  /** The number of nodes if the user sets none. `claims` must accept it, and may reject all others. Default: 5. */
+  /** The default number of nodes. `claims` must accept this number, and may reject all others. Default: 5. */
   readonly nodeCount?: number;
-  /** The workload if the user names none. Default: the first that the system supports. */
+  /** The workload to run if the user names none. Default: the first workload that the system supports. */
   readonly workload?: string;
   client(context: ClientContext): ClientMachine;
   /**
    * Returns the system's claims. Throws a UsageError if the options contradict each other or do not work with this
-   * number of nodes. `roundTrip` is the round-trip time at the longest frame delay of this run, and defaults to
-   * `slowRoundTrip`.
+   * number of nodes. `roundTrip` is the round-trip time if both messages have the longest delay of this run. It
+   * defaults to `slowRoundTrip`.
    */
   claims(options: SystemOptions, nodes: readonly NodeId[], roundTrip?: Duration): readonly Claim[];
   /** Remarks about these options for readers of the report, in whole sentences. */
@@ -217,7 +224,7 @@ interface SystemBase {
   readonly bugs: readonly Bug[];
   /** The functions that its client supports. */
   readonly operations: readonly string[];
-  /** Returns the functions that remain if these options rule out some of `operations`, and otherwise undefined. */
+  /** Returns the subset of `operations` that is supported with these options, or undefined if all are supported. */
   restrictOperations?(options: SystemOptions): readonly string[] | undefined;
   /** The data types for which the client supports `txn`, named as in a workload's `decides`. Default: all. */
   readonly transactions?: readonly string[];
@@ -235,7 +242,10 @@ interface SystemBase {
    * leader.
    */
   readonly leadership?: 'leaderless' | 'unreported';
-  /** The time that a client needs to follow a failover by itself. It lengthens the default timeouts and faults. */
+  /**
+   * The time that a client needs to find the new leader by itself after a failover. The default timeouts and fault
+   * durations are lengthened to allow for it.
+   */
   readonly failoverWithin?: Duration;
   /** Whether the same node always leads, so that reports do not expect a failover. */
   readonly hasFixedLeader?: true;
@@ -245,14 +255,15 @@ interface SystemBase {
    */
   atRest?(inspections: ReadonlyMap<NodeId, Inspection>, options: SystemOptions): Unsettled | null;
   /**
-   * Returns the clock error that the system is configured for, even if no claim assumes it with these options. Simulated
-   * clocks start within it, and reports show their offsets. Default: the smallest `maxClockError` of the claims.
+   * Returns the clock error that the system is configured for, even if no claim assumes it with these options.
+   * Simulated clocks start with offsets within this bound, and reports show the offsets. Default: the smallest
+   * `maxClockError` of the claims.
    */
   clockBound?(options: SystemOptions): Duration;
   /**
-   * Returns the number of Byzantine nodes. The seed chooses them (`SystemOptions.byzantine`), and the harness relies
-   * on neither their replicas nor their progress. They count their misbehavior in the counters `withheld`, `altered`
-   * and `contradicted`; a run in which all stay 0 is inconclusive. Default: 0.
+   * Returns the number of Byzantine nodes. They are chosen from the seed (`SystemOptions.byzantine`), and the harness
+   * checks neither their replicas nor their progress. They must count their misbehavior in the counters `withheld`,
+   * `altered` and `contradicted`. If all three stay 0, the run is inconclusive. Default: 0.
    */
   countByzantine?(options: SystemOptions, nodes: readonly NodeId[]): number;
   /** Returns remarks for the report about the nodes' counters, which are summed over all nodes and incarnations. */
@@ -269,9 +280,9 @@ export interface ProtocolSystem<D extends ProtocolTypes> extends SystemBase {
    */
   readonly interruptsBroadcasts?: true;
   /**
-   * Builds the requests that add or remove a node and, if supported, transfer leadership. They can be sent to any node;
-   * a node that cannot handle them replies with code 11 and a hint. `members` reads the members from an inspection.
-   * Absent if the system cannot change its membership.
+   * Builds the requests that add or remove a node and, if supported, transfer leadership. The requests can be sent to
+   * any node; a node that cannot handle them replies with code 11 and a hint. `members` reads the members from an
+   * inspection. Absent if the system cannot change its membership.
    */
   readonly membership?: {
     change(change: { readonly type: 'add' | 'remove'; readonly node: NodeId }): RequestBody;
@@ -287,8 +298,9 @@ export interface ProtocolSystem<D extends ProtocolTypes> extends SystemBase {
 export type AnyProtocolSystem = ProtocolSystem<any>;
 
 /**
- * An existing service, run in containers, as local processes or under the supervisor. Its client machine sends requests like any other;
- * `connect` translates them to the protocol of the service.
+ * An existing service, run in containers, as local processes or under the supervisor. Its client state machine sends
+ * the same requests as any other client. The connection that `connect` returns translates them to the service's
+ * protocol.
  */
 export interface ServiceSystem extends SystemBase {
   readonly kind: 'service';
@@ -327,7 +339,7 @@ export interface ServiceSystem extends SystemBase {
   answeredBy?(connection: ServiceConnection, type: string): Endpoint | undefined;
   /** Returns the node's local value for the key. */
   peek?(connection: ServiceConnection, key: string): Promise<Json>;
-  /** Whether an error of `peek` means that the key belongs to other nodes. Default: false. */
+  /** Whether an error thrown by `peek` only means that other nodes own the key. Default: false. */
   isAbstention?(error: unknown): boolean;
   /** Returns the node's wall clock in milliseconds since 1970. Only needed for services whose clock can be changed. */
   clock?(connection: ServiceConnection): Promise<number>;
@@ -370,7 +382,8 @@ export interface ProgramApi {
   /** Returns the result of a call from a reply that has passed `checkReply`. */
   result(call: Call, reply: ResponseBody): Json;
   /**
-   * Returns the result that the error code 20, 21 or 22 reveals. If there is none, the call counts as failed.
+   * Returns the call's result for an error code that reveals the key's state (20, 21 or 22). If this returns undefined,
+   * the call counts as failed.
    */
   observation?(call: Call, code: number): Json | undefined;
   /** Returns a common mistake that would explain the violation. */
@@ -406,7 +419,7 @@ export interface Violation {
   readonly faults: readonly string[];
   /** Whether the leader changed around the time of the violation. */
   readonly failover: boolean;
-  /** Set if an operation read a value that was never written: all the values that this operation read. */
+  /** All values that the offending operation read. Set only if one of them was never written. */
   readonly garbageRead?: readonly unknown[];
 }
 

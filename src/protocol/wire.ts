@@ -91,7 +91,10 @@ export const errorBody = (
   ...more,
 });
 
-/** Counts of sent messages. Services count as servers, and setup requests count as client requests. */
+/**
+ * Counts of sent messages. Messages to and from Maelstrom services count as server messages, and setup requests count
+ * as client messages.
+ */
 export interface MessageCounters {
   serverMessages: number;
   clientMessages: number;

@@ -3,10 +3,10 @@ import { type Drift, findDrifts } from './drift.ts';
 import type { CommandRecord, RunSummary } from './run-summary.ts';
 
 export interface Change {
-  /** Identifies the series of rows that are compared with each other. */
+  /** The name of the series that the row belongs to. A row is compared only with earlier rows of its series. */
   readonly line: string;
   readonly verdict: VerdictChange;
-  /** Empty until there are enough earlier runs to compare with. */
+  /** The metrics that left their usual range. Empty until there are enough earlier runs to compare with. */
   readonly drifts: readonly Drift[];
 }
 
@@ -68,8 +68,8 @@ export function findChanges(records: readonly CommandRecord[]): ReadonlyMap<RunS
 type SeriesAssignments = readonly (readonly [row: RunSummary, line: string])[];
 
 /**
- * Returns a function that assigns each row of a record to a series. A manual run joins the series of a matrix cell or
- * an exploration if it has the same plan or the same repeat command.
+ * Returns a function that assigns each row of a record to a series. A run of `harness test` joins the series of a
+ * matrix cell or an exploration that has the same plan or the same repeat command.
  */
 function assignSeries(records: readonly CommandRecord[]): (record: CommandRecord) => SeriesAssignments {
   const known = new Map<string, string>();
@@ -82,8 +82,9 @@ function assignSeries(records: readonly CommandRecord[]): (record: CommandRecord
 }
 
 /**
- * Assigns the rows of a matrix or an exploration to series. Matrix cells ignore `--bug`, so that a cell fails when a
- * bug is planted and recovers when it is removed. The exception is a matrix whose cells differ only in `--bug`.
+ * Assigns the rows of a matrix or an exploration to series. The series of a matrix cell ignores `--bug`, so that
+ * planting a bug shows as a new failure and removing it as a recovery. Cells that differ only in `--bug` keep separate
+ * series.
  */
 function ownSeries({ command, rows }: CommandRecord): SeriesAssignments {
   if (command !== 'matrix') return rows.map((row) => [row, row.plan]);
@@ -112,8 +113,8 @@ function compareVerdict(row: RunSummary, line: Series | undefined): VerdictChang
 }
 
 /**
- * Whether a passing run tried at least as many seeds as the failing runs. One passing seed does not show that a failure
- * in a hundred seeds is gone.
+ * Whether a passing run tried at least as many seeds as the failing runs. If a failure occurs once in a hundred seeds,
+ * one passing seed does not show that it is fixed.
  */
 const outweighs = (row: RunSummary, streaks: readonly Streak[]): boolean =>
   streaks.every(({ seeds }) => seeds <= row.seeds.count);

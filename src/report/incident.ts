@@ -14,8 +14,8 @@ export interface Incident {
    */
   readonly anomaly?: string;
   /**
-   * States which faults and disturbances the failure needs: `The failure needs a kill of n2.` Set only for the first
-   * incident of a shrunk run.
+   * A sentence that names the faults and disturbances required to reproduce the failure: `The failure needs a kill of
+   * n2.` Set only for the first incident of a shrunk run.
    */
   readonly cause?: string;
   /** How often the same crash occurred. The other fields describe the first occurrence. Missing if it occurred once. */
@@ -27,14 +27,14 @@ export interface Incident {
   /** Whether the incident violates a claim of the system. Always true for crashes and lack of progress. */
   readonly promised: boolean;
   /**
-   * From the last correct state to the first incorrect state. With a `deposed` leader, the window includes the fault
-   * during which it was replaced.
+   * The period from the last correct state to the first incorrect state. If `deposed` is set, it also includes the
+   * fault during which that leader was replaced.
    */
   readonly window: Interval;
   /**
    * The earliest time at which the state may have been wrong, in nanoseconds: the invocation of the offending
-   * operation, the start of a stall, the last write to a diverged key, or the time of a crash. A stall
-   * whose start is unknown has the time of its detection. Missing in older reports.
+   * operation, the start of a stall, the last write to a diverged key, or the time of a crash. If the start of a stall
+   * is unknown, this is the time of its detection. Missing in older reports.
    */
   readonly onset?: number;
   /** The idle intervals of the window, which drawings skip. */
@@ -53,18 +53,24 @@ export interface Incident {
    * node.
    */
   readonly deposed?: Deposed;
-  /** A false suspicion that preceded the failure, if the system assumes that there is none. It need not be the cause. */
+  /**
+   * A false suspicion that preceded the failure. Set only if the system assumes that false suspicions never occur. It
+   * need not be the cause.
+   */
   readonly falseSuspicion?: FalseSuspicion;
-  /** The largest offset of each clock while the operations of the evidence ran. Set with `RunReport.clockError`. */
+  /**
+   * The largest offset of each clock while the operations in `evidence` ran. Set only if `RunReport.clockError` is set.
+   */
   readonly clockOffsets?: readonly ClockOffset[];
   /**
-   * The faults that the failure needs, followed by the faults that started before the `onset` and were active in the
-   * window or had just ended. Only a `needed` fault may be called a cause. The ids refer to `RunReport.faults`.
+   * The faults related to the failure; the ids refer to `RunReport.faults`. The `needed` faults come first, and only
+   * they may be called causes. The others started before `onset`, and were active in the window or had just ended.
    */
   readonly faults: readonly { readonly id: number; readonly state: 'active' | 'ended'; readonly needed?: true }[];
   /**
-   * Up to 200 node log lines in the window, sorted by time. Lines about the incident's keys and rare lines are preferred.
-   * For this purpose the window is extended to at least 100 ms, and in a shrunk run to the start.
+   * Up to 200 node log lines in the window, sorted by time. Rare lines and lines about the incident's keys are
+   * preferred. The excerpt covers at least 100 ms even if the window is shorter. In a shrunk run, it reaches back to
+   * the start of the run.
    */
   readonly log: readonly LogLine[];
   readonly logLeftOut: number;
@@ -78,7 +84,10 @@ export interface KeyLog extends Pick<Incident, 'window' | 'log' | 'logLeftOut'> 
   readonly key: Value;
 }
 
-/** `node` presumed an incarnation of `suspect` dead that was not known to have ended. */
+/**
+ * A false suspicion: `node` presumed that an incarnation of `suspect` was dead, although it was not known to have
+ * ended.
+ */
 export interface FalseSuspicion {
   readonly node: string;
   readonly suspect: string;
@@ -86,7 +95,7 @@ export interface FalseSuspicion {
   readonly life: number;
   /** Nanoseconds since the start of the run. */
   readonly at: number;
-  /** False if the incarnation had not started, or may have been dying. */
+  /** Whether the incarnation was certainly running. False if it had not started, or may have been dying. */
   readonly wasAlive: boolean;
   /**
    * The id of an active fault that could block or delay messages from `suspect` to `node`, or null if there was none.
@@ -206,7 +215,7 @@ export const keyEvidence = (counterexample: Counterexample): Evidence => ({
   verified: counterexample.verified,
 });
 
-/** Returns a predicate such as `presumed n1 dead, although n1 was alive`. */
+/** Describes a false suspicion as a verb phrase, such as `presumed n1 dead, although n1 was alive`. */
 export const describePresumption = ({ suspect, life, wasAlive }: FalseSuspicion): string =>
   wasAlive
     ? `presumed ${suspect} dead, although ${suspect} was alive`

@@ -16,7 +16,10 @@ export interface MessageTrace {
   readonly story: readonly StorySentence[];
   /** Set if the nodes are the servers of a store. Their messages are TCP segments, and their roles are polled. */
   readonly isStore?: true;
-  /** For a store: an excerpt of its logs in the window, without their own timestamps. Omitted from results.json. */
+  /**
+   * For a store: an excerpt of its logs in the window, with the store's own timestamps removed. Omitted from
+   * results.json.
+   */
   readonly log?: readonly LogLine[] | undefined;
 }
 
@@ -30,7 +33,10 @@ export interface TracedMessage {
   readonly type: string;
   /** The message as JSON, truncated if it is very long, or the description of a segment. */
   readonly body: string;
-  /** Set between the servers of a store. `type` is then connect, accept, refuse, data, close or reset. */
+  /**
+   * Set if the message is a TCP segment between the servers of a store. `type` is then connect, accept, refuse, data,
+   * close or reset.
+   */
   readonly segment?: Segment;
   readonly sentAt: number;
   /** When the recipient handled the message. Null if it never did. */
@@ -47,9 +53,9 @@ export interface Segment {
   /** The size of the data. */
   readonly bytes: number;
   readonly isBinary: boolean;
-  /** The start of the data on one line or, if it is binary, the strings in it. */
+  /** A one-line preview: the start of the data or, for binary data, the strings in it. */
   readonly text: string;
-  /** The key of the failure that occurs in the data, if any. */
+  /** The key involved in the failure, if the data contains it. */
   readonly key?: string;
 }
 
@@ -66,7 +72,7 @@ export type MessageFate = 'delivered' | 'late' | 'stalled' | 'duplicate' | 'cut'
 
 export interface StorySentence {
   readonly text: string;
-  /** The instant by which the story is ordered, and at which the diagram marks the sentence. */
+  /** The sentence's time, which determines its place in the story and its marker in the diagram. */
   readonly at: number;
   /** The period that the sentence describes. */
   readonly during: Interval;
@@ -78,7 +84,10 @@ export interface StorySentence {
   readonly faults: readonly number[];
 }
 
-/** Returns a text that is the same for segments that differ only in their numbers or opaque bytes, such as heartbeats. */
+/**
+ * Returns a signature for grouping similar segments, such as heartbeats. Segments that differ only in numbers or opaque
+ * bytes have the same signature.
+ */
 export const segmentShape = ({ port, text }: Segment): string =>
   `${port} ${text.replaceAll(/\w*\d\w*/g, '#').slice(0, 40)}`;
 

@@ -13,8 +13,8 @@ export interface RowReporter {
 }
 
 /**
- * A choice for `--reporter`. A command has exactly one log reporter, and any number of file reporters that write at the
- * end.
+ * A choice for `--reporter`. A command has exactly one log reporter, and any number of file reporters, which write
+ * their file when the command ends.
  */
 export type RowReporterKind =
   | {

@@ -40,8 +40,8 @@ export interface RunReport {
   /** The command that repeats this run. */
   readonly command: string;
   /**
-   * Set if the run followed a script: the `test` command with the same options. It identifies the plan, but does not
-   * repeat the run.
+   * The `test` command with the same options. Set only if the run followed a script. It identifies the plan, but does
+   * not repeat the run.
    */
   readonly planCommand?: string;
   /** Missing in older reports. */
@@ -76,11 +76,17 @@ export interface RunReport {
    * and in older reports.
    */
   readonly dataType?: DataTypeName;
-  /** Missing if only the claims were checked, or if the workload has only a property of its own. */
+  /**
+   * The strongest models that hold and the weakest that are violated. Missing if only the claims were checked, or if
+   * the workload checks only its own property.
+   */
   readonly consistency?: ConsistencyReport;
-  /** Missing if only the claims were checked, or if reads cannot be traced to the writes they observed. */
+  /**
+   * How stale the reads were. Missing if only the claims were checked, or if reads cannot be traced to the writes they
+   * observed.
+   */
   readonly staleness?: StalenessReport;
-  /** Missing if the final values of the nodes were not read. */
+  /** Whether and when the replicas converged. Missing if the final values of the nodes were not read. */
   readonly convergence?: ConvergenceReport;
   /** The system's own counters, summed over all nodes. Missing if the system has none. */
   readonly counters?: { readonly [name: string]: number };
@@ -88,9 +94,15 @@ export interface RunReport {
   readonly figures?: readonly string[];
   /** The workload's own measurements, such as stable latencies, as data and as lines of text. Missing if it has none. */
   readonly workloadFigures?: { readonly values: { readonly [name: string]: Json }; readonly lines: readonly string[] };
-  /** Set for node programs and protocol systems. Heartbeats and other background messages count too. */
+  /**
+   * The number of messages sent, including heartbeats and other background messages. Set only for node programs and
+   * protocol systems.
+   */
   readonly messages?: MessageCounts;
-  /** Set for node programs, and for runs with `--availability`. */
+  /**
+   * The fraction of calls that succeeded, and the required fraction. Set for node programs, and for runs with
+   * `--availability`.
+   */
   readonly availability?: AvailabilityReport;
   readonly counts: Counts;
   readonly functions: readonly FunctionReport[];
@@ -132,16 +144,16 @@ export interface TermWarning {
 export interface ClockErrorReport {
   /** The clock error that the system tolerates, in nanoseconds. */
   readonly bound: number;
-  /** The offset of the largest magnitude in the run. */
+  /** The largest clock offset in the run, by absolute value. */
   readonly largest: ClockOffset;
 }
 
 export interface BrokenRing {
   /** When the harness stopped waiting for the ring, in nanoseconds since the start of the run. */
   readonly at: number;
-  /** The system's description, as a clause. */
+  /** The system's description of what is wrong with the ring, as a clause. */
   readonly summary: string;
-  /** Positions are from 0 to 1. */
+  /** Each node's position on the ring, from 0 to 1, and its successor. */
   readonly nodes: readonly { readonly node: string; readonly position: number; readonly successor: string | null }[];
 }
 
@@ -198,7 +210,7 @@ export interface ModelReport {
   readonly counterexamples: readonly Counterexample[];
   /** The counterexample of a model that is not checked key by key. */
   readonly refutation?: Refutation;
-  /** The model whose verdict implies this verdict. Missing if this model was checked directly. */
+  /** Another model whose verdict implies this one. Missing if this model was checked directly. */
   readonly impliedBy?: string;
 }
 
@@ -212,7 +224,10 @@ export interface Refutation extends Evidence<Edge | TransactionEdge> {
   readonly needsFinalPhase?: true;
 }
 
-/** Consistency models are only partially ordered, so there may be several strongest or weakest models. */
+/**
+ * The strongest models that hold and the weakest that are violated. There may be several of each, because consistency
+ * models are only partially ordered.
+ */
 export interface ConsistencyReport {
   /** The strongest models that hold. */
   readonly holds: readonly string[];
@@ -236,7 +251,7 @@ export interface StalenessReport {
 /** Delta-atomicity: how much earlier all reads would have to start for the history to be linearizable. */
 export type DeltaReport =
   | { readonly kind: 'delta'; readonly nanoseconds: number }
-  /** No shift is large enough, so staleness is not the only problem. */
+  /** Starting the reads earlier never makes the history linearizable, so staleness is not the only problem. */
   | { readonly kind: 'none' }
   /** The check timed out after this many seconds. */
   | { readonly kind: 'unknown'; readonly seconds: number };
@@ -267,7 +282,10 @@ export interface ConvergenceReport {
    * lower bound: a write that was lost before its key was written again is not counted.
    */
   readonly lost: number;
-  /** The lost writes by the group of the node that acknowledged them. Missing if no such group is known. */
+  /**
+   * The number of lost writes per replication group. A write counts for the group of the node that acknowledged it.
+   * Missing if no such group is known.
+   */
   readonly lostByGroup?: readonly { readonly group: string; readonly count: number }[];
 }
 
@@ -351,8 +369,9 @@ export interface FaultReport {
 }
 
 /**
- * `ok` counts the operations that succeeded during the fault. `all` also includes those that failed, timed out or were
- * blocked until the healing, but not those that were merely in flight at that moment.
+ * Counts operations during a fault. `ok` counts those that succeeded. `all` also includes those that failed, timed out
+ * or were blocked until the fault healed. Operations that merely happened to be in flight when it healed are not
+ * counted.
  */
 export interface Served {
   readonly ok: number;
@@ -365,7 +384,10 @@ export interface FindingReport {
   /** Nanoseconds since the start of the run. */
   readonly at: number;
   readonly text: string;
-  /** For missed availability: the calls that did not succeed, one line per function, node and outcome. */
+  /**
+   * Set if the run missed its required availability: the calls that did not succeed, one line per function, node and
+   * outcome.
+   */
   readonly details?: readonly string[];
 }
 

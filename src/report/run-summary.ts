@@ -33,7 +33,7 @@ export interface RunSummary {
   };
   /** The start time in ISO 8601 format. */
   readonly startedAt: string;
-  /** The wall-clock duration. `figures.worked` has the time on the run's own clock. */
+  /** The wall-clock duration. For the duration on the run's own clock, see `figures.worked`. */
   readonly seconds: number;
   readonly kind: RunOutcome['kind'];
   readonly exitCode: RunOutcome['exitCode'];
@@ -43,7 +43,7 @@ export interface RunSummary {
    * The sentence of the first incident, or else the first reason for the outcome. Null if there is nothing to report.
    */
   readonly sentence: string | null;
-  /** The faults and disturbances that the failure needs, as a sentence. Set only for a shrunk run. */
+  /** A sentence that names the faults and disturbances required to reproduce the failure. Set only for a shrunk run. */
   readonly cause?: string | undefined;
   /** The number of failures. `sentence` describes the first. */
   readonly failures: number;
@@ -58,7 +58,10 @@ export interface RunSummary {
   readonly folder: string | null;
   /** The paths of further saved runs of this row. Missing if there are none. */
   readonly others?: readonly string[];
-  /** The result of shrinking the run in `folder`. Reports lead with it. The other fields describe the run as found. */
+  /**
+   * The result of shrinking the run in `folder`. Reports show it first. The other fields describe the original,
+   * unshrunk run.
+   */
   readonly shrunk?: ShrunkSummary | undefined;
   /** The strongest models that held. */
   readonly holds: readonly string[];
@@ -99,7 +102,7 @@ export interface MatrixProgress {
   readonly asked: { readonly [flag: string]: unknown };
   /** The titles of all cells, including the cells of other shards. */
   readonly cells: readonly string[];
-  /** The cell index of each row (`rows`) and of each skipped entry (`skipped`) in the record. */
+  /** For each entry of the record's `rows` and `skipped` lists, the index of its cell. */
   readonly rows: readonly number[];
   readonly skipped: readonly number[];
   /** The cells that have not run yet. */
@@ -111,8 +114,8 @@ export interface Gap {
   /** The title of a cell, or the name of a file. */
   readonly title: string;
   /**
-   * `not kept` means that a file could not be saved. `not allowed` means that cells were skipped despite
-   * `--fail-on-skip`.
+   * The kind of gap. `not kept` means that a file could not be saved. `not allowed` means that cells were skipped
+   * although `--fail-on-skip` was set.
    */
   readonly brief: 'not run' | 'not kept' | 'not allowed';
   /** The reason for the gap. */

@@ -15,11 +15,11 @@ export interface Shrinkage {
   /** False if shrinking ran out of time or left some faults untested, so that a smaller run may exist. */
   readonly isComplete: boolean;
   /**
-   * The ids of the faults without which the failure disappeared. Only these may be called causes. Any other fault of
-   * the run was not tested.
+   * The ids of the faults that the failure needs: removing them made it disappear. Only these may be called causes. The
+   * run's other faults were not tested.
    */
   readonly neededFaults: readonly number[];
-  /** The disturbances without which the failure disappeared. Always empty on real nodes. */
+  /** The disturbances that the failure needs: removing them made it disappear. Always empty on real nodes. */
   readonly neededDisturbances: readonly Disturbance[];
 }
 

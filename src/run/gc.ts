@@ -21,8 +21,8 @@ export function limitHeapGrowth(events: number): void {
 }
 
 /**
- * Frees the garbage of one stage before the next stage allocates. The collector would not do so by itself, because it
- * does not count the large columns of a history.
+ * Frees the garbage of one stage before the next stage allocates. V8 would not collect by itself at this point, because
+ * it does not count the memory of a history's large columns.
  */
 export function collectGarbage(events: number): void {
   limitHeapGrowth(events);

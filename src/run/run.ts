@@ -44,8 +44,8 @@ import {
 export interface RunSettings {
   readonly test: Test;
   /**
-   * Returns the final version of the test once the cluster is up. The capabilities of a user's client are unknown until
-   * then.
+   * Returns the final version of the test. Call it once the cluster is up, because the capabilities of a user's client
+   * are unknown until then.
    */
   readonly completed?: (() => Test) | undefined;
   readonly environment: Environment;
@@ -182,7 +182,7 @@ function applyKeepData(
   return warnings;
 }
 
-/** Returns a source that captures the messages of a run by rerunning it. */
+/** Returns a `MessageSource` that captures the messages of a run by rerunning it. */
 function repeating(settings: RunSettings, events: readonly HistoryEvent[]): MessageSource {
   const { test, completed, version, program, limits } = settings;
   const repeat = async (environment: Environment, signal: AbortSignal): Promise<readonly HistoryEvent[]> => {

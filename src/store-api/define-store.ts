@@ -30,7 +30,8 @@ import { validateDefinition } from './validate-definition.ts';
  */
 export function defineStore<C extends StoreClient>(store: StoreDefinition<C>): ServiceSystem {
   validateDefinition(store);
-  // Unless the definition lists the functions, they are known only after a client has connected to a running node.
+  // If the definition does not list the client's functions, assume all of them until a client has connected to a
+  // running node and they can be detected.
   let operations: readonly string[] = store.functions ?? functionNames;
   const numbers = new WrittenNumbers();
   const roles = adaptRoles(store);
@@ -130,7 +131,10 @@ function adaptMembership<C extends StoreClient>(store: StoreDefinition<C>): Pick
   };
 }
 
-/** Rethrows an error of `setup`. A common mistake is to expect the list of nodes as an argument, as in `command`. */
+/**
+ * Rethrows an error from the `setup` hook, with a hint if it suggests wrong parameters. A common mistake is to expect
+ * the list of nodes as an argument, as in `command`.
+ */
 function explainSetupArguments(error: unknown): never {
   if (!(error instanceof TypeError) || !/is not (?:a function|iterable)|of undefined/.test(error.message)) throw error;
   throw new Error(`${error.message}. Its arguments are (client, address), and address.nodes lists the nodes`, {
@@ -185,7 +189,10 @@ function validateMembers(members: unknown, all: readonly StoreNode[]): readonly 
   );
 }
 
-/** Validates the result of `clock`. The threshold catches a time in seconds, which would be a date in January 1970. */
+/**
+ * Validates the result of the `clock` hook, which must be in milliseconds. The threshold catches a time in seconds,
+ * which would be read as a date in January 1970.
+ */
 function validateClock(result: unknown): number {
   if (typeof result === 'number' && result > 1e11) return result;
   throw new TypeError(`clock must return milliseconds since 1970; got ${String(result)}`);
@@ -308,7 +315,8 @@ function storeClaims(
         model,
         operations.filter((f) => !isExpiring(f)),
       ),
-      // Any fault can make a lock expire: even a slow disk or delayed packets can hold up its renewal.
+      // Claims about expiring locks hold only in runs without faults, because any fault can make a lock expire: even a
+      // slow disk or delayed packets can hold up its renewal.
       ...(expiring.length === 0 ? [] : [{ ...plainClaim(model, expiring), assumes: { noFaults: true } as const }]),
     ]),
     ...(isolationLevel === undefined ? [] : [plainClaim(isolationLevel, ['txn'])]),

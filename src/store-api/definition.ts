@@ -31,7 +31,10 @@ export interface StoreNode {
   readonly index?: number;
 }
 
-/** A node, with the address at which clients can reach it. With some container engines, that differs from `client`. */
+/**
+ * A node, plus the address at which clients can reach it. With some container engines, this address differs from the
+ * node's `client` address.
+ */
 export interface ReachableNode extends StoreNode {
   readonly host: string;
   readonly port: number;
@@ -64,7 +67,7 @@ export interface NodeStatus {
   readonly group?: string | number;
 }
 
-/** The node that a command starts. */
+/** The node that `command` is about to start. */
 export interface StartedNode extends StoreNode {
   /** The node's data folder. No other folder is guaranteed to be writable or to survive a restart. */
   readonly folder: string;
@@ -81,7 +84,7 @@ export interface StartedNode extends StoreNode {
 /** A program and its arguments, or several programs by name: `{ server: [...], agent: [...] }`. */
 export type NodeCommand = readonly string[] | { readonly [name: string]: readonly string[] };
 
-/** One consistency model, or several that all hold. */
+/** One consistency model, or a list of models that the store claims to satisfy all at once. */
 export type ClaimedModels = AnyConsistencyModel | readonly AnyConsistencyModel[];
 
 /** The node that a client connects to. */
@@ -168,9 +171,12 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
    * Programs should listen only on `me.client` and `me.peer`.
    */
   command?(me: StartedNode, all: readonly StoreNode[]): NodeCommand;
-  /** The kinds of node, if they differ. n1, n2, ... take the roles in this order. Faults can target a role by name. */
+  /**
+   * The roles of the nodes, for a store with several kinds of node. They are assigned to n1, n2, ... in the order
+   * listed. Faults can target a role by name.
+   */
   readonly roles?: { readonly [name: string]: StoreRole };
-  /** The default of `--node-count`. Default: the number that the roles need, or 5. */
+  /** The default of `--node-count`. If omitted, it is the number of nodes that the roles need, or 5. */
   readonly nodeCount?: number;
   /** The container image that provides the program. Default: the image used for the built-in systems. */
   readonly image?: string;
@@ -183,13 +189,16 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
   readonly user?: string;
   /** Returns the environment variables for the command. */
   environment?(me: StartedNode, all: readonly StoreNode[]): { readonly [name: string]: string };
-  /** Returns the files to write into the node's folder before its first start, as contents by relative path. */
+  /**
+   * Returns the files to write into the node's folder before its first start, as a map from relative path to contents.
+   */
   files?(me: StartedNode, all: readonly StoreNode[]): { readonly [path: string]: string };
   /** The startup timeout of a node, in seconds. Default: 30. */
   readonly startWithin?: number;
   /**
-   * The failover time in seconds, including the time for a client library to find the new leader. By default, calls may
-   * then take that long, faults last twice as long, and the time limit is at least eight times as long.
+   * The failover time in seconds, including the time for a client library to find the new leader. It raises three
+   * defaults: calls may take the failover time, faults last twice that time, and the time limit is at least eight times
+   * that time.
    */
   readonly failoverWithin?: number;
   /** Connects to one node. Each client of a run has one connection per node at a time. */
@@ -208,7 +217,10 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
   readonly order?: readonly string[];
   /** Prepares the store, for example by creating a table. Called once, on the first node, when all nodes are ready. */
   setup?(client: C, address: StoreAddress): Promise<unknown>;
-  /** Returns whether the node is ready. Polled until it is, after the first start only. Default: a read succeeds. */
+  /**
+   * Returns whether the node is ready. Polled after the node's first start until it returns true, but not after
+   * restarts. By default, a node is ready once a read succeeds.
+   */
   ready?(client: C, address: StoreAddress): Promise<boolean>;
   /** Returns the version of the node's program. Called once per node before the test, and shown in all reports. */
   version?(client: C, address: StoreAddress): Promise<string>;

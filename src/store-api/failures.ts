@@ -29,8 +29,8 @@ export const isRedirect = (error: unknown): error is Redirect => isRefused(error
 export const isRefused = (error: unknown): error is Error => error instanceof Error && error.name === 'Refused';
 
 /**
- * Whether the error proves that the operation did not happen: it is `Refused`, or the only `fetch` failed to connect. A
- * client that made several requests may have sent the operation in an earlier one.
+ * Whether the error proves that the operation did not happen. This holds for `Refused`, and for a `fetch` that failed
+ * to connect if it was the call's only request. With several requests, an earlier one may have delivered the operation.
  */
 export function isDefiniteFailure(error: unknown, requests: HttpRequests): boolean {
   if (isRefused(error)) return true;

@@ -11,10 +11,11 @@ const shellQuote = (args: readonly unknown[]): string =>
   args.map((word) => `'${String(word).replaceAll("'", String.raw`'\''`)}'`).join(' ');
 
 /**
- * POSIX has no `wait -n`, so each program runs in a subshell that waits for it and then signals the main shell. The
- * main shell terminates the other subshells (status 143) to find the real exit status. It re-raises a fatal signal,
- * because the signal distinguishes a crash from a kill by another process. In a container, the shell is PID 1 and
- * ignores that signal, so the exit status reports it instead.
+ * The shell functions that supervise a node's programs. POSIX has no `wait -n`, so each program runs in a subshell,
+ * which signals the main shell when the program exits. The main shell then terminates the other subshells, and ignores
+ * their status 143 to find the program's exit status. If a signal killed the program, the shell re-raises it, because
+ * the signal distinguishes a crash from a kill by another process. In a container, the shell is PID 1 and ignores the
+ * re-raised signal, so only its exit status reports the signal.
  */
 const supervise = `
 require() {

@@ -14,8 +14,8 @@ import { reach } from './reach.ts';
 import { functionNames } from './store-connection.ts';
 
 /**
- * Functions whose response may omit `value`. For the others, a missing value could be a zero that the program's
- * serializer dropped.
+ * The functions whose response may omit `value`. All others must include it, because a missing value could be a zero
+ * that the program's serializer dropped.
  */
 const valueIsOptional: ReadonlySet<string> = new Set(['write', 'delete', 'add', 'enqueue', 'increment']);
 
@@ -171,7 +171,7 @@ class ProgramProcess {
     return this.#failure === null;
   }
 
-  /** Whether the process has received no requests, so that another client can use it. */
+  /** Whether the process has received no requests yet. Only such a process can be passed on to another client. */
   get isFresh(): boolean {
     return this.isUsable && this.#requests === 0;
   }
@@ -254,7 +254,8 @@ class ProgramProcess {
     try {
       appendFileSync(this.log, chunk);
     } catch {
-      // The run's folder may be deleted or full, which must not change the outcome of an operation.
+      // Ignore the error. Logging fails if the run's folder was deleted or the disk is full, and that must not change
+      // the outcome of an operation.
     }
   }
 
@@ -288,12 +289,13 @@ interface Pooled {
   end(): void;
 }
 
-/** The maximum number of concurrent starts. More would only slow each other down. */
+/** The maximum number of processes that may be starting at once. More would only slow each other down. */
 const maxConcurrentStarts = 4;
 
 /**
  * A pool of processes for one client program. The harness abandons a connection attempt after one second, but a program
- * may take longer to start. The pool keeps such a process for the next client, so that slow-starting runtimes work too.
+ * may take longer to start. The pool keeps the abandoned attempt's process for the next client, so that slow-starting
+ * runtimes work too.
  */
 export class ProgramPool<P extends Pooled> {
   readonly #start: () => Promise<P>;
@@ -324,8 +326,8 @@ export class ProgramPool<P extends Pooled> {
   }
 
   /**
-   * Starts processes for waiting clients. Until a start has succeeded, they are started one at a time, because a broken
-   * program would fail every time.
+   * Starts processes for waiting clients. Until the first process has started successfully, only one starts at a time,
+   * because a broken program would fail every time.
    */
   #fill(): void {
     const limit = this.#hasStarted ? maxConcurrentStarts : 1;

@@ -40,7 +40,7 @@ const resultKinds: { readonly [f: string]: 'swapped' | 'inserted' | 'returned' }
  */
 export function recorder(path: string): Recorder {
   const file = HistoryFile.at(path);
-  /** Processes without an operation in progress. */
+  /** The history's process numbers that have no operation in progress. */
   const idle = [file.newProcess()];
   let running = 0;
 
@@ -154,7 +154,9 @@ class HistoryFile {
     this.#file = openSync(path, 'w');
   }
 
-  /** Returns the shared file for a path. The first call, or the first after the file was deleted, starts a new file. */
+  /**
+   * Returns the shared file for a path. Starts a new file on the first call, and again if the file has been deleted.
+   */
   static at(given: string): HistoryFile {
     const path = resolve(given);
     const known = opened.get(path);

@@ -6,7 +6,9 @@ import type { StoreDefinition, StoreNode, StoreRole } from './definition.ts';
 
 type Roles = Pick<StoreDefinition, 'name' | 'roles' | 'ports' | 'nodeCount'>;
 
-/** The default size of a role without a `count`: the smallest group that survives a failure. */
+/**
+ * The default number of nodes for a role without a `count`. Three is the smallest group that survives a node failure.
+ */
 const defaultCount = 3;
 
 /** Returns the node's role and its index within it. Without roles, the index counts all nodes. */

@@ -15,7 +15,7 @@ const readOnlyFunctions: ReadonlySet<string> = new Set(['elements', 'count']);
 interface Operation {
   readonly call: Call;
   readonly deadline: Instant;
-  /** The nodes that it was sent to, in order. */
+  /** The nodes that the operation was sent to, in order. */
   readonly visited: NodeId[];
 }
 
@@ -28,7 +28,9 @@ export class RoutingClient implements ClientMachine {
   /** The node at which the last redirected operation succeeded. */
   #leader: NodeId | undefined;
 
-  /** `servers` are the nodes that serve clients. The clients of all other nodes are spread over them. */
+  /**
+   * `servers` are the nodes that serve clients. Clients whose home node is not a server are spread over the servers.
+   */
   constructor(context: ClientContext, servers: readonly NodeId[]) {
     const { home, nodes } = context;
     this.#context = context;
@@ -67,7 +69,7 @@ export class RoutingClient implements ClientMachine {
   }
 
   #chooseNext({ visited }: Operation, hint: NodeId | undefined): NodeId | null {
-    // An explicit target need not be one of the servers.
+    // A redirect may name any node, even one that is not in `servers`.
     const target = this.#context.nodes.find((node) => node === hint && !visited.includes(node));
     if (target !== undefined) return target;
     const remaining = this.#servers.filter((node) => !visited.includes(node));

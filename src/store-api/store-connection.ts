@@ -34,8 +34,8 @@ const functions: {
     const swapped = validateBoolean('cas', await client.cas?.(key as string, from as Json, to as Json));
     if (typeof from === 'number') {
       if (swapped) numbers.areComparable = true;
-      // The client may have compared the number with a stored string, in which case the mismatch is not the store's
-      // fault.
+      // Do not report a mismatch until numeric comparison is known to work. The client may have compared the number
+      // with a stored string, which is not the store's fault.
       else if (!numbers.areComparable) return errorBody(codes.abort, stringComparisonHint);
     }
     return swapped ? { type: 'cas_ok' } : errorBody(codes.preconditionFailed, 'the key has a different value');
@@ -131,7 +131,10 @@ export const listFunctions = (client: StoreClient): readonly string[] =>
 export class StoreConnection<C extends StoreClient = StoreClient> implements ServiceConnection {
   readonly client: C;
   readonly address: StoreAddress;
-  /** Shared by all connections to a store, since one connection may read a value that another wrote. */
+  /**
+   * Restores numbers that the store returns as strings. Shared by all connections to a store, since one connection may
+   * read a value that another wrote.
+   */
   readonly numbers: WrittenNumbers;
   readonly #prefix: string;
   readonly #pendingRejects = new Set<(error: unknown) => void>();
@@ -194,7 +197,7 @@ export class StoreConnection<C extends StoreClient = StoreClient> implements Ser
     });
   }
 
-  /** Like `run`, but names the function of the definition in its errors. */
+  /** Like `run`, but errors include `name`, the hook of the store definition that failed. */
   async runHook<T>(name: string, code: () => Promise<T>): Promise<T> {
     return await this.run(code).catch((error: unknown) => {
       if (isUsageError(error)) throw error;
@@ -265,7 +268,7 @@ function formatValue(value: unknown): string {
 
 /**
  * Restores numbers that a store returns as strings. Many stores keep only strings, and returning "5" for a written 5
- * would look like a lost write. A numeric string that no client wrote as a string must have been written as a number.
+ * would look like a lost write. A numeric string is converted to a number unless some client wrote it as a string.
  */
 export class WrittenNumbers {
   /** The numeric strings that clients wrote as strings. */
@@ -273,7 +276,7 @@ export class WrittenNumbers {
   /** Whether numeric comparison is known to work: the store returned a number, or a cas from a number succeeded. */
   areComparable: boolean = false;
 
-  /** Notes a value before it is sent to the store. */
+  /** Remembers a value that is about to be written if it is a numeric string, so that `restore` leaves it a string. */
   noteWrite(value: Json | undefined): void {
     if (typeof value === 'string' && isNumber(value)) this.#texts.add(value);
   }

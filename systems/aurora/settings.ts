@@ -5,7 +5,7 @@ import { type OptionTable, readSettings } from '../shared/declarations.ts';
 
 const { copies: _copies, replicate: _replicate, failover: _failover, ...tunable } = machineOptions;
 
-/** The primary-backup options that the preset does not fix. */
+/** The options of primary-backup replication that remain configurable in the Aurora preset. */
 export const options: OptionTable = tunable;
 
 export const bugs = {
@@ -29,7 +29,7 @@ export const bugs = {
   },
 } as const;
 
-/** Returns the settings of the machine, with the quorums of Verbitski et al. 2017, section 2.1. */
+/** Returns the primary-backup settings for Aurora, with the quorums of Verbitski et al. 2017, section 2.1. */
 export function parseAuroraSettings(given: SystemOptions): Settings {
   const planted = readSettings({}, bugs, given).bugs;
   return {

@@ -19,7 +19,7 @@ export class CacheServer {
   readonly counters = { hits: 0, misses: 0, rejectedSets: 0 };
   readonly #context: NodeContext;
   readonly #settings: Settings;
-  /** Least recently used first. */
+  /** The cached values and leases by key, least recently used first. */
   readonly #entries = new Map<string, Entry>();
   #leaseCount = 0;
 
@@ -81,7 +81,10 @@ export class CacheServer {
     effects.log?.(`deleted ${key} for version ${version}${isVoided ? `, which voids lease ${entry.token}` : ''}`);
   }
 
-  /** A lease expires so that a failed holder does not keep the key out of the cache. Safety does not depend on clocks. */
+  /**
+   * Returns the key's entry, unless it is an expired lease. Leases expire so that a failed lease holder does not keep
+   * the key out of the cache. Safety does not depend on clocks.
+   */
   #lookUp(key: string, { now }: Step): Entry | undefined {
     const entry = this.#entries.get(key);
     return entry?.kind === 'lease' && now.monotonic >= entry.expires ? undefined : entry;

@@ -53,7 +53,10 @@ export class Database {
   readonly #settings: Settings;
   readonly #tables = new Tables();
   readonly #log: CompactingLog<LogRecord>;
-  /** Only for the bug `delete-before-write`: the writes that wait for their delete, by key. */
+  /**
+   * Used only by the bug `delete-before-write`: the writes that are deferred until the cache confirms their delete, by
+   * key.
+   */
   readonly #deferred = new Map<string, { readonly from: NodeId; readonly update: Update }>();
   #isTimerSet = false;
 
@@ -98,7 +101,10 @@ export class Database {
     this.#scheduleDeletes(step.effects);
   }
 
-  /** Deduplicates retransmitted updates, because a write that was committed twice could overwrite a later one. */
+  /**
+   * Commits an update. Retransmissions are deduplicated, because a write that was committed twice could overwrite a
+   * later write.
+   */
   #onUpdate(from: NodeId, update: Update, step: Step, isDeleted = false): void {
     const { ticket, key, value } = update;
     const writer = this.#writerOf(from, update);
@@ -124,7 +130,10 @@ export class Database {
     this.#acknowledge(writer, write, step);
   }
 
-  /** Returns the sender's deduplication state, without the writes that this update shows it no longer waits for. */
+  /**
+   * Returns the sender's deduplication state. Drops the writes before `oldest`, because the sender no longer waits for
+   * them.
+   */
   #writerOf(node: NodeId, { ticket: { incarnation }, oldest }: Update): Writer {
     const known = this.#tables.writers.get(node);
     if (known === undefined || known.incarnation < incarnation) return { node, incarnation, oldest, writes: [] };
@@ -132,7 +141,10 @@ export class Database {
     return { ...known, oldest, writes: known.writes.filter(({ id }) => id >= oldest) };
   }
 
-  /** A confirmation covers the earlier versions too. It is not logged, because repeating a delete is harmless. */
+  /**
+   * Handles the cache's confirmation of a delete, which also covers earlier versions of the key. The confirmation is
+   * not logged, because repeating a delete is harmless.
+   */
   #onDeleted({ key, version }: KeyVersion, step: Step): void {
     const deferred = this.#deferred.get(key);
     if (this.#deferred.delete(key) && deferred !== undefined)
@@ -146,7 +158,7 @@ export class Database {
         if (write.key === key && write.version > row.invalidated) this.#acknowledge(writer, write, step);
   }
 
-  /** Acknowledges a committed write, unless it still waits for its delete. */
+  /** Acknowledges a committed write, unless the cache has yet to confirm the write's delete. */
   #acknowledge({ node, incarnation }: Writer, { id, key, version }: Writer['writes'][number], step: Step): void {
     const isConfirmed = version <= (this.#tables.rows.get(key)?.invalidated ?? 0);
     if (!isConfirmed && this.#waitsForDeletes) return;

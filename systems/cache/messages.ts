@@ -4,19 +4,22 @@ import type { Json } from '../../src/core/json.ts';
 import type { Now } from '../../src/core/time.ts';
 import type { Effects, ProtocolTypes, RequestId } from '../../src/protocol/protocol.ts';
 
-/** Identifies a web server's request, also across restarts, so that a late reply cannot answer another request. */
+/**
+ * Identifies a web server's request. It is unique across restarts, so that a late reply cannot be matched to another
+ * request.
+ */
 export interface Ticket {
   readonly incarnation: number;
   readonly id: RequestId;
 }
 
-/** A key with its number of committed writes. */
+/** A key and its version, which is the number of committed writes to the key. */
 export interface KeyVersion {
   readonly key: string;
   readonly version: number;
 }
 
-/** Caches also remember that a key does not exist. `value` is absent then. */
+/** The content of a key. `value` is absent if the key does not exist, a result that is cached too. */
 export interface Content {
   readonly value?: Json;
 }
@@ -31,7 +34,10 @@ export interface Update {
   readonly ticket: Ticket;
   readonly key: string;
   readonly value: Json;
-  /** The sender's oldest open request. It no longer waits for earlier ones, so the database may forget them. */
+  /**
+   * The sender's oldest open request. The sender no longer waits for earlier requests, so the database may drop their
+   * deduplication state.
+   */
   readonly oldest: RequestId;
 }
 
@@ -53,7 +59,7 @@ export interface Row extends KeyVersion {
   readonly invalidated: number;
 }
 
-/** The committed writes that a web server may still retransmit. */
+/** The database's deduplication state for one web server: the committed writes that the server may still retransmit. */
 export interface Writer {
   readonly node: NodeId;
   readonly incarnation: number;
@@ -61,7 +67,10 @@ export interface Writer {
   readonly writes: readonly (KeyVersion & { readonly id: RequestId })[];
 }
 
-/** A commit is one record with both parts, so it is atomic. A checkpoint has one record for each row and writer. */
+/**
+ * A record in the database's log. A commit puts the row and the writer in one record, so that it is atomic. A
+ * checkpoint has a separate record for each row and each writer.
+ */
 export interface LogRecord {
   readonly row?: Row;
   readonly writer?: Writer;
@@ -73,7 +82,10 @@ export interface CacheTypes extends ProtocolTypes {
   readonly timer: 'invalidate' | `request ${RequestId}`;
 }
 
-/** One step of a node. Unlike `effects.send`, `send` also reaches the other roles of the same node. */
+/**
+ * The context of one step of a node. Unlike `effects.send`, its `send` can also deliver to the other roles on the same
+ * node.
+ */
 export interface Step {
   readonly now: Now;
   readonly effects: Effects<CacheTypes>;
@@ -83,7 +95,7 @@ export interface Step {
 /** The first node is the database. */
 export const databaseOf = (nodes: readonly NodeId[]): NodeId => nodes[0] as NodeId;
 
-/** The other nodes are caches. A hash assigns each key to one of them. */
+/** Returns the cache node for a key, chosen by hash. Every node except the first is a cache. */
 export function cacheOf(key: string, nodes: readonly NodeId[]): NodeId {
   let hash = 0;
   for (let index = 0; index < key.length; index++) hash = (Math.imul(hash, 31) + key.charCodeAt(index)) >>> 0;

@@ -57,8 +57,8 @@ class CacheNode implements Machine<CacheTypes> {
   }
 
   /**
-   * A cache returns undefined for keys that it does not hold, so `eventual` compares each cached value with the
-   * database.
+   * Returns the database's value or the cached value. A cache returns undefined for keys that it does not hold, so the
+   * `eventual` check compares only cached values with the database.
    */
   peek(key: string): Json | undefined {
     return (this.#database ?? this.#cache).peek(key);

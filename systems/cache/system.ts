@@ -19,7 +19,8 @@ function deriveClaims(given: SystemOptions, nodes: readonly NodeId[], roundTrip 
   if (nodes.length < 2)
     throw new UsageError('cache needs a database and at least one cache. Use --node-count 2 or more.');
   const { leases, invalidate, resend, timeout } = parseSettings(given);
-  // Without leases nothing is claimed, because a stale set can stay in the cache forever.
+  // Without leases, no consistency model is claimed, because an outdated value can be written to the cache and stay
+  // there forever (a stale set).
   if (leases === 'off') return [];
   // An operation takes up to two round trips, and may first wait for a cache that does not reply.
   const operationTime = nanoseconds(resend + 2 * roundTrip);

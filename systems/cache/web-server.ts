@@ -1,7 +1,7 @@
 /**
- * The web server, which runs the look-aside logic (section 2). A read asks the cache, and on a miss asks the database and
- * fills the cache. A write goes to the database. Every node plays this role for its clients, so that faults reach these
- * messages.
+ * The web server, which runs the look-aside logic (section 2). A read asks the cache, and on a miss asks the database
+ * and fills the cache. A write goes to the database. Every node is the web server for its own clients, so that this
+ * traffic flows between nodes and is exposed to faults.
  */
 import type { NodeId } from '../../src/core/ids.ts';
 import type { Json } from '../../src/core/json.ts';
@@ -16,7 +16,7 @@ import type { Settings } from './settings.ts';
 
 export const operations: readonly string[] = ['read', 'write'];
 
-/** The message whose reply a request is waiting for. */
+/** The stage of a request, named after the message that awaits a reply. */
 type Stage =
   | { readonly type: 'get' }
   | { readonly type: 'select'; readonly token: string | null }
@@ -33,7 +33,7 @@ export class WebServer {
   readonly #nodes: readonly NodeId[];
   readonly #incarnation: number;
   readonly #settings: Settings;
-  /** Oldest first. */
+  /** The open requests, oldest first. */
   readonly #open = new Map<RequestId, OpenRequest>();
 
   constructor({ nodes, life }: NodeContext, settings: Settings) {
@@ -59,7 +59,8 @@ export class WebServer {
       case 'hit':
         return this.#finish(request, readResponse(key, reply.content.value), step);
       case 'miss':
-        // Ignore a late token, because a lease covers only a value that was selected after the lease was granted.
+        // Ignore a lease token that arrives after the database was queried. A lease covers only a value that was
+        // selected after the lease was granted.
         if (stage.type === 'get') this.#ask(request, { type: 'select', token: reply.token }, step);
         return;
       case 'selected':

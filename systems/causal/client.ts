@@ -1,7 +1,7 @@
 /**
- * The client library of COPS (section 4.2). Its context holds the client's last write and every version that it has read
- * since, which become the dependencies of its next write. The client never leaves its home site, because another site
- * may not have applied that context yet.
+ * The client library of COPS (section 4.2). Its context holds the client's last write and every version that it has
+ * read since. These become the dependencies of its next write. The client never leaves its home site, because another
+ * site may not have applied those dependencies yet.
  */
 import type { ClientContext, ClientMachine } from '../../src/protocol/client.ts';
 import { requestOf } from '../../src/protocol/key-value.ts';
@@ -21,7 +21,7 @@ export function causalClient(context: ClientContext): ClientMachine {
       const version = reply['version'] as Dependency | undefined;
       if (version === undefined || dependencies === 'off') return;
       if (call.f === 'read' && bugs.has('reads-not-in-context')) return;
-      // A write depends on the whole previous context, so it replaces that context.
+      // A write depends on everything in the previous context, so the write alone can serve as the new context.
       if (call.f === 'write') after = [];
       if (after.some((known) => covers(known, version))) return;
       after = after.length < maxLength ? [...after, version] : toVector([...after, version]);
@@ -32,7 +32,10 @@ export function causalClient(context: ClientContext): ClientMachine {
 const covers = (known: Dependency, { origin, sequence }: Dependency): boolean =>
   known.origin === origin && (known.andEarlier === true ? known.sequence >= sequence : known.sequence === sequence);
 
-/** Keeps one entry per site. This bounds the context, but a write then also waits for writes that it never observed. */
+/**
+ * Compresses the dependencies into a version vector, with one entry per site. This bounds the size of the context, but
+ * a write then also waits for writes that its client never observed.
+ */
 function toVector(list: readonly Dependency[]): readonly Dependency[] {
   const ascending = list.toSorted((one, other) => one.sequence - other.sequence);
   const latest = new Map(ascending.map((dependency) => [dependency.origin, dependency]));

@@ -10,7 +10,10 @@ export type Version = {
   readonly time: number;
   /** The site that accepted the write. */
   readonly origin: NodeId;
-  /** The origin numbers its writes from 1 without gaps, so a site can tell exactly which ones it has applied. */
+  /**
+   * The write's number at its origin. Numbers start at 1 and have no gaps, so a site can tell exactly which writes it
+   * has applied.
+   */
   readonly sequence: number;
 };
 
@@ -20,12 +23,14 @@ export type Dependency = Version & { readonly andEarlier?: true };
 export interface Write {
   readonly version: Version;
   readonly value: Json;
-  /** The nearest dependencies. A site that has applied them has applied the whole causal past of the write. */
+  /**
+   * The write's nearest dependencies. Once a site has applied them, it has applied the whole causal past of the write.
+   */
   readonly after: readonly Dependency[];
 }
 
 export type Message =
-  /** Writes that the sender accepted. */
+  /** Replicates writes that originated at the sender. */
   | { readonly type: 'replicate'; readonly writes: readonly Write[] }
   /** The sender has stored these writes durably. They may still be waiting for their dependencies. */
   | { readonly type: 'stored'; readonly sequences: readonly number[] };

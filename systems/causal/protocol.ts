@@ -36,8 +36,8 @@ class CausalNode implements Machine<CausalTypes> {
   /** The pending writes, by the ID of the write that each is waiting for. */
   readonly #waiting = new Map<string, Write[]>();
   /**
-   * The last sequence number at the time the resend timer was set. Later writes are not due yet. Null while the timer
-   * is off.
+   * This site's latest sequence number when the resend timer was set. Later writes are too recent to be resent when the
+   * timer fires. Null while the timer is off.
    */
   #dueThrough: number | null = null;
   readonly #counters = { remoteWrites: 0, delayedWrites: 0 };
@@ -115,7 +115,10 @@ class CausalNode implements Machine<CausalTypes> {
     else this.#log.write({ kind: 'pending', write }, effects);
   }
 
-  /** Applies each write whose dependencies are met, and then the writes that this unblocks. The others wait. */
+  /**
+   * Applies each write whose dependencies are met, and then any pending writes that become ready as a result. The
+   * remaining writes stay pending.
+   */
   #applyWhenReady(queue: Write[], effects: Out): void {
     for (const write of queue) {
       const missing = this.#findMissing(write);

@@ -5,7 +5,10 @@ import type { LoggedState } from '../shared/compacting-log.ts';
 import { type Dependency, type LogRecord, type Version, type Write, writeId } from './messages.ts';
 import type { Settings } from './settings.ts';
 
-/** The applied writes of one origin: all up to the sequence number `prefix`, and `others` beyond a gap. */
+/**
+ * The applied writes of one origin, by sequence number. All writes up to `prefix` are applied; `others` holds the
+ * applied writes after the first gap.
+ */
 interface Applied {
   prefix: number;
   readonly others: Set<number>;
@@ -15,7 +18,10 @@ export class Site implements LoggedState<LogRecord> {
   readonly values: Map<string, { readonly version: Version; readonly value: Json }> = new Map();
   /** Remote writes that wait for their dependencies, by ID. */
   readonly pending: Map<string, Write> = new Map();
-  /** For each peer, the local writes that it has not acknowledged, by sequence number and oldest first. */
+  /**
+   * For each peer, the local writes that the peer has not acknowledged. They are keyed by sequence number, oldest
+   * first.
+   */
   readonly outgoing: ReadonlyMap<NodeId, Map<number, Write>>;
   /** The Lamport clock: the highest time of an applied write. */
   #clock = 0;
@@ -38,7 +44,10 @@ export class Site implements LoggedState<LogRecord> {
     return { key, time: this.#clock + 1, origin: this.#self, sequence: this.lastSequence + 1 };
   }
 
-  /** Whether exactly this write has been applied, even if it lost to a newer version. */
+  /**
+   * Whether this particular write has been applied. It counts as applied even if a newer version of the key won the
+   * conflict.
+   */
   hasApplied({ origin, sequence }: Version): boolean {
     const applied = this.#applied.get(origin);
     return applied !== undefined && (sequence <= applied.prefix || applied.others.has(sequence));
@@ -46,8 +55,8 @@ export class Site implements LoggedState<LogRecord> {
 
   /**
    * The dependency check (section 4.3). Returns the ID of a write that must be applied first, or null if there is none.
-   * A newer version of the key is not enough: it may be concurrent with the dependency, whose causal past could then
-   * still be missing.
+   * A newer version of the key does not satisfy the dependency: the two writes may be concurrent, so the dependency's
+   * causal past could still be missing.
    */
   findMissing(dependency: Dependency): string | null {
     const stored = this.values.get(dependency.key)?.version;
@@ -75,8 +84,8 @@ export class Site implements LoggedState<LogRecord> {
   }
 
   /**
-   * Acknowledgments are persisted only in checkpoints. After a crash, the writes since the last checkpoint are sent
-   * again.
+   * Returns the records of a checkpoint. Peers' acknowledgments are persisted only here, so after a crash the writes
+   * since the last checkpoint are sent again.
    */
   checkpoint(): readonly LogRecord[] {
     const records: LogRecord[] = [];

@@ -8,7 +8,10 @@ import { ringPosition, ringSize } from '../shared/hash-ring.ts';
 export const listLength = 3;
 
 export type RingView = {
-  /** `starting`: a node of the initial ring that has not heard from its successor. `joining`: a restarted non-member. */
+  /**
+   * A node of the initial ring is `starting` until it hears from its successor. A restarted node is `joining` until it
+   * is a member again.
+   */
   readonly role: 'starting' | 'joining' | 'member';
   readonly predecessor: NodeId | null;
   readonly successors: readonly NodeId[];
@@ -26,7 +29,10 @@ export function idealSuccessors(order: readonly NodeId[], node: NodeId): readonl
   return [...order.slice(index + 1), ...order.slice(0, index)].slice(0, listLength);
 }
 
-/** Returns the nodes that must stay up. They are spaced so that every successor list contains one of them. */
+/**
+ * Returns the stable base: the nodes that must stay up. They are spaced so that every successor list contains one of
+ * them.
+ */
 export const stableBase = (nodes: readonly NodeId[]): readonly NodeId[] =>
   sortClockwise(nodes).filter((_, index) => index % listLength === 0);
 

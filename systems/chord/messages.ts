@@ -16,7 +16,7 @@ export type Message =
       /** The sender's incarnation. */
       readonly life: number;
       readonly predecessor: NodeId | null;
-      /** Null if the sender has restarted and not yet joined. */
+      /** The sender's successor list, or null if the sender has restarted and not yet joined. */
       readonly successors: readonly NodeId[] | null;
     }
   /** A lookup, which is forwarded until it reaches the node that precedes `position`. That node replies to `origin`. */
@@ -28,14 +28,20 @@ export type Message =
       readonly hops: number;
       readonly useFingers: boolean;
     }
-  /** The sender's successor list, whose first entry owns the position. If it is empty, the sender is the owner. */
+  /**
+   * The result of a lookup. It carries the sender's successor list, whose first entry owns the position. If the list is
+   * empty, the sender is the owner.
+   */
   | { readonly type: 'found'; readonly id: string; readonly hops: number; readonly successors: readonly NodeId[] }
   | { readonly type: 'get'; readonly id: string; readonly key: string }
   | { readonly type: 'get-reply'; readonly id: string; readonly version: Version | null }
   | { readonly type: 'put'; readonly id: string; readonly version: Version }
   | { readonly type: 'put-reply'; readonly id: string }
   | { readonly type: 'transfer'; readonly versions: readonly Version[] }
-  /** These versions, or newer ones, are durable at the sender. Nothing is deleted, so this stays true. */
+  /**
+   * Confirms that these versions, or newer ones, are durable at the sender. Versions are never deleted, so a late
+   * confirmation is still valid.
+   */
   | { readonly type: 'transferred'; readonly held: readonly KeyStamp[] };
 
 export type MessageOf<Type extends Message['type']> = Extract<Message, { readonly type: Type }>;

@@ -50,7 +50,8 @@ export class Replica {
   }
 
   /**
-   * Returns undefined for a key outside the arcs that this node replicates, unless the key has yet to be handed over.
+   * Returns the local value of a key that this node replicates or has yet to hand over. Returns undefined for any other
+   * key.
    */
   peek(key: string): Json | undefined {
     const entry = this.#entries.get(key);
@@ -111,7 +112,8 @@ export class Replica {
   }
 
   /**
-   * Whether the position belongs to this node or one of its `count` - 1 nearest predecessors, as far as they are known.
+   * Whether the ring position is owned by this node or by one of its `count` - 1 nearest predecessors. Only known
+   * predecessors are considered.
    */
   #isInArcs(position: number, count: number): boolean {
     const ring = this.#ring;

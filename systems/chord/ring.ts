@@ -24,7 +24,7 @@ export class Ring {
   #round = 0;
   #successors: readonly NodeId[];
   #predecessors: readonly NodeId[] = [];
-  /** The round, by this node's count, in which it last heard from each neighbor. */
+  /** The local round number at which this node last heard from each neighbor. */
   readonly #heardIn = { successor: 0, predecessor: 0 };
   /** The round of the predecessor's latest request. */
   #predecessorRound: Round = [0, 0];
@@ -64,7 +64,10 @@ export class Ring {
     return this.#successors;
   }
 
-  /** The previous nodes, nearest first. Stabilization uses only the first; the others delimit the replicated arcs. */
+  /**
+   * The previous nodes, nearest first. Stabilization uses only the first; the others mark the bounds of the key ranges
+   * that this node replicates.
+   */
   get predecessors(): readonly NodeId[] {
     return this.#predecessors;
   }

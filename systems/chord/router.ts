@@ -43,7 +43,10 @@ export class Router {
   readonly #ring: Ring;
   readonly #life: number;
   readonly #settings: Settings;
-  /** Finger i is the owner of the position 2^i after this node. Fingers within the successor's arc are omitted. */
+  /**
+   * The finger table. Finger i is the node that owns this node's position plus 2^i. Fingers whose position the
+   * successor owns are omitted.
+   */
   readonly #fingers = new Map<number, NodeId>();
   readonly #tasks = new Map<string, Task>();
   #taskCount = 0;

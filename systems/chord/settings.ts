@@ -60,5 +60,8 @@ export type Settings = SettingsOf<typeof options, typeof bugs>;
 
 export const parseSettings = (given: SystemOptions): Settings => readSettings(options, bugs, given);
 
-/** Returns `suspectAfter` as a number of rounds. Counting rounds keeps a stalled node from suspecting its neighbors. */
+/**
+ * Returns `suspectAfter` as a number of rounds. A stalled node runs no rounds, so counting rounds instead of time keeps
+ * it from falsely suspecting its neighbors.
+ */
 export const maxSilentRounds = ({ suspectAfter, stabilize }: Settings): number => Math.ceil(suspectAfter / stabilize);

@@ -31,11 +31,13 @@ function deriveClaims(given: SystemOptions, nodes: readonly NodeId[], roundTrip 
   const base = merge === 'on' ? [] : stableBase(nodes);
   // The time to try every contact, or to pass a pointer or a batch of keys around the ring.
   const traversal = nodes.length * (stabilize + roundTrip);
-  // Allows for consecutive timeouts: one for late replies, one per dead successor, and one for a dead predecessor.
+  // The bound allows for several timeouts in a row: one for late replies, one per dead successor, and one for a dead
+  // predecessor.
   const within = nanoseconds((listLength + 2) * suspectAfter + 4 * traversal);
   // A write takes about log2(n) one-way messages for its lookup, and then two round trips.
   const canFinish = 2 * suspectAfter >= (Math.log2(nodes.length) / 2 + 2) * roundTrip;
-  // Merging repairs false suspicions, unless the timeout is so short that they never stop.
+  // Merging repairs a ring that false suspicions have split, unless the timeout is so short that false suspicions never
+  // stop.
   const toleratesSuspicion = merge === 'on' && suspectAfter >= stabilize + roundTrip;
   return [
     {

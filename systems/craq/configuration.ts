@@ -22,7 +22,7 @@ export interface Configuration {
   readonly active: boolean;
   /**
    * The last active chain; equal to `chain` while `active` is true. Its members hold all committed entries. While the
-   * configuration is inactive, they may still hold leases from an earlier epoch.
+   * configuration is inactive, these members may still hold leases from an earlier epoch.
    */
   readonly former: readonly NodeId[];
   /** Nodes removed by an operator. They do not rejoin automatically. */
@@ -57,8 +57,8 @@ export function neighborOf({ chain }: Configuration, node: NodeId, by: -1 | 1): 
 }
 
 /**
- * Whether the node is definitely out of the chain. Its dirty entries are then either uncommitted or held by other
- * nodes, so it can truncate them, and must do so before it rejoins.
+ * Whether the node is definitely out of the chain. If so, its dirty entries are either uncommitted or also held by
+ * other nodes. It can therefore truncate them safely, and must do so before it rejoins.
  */
 export const isOut = (now: Configuration, node: NodeId): boolean =>
   !isMember(now, node) && (now.active || !now.former.includes(node));

@@ -44,7 +44,10 @@ interface ManagerState {
   /** The latest heartbeat from each node. */
   readonly heard: Map<NodeId, Renew>;
   readonly changes: PendingChange[];
-  /** Caches an active configuration that needs no change. Cleared by every heartbeat. */
+  /**
+   * The active configuration, cached once the manager has found that it needs no change. Every heartbeat clears the
+   * cache.
+   */
   settled: Configuration | null;
 }
 
@@ -121,7 +124,10 @@ export class ConfigurationManager {
     this.#answerChanges(state);
   }
 
-  /** Cancels pending opposite requests for the same node, which would otherwise undo the new one. */
+  /**
+   * Cancels a pending removal of a node that is now being added, and vice versa. The older request would otherwise undo
+   * the new one.
+   */
   #supersede(state: ManagerState, type: ChangeType, node: NodeId): void {
     const isSuperseded = (change: PendingChange): boolean => change.node === node && change.type !== type;
     for (const { request } of state.changes.filter(isSuperseded))
@@ -216,7 +222,7 @@ export class ConfigurationManager {
     const silent = now.chain.filter((node) => this.#isSilent(state, node));
     const suspected: NodeId[] = [];
     for (const node of now.chain) suspected.push(...this.#suspectedBy(state, now, node));
-    // Bring back former members only as a last resort, because a node that its predecessor cannot reach would
+    // Bring back former members only as a last resort. Otherwise, a node that is unreachable from its predecessor would
     // repeatedly join and leave.
     const returning = now.former.filter((node) => !isMember(now, node) && !this.#isSilent(state, node));
     const losses = [[...silent, ...suspected], silent].filter((lost) => lost.length > 0);
@@ -237,7 +243,7 @@ export class ConfigurationManager {
     return (state.silence.get(node) ?? 0) > this.#node.settings.maxSilentBeats;
   }
 
-  /** Returns the node's successor if the node is responsive and has reported it as unreachable. */
+  /** Returns the successor of `node` if `node` is responsive and has reported that successor as unreachable. */
   #suspectedBy(state: ManagerState, now: Configuration, node: NodeId): readonly NodeId[] {
     const heard = state.heard.get(node);
     if (heard?.epoch !== now.epoch || this.#isSilent(state, node)) return [];
@@ -295,8 +301,8 @@ function isReady(state: ManagerState, now: Configuration, node: NodeId): boolean
 }
 
 /**
- * Returns candidates for `excluded`, best first: with all operator requests applied, then with only the additions. This
- * way, a removal that is not yet possible does not block other nodes from joining.
+ * Returns the candidate values for `excluded`, best first. The first applies all operator requests, and the next only
+ * the additions. This way, a removal that is not yet possible does not block other nodes from joining.
  */
 function exclusions(excluded: readonly NodeId[], changes: readonly PendingChange[]): readonly (readonly NodeId[])[] {
   if (changes.length === 0) return [excluded];

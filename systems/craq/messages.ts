@@ -35,15 +35,21 @@ export interface Renew {
   /** `life` and `number` together identify the request. */
   readonly life: number;
   readonly number: number;
-  /** The sender's epoch. It will never again act in an older one. */
+  /** The sender's epoch. The sender will never again act in an older epoch. */
   readonly epoch: number;
-  /** For a member: it holds all entries committed in earlier epochs. For a non-member: it has caught up. */
+  /**
+   * For a member of the chain, whether it holds all entries committed in earlier epochs. For a non-member, whether it
+   * has caught up.
+   */
   readonly isCurrent: boolean;
   /** The sender's successor, if it has been silent for the failure timeout. */
   readonly missing: NodeId | null;
 }
 
-/** Replies to `renew` with a freshly read configuration. If that is active, it grants a lease to a member. */
+/**
+ * The reply to `renew`, with a freshly read configuration. It grants a lease if the configuration is active and the
+ * recipient is a member.
+ */
 export interface Grant {
   readonly type: 'grant';
   readonly life: number;
@@ -63,7 +69,7 @@ export interface Update {
   readonly epoch: number;
   readonly from: number;
   readonly entries: readonly Entry[];
-  /** The sender's last entry, and the last entry that it has compacted. */
+  /** `last` is the sender's last entry, and `base` is the last entry that it has compacted. */
   readonly last: number;
   readonly base: number;
   /** Whether the sender's log matches the head's and holds all entries committed in earlier epochs. */
@@ -75,16 +81,19 @@ export interface Update {
 /** Summarizes the sender's uncommitted entries. A sequence number and an epoch together identify an entry. */
 export interface Outline {
   /**
-   * The requester's incarnation. The outline covers all entries that the requester acknowledged in earlier
-   * incarnations.
+   * The incarnation of the node that requested the outline. The outline covers all entries that this node acknowledged
+   * in earlier incarnations.
    */
   readonly life: number;
   readonly committed: number;
-  /** Consecutive runs of entries from one epoch, each with its last sequence number. */
+  /** The entries, grouped into runs with the same epoch. `until` is the last sequence number of a run. */
   readonly runs: readonly { readonly epoch: number; readonly until: number }[];
 }
 
-/** Tells the predecessor that the sender holds all entries up to `have`, and the tail all up to `committed`. */
+/**
+ * Tells the predecessor that the sender holds all entries up to `have`, and that the tail holds all entries up to
+ * `committed`.
+ */
 export interface Acknowledge {
   readonly type: 'acknowledge';
   readonly epoch: number;
@@ -92,7 +101,10 @@ export interface Acknowledge {
   readonly committed: number;
   /** Whether the sender received an update out of order, so that earlier entries are lost or delayed. */
   readonly hasGap: boolean;
-  /** The sender's incarnation if it requests an outline to reconcile its log; otherwise null. */
+  /**
+   * Requests an outline, which the sender needs to reconcile its log. The value is the sender's incarnation, or null if
+   * no outline is requested.
+   */
   readonly asks: number | null;
 }
 

@@ -39,7 +39,7 @@ export class CraqNode {
   fetching: Fetching | null = null;
   /** The snapshots being sent to nodes that are catching up. */
   readonly copies: Map<NodeId, OutgoingSnapshot> = new Map();
-  /** Set to send the configuration manager a `renew` at the end of this step. */
+  /** Whether to send the configuration manager a `renew` at the end of this step. */
   shouldRenew = false;
 
   /** The epoch in which this node could serve after the previous step, or null. Used only for logging. */
@@ -48,7 +48,7 @@ export class CraqNode {
   /** The time and effects of the current step. */
   now: Instant;
   effects: Effects<CraqDialect>;
-  /** Messages to this node itself, which may also be the configuration manager. */
+  /** Messages that this node has sent to itself. They arise because the node may also be the configuration manager. */
   readonly toSelf: CraqMessage[] = [];
 
   constructor(now: Now, context: NodeContext, records: Iterable<CraqRecord>, effects: Effects<CraqDialect>) {
@@ -160,7 +160,7 @@ export interface Link {
   next: number;
   /** The value of `acked` at the previous heartbeat. */
   ackedBefore: number | null;
-  /** The value of `acked` when a reported gap last caused a retransmission. */
+  /** The value of `acked` at the last retransmission that was triggered by a reported gap. */
   retransmittedAt: number | null;
   /** Heartbeats since the successor last replied. */
   silence: number;
@@ -175,7 +175,10 @@ export interface PendingRead {
   beats: number;
 }
 
-/** Reads served in this incarnation: by the tail, from a clean version, and after a version query. */
+/**
+ * Counts the reads that this incarnation served in each way: as the tail, from a clean version, and after a version
+ * query.
+ */
 export interface ReadCounts {
   readsAtTail: number;
   readsClean: number;
@@ -202,9 +205,9 @@ export interface OutgoingSnapshot {
 }
 
 /**
- * A node's lease for the current epoch, on the monotonic clock. The lease counts from the time of the request. It
- * therefore expires before the manager's wait ends, which starts later and allows for clock drift (settings.ts). The
- * lease is checked in the same step that serves a request, so a node that was paused past the expiry notices.
+ * A node's lease for the current epoch, on the monotonic clock. The lease counts from the time of the request. The
+ * manager's wait for its expiry starts later and allows for clock drift (settings.ts), so the lease always ends first.
+ * The lease is checked in the same step that serves a request, so a node that was paused notices if it has expired.
  */
 export class Lease {
   readonly #settings: Settings;

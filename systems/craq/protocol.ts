@@ -206,7 +206,8 @@ function onOperation(node: CraqNode, request: RequestId, update: SessionUpdate):
   const known = node.store.lookUp(session, sequence);
   switch (known.kind) {
     case 'no-session':
-      // The error is definite: this request is not logged. The client tracks earlier attempts separately.
+      // The error is definite, because this attempt was never appended to the log. The client accounts for earlier
+      // attempts separately.
       return node.effects.reply(request, errorBody(codes.abort, `Unknown session ${session}; open a new one`));
     case 'passed':
       return node.effects.reply(
@@ -351,7 +352,10 @@ function onAcknowledge(node: CraqNode, from: NodeId, reply: Acknowledge): void {
   propagate(node);
 }
 
-/** Notifies the successor and the manager that this node holds all entries committed in earlier epochs. */
+/**
+ * Marks this node as current, meaning that it holds all entries committed in earlier epochs, and notifies the successor
+ * and the manager.
+ */
 function becomeCurrent(node: CraqNode, predecessorLast: number): void {
   node.isCurrent = true;
   node.effects.log?.(
@@ -362,8 +366,8 @@ function becomeCurrent(node: CraqNode, predecessorLast: number): void {
 }
 
 /**
- * Sends the successor an empty update. `asks` is the successor's incarnation if it requested an outline. Such a request
- * is answered only once this node is current.
+ * Sends the successor an empty update. If the successor requested an outline, `asks` is its incarnation. In that case,
+ * nothing is sent until this node's `isCurrent` flag is set.
  */
 function sendHeartbeat(node: CraqNode, asks: number | null = null): void {
   const outline = asks !== null && node.isCurrent ? buildOutline(node, asks) : null;
@@ -382,7 +386,8 @@ function buildOutline({ store }: CraqNode, life: number): Outline {
 }
 
 /**
- * Truncates the log where it diverges from the outline. Committed entries match; later ones match if their epochs do.
+ * Truncates the log where it diverges from the predecessor's outline. Committed entries always match. A later entry
+ * matches if it has the same epoch in both logs.
  */
 function reconcileLog(node: CraqNode, { committed, runs }: Outline): void {
   if (node.isReconciled) return;
@@ -523,8 +528,8 @@ function onVersionReply(node: CraqNode, { epoch, life, number, committed }: Vers
   if (pending === undefined || epoch !== node.epoch || life !== node.incarnation || committed > node.store.last) return;
   node.reads.delete(number);
   node.counts.readsAsked++;
-  // Use the later of the two commit points. If this node's has passed the tail's reply, the older version may already
-  // be discarded.
+  // Use the later of this node's commit point and the one that the tail reported. If this node's is later, the version
+  // at the tail's point may already be discarded.
   answerRead(
     node,
     pending.request,
@@ -586,7 +591,8 @@ function adopt(node: CraqNode, configuration: Configuration): void {
 function startEpoch(node: CraqNode): void {
   node.lease.end();
   node.link = newLink();
-  // The head has no predecessor to match, and as a member of the last active chain it holds all committed entries.
+  // The head starts out reconciled and current. It has no predecessor to match, and as a member of the last active
+  // chain it holds all committed entries.
   node.isReconciled = node.isHead;
   node.isCurrent = node.isHead;
   node.copies.clear();
@@ -619,7 +625,7 @@ const stopFetching = (node: CraqNode): void => {
   node.fetching = null;
 };
 
-/** Starts catching up a member that needs entries its predecessor has compacted. */
+/** Starts to fetch committed state. A member does this when it needs entries that its predecessor has compacted. */
 function startFetch(node: CraqNode, from: NodeId): void {
   if (node.fetching !== null) return;
   sendFetch(node, fetchFrom(node, from));
@@ -662,7 +668,8 @@ function onFetch(node: CraqNode, from: NodeId, { epoch, have, copy }: Fetch): vo
     return node.send(from, { type: 'copy', epoch, from: have + 1, entries, committed });
   }
   const known = node.copies.get(from);
-  // Continue a transfer in progress. Otherwise two overlapping requests could restart each other forever.
+  // Keep using the snapshot of a transfer in progress. Otherwise two overlapping requests could restart each other's
+  // transfer forever.
   const snapshot = known !== undefined && copy !== null ? known : { seq: store.committed, items: store.items() };
   node.copies.set(from, snapshot);
   const offset = snapshot.seq === copy?.seq ? copy.offset : 0;

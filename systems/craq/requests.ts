@@ -27,6 +27,6 @@ export function parseRequest(nodes: readonly NodeId[], body: RequestBody): Parse
     const node = nodes.find((name) => name === body['node']);
     return node === undefined ? malformed(type, 'a node') : { kind: 'change', type, node };
   }
-  // `txn` is not supported, so every operation is a register update.
+  // CRAQ does not support `txn`, so any operation in a session is a register update.
   return checkSupported('craq', body, types) ?? (parseSessionRequest(body) as ParsedRequest | ErrorBody);
 }

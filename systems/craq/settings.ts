@@ -74,9 +74,13 @@ export const options = {
   },
 } as const;
 
-/** To find a bug in the protocol, search for its name. bugs.test.ts shows each one next to the correct behavior. */
+/**
+ * The planted bugs. Search for a bug's name to find it in the protocol. bugs.test.ts shows each bug next to the correct
+ * behavior.
+ */
 export const bugs = {
-  // A later read closer to the tail returns the previous version, or the head fails and the version is lost.
+  // This violates linearizability if a later read closer to the tail returns the previous version, or if the head fails
+  // and the dirty version is lost.
   'serve-dirty': {
     summary: 'A node serves its newest version even if it is dirty, that is, not yet committed by the tail.',
     nemeses: ['partition', 'packets'],
@@ -100,7 +104,8 @@ export const bugs = {
     summary: 'Nodes ignore their lease, so a removed node serves stale reads.',
     nemeses: ['partition', 'pause'],
   },
-  // The tail may have committed those versions. They are lost if all nodes restart before recording the commit.
+  // Versions that look uncommitted to a node may already be committed at the tail. They are lost if all nodes restart
+  // before recording the commit.
   'forget-dirty-on-restart': {
     summary: 'Uncommitted versions are lost on restart.',
     nemeses: ['kill:all', 'kill:majority'],
@@ -119,7 +124,7 @@ export const bugs = {
 
 /** The parsed and validated options of a run. */
 export interface Settings extends SettingsOf<typeof options, typeof bugs> {
-  /** How long the manager waits, on its own clock, until all leases of earlier epochs must have expired. */
+  /** How long the manager must wait, on its own clock, to be sure that all leases of earlier epochs have expired. */
   readonly leaseExpiryWait: Duration;
   /** A node that is silent for more than this many heartbeats is considered failed. */
   readonly maxSilentBeats: number;
@@ -144,8 +149,8 @@ export function serviceOptions(given: SystemOptions): SystemOptions {
 }
 
 /**
- * Extends the lease duration by the clock drift d. In real time, a slow node trusts its lease for lease / (1 - d),
- * while a fast manager waits for only wait / (1 + d). The lease must end first.
+ * Returns the manager's wait: the lease duration plus a margin for the clock drift d. In real time, a slow node trusts
+ * its lease for lease / (1 - d), while a fast manager waits for only wait / (1 + d). The lease must end first.
  */
 const withDriftMargin = (lease: Duration, drift: number): Duration =>
   nanoseconds(Math.ceil((lease * (1 + drift)) / (1 - drift)));

@@ -214,8 +214,8 @@ export class Store {
   }
 
   /**
-   * Compacts the log if it is due. The entries since the previous compaction stay in memory, for nodes that lag
-   * slightly.
+   * Compacts the log if compaction is due. The entries since the previous compaction stay in memory, so that a node
+   * that lags slightly needs no snapshot.
    */
   #compactIfDue(disk: Disk<CraqRecord>): void {
     if (this.#committed - this.#compactedAt < this.#settings.compactEvery) return;

@@ -16,7 +16,10 @@ const maxElections = 30;
 /** The number of consecutive chain repairs that the bound allows for. Each takes a failure timeout and a lease. */
 const maxRepairs = 20;
 
-/** Any majority can reconfigure the chain and includes a node with all committed entries (configuration.ts). */
+/**
+ * Returns the operations that must succeed with a given set of healthy nodes. A majority is enough, because it can
+ * reconfigure the chain and includes a node with all committed entries (configuration.ts).
+ */
 const liveOperations =
   ({ maxSessions }: Settings): Claim['live'] =>
   (healthy: readonly NodeId[], nodes: readonly NodeId[]) => {
@@ -37,7 +40,10 @@ function recoversWithin(
   };
 }
 
-/** Replicas converge later than the service recovers, because a returning node must catch up before it rejoins. */
+/**
+ * Returns the convergence bound. It exceeds the recovery bound, because a returning node must catch up before it
+ * rejoins the chain.
+ */
 const convergenceBound = ({ recoversWithin: within }: Pick<Claim, 'recoversWithin'>): Pick<Claim, 'agreesWithin'> =>
   within === undefined ? {} : { agreesWithin: () => (2 * within) as Duration };
 

@@ -28,7 +28,7 @@ interface Waiter {
 /** The requests for one key. */
 interface Queue {
   readonly key: string;
-  /** The write of the current round, or null if the round reads. */
+  /** The item that the current round writes, or null in a read round. */
   readonly item: Item | null;
   /** The requests that the current round will answer. */
   served: readonly Waiter[];
@@ -60,7 +60,7 @@ export class Coordinator implements LoggedState<LogRecord> {
     this.#table = table;
   }
 
-  /** Finishes the open writes of the previous incarnation. */
+  /** Finishes the writes that were logged before the restart, but not yet stored on all replicas. */
   resume(step: Step): void {
     if (this.#settings.bugs.has('open-write-forgotten')) return;
     for (const [key, item] of this.#openWrites) {
@@ -126,7 +126,10 @@ export class Coordinator implements LoggedState<LogRecord> {
     return this.#openWrites.size + 1;
   }
 
-  /** Starts a round for the oldest request and all others of its type. */
+  /**
+   * Starts a round for the oldest waiting request, together with all other waiting requests of the same type (read or
+   * write).
+   */
   #serveNext(name: string, waiters: readonly Waiter[], step: Step): void {
     const type = waiters[0]?.request.type;
     const served = waiters.filter(({ request }) => request.type === type);
@@ -152,7 +155,7 @@ export class Coordinator implements LoggedState<LogRecord> {
     this.#endRound(name, step);
     this.#queueNames.set(timer, name);
     this.#rounds.set(name, { queue, query, timer, missing: new Set(replicas) });
-    // Reads spread over the replicas. Only a retransmission goes to all of them.
+    // A read goes to one random replica, to spread the load. Only its retransmissions go to all replicas.
     for (const node of item === null ? [this.#context.random.pick(replicas)] : replicas) step.send(node, query);
     step.effects.setTimer(timer, this.#settings.resend);
   }
@@ -170,7 +173,10 @@ export class Coordinator implements LoggedState<LogRecord> {
   }
 }
 
-/** Answers expired requests with a definite error, and returns the rest. `waiters` must not include a logged write. */
+/**
+ * Answers expired requests with a definite error, and returns the rest. `waiters` must not include a logged write,
+ * which may still take effect.
+ */
 function rejectExpired(waiters: readonly Waiter[], { queue, missing }: Round, { now, effects }: Step): Waiter[] {
   const error = errorBody(codes.temporarilyUnavailable, `Key ${queue.key} is waiting for ${[...missing].join(', ')}`);
   for (const { id, deadline } of waiters) if (deadline <= now.monotonic) effects.reply(id, error);

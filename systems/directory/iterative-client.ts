@@ -1,7 +1,7 @@
 /**
  * The client for iterative queries. It looks up the key's entry at the directory and caches it, then reads from one
- * replica or writes to all. After an error it looks the entry up again, unless the write may have taken effect: replicas
- * do not deduplicate.
+ * replica or writes to all. After an error, it looks the entry up again and retries. It does not retry a write that may
+ * have taken effect, because replicas do not deduplicate.
  */
 import { type Duration, type Now, inSeconds } from '../../src/core/time.ts';
 import { Attempts } from '../../src/protocol/attempts.ts';
@@ -82,7 +82,10 @@ export class IterativeClient implements ClientMachine {
     else if (this.#pending.size === 0) this.#end(answer, effects, this.#attempts.nodeOf(attempt));
   }
 
-  /** Waits for the rest of the round, because a write can be retried only if every replica has refused it. */
+  /**
+   * Handles a failed attempt. Waits for the round's other attempts, because a write can be retried only if every
+   * replica has refused it.
+   */
   #onError(error: OperationError, effects: ClientEffects): void {
     this.#error = error;
     if (this.#pending.size > 0) return;

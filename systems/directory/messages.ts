@@ -13,7 +13,7 @@ export interface Entry {
 export interface Item {
   readonly key: string;
   readonly value: Json;
-  /** Assigned by the directory. Iterative writes bypass the directory, and have the version 0. */
+  /** The version number, which the directory assigns. Iterative writes bypass the directory, and have version 0. */
   readonly version: number;
 }
 
@@ -32,7 +32,10 @@ export interface Move {
   }[];
 }
 
-/** `id` matches replies to their round, and is unique across incarnations of the directory. */
+/**
+ * A query from the directory to a replica. `id` matches replies to their round, and is unique across incarnations of
+ * the directory.
+ */
 export type Query =
   | { readonly type: 'fetch'; readonly id: string; readonly epoch: number; readonly key: string }
   | ({ readonly type: 'store'; readonly id: string; readonly epoch: number } & Item);

@@ -135,8 +135,8 @@ class DirectoryNode implements Machine<DirectoryTypes> {
 }
 
 /**
- * All roles share one log, so a crash cannot preserve the effect of a local message while losing the record that caused
- * it.
+ * Combines the logged states of a node's roles. They share one log, so that a crash cannot lose one role's record but
+ * keep another role's record that resulted from it through a local message.
  */
 const combineStates = (roles: readonly LoggedState<LogRecord>[]): LoggedState<LogRecord> => ({
   apply: (record) => {

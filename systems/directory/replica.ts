@@ -1,4 +1,7 @@
-/** The storage of a node. It serves a slot only while the slot is active, and only to callers that know its epoch. */
+/**
+ * The storage of a node. It serves a slot only while the slot is active, and only if the request carries the slot's
+ * current epoch.
+ */
 import type { NodeId } from '../../src/core/ids.ts';
 import type { Json } from '../../src/core/json.ts';
 import { codes } from '../../src/protocol/outcomes.ts';
@@ -30,8 +33,8 @@ export class Replica implements LoggedState<LogRecord> {
   }
 
   /**
-   * Serves a recursive query. A query that cannot be served is ignored, because the directory repeats it after the
-   * move.
+   * Serves a recursive query. If the slot is inactive or has another epoch, the query is ignored, because the directory
+   * repeats it after the slot has moved.
    */
   onQuery(from: NodeId, query: Query, step: Step): void {
     const { id, key, epoch } = query;

@@ -22,7 +22,8 @@ function deriveClaims(given: SystemOptions, nodes: readonly NodeId[], roundTrip 
   const settings = parseSettings(given);
   if (!ordersOperations(settings)) return [];
   const { moveBatch, resend, timeout } = settings;
-  // The interrupted move ends first. Then every slot may have to move again, in three phases per batch.
+  // The number of phases that recovery may take. It first finishes the interrupted move, and may then have to move
+  // every slot again. Each batch of slots takes three phases.
   const phases = 3 * (1 + Math.ceil(slotCount / moveBatch));
   const within = nanoseconds(timeout + phases * (transmissionsPerPhase * resend + roundTrip));
   // A read may wait for a write round before its own round starts.

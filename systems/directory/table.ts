@@ -24,8 +24,8 @@ const replyTypes = { freeze: 'frozen', install: 'installed', release: 'released'
 
 export class Table implements LoggedState<LogRecord> {
   /**
-   * `movedSlots` counts the slots whose first replica a membership change reassigns, even if the next change reverts
-   * that.
+   * `movedSlots` counts the slots that get a new first replica through a membership change. A slot counts even if the
+   * next change reverts the assignment.
    */
   readonly counters = { membershipChanges: 0, movedSlots: 0 };
   readonly #nodes: readonly NodeId[];

@@ -30,7 +30,7 @@ export class Chain {
   readonly #blocks = new Map([[genesis.id, genesis]]);
   /** The longest chain, by height. */
   readonly #main: Block[] = [genesis];
-  /** The height of each write in the longest chain, by ID. */
+  /** For each write in the longest chain, the height of its block, by write ID. */
   readonly #heights = new Map<string, number>();
   /** The values that the longest chain writes to each key, oldest first. */
   readonly #versions = new Map<string, { readonly height: number; readonly value: Json }[]>();
@@ -48,7 +48,10 @@ export class Chain {
     return Math.max(0, this.tip.height - this.#settings.depth + 1);
   }
 
-  /** The last block of the longest chain that has writes. It determines the state. */
+  /**
+   * The last non-empty block in the longest chain. Later blocks have no writes, so this block determines the key-value
+   * state.
+   */
   get lastWritten(): Block {
     return this.#main.findLast(({ writes }) => writes.length > 0) ?? genesis;
   }
@@ -70,7 +73,7 @@ export class Chain {
     return this.#versions.get(key)?.findLast(({ height }) => height <= this.confirmedHeight)?.value;
   }
 
-  /** Returns up to `count` consecutive blocks that end with this one, oldest first. */
+  /** Returns up to `count` consecutive blocks that end with the block `id`, oldest first. */
   ancestry(id: string, count: number): readonly Block[] {
     const blocks: Block[] = [];
     for (let block = this.#blocks.get(id); block !== undefined; block = this.#blocks.get(block.parent)) {
@@ -80,7 +83,10 @@ export class Chain {
     return blocks.toReversed();
   }
 
-  /** The fork choice rule: the longer chain wins, and of two equally long chains the one whose tip has the lower ID. */
+  /**
+   * The fork choice rule: whether this block is a better tip than the current one. The longer chain wins, and a tie
+   * goes to the tip with the lower ID.
+   */
   prefers({ id, height }: Header): boolean {
     return height === this.tip.height ? id < this.tip.id : height > this.tip.height;
   }
@@ -121,7 +127,10 @@ export class Chain {
     }
   }
 
-  /** Abandoned blocks hold the newest versions of their keys, so the blocks can be undone in any order. */
+  /**
+   * Reverts an abandoned block and returns its writes to the mempool. The abandoned blocks hold the newest versions of
+   * their keys, so they can be undone in any order.
+   */
   #undo({ writes }: Block): void {
     for (const write of writes) {
       this.#heights.delete(write.id);

@@ -60,7 +60,7 @@ class LedgerNode implements Machine<LedgerTypes> {
   readonly #settings: Settings;
   readonly #random: Random;
   readonly #chain: Chain;
-  /** The blocks with a missing ancestor, by their own ID and by that of their parent. */
+  /** The orphans: blocks with a missing ancestor. They are indexed both by their own ID and by their parent's ID. */
   readonly #orphans = new Map<string, Block>();
   readonly #orphansByParent = new Map<string, readonly Block[]>();
   /** The requests that wait for confirmation, by the ID of their write. */
@@ -104,7 +104,7 @@ class LedgerNode implements Machine<LedgerTypes> {
     const write = { id: this.#nextId(), key: request.key, value: request.value };
     this.#waiting.set(write.id, id);
     this.#chain.submit(write);
-    // This message is never retransmitted, because this node mines the write too.
+    // The broadcast is never retransmitted. Losing it is harmless, because this node also mines the write itself.
     this.#broadcast({ type: 'submit', write }, effects);
   }
 
@@ -123,7 +123,10 @@ class LedgerNode implements Machine<LedgerTypes> {
 
   // Mining.
 
-  /** The delay is exponential, as with proof of work. It is memoryless, so a new tip need not restart the timer. */
+  /**
+   * Sets the mining timer. As with proof of work, the delay is exponentially distributed. It is therefore memoryless,
+   * and the timer need not restart when the tip changes.
+   */
   #scheduleMining(effects: Out): void {
     if (this.#isMining === this.#chain.hasUnconfirmed) return;
     this.#isMining = !this.#isMining;
@@ -192,8 +195,8 @@ class LedgerNode implements Machine<LedgerTypes> {
     let { id, height } = block;
     for (let orphan = this.#orphans.get(id); orphan !== undefined; orphan = this.#orphans.get(id))
       [id, height] = [orphan.parent, orphan.height - 1];
-    // If the missing block is above our tip, fetch the whole gap. If it is below, each request doubles the search depth
-    // for the fork.
+    // If the missing block is above our tip, fetch the whole gap. If it is below, fetch as many blocks as it lies below
+    // the tip, so that each request doubles how far back we search for the fork.
     const count = Math.min(maxFetchedBlocks, 1 + Math.abs(height - this.#chain.tip.height));
     effects.send(peer, { type: 'fetch', id, count: skipsParents ? 1 : count });
   }

@@ -9,7 +9,8 @@ import { type LedgerTypes, ledgerProtocol, operations } from './protocol.ts';
 import { type Settings, bugs, options, parseSettings } from './settings.ts';
 
 function deriveClaim({ depth, mining, announce }: Settings, roundTrip: Duration): Claim {
-  // Mining time is unbounded, but a single node exceeds this confirmation time with a probability below 1e-17.
+  // The time allowed for confirming a write. Mining time is unbounded, but even a single node takes longer with a
+  // probability below 1e-17.
   const confirmation = (35 + 5 * depth) * mining;
   // Each lost message costs one announcement interval, and finding a fork takes several round trips.
   const within = nanoseconds(confirmation + 20 * (announce + roundTrip));
@@ -19,7 +20,7 @@ function deriveClaim({ depth, mining, announce }: Settings, roundTrip: Duration)
     assumes: {},
     keepsKeys: true,
     recoversWithin: within,
-    // An isolated node confirms most writes within twice the mean time.
+    // Twice the mean confirmation time of an isolated node, which is enough for most of its writes.
     operationTime: nanoseconds(2 * depth * mining),
     convergesWithin: () => within,
     live: (healthy) => (healthy.length > 0 ? operations : []),
@@ -27,8 +28,8 @@ function deriveClaim({ depth, mining, announce }: Settings, roundTrip: Duration)
 }
 
 /**
- * Checks that all nodes have the same confirmed writes. Equal values are not enough: all nodes may lack an abandoned
- * write until it is mined again.
+ * Checks that all nodes have the same confirmed writes. Comparing values is not enough, because a write from an
+ * abandoned block may be missing on all nodes until it is mined again.
  */
 function atRest(inspections: ReadonlyMap<NodeId, Inspection>): Unsettled | null {
   const mining = [...inspections].flatMap(([node, { hasUnconfirmed }]) => (hasUnconfirmed === true ? [node] : []));

@@ -11,8 +11,8 @@ import type { Accept, Chosen, Fetch, Snapshot, SnapshotChunk, Value } from './me
 import type { PaxosNode } from './node.ts';
 
 /**
- * Applies the slots that the leader reports as chosen. The node's own copy is known to be the chosen value only if it
- * has the leader's ballot; a copy from an earlier ballot may have lost.
+ * Applies the slots that the leader reports as chosen. The value that this node accepted for a slot is known to be the
+ * chosen one only if it has the leader's ballot. A value from an earlier ballot may not have been chosen.
  */
 export function learn(node: PaxosNode, leader: NodeId, { ballot, chosen }: Accept): void {
   while (node.applied < chosen) {
@@ -41,7 +41,10 @@ export function apply(node: PaxosNode, value: Value): void {
   saveSnapshot(node, takeSnapshot(node));
 }
 
-/** Gives up on the requests received until `until`. The error is indefinite, because their values may still be chosen. */
+/**
+ * Fails the pending requests that arrived up to the time `until`. The error is indefinite, because their values may
+ * still be chosen.
+ */
 export function abandonRequests(node: PaxosNode, reason: string, until: number = Infinity): void {
   for (const [id, { request, receivedAt }] of node.pending) {
     if (receivedAt > until) return;
@@ -70,7 +73,10 @@ function saveSnapshot(node: PaxosNode, snapshot: Snapshot): void {
 // Each useful reply triggers the next fetch. After a loss, the next accept or prepare restarts the exchange. A leader
 // ignores replies: its followers apply their copies of its proposals, so it may report only those as chosen.
 
-/** Fetches from `peer`, or from the source of the snapshot in progress while that source responds. */
+/**
+ * Fetches missing slots from `peer`. During a snapshot download, keeps fetching from the snapshot's source instead, as
+ * long as that source responds.
+ */
 function fetch(node: PaxosNode, peer: NodeId): void {
   const { download } = node;
   const slot = node.applied + 1;
@@ -105,7 +111,8 @@ export function onFetch(node: PaxosNode, from: NodeId, { slot, resume }: Fetch):
 
 export function onChosen(node: PaxosNode, from: NodeId, { slot, values, applied }: Chosen): void {
   const known = node.applied + 1 - slot;
-  // After a restart, a late reply may start beyond the next slot.
+  // `known` is negative if the reply starts beyond the next slot to apply. That can happen when a late reply arrives
+  // after a restart.
   if (node.role.kind === 'leader' || known < 0 || known >= values.length) return;
   for (const value of values.slice(known)) apply(node, value);
   node.download = null;
@@ -128,8 +135,8 @@ export function onSnapshot(node: PaxosNode, from: NodeId, chunk: SnapshotChunk):
   node.download = null;
   node.machine.restore(reception.items);
   saveSnapshot(node, { slot, items: reception.items });
-  // The snapshot may include the effects of pending requests. A second copy in the log could then wrongly yield a
-  // definite error.
+  // Abandon the pending requests, because the snapshot may already include their effects. If such a request appeared in
+  // the log again, its second execution could wrongly return a definite error.
   abandonRequests(node, `${node.context.self} installed a snapshot`);
   fetch(node, from);
 }

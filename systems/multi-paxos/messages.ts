@@ -9,7 +9,10 @@ import type { Chunk } from '../shared/state-transfer.ts';
  */
 export type Ballot = number;
 
-/** A client's request as the value of a slot. The unique `id` lets the node that received the request answer it. */
+/**
+ * A client's request as the value of a slot. By its unique `id`, the node that received the request recognizes the
+ * value and answers the client.
+ */
 export interface RequestValue {
   readonly id: string;
   readonly command: Command | { readonly kind: 'read'; readonly key: string };
@@ -37,7 +40,7 @@ export interface Prepare {
   readonly slot: number;
 }
 
-/** Phase 1b: the acceptor's latest proposal for each prepared slot in which it has accepted one. */
+/** Phase 1b. Reports the acceptor's latest accepted proposal, if any, for each slot that the prepare covers. */
 export interface PromiseReply {
   readonly type: 'promise';
   readonly ballot: Ballot;

@@ -31,7 +31,7 @@ export interface Leader {
   readonly ballot: Ballot;
   /** The proposals for the slots after the last applied one, without gaps. */
   readonly proposals: { readonly value: Value; readonly acceptors: Set<NodeId> }[];
-  /** The last slot that was proposed before the previous heartbeat. Later slots are not yet retransmitted. */
+  /** The last slot that was proposed before the previous heartbeat. Later slots are too recent to be retransmitted. */
   retransmitUpTo: number;
   /** When each acceptor last replied. */
   readonly heardAt: Map<NodeId, Instant>;
@@ -88,8 +88,8 @@ export class PaxosNode {
   readonly settings: Settings;
   readonly majority: number;
   /**
-   * Counts the ballots that this node started, those of them that completed phase 1, and the slots chosen under its
-   * leadership.
+   * `ballots` counts the ballots that this node started, and `prepared` the ones that completed phase 1. `chosen`
+   * counts the slots chosen under this node's leadership.
    */
   readonly counters: { ballots: number; prepared: number; chosen: number } = { ballots: 0, prepared: 0, chosen: 0 };
   /** Messages to this node itself. They are handled before the step ends. */
@@ -109,7 +109,10 @@ export class PaxosNode {
 
   // Acceptor
   readonly storage: Storage = new Storage();
-  /** The sender of the latest accept, unless a higher ballot was promised since. */
+  /**
+   * The current leader, which is the sender of the latest accept. Reset to null when this node promises a higher
+   * ballot.
+   */
   leader: { readonly id: NodeId; readonly ballot: Ballot; readonly heardAt: Instant } | null = null;
 
   // Learner

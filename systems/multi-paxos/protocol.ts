@@ -155,10 +155,11 @@ function onPrepare(node: PaxosNode, from: NodeId, { ballot, slot }: Prepare): vo
   const { storage, settings } = node;
   node.highestSeen = Math.max(node.highestSeen, ballot);
   if (ballot < storage.promised) return node.send(from, { type: 'rejected', promised: storage.promised });
-  // Ignore other candidates while the leader is active, so that a node that cannot hear the leader does not replace it.
-  // This is safe: an acceptor may ignore any request.
+  // Ignore other candidates while the leader is active. Otherwise a single node that cannot hear the leader could
+  // depose it. This is safe, because an acceptor may ignore any request.
   if (settings.proposer === 'leader' && (node.activeLeader ?? from) !== from) return;
-  // The proposals of compacted slots cannot be reported, so the candidate must first learn their values.
+  // This node cannot report proposals for slots that it has compacted. Instead of promising, help the candidate learn
+  // their chosen values first.
   if (slot <= storage.snapshot.slot && !settings.bugs.has('compacted-slot-looks-empty'))
     return onFetch(node, from, { type: 'fetch', slot });
   const accepted = [...storage.accepted.values()].filter((proposal) => proposal.slot >= slot);
@@ -207,8 +208,8 @@ function becomeLeader(node: PaxosNode, { ballot, promises }: Candidate): void {
 }
 
 /**
- * If a value was chosen for the slot, it is the one reported with the highest ballot (paper, 2.2, P2c). If none was
- * reported, the slot is a gap, which a no-op fills (paper, 3).
+ * Selects the value to propose for a slot: the reported value with the highest ballot. If a value has been chosen, it
+ * is that one (paper, 2.2, P2c). If no value was reported, the slot is a gap and gets a no-op (paper, 3).
  */
 function selectValue({ settings }: PaxosNode, reported: readonly Proposal[]): Value {
   const [first] = settings.bugs.has('first-reported-value')
@@ -231,7 +232,10 @@ function proposePending(node: PaxosNode, leader: Leader): void {
   if (leader.proposals.length > start) sendAccepts(node, leader, start, leader.proposals.length);
 }
 
-/** Assigns the next free slots to the requests that this ballot has not proposed. The paper calls the window α. */
+/**
+ * Assigns the next free slots to the requests not yet proposed in this ballot. The `window` option, α in the paper,
+ * limits the number of proposals in flight.
+ */
 function addPending(node: PaxosNode, { ballot, proposals }: Leader): void {
   for (const pending of node.pending.values()) {
     if (proposals.length >= node.settings.window) return;
@@ -324,7 +328,7 @@ function endBallot(node: PaxosNode, { ballot }: Candidate | Leader, reason: stri
   else startBallotIfNeeded(node);
 }
 
-/** With proposer=any, a node competes for as long as it has requests to answer. */
+/** With proposer=any, a node keeps starting ballots for as long as it has unanswered requests. */
 function startBallotIfNeeded(node: PaxosNode): void {
   abandonExpiredRequests(node);
   if (node.role.kind !== 'follower' || node.pending.size === 0) return;
@@ -337,7 +341,10 @@ function abandonExpiredRequests(node: PaxosNode): void {
   abandonRequests(node, `${node.context.self} timed out`, node.now - node.settings.electionMax);
 }
 
-/** Accepts do not reset the timer, so it may fire early and must then be set again. */
+/**
+ * Handles the election timer. Accepts postpone the election without resetting the timer, so it may fire early and must
+ * then be set again.
+ */
 function onElectionTimer(node: PaxosNode): void {
   if (node.role.kind === 'leader') return;
   const left = node.leader === null ? 0 : node.leader.heardAt + node.electionTimeout - node.now;
@@ -352,8 +359,8 @@ function onHeartbeatTimer(node: PaxosNode): void {
   node.effects.setTimer('heartbeat', node.settings.heartbeat);
   abandonExpiredRequests(node);
   if (role.kind === 'candidate') return sendPrepare(node, role);
-  // Step down without replies from a majority. A leader that can send but not receive would otherwise keep its
-  // followers from electing a new one.
+  // Step down if no majority has replied recently. A leader that can send but not receive would otherwise keep its
+  // followers from electing a new leader.
   const peers = [...role.heardAt].filter(([id, at]) => id !== node.context.self && node.isRecent(at));
   if (peers.length + 1 < node.majority) return endBallot(node, role, 'lost contact with the majority');
   sendAccepts(node, role, 0, Math.max(0, role.retransmitUpTo - node.applied));

@@ -8,7 +8,7 @@ import type { PaxosTypes } from './messages.ts';
 import { paxosProtocol } from './protocol.ts';
 import { type Settings, bugs, options, parseSettings } from './settings.ts';
 
-/** The minimum range of election timeouts that makes duels rare. */
+/** The minimum spread of election timeouts at which competing proposers rarely preempt each other. */
 const minTimeoutSpread = milliseconds(4);
 
 /** The number of consecutive failed ballots that the recovery bound allows for. */
@@ -18,8 +18,9 @@ const maxBallots = 30;
 const minWindow = 16;
 
 /**
- * Returns the recovery bounds. None is claimed if proposers can keep preempting each other: with proposer=any, if a slow
- * heartbeat can start a ballot, or if all nodes time out together.
+ * Returns the recovery bounds. No bound is claimed if proposers can keep preempting each other. That can happen in
+ * three cases: with proposer=any, when a delayed heartbeat can trigger a new ballot, and when all nodes time out
+ * together.
  */
 function recoveryBounds(settings: Settings, roundTrip: Duration): Pick<Claim, 'recoversWithin' | 'agreesWithin'> {
   const { proposer, heartbeat, electionMin, electionMax, maxSessions, snapshotChunk, snapshotEvery, maxBatch } =
@@ -28,7 +29,8 @@ function recoveryBounds(settings: Settings, roundTrip: Duration): Pick<Claim, 'r
     return {};
   if (settings.window < minWindow) return {};
   const election = maxBallots * electionMax;
-  // A learner may need an old snapshot, a new one and the log after it, at one round trip per message.
+  // The number of round trips for a learner to catch up. It may need an old snapshot, a new snapshot and the log after
+  // that, at one round trip per message.
   const fetches = (keys: number): number =>
     2 * Math.ceil((keys + maxSessions) / snapshotChunk) + Math.ceil(snapshotEvery / maxBatch);
   return {

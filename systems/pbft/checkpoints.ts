@@ -55,8 +55,8 @@ export function onStable(replica: Replica, from: NodeId, checkpoint: Certified<C
 }
 
 /**
- * Whether the checkpoint is new and valid, and this replica lacks its state. If the replica already has that state, the
- * checkpoint is made stable instead.
+ * Whether a state transfer is needed: the checkpoint is new and valid, and this replica lacks its state. If the replica
+ * already has that state, this function makes the checkpoint stable and returns false.
  */
 function needsTransfer(replica: Replica, from: NodeId, { type, checkpoint }: MessageOf<'stable' | 'state'>): boolean {
   if (checkpoint.sequence <= replica.lowWatermark) return false;
@@ -69,7 +69,10 @@ function needsTransfer(replica: Replica, from: NodeId, { type, checkpoint }: Mes
   return own === undefined;
 }
 
-/** Sends the requested chunk, or the first chunk of the checkpoint that has replaced the requested one. */
+/**
+ * Sends the requested chunk. If a newer checkpoint has replaced the requested one, sends the newer checkpoint's first
+ * chunk instead.
+ */
 export function onFetch(replica: Replica, from: NodeId, { sequence, offset }: MessageOf<'fetch'>): void {
   const { checkpoint, items } = replica.log.stable;
   const chunk = chunkAt(items, sequence === checkpoint.sequence ? offset : 0, replica.settings.snapshotChunk);

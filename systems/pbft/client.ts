@@ -1,7 +1,7 @@
 /**
  * The client (4.1). It signs each request, sends it to all replicas, and accepts a result once f + 1 of them agree,
- * since at least one of those is correct. Errors need the same agreement, or one replica could report an executed write
- * as failed.
+ * since at least one of those is correct. An error also needs f + 1 matching replies, or one Byzantine replica could
+ * report an executed write as failed.
  */
 import type { NodeId } from '../../src/core/ids.ts';
 import { type Now, inSeconds } from '../../src/core/time.ts';
@@ -50,8 +50,8 @@ export class PbftClient implements ClientMachine {
 
   #start(now: Now, call: Call, effects: ClientEffects): void {
     const { process, operationTimeout } = this.#context;
-    // Derive the timestamp from the clock. A counter is not enough, because `withObjects` runs two clients in turn
-    // under one process number.
+    // Derive the timestamp from the clock. A counter could repeat a timestamp, because `withObjects` runs two clients
+    // in turn under one process number.
     this.#timestamp = Math.max(this.#timestamp + 1, Math.floor(now.monotonic));
     const request = this.#signer.request({ client: process, timestamp: this.#timestamp, operation: requestOf(call) });
     this.#attempts.beginOperation();

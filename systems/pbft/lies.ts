@@ -1,7 +1,7 @@
 /**
- * A Byzantine replica that runs the correct protocol but alters or withholds some of its output. Only this behavior
- * tests message validation, because Twins send only messages that a correct replica could send. The replica signs only
- * with its own name.
+ * A Byzantine replica that runs the correct protocol but alters or withholds some of its output. It is needed to test
+ * message validation, because the Twins behavior (twins.ts) sends only messages that a correct replica could send. The
+ * replica signs only with its own name.
  */
 import type { NodeId } from '../../src/core/ids.ts';
 import type { Inspection } from '../../src/core/inspection.ts';
@@ -17,7 +17,10 @@ import { CorrectNode } from './protocol.ts';
 import { decodeRequest } from './requests.ts';
 import { Signer, digestOf } from './signatures.ts';
 
-/** Clients whose number is a multiple of this get forged replies, the same ones from every lying replica. */
+/**
+ * A client gets forged replies if its number is a multiple of this stride. All lying replicas send it the same forged
+ * replies.
+ */
 const deceivedClientStride = 5;
 
 /** Rare messages are altered more often, so that short runs cover them too. */
@@ -29,9 +32,9 @@ const forgeReply = ({ type, key }: RequestBody): ResponseBody =>
   type === 'read' && typeof key === 'string' ? readResponse(key, undefined) : errorBody(codes.abort, 'Aborted');
 
 interface Lie {
-  /** Null if the message is withheld. */
+  /** The message to send instead of the original, or null to withhold it. */
   readonly replacement: PbftMessage | null;
-  /** The other recipients get the original. */
+  /** The replicas that are lied to. All other recipients get the original message. */
   readonly recipients: readonly NodeId[];
 }
 
@@ -42,7 +45,10 @@ export class LyingNode implements Machine<PbftTypes> {
   readonly #effects: Effects<PbftTypes>;
   readonly #node: CorrectNode;
   readonly #counters = { withheld: 0, altered: 0, contradicted: 0 };
-  /** The latest message and its lie, cached so that the same lie applies to a whole broadcast. */
+  /**
+   * The latest outgoing message and the lie chosen for it. It is cached so that all copies of a broadcast use the same
+   * lie.
+   */
   #latest: { readonly message: PbftMessage; readonly lie: Lie | null } | null = null;
   /** The key of the latest request, which forged writes target. */
   #key: Json = '';
@@ -98,7 +104,7 @@ export class LyingNode implements Machine<PbftTypes> {
     };
   }
 
-  /** Returns null for a message that only asks for data. */
+  /** Returns a falsified version of the message, or null if the message only asks for data. */
   #alter(message: PbftMessage): PbftMessage | null {
     const signer = this.#signer;
     switch (message.type) {
@@ -148,7 +154,7 @@ export class LyingNode implements Machine<PbftTypes> {
     return { ...certificate, batch, digest: digestOf(batch) };
   }
 
-  /** Empties the prepared batches, and appends a forged one. */
+  /** Forges a new-view message: replaces its prepared batches with empty ones, and appends a forged batch. */
   #forgeNewView(message: NewView): PbftMessage {
     const { view, base } = message;
     const batches = [...message.proposals.map(() => []), this.#forgeBatch(base + message.proposals.length + 1)];

@@ -7,7 +7,10 @@ import type { Chunk } from '../shared/state-transfer.ts';
 
 export type Signed<T> = T & { readonly signature: number };
 
-/** A statement with the signatures of a quorum, by replica. It convinces any replica, regardless of who relays it. */
+/**
+ * A certificate: a statement with the signatures of a quorum, keyed by replica. Any replica can verify it, regardless
+ * of who relays it.
+ */
 export type Certified<T> = T & { readonly signatures: { readonly [replica: string]: number } };
 
 export interface Request {
@@ -19,7 +22,7 @@ export interface Request {
 
 export type Phase = 'prepare' | 'commit';
 
-/** The statement that the batch with this digest has this sequence number in this view. */
+/** A vote, which states that the batch with `digest` is assigned to `sequence` in `view`. */
 export interface Vote {
   readonly view: number;
   readonly sequence: number;
@@ -31,7 +34,7 @@ export interface Proposal extends Vote {
   readonly batch: readonly Signed<Request>[];
 }
 
-/** Describes the state after executing `sequence`, which consists of `size` items. */
+/** Describes the state after executing the batches up to `sequence`. The state consists of `size` items. */
 export interface Checkpoint {
   readonly sequence: number;
   readonly digest: number;
@@ -75,7 +78,7 @@ export interface Status {
 
 export type PbftMessage =
   | { readonly type: 'forward'; readonly requests: readonly Signed<Request>[] }
-  /** The signature is the primary's prepare vote. */
+  /** The pre-prepare's signature also serves as the primary's prepare vote. */
   | ({ readonly type: 'pre-prepare' } & Signed<Proposal>)
   | { readonly type: Phase; readonly votes: readonly Signed<Vote>[] }
   | { readonly type: 'committed'; readonly certificates: readonly Certified<Proposal>[] }

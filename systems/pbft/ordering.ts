@@ -74,8 +74,8 @@ export function onCommitted(replica: Replica, from: NodeId, certificates: readon
 }
 
 /**
- * Advances a slot through as many phases as its messages allow. A replica that has left a view still learns of that
- * view's commits.
+ * Advances a slot through as many phases as its messages allow. A replica that has left a view no longer votes in it,
+ * but can still learn that a batch committed there.
  */
 function advance(replica: Replica, slot: Slot): void {
   const proposal = replica.isActive ? accept(replica, slot) : null;
@@ -86,7 +86,10 @@ function advance(replica: Replica, slot: Slot): void {
   if (certificate !== null) replica.persist({ kind: 'committed', certificate });
 }
 
-/** Returns the only pre-prepare that this replica supports for the slot in the current view, if there is one yet. */
+/**
+ * Returns the pre-prepare that this replica accepts for the slot in the current view, or null if there is none yet. It
+ * accepts at most one per slot and view.
+ */
 function accept(replica: Replica, { sequence, accepted, received }: Slot): Signed<Proposal> | null {
   const { view, newView } = replica.log;
   if (accepted?.view === view) return accepted;
@@ -97,7 +100,7 @@ function accept(replica: Replica, { sequence, accepted, received }: Slot): Signe
 }
 
 function prepare(replica: Replica, slot: Slot, proposal: Signed<Proposal>): void {
-  // The pre-prepare counts as the primary's prepare, so the primary casts no other.
+  // The pre-prepare counts as the primary's prepare vote, so the primary sends no separate prepare.
   slot.votes.prepare.set(replica.primaryOf(proposal.view), proposal);
   voteOnce(replica, slot, 'prepare', proposal);
   if (slot.prepared?.view !== proposal.view) {
@@ -125,7 +128,10 @@ function certify(replica: Replica, slot: Slot, phase: Phase, proposal: Proposal 
   return signatures === null ? null : { view, sequence, digest, batch, signatures };
 }
 
-/** Advances all slots, including those of the new-view message that were above the high watermark until now. */
+/**
+ * Advances all slots. First creates the slots for any proposals of the new-view message that used to be above the high
+ * watermark.
+ */
 export function rescan(replica: Replica): void {
   const { log } = replica;
   replica.mustRescan = false;

@@ -35,14 +35,14 @@ export interface Slot {
   committed: Certified<Proposal> | null;
   /** The last valid pre-prepare that has arrived, of any view. Not durable. */
   received: Signed<Proposal> | null;
-  /** Each replica's vote in its highest view. Not durable. */
+  /** For each phase, the vote with the highest view from each replica. Not durable. */
   readonly votes: Record<Phase, Map<NodeId, Signed<Vote>>>;
 }
 
-/** A client's latest request, which has not been executed. */
+/** A client's latest request, while it waits to be executed. */
 interface PendingRequest {
   request: Signed<Request>;
-  /** Null if the request was only forwarded by another replica. */
+  /** The client request to reply to, or null if the request has reached this replica only through another replica. */
   replyTo: RequestId | null;
   /** Whether the client was already waiting when the status timer last fired. */
   isOverdue: boolean;
@@ -94,7 +94,10 @@ class Log implements LoggedState<PbftRecord> {
     return records;
   }
 
-  /** An upper bound on the number of checkpoint records. It is exact once every slot has committed. */
+  /**
+   * Returns an upper bound on the number of records that `checkpoint` would return. It is exact once every slot has
+   * committed.
+   */
   size(): number {
     return 2 + 3 * this.slots.size;
   }
@@ -142,7 +145,10 @@ export class Replica {
   readonly viewChanges: Map<NodeId, Signed<ViewChange>> = new Map();
   /** The number of view changes since a view last made progress. */
   failedViews = 0;
-  /** The event that the view timer is waiting for, or null if the timer is stopped. */
+  /**
+   * What the view timer is waiting for: the execution of a request, or a new-view message. Null if the timer is
+   * stopped.
+   */
   awaited: PendingRequest | 'new-view' | null = null;
 
   readonly #disk: CompactingLog<PbftRecord>;
@@ -196,7 +202,7 @@ export class Replica {
     return digest === digestOf(batch) && this.#hasQuorum(statements.vote(phase, certificate), certificate);
   }
 
-  /** The initial state needs no signatures. */
+  /** Whether the checkpoint has a valid certificate. The checkpoint of the initial state needs no signatures. */
   isValidCheckpoint(checkpoint: Certified<Checkpoint>): boolean {
     return checkpoint.sequence === 0 || this.#hasQuorum(statements.checkpoint(checkpoint), checkpoint);
   }

@@ -37,7 +37,8 @@ function enqueue(replica: Replica, request: Signed<Request>, replyTo: RequestId 
   if (known === undefined) {
     if (replica.pending.size < maxPending) replica.pending.set(request.client, { request, replyTo, isOverdue: false });
   } else if (request.timestamp > known.request.timestamp) {
-    // Reuse the entry, so that the view timer does not restart when a client abandons a request.
+    // The client has abandoned its previous request for a newer one. Update the entry in place, so that the view timer
+    // does not restart.
     known.request = request;
     known.replyTo = replyTo;
   } else if (request.timestamp === known.request.timestamp) known.replyTo = replyTo ?? known.replyTo;

@@ -1,12 +1,16 @@
-/** Recovery from lost messages. Replicas report their progress in status messages, and their peers resend the rest. */
+/**
+ * Recovery from lost messages. Replicas report their progress in status messages, and their peers resend any messages
+ * that they lack.
+ */
 import type { NodeId } from '../../src/core/ids.ts';
 import type { Status } from './messages.ts';
 import { maxBatch } from './ordering.ts';
 import type { Replica, Slot } from './replica.ts';
 
 /**
- * A replica with overdue requests asks all peers for missing messages, and forwards the requests to the primary. Otherwise
- * it asks one peer per `round`, which keeps idle traffic linear.
+ * Sends status messages, which ask for missing messages. A replica with overdue requests asks all peers, and forwards
+ * the requests to the primary. Any other replica asks one peer per `round`, which keeps idle traffic linear in the
+ * number of replicas.
  */
 export function onStatusTimer(replica: Replica, round: number): void {
   const { peers, pending, log, effects } = replica;

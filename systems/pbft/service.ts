@@ -11,7 +11,10 @@ export const operations: readonly string[] = ['read', 'write', 'cas', 'txn'];
 
 export class Service {
   readonly #values = new Map<string, Json>();
-  /** No client is evicted, since a primary could then replay its requests. */
+  /**
+   * The last reply to each client. Entries are never evicted, because a Byzantine primary could then replay the evicted
+   * client's requests.
+   */
   readonly #replies = new SessionTable(Infinity);
 
   peek(key: string): Json {
@@ -23,7 +26,7 @@ export class Service {
     return timestamp <= (this.#replies.get(client)?.sequence ?? 0);
   }
 
-  /** Returns the reply to the request if it is the last executed one of its client, and otherwise null. */
+  /** Returns the cached reply if this is the client's most recently executed request, and otherwise null. */
   cachedReply({ client, timestamp }: Request): ResponseBody | null {
     const last = this.#replies.get(client);
     return last?.sequence === timestamp ? last.response : null;

@@ -30,8 +30,8 @@ const protocol: Protocol<PbftTypes> = {
 };
 
 /**
- * Returns the recovery bounds. None is claimed if a correct primary can time out: a request may wait for the three phases
- * of the previous batch, and then needs three of its own.
+ * Returns the recovery bounds. No bound is claimed if `viewTimeout` is short enough for a correct primary to time out.
+ * A request may have to wait for the three phases of the previous batch, and then needs three phases of its own.
  */
 function recoveryBounds(
   { viewTimeout, snapshotChunk }: Settings,
@@ -39,7 +39,8 @@ function recoveryBounds(
   roundTrip: Duration,
 ): Pick<Claim, 'recoversWithin' | 'agreesWithin'> {
   if (viewTimeout < 3 * roundTrip || snapshotChunk < minSnapshotChunk) return {};
-  // Allows for one failed view per replica. Each such view times out twice: once before it starts and once after.
+  // Allow for one failed view per replica. A failed view can cost two timeouts: one while waiting for it to start, and
+  // one after it has started.
   const recovery = nodeCount * 2 * maxBackoff * viewTimeout;
   return {
     recoversWithin: nanoseconds(recovery),
@@ -65,8 +66,8 @@ function claims(given: SystemOptions, nodes: readonly NodeId[], roundTrip = slow
 }
 
 /**
- * Checks that the active correct replicas share a view. The primary may be Byzantine, and up to f replicas may wait
- * indefinitely for a view change that the others do not need.
+ * Checks that all active, correct replicas are in the same view. A Byzantine primary is acceptable. So are up to f
+ * replicas that wait indefinitely for a view change that the other replicas do not need.
  */
 function atRest(inspections: ReadonlyMap<NodeId, Inspection>, given: SystemOptions): Unsettled | null {
   const views = [...inspections.values()].filter(({ active }) => active === true).map(({ term }) => term);

@@ -23,10 +23,10 @@ interface Twin {
   readonly effects: Effects<PbftTypes>;
 }
 
-/** The duration of one assignment, in view timeouts. */
+/** The length of an epoch, in view timeouts. Peers and clients are reassigned to the two copies in each epoch. */
 const timeoutsPerEpoch = 3;
 
-/** The number of recent sequence numbers for which contradictions are detected. */
+/** The number of recent sequence numbers whose votes are remembered, in order to detect contradictory votes. */
 const maxRememberedVotes = 256;
 
 export class TwinsNode implements Machine<PbftTypes> {
@@ -35,7 +35,7 @@ export class TwinsNode implements Machine<PbftTypes> {
   readonly #epochLength: number;
   readonly #twins: Record<TwinName, Twin>;
   readonly #counters = { withheld: 0, altered: 0, contradicted: 0 };
-  /** The first vote that was sent for each recent sequence number, in its latest view. */
+  /** For each recent sequence number, the first vote that either copy sent for it in the latest view. */
   readonly #sent = new Map<number, { readonly vote: Vote; isContradicted: boolean }>();
   #epoch: number | null = null;
   #peersOfA: readonly NodeId[] = [];
@@ -57,7 +57,7 @@ export class TwinsNode implements Machine<PbftTypes> {
     twin.node.step(now, input.kind === 'scoped' ? (input.input as Input<PbftTypes>) : input, twin.effects);
   }
 
-  /** Reports the role of the copy that is the primary, if any, and the sums of the counters. */
+  /** Reports this node as the primary if either copy is the primary, and sums the counters of both copies. */
   inspect(): Inspection {
     const [a, b] = [this.#twins['twin-a'].node.inspect(), this.#twins['twin-b'].node.inspect()];
     const counters: Record<string, number> = { ...this.#counters };

@@ -12,8 +12,9 @@ import { maxBackoff, maxFaulty } from './settings.ts';
 import { digestOf, isSignedBy, statements } from './signatures.ts';
 
 /**
- * Runs the view timer for the oldest request, so that a primary cannot starve one client. During a view change, the timer
- * starts only once a quorum has joined, so that an isolated replica does not run through ever higher views.
+ * Starts or stops the view timer. The timer tracks the oldest pending request, so that a primary cannot starve one
+ * client. During a view change, it starts only once a quorum has joined, so that an isolated replica does not keep
+ * moving to higher views.
  */
 export function updateViewTimer(replica: Replica): void {
   const awaited = findAwaited(replica);
@@ -63,7 +64,8 @@ export function onViewChange(replica: Replica, from: NodeId, message: Signed<Vie
   if (hasReached(replica, message.view) || message.view <= (viewChanges.get(from)?.view ?? 0)) return;
   if (message.replica !== from || !isValidViewChange(replica, message)) return replica.reject(from, message.type);
   viewChanges.set(from, message);
-  // Among f + 1 replicas, at least one is correct, so Byzantine replicas alone cannot force a view change.
+  // Join a view change once f + 1 replicas have asked for a later view. At least one of them is correct, so Byzantine
+  // replicas alone cannot force a view change.
   const views = Array.from(viewChanges.values(), ({ view }) => view).toSorted((a, b) => b - a);
   const supported = views[maxFaulty(nodes.length)] ?? 0;
   if (supported > log.view) startViewChange(replica, supported, `f + 1 replicas have left view ${log.view}`);
@@ -88,7 +90,10 @@ function isValidViewChange(replica: Replica, message: Signed<ViewChange>): boole
   );
 }
 
-/** Selects the batch of the highest view for each sequence number after the latest checkpoint. Gaps get empty batches. */
+/**
+ * For each sequence number after the latest checkpoint, selects the batch that was prepared in the highest view. Gaps
+ * get empty batches.
+ */
 function selectBatches(viewChanges: readonly ViewChange[]): { base: number; batches: Proposal['batch'][] } {
   const base = Math.max(...viewChanges.map(({ checkpoint }) => checkpoint.sequence));
   const latest = new Map<number, Proposal>();

@@ -9,11 +9,17 @@ import type { Chunk } from '../shared/state-transfer.ts';
 export type View = {
   readonly number: number;
   readonly primary: NodeId;
-  /** The nodes that count toward the write quorum, including the primary. The other nodes follow without counting. */
+  /**
+   * The nodes that count toward the write quorum, including the primary. Other nodes also replicate the log, but do not
+   * count.
+   */
   readonly members: readonly NodeId[];
 };
 
-/** The value in the view service. One cas covers both views, so a superseded view cannot become active. */
+/**
+ * The value stored in the view service. `latest` and `active` are updated by a single cas, so a superseded view cannot
+ * become active.
+ */
 export type ViewRecord = {
   readonly latest: View;
   /** The last view that was allowed to commit, or null if there has been none. */
@@ -23,10 +29,13 @@ export type ViewRecord = {
 export type Entry =
   | { readonly kind: 'open-session'; readonly session: number }
   | Extract<Command, { readonly kind: 'operation' }>
-  /** With `replicate=state`: the values and the session after the primary has executed a command. */
+  /**
+   * Used with `replicate=state`: the key values and the client session that result from executing a command on the
+   * primary.
+   */
   | { readonly kind: 'state'; readonly items: readonly SnapshotItem[] };
 
-/** A whole replica: the state after entry `commit`, followed by the later entries. */
+/** A full copy of a replica: its state after entry `commit`, followed by the later log entries. */
 export interface Snapshot {
   readonly commit: number;
   readonly items: readonly (SnapshotItem | Entry)[];
@@ -43,7 +52,7 @@ export type Append = {
   readonly view: number;
   /** Numbers the primary's messages within the view. */
   readonly sequence: number;
-  /** The index that precedes `entries`. */
+  /** The index of the entry just before `entries`. */
   readonly previous: number;
   readonly entries: readonly Entry[];
   readonly commit: number;
@@ -57,7 +66,7 @@ export type Ack = {
   readonly view: number;
   /** The sequence number of the request, or 0 in a rejection. */
   readonly sequence: number;
-  /** The view whose log the node holds. */
+  /** The view whose primary supplied the sender's log. */
   readonly installed: number;
   readonly length: number;
 };
@@ -79,7 +88,10 @@ export type Status = {
   readonly primary?: { readonly phase: Phase; readonly reachable: readonly NodeId[] };
 };
 
-/** The steps of a new primary, in order. `installed` waits for the view to be activated. */
+/**
+ * The phases that a new primary goes through, in order. In the phase `installed`, it waits for the view to be
+ * activated.
+ */
 export type Phase = 'fencing' | 'fetching' | 'installing' | 'installed' | 'active';
 
 export type Message =

@@ -31,23 +31,29 @@ export interface PendingWrite {
 /** The volatile state of a primary. A restarted primary needs a new view. */
 export interface Leadership {
   readonly view: View;
-  /** The nodes whose logs may hold committed entries, and how many of them must be fenced. */
+  /**
+   * The nodes whose logs may hold committed entries, and how many of them must be fenced, that is, promise to reject
+   * earlier views.
+   */
   readonly fence: { readonly nodes: readonly NodeId[]; readonly quorum: number };
   readonly incarnations: Incarnations | undefined;
   readonly backups: readonly Backup[];
   phase: Phase;
-  /** The node whose log the view starts from. */
+  /** The node whose log becomes the initial log of this view. */
   source: NodeId;
   sequence: number;
   /** The requests that wait for their entry to commit, by index. */
   readonly writes: Map<number, PendingWrite>;
-  /** The pending reads, oldest first. Each waits for replies to messages numbered above its `sequence`. */
+  /**
+   * The pending reads, oldest first. To confirm the view, each read waits for replies to messages with a sequence
+   * number above its `sequence`.
+   */
   readonly reads: { readonly request: RequestId; readonly key: string; readonly sequence: number }[];
-  /** With `replicate=state`: the state after the last entry of the log. */
+  /** With `replicate=state`: the state after applying the whole log, including the uncommitted entries. */
   speculative: KeyValueMachine | null;
 }
 
-/** Decides when the view changes. It sees each input after the node has handled it. */
+/** A failover mechanism, which decides when the view changes. It sees each input after the node has handled it. */
 export interface Failover {
   step(now: Now, input: Input<PrimaryBackupTypes>): void;
 }
@@ -60,7 +66,7 @@ export class ReplicaNode {
   readonly receiver: SnapshotReceiver<Snapshot['items'][number]> = new SnapshotReceiver();
   /** The effects of the current step. */
   effects: Effects<PrimaryBackupTypes>;
-  /** Set while this node is the primary of the view that it has promised. */
+  /** Set while this node is the primary of its promised view, which is the highest view that it has seen. */
   leadership: Leadership | null = null;
   /** The primary of the promised view, if it has contacted this node. */
   primary: NodeId | null = null;

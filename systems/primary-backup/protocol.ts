@@ -84,8 +84,8 @@ function onMessage(node: ReplicaNode, from: NodeId, message: Message): void {
 }
 
 /**
- * A message from a later view fences this node. A message from an earlier view gets a rejection, which makes its sender
- * step down.
+ * Handles a message from a primary. If the message is from a later view, this node promises to reject all earlier
+ * views. If it is from an earlier view, this node rejects it, which makes the sender step down.
  */
 function onPrimaryMessage(node: ReplicaNode, from: NodeId, message: Fence | Append): void {
   const { view, sequence } = message;
@@ -104,9 +104,9 @@ function onAck(node: ReplicaNode, from: NodeId, ack: Ack): void {
   const backup = leadership?.backups.find(({ id }) => id === from);
   if (leadership?.view.number !== ack.view || backup === undefined) return;
   backup.silence = 0;
-  // Ignore reordered acks. A backup replies again after installing the log, so sequence numbers alone do not order
-  // them. If a late ack hid the installation, the view could become active with its log uncommitted, and serve stale
-  // reads.
+  // Ignore acks that arrive out of order. Compare `installed` as well as `sequence`, because a backup repeats its ack
+  // after installing the log. If the older ack replaced the newer one, the view could become active with its log
+  // uncommitted, and serve stale reads.
   if (backup.ack !== null && (ack.sequence < backup.ack.sequence || ack.installed < backup.ack.installed)) return;
   backup.ack = ack;
   if (leadership.phase !== 'active') return continueViewChange(node, leadership);

@@ -1,4 +1,7 @@
-/** A node's durable state: its promise, its log, and the state machine to which it has applied the committed entries. */
+/**
+ * A node's durable state: the highest view that it has promised, its log, and the state machine with the committed
+ * entries applied.
+ */
 import type { ResponseBody } from '../../src/protocol/wire.ts';
 import type { Disk } from '../shared/compacting-log.ts';
 import { KeyValueMachine, type SnapshotItem } from '../shared/key-value-machine.ts';
@@ -12,7 +15,7 @@ export class Replica {
   installed = 0;
   /** The last entry that is known to be committed, and has been applied to `state`. */
   commit = 0;
-  /** The last entry that has been discarded. */
+  /** The index of the last entry that compaction has discarded. */
   base = 0;
   readonly state: KeyValueMachine;
   readonly #settings: Settings;
@@ -53,7 +56,10 @@ export class Replica {
     disk.persist({ kind: 'promise', view });
   }
 
-  /** Appends entries. The commit mark is saved only with them, so it lags after a restart. */
+  /**
+   * Appends entries. The commit index is persisted only together with new entries, so it may be out of date after a
+   * restart.
+   */
   append(entries: readonly Entry[], disk: Disk<LogRecord>): void {
     this.#entries.push(...entries);
     if (this.commit - this.#saved < this.#settings.snapshotEvery)
@@ -64,7 +70,10 @@ export class Replica {
     this.#save(disk);
   }
 
-  /** Applies the entries up to `index`. `onApplied` gets no response for an entry that contains state. */
+  /**
+   * Commits and applies the entries up to `index`. For an entry that contains state instead of a command, `onApplied`
+   * gets null as the response.
+   */
   commitTo(index: number, onApplied?: (index: number, response: ResponseBody | null) => void): void {
     for (const entry of this.entriesAfter(this.commit, Math.max(0, index - this.commit))) {
       const response = applyEntry(this.state, entry);
@@ -78,8 +87,8 @@ export class Replica {
   }
 
   /**
-   * Replaces the log and records its view in one atomic write. Otherwise, after a crash, an old log could be ranked
-   * under the newer view.
+   * Replaces the log and records its view in one atomic write. Otherwise a crash could leave the old log labeled with
+   * the newer view, and a view change would rank that log too high.
    */
   install(view: number, snapshot: Snapshot, disk: Disk<LogRecord>): void {
     this.#restore(view, snapshot);

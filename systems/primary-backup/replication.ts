@@ -50,7 +50,10 @@ function appendCommand(node: ReplicaNode, leadership: Leadership, request: Reque
   replica.append([{ kind: 'state', items }], effects);
 }
 
-/** Sends an append to a backup that has none in flight, if it lacks entries or must confirm the view for a read. */
+/**
+ * Sends an append if the backup lacks entries, or if a pending read needs it to confirm the view. Does nothing while
+ * another append to the backup is in flight.
+ */
 export function replicate(node: ReplicaNode, leadership: Leadership, backup: Backup): void {
   const { ack, sent } = backup;
   if (ack?.sequence !== sent || !canFollow(node, ack)) return;
@@ -95,8 +98,9 @@ export function requestChunk({ effects, replica, receiver }: ReplicaNode, from: 
 }
 
 /**
- * Commits the entries that W members have stored, and answers the reads for which W members have confirmed the view. If
- * a later view were active, one of those members would have been fenced, so the committed state is current.
+ * Commits the entries that W members have stored, and answers the reads for which W members have confirmed the view.
+ * Such a read is not stale: if a later view were active, one of those members would have been fenced and could not have
+ * confirmed.
  */
 export function advance(node: ReplicaNode, leadership: Leadership): void {
   const { replica } = node;
@@ -134,7 +138,9 @@ export function quorumValue(
   return values.toSorted((a, b) => b - a)[settings.writeQuorum(values.length) - 1] ?? 0;
 }
 
-/** Serves a read on any node that has applied everything that the client has seen. Otherwise redirects the client. */
+/**
+ * Serves a read locally if this node has applied all entries that the client has seen. Otherwise redirects the client.
+ */
 function readLocally(node: ReplicaNode, request: RequestId, key: string, after: number): void {
   const { commit } = node.replica;
   if (commit >= after || node.settings.bugs.has('read-without-token')) answerRead(node, request, key);
@@ -147,7 +153,10 @@ function answerRead(node: ReplicaNode, request: RequestId, key: string): void {
   respond(node, request, state.read(key));
 }
 
-/** With local reads, a response carries the log position that it reflects, which is the client's session token. */
+/**
+ * Sends a response. With local reads, it adds the log position that the response reflects, which the client uses as its
+ * session token.
+ */
 function respond({ effects, settings, replica }: ReplicaNode, request: RequestId, response: ResponseBody): void {
   effects.reply(request, settings.reads === 'local' ? { ...response, index: replica.commit } : response);
 }

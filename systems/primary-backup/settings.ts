@@ -57,7 +57,7 @@ export const options = {
 } as const;
 
 export const bugs = {
-  // Kafka's followers truncated to their high watermark until KIP-101.
+  // Kafka had this bug: until KIP-101, its followers truncated their logs to their high watermark.
   'truncate-to-commit-mark': {
     summary:
       'A restarted node truncates its log to the last commit index that it saved, which discards acknowledged writes.',
@@ -88,7 +88,7 @@ export const bugs = {
   },
 } as const;
 
-/** The configuration of the machine. Aurora's preset overrides some of it. */
+/** The settings of the primary-backup protocol. The Aurora preset overrides some of them. */
 export interface Settings extends Omit<SettingsOf<typeof options, typeof bugs>, 'bugs'> {
   /** The name of the system, for error messages. */
   readonly name: string;
@@ -126,15 +126,16 @@ export function parseSettings(given: SystemOptions, name: string = 'primary-back
   return {
     ...settings,
     name,
-    // No cas with `copies=one`: its result cannot be trusted if the write that it was compared with may be lost.
+    // With `copies=one`, cas is not offered. Its result could not be trusted, because the write that it compared
+    // against may be lost.
     operations: copies === 'one' ? ['read', 'write'] : ['read', 'write', 'cas'],
     reads: 'primary',
     maxSilence: Math.ceil(timeout / heartbeat),
     serviceOptions: { bug: null, values: { heartbeat, electionMin: timeout / 2, electionMax: timeout } },
     bugs: { has: (bug) => bug === given.bug },
     writeQuorum,
-    // With one copy, the fence quorum would have to include the failed primary. Fencing no nodes keeps the store
-    // available.
+    // With `copies=one`, a write may exist only on the failed primary, so a safe fence quorum would have to include
+    // that node. Fence no nodes instead, which keeps the store available.
     fenceQuorum: (members) => (copies === 'one' ? 0 : members - writeQuorum(members) + 1),
   };
 }

@@ -13,13 +13,13 @@ const maxTimeouts = 40;
 /** The number of keys and uncommitted entries that the recovery bound allows for in a snapshot. */
 const maxSnapshotKeys = 1000;
 
-/** The minimum range of Raft's election timeouts that makes split votes rare. */
+/** The minimum spread of Raft's election timeouts at which split votes are rare. */
 const minTimeoutSpread = milliseconds(4);
 
 /**
  * Returns the recovery bounds. A view change takes up to two state transfers, at one round trip per chunk. No bound is
- * claimed if a late heartbeat, or a vote and the heartbeat after it, can outlast the shortest election timeout, which is
- * half of the failure timeout.
+ * claimed if Raft's shortest election timeout (half of the failure timeout) is too short. It must outlast both a late
+ * heartbeat, and a vote followed by a heartbeat.
  */
 function recoveryBounds(settings: Settings, roundTrip: Duration): Pick<Claim, 'recoversWithin' | 'agreesWithin'> {
   const { heartbeat, failureTimeout, maxSessions, snapshotChunk } = settings;
@@ -29,7 +29,7 @@ function recoveryBounds(settings: Settings, roundTrip: Duration): Pick<Claim, 'r
   return { recoversWithin: within(maxSnapshotKeys), agreesWithin: (keys) => within(maxSnapshotKeys + keys) };
 }
 
-/** Returns the claim that the machine makes with these settings. */
+/** Returns the claim that primary-backup replication makes with these settings. */
 export function claimOf(settings: Settings, roundTrip: Duration = slowRoundTrip): Claim {
   const { copies, failover, reads, operations, maxSessions } = settings;
   const { recoversWithin, agreesWithin } = recoveryBounds(settings, roundTrip);

@@ -15,8 +15,8 @@ import type { Failover, ReplicaNode } from './node.ts';
 import { activate, startView } from './view-change.ts';
 
 /**
- * A node waits this many extra heartbeat intervals for each member before it, so that the first member usually takes
- * over.
+ * Staggers takeovers: a node waits this many extra heartbeat intervals for each member that precedes it in the list, so
+ * that the first member usually takes over.
  */
 const ticksPerRank = 2;
 
@@ -24,9 +24,9 @@ export class TimeoutFailover implements Failover {
   readonly #node: ReplicaNode;
   readonly #detector: FailureDetector;
   /**
-   * Whether this incarnation has been a member of an active view. Until then, other nodes may have committed entries
-   * without it, so it can start a view only if all nodes are members. After a total failure, the cluster therefore
-   * waits for every node.
+   * Whether this incarnation has been a member of an active view. Until then, this node may lack committed entries, so
+   * it may only start a view that includes all nodes. After all nodes have failed, the cluster therefore waits for
+   * every one of them.
    */
   #hasCaughtUp = false;
 
@@ -34,7 +34,7 @@ export class TimeoutFailover implements Failover {
     const { heartbeat: interval, failureTimeout: timeout, maxSilence } = node.settings;
     this.#node = node;
     this.#detector = new FailureDetector(context, { interval, timeout }, node.effects);
-    // A new cluster has no primary to wait for.
+    // A new cluster has no primary to wait for, so treat the failure timeout as already expired.
     if (node.replica.promised === 0) node.silence = maxSilence;
   }
 
@@ -52,7 +52,8 @@ export class TimeoutFailover implements Failover {
 
   #onAppend({ view, isActive, incarnations = {} }: Append): void {
     const { nodes, self, replica } = this.#node;
-    // Monitor every member, even if its heartbeats have not arrived yet, because a successor must wait for all of them.
+    // Monitor every member, even if its heartbeats have not arrived yet. If this node takes over as primary, it must
+    // wait for all of them.
     for (const id of nodes) this.#detector.watch(id, incarnations[id] ?? 0);
     if (isActive && replica.installed === view && incarnations[self] === this.#detector.lifeOf(self))
       this.#hasCaughtUp = true;
@@ -71,15 +72,18 @@ export class TimeoutFailover implements Failover {
         : nodes.some((id) => incarnations[id] !== leadership.incarnations?.[id]);
     if (!needsView) return;
     if (!this.#hasCaughtUp && members.length < nodes.length) return node.stepDown('it has to wait for all nodes');
-    // A successor skips the view numbers that the old primary would use up by dropping all other members, so that its
-    // own view ranks higher.
+    // When taking over, skip the view numbers that the old primary could use up by dropping the other members one by
+    // one. The new view then ranks higher than any of those views.
     const skipped = leadership === null && replica.promised > 0 ? nodes.length ** 2 : 0;
     const view = { number: nextViewNumber(replica.promised + skipped, nodes, self), primary: self, members };
     startView(node, view, { nodes: members, quorum: members.length }, incarnations);
   }
 }
 
-/** Returns the node's first number above `floor`. Of five nodes, n2 has the numbers 2, 7, 12 and so on. */
+/**
+ * Returns the lowest view number above `floor` that belongs to this node. With five nodes, n2 owns the numbers 2, 7, 12
+ * and so on.
+ */
 function nextViewNumber(floor: number, nodes: readonly NodeId[], self: NodeId): number {
   const number = floor - (floor % nodes.length) + nodes.indexOf(self) + 1;
   return number > floor ? number : number + nodes.length;

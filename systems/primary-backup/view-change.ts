@@ -13,7 +13,7 @@ import type { Ack, Fetch, Incarnations, Snapshot, SnapshotChunk, View } from './
 import type { Leadership, ReplicaNode } from './node.ts';
 import { advance, quorumValue, requestChunk, sendAppend } from './replication.ts';
 
-/** Makes this node the primary of a view that is higher than any that it has promised. */
+/** Makes this node the primary of `view`, which must be higher than any view that the node has promised. */
 export function startView(
   node: ReplicaNode,
   view: View,
@@ -47,8 +47,8 @@ export function broadcast(node: ReplicaNode, leadership: Leadership): void {
     else node.effects.send(backup.id, { type: 'fence', view: view.number, sequence: ++leadership.sequence });
   }
   if (phase !== 'fetching') return;
-  // The source may have failed after it was fenced. In that case, go back to fencing, so that other nodes can complete
-  // the quorum.
+  // The node that supplies the log may have failed after it was fenced. In that case, go back to fencing, so that other
+  // nodes can complete the quorum.
   if (node.reachable(leadership).includes(source)) requestChunk(node, source);
   else leadership.phase = 'fencing';
 }
@@ -109,7 +109,8 @@ export function activate(node: ReplicaNode, leadership: Leadership): void {
 export function onFetch(node: ReplicaNode, from: NodeId, { view, offset }: Fetch): void {
   const { replica } = node;
   if (view !== replica.promised) return;
-  // A snapshot is useless once the entries that follow it have been discarded.
+  // Take a new snapshot if the log entries after the cached one have been discarded, because the receiver could not
+  // continue from it.
   if (node.outgoing === null || node.outgoing.length < replica.base)
     node.outgoing = { ...replica.snapshot(), length: replica.length };
   const { commit, length, items } = node.outgoing;

@@ -1,7 +1,7 @@
 /**
  * `failover=service`: a Raft cluster on the same nodes stores the views, as the configuration master does in Vertical
- * Paxos. Its leader proposes a view when the primary fails or the members change, and activates it once the new primary
- * has installed its log. A wrong suspicion costs a view change, but no data.
+ * Paxos. The Raft leader proposes a view when the primary fails or the members change, and activates it once the new
+ * primary has installed its log. A false suspicion causes a needless view change, but loses no data.
  */
 import type { NodeId } from '../../src/core/ids.ts';
 import type { Now } from '../../src/core/time.ts';
@@ -34,7 +34,10 @@ export class ViewService implements Failover {
   readonly #node: ReplicaNode;
   readonly #raft: RaftChild;
   #manager: Manager | null = null;
-  /** The last view whose installation this node has reported without waiting for the heartbeat. */
+  /**
+   * The last view that this node has reported as installed. That report is sent once per view, without waiting for the
+   * next heartbeat.
+   */
   #reported = 0;
 
   constructor(now: Now, context: NodeContext, node: ReplicaNode) {
@@ -137,7 +140,8 @@ export class ViewService implements Failover {
     const status = statuses.get(latest.primary);
     const problem = this.#findProblem(latest, status, ticks - (status?.at ?? 0));
     if (problem !== null) {
-      // Use half the timeout, to exclude the nodes that failed together with the primary.
+      // Count a node as responsive only if it reported within half the timeout. This excludes nodes that failed at
+      // about the same time as the primary.
       const responsive = nodes.filter((id) => ticks - (statuses.get(id)?.at ?? -Infinity) <= settings.maxSilence / 2);
       if (responsive.length < majorityOf(nodes.length)) return null;
       const successor = responsive.find((id) => nodes.indexOf(id) > nodes.indexOf(latest.primary)) ?? responsive[0];
@@ -151,8 +155,8 @@ export class ViewService implements Failover {
   }
 
   /**
-   * Returns why the primary must be replaced, or null. A view's members are a majority, so that every majority contains
-   * a member.
+   * Returns why the primary must be replaced, or null. The primary must reach a majority: a view's members have to form
+   * one, so that every other majority contains a member.
    */
   #findProblem(view: View, status: Status | undefined, silence: number): string | null {
     const { nodes, settings } = this.#node;

@@ -12,7 +12,7 @@ import { type Json, brief } from '../../src/core/json.ts';
 export interface QuorumTypes {
   readonly message: QuorumMessage;
   readonly record: QuorumRecord;
-  /** `resend` drives retransmission and timeouts; `upkeep` drives hinted handoff and anti-entropy. */
+  /** The timers. `resend` drives retransmission and timeouts; `upkeep` drives hinted handoff and anti-entropy. */
   readonly timer: 'resend' | 'upkeep';
 }
 
@@ -81,7 +81,10 @@ export interface HandedOff {
   readonly held: readonly KeyStamp[];
 }
 
-/** The sender's stamps for all keys k with after < k <= until, for anti-entropy. A null bound is open. */
+/**
+ * A digest for anti-entropy: the sender's stamps for all keys k with after < k <= until. A null bound means no limit on
+ * that side.
+ */
 export interface Digest {
   readonly type: 'digest';
   readonly after: string | null;
@@ -100,8 +103,8 @@ export interface Push {
 }
 
 /**
- * A record in the node's log. Recovery replays the records in order, and a later record supersedes an earlier one for
- * the same version key or hint.
+ * A record in the node's log. Recovery replays the records in order. A later record supersedes an earlier one for the
+ * same key's version, or for the same hint.
  */
 export type QuorumRecord =
   | ({ readonly kind: 'version' } & Version)
@@ -135,8 +138,9 @@ export function compareStamps(one: Stamp, other: Stamp): number {
 }
 
 /**
- * Returns a stamp higher than `newest` for the request `id`. The counter can only reach its maximum if a client invents
- * its own stamps. The id is then extended instead, since a string sorts after its prefixes.
+ * Returns a stamp higher than `newest` for the request `id`. If the counter is at its maximum, which requires a client
+ * that invents its own stamps, the id of `newest` is extended instead. That also gives a higher stamp, since a string
+ * sorts after its prefixes.
  */
 export function stampAfter(newest: Stamp | null, id: string): Stamp {
   if (newest === null) return { counter: 1, id };

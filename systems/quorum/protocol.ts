@@ -193,7 +193,7 @@ interface QueryRound {
 interface StoreRound {
   readonly kind: 'store';
   readonly request: RequestId;
-  /** The responses to the client: `answer` once enough replicas have the version, `failure` on a timeout. */
+  /** The client gets `answer` once enough replicas have stored the version, or `failure` if the round times out. */
   readonly answer: ResponseBody;
   readonly failure: ErrorBody;
   readonly version: Version;
@@ -299,8 +299,8 @@ class Coordinator {
   }
 
   /**
-   * Sends the round's message to the peers that have not replied. A query stops at its quorum; a store continues,
-   * because every replica should get the version.
+   * Sends the round's message to the peers that have not replied. A query is no longer sent once it has a quorum. A
+   * store still is, because every replica should get the version.
    */
   #broadcast(id: Round, round: QueryRound | StoreRound, { effects }: Step): void {
     if (round.kind === 'query' && round.isComplete) return;
@@ -336,7 +336,10 @@ class Coordinator {
     else this.#answerRead(query, step);
   }
 
-  /** `answers` is null if the stamp comes from the wall clock. */
+  /**
+   * Replies to a `stamp` request. `answers` holds the replicas' replies from which the stamp was derived, for the log.
+   * It is null if the stamp comes from the wall clock.
+   */
   #issueStamp(
     request: RequestId,
     key: string,
@@ -366,7 +369,8 @@ class Coordinator {
       return this.#repair(query, step);
     }
     step.effects.log?.(`writing back ${formatVersion(version)}, found only on ${[...storedOn].join(' ')}`);
-    // The failure is definite: a read has no effect of its own, and the write-back only spreads an earlier write.
+    // If the write-back times out, the read fails with a definite error. A read has no effect of its own, and the
+    // write-back only spreads an earlier write.
     const failure = errorBody(
       codes.temporarilyUnavailable,
       `The write-back timed out before reaching a quorum of ${w}`,
@@ -423,7 +427,10 @@ const formatTimeout = (round: QueryRound | StoreRound): string =>
     ? `timed out: only ${[...round.answers.keys()].join(' ')} replied to a query for ${round.key}`
     : `timed out: ${formatVersion(round.version)} is stored only on ${[...round.storedOn].join(' ')}`;
 
-/** A definite failure: the request has stored nothing and never will. */
+/**
+ * The error for a query that timed out without a quorum. It is definite, because the request has stored nothing and
+ * never will.
+ */
 const noQuorum = (r: number): ErrorBody =>
   errorBody(codes.temporarilyUnavailable, `The query timed out before reaching a quorum of ${r}`);
 

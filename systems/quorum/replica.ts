@@ -98,8 +98,8 @@ export class Replica {
   }
 
   /**
-   * Returns up to `limit` versions to hand off to node `to`. Every node replicates every key, so this node has the
-   * hinted version or a newer one, which serves equally well.
+   * Returns up to `limit` versions to hand off to node `to`. Every node replicates every key, so this node always has
+   * the hinted version or a newer one. Either satisfies the hint.
    */
   hintedVersions(to: NodeId, limit: number): readonly Version[] {
     const keys = [...(this.#hints.get(to)?.keys() ?? [])].slice(0, limit);
@@ -141,7 +141,10 @@ export class Replica {
   }
 }
 
-/** Describes a compacted log, including the version that it keeps for `key`, whose record triggered the compaction. */
+/**
+ * Formats the log line for a compaction. It includes the retained version of `key`, the key whose record triggered the
+ * compaction.
+ */
 function formatCompaction(records: readonly QuorumRecord[], key: string): string {
   const versions = records.filter((record) => record.kind === 'version');
   const kept = versions.find((record) => record.key === key);

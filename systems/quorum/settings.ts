@@ -59,7 +59,10 @@ export const options = {
   },
 } as const;
 
-/** To find a bug in the protocol, search for its name. bugs.test.ts shows each one next to the correct behavior. */
+/**
+ * The planted bugs. Search for a bug's name to find it in the protocol. bugs.test.ts shows each bug next to the correct
+ * behavior.
+ */
 export const bugs = {
   // The options disable or delay the repairs that would hide the bug.
   'no-write-back': {
@@ -72,7 +75,7 @@ export const bugs = {
     summary: 'A write is acknowledged once the coordinator has stored it, without waiting for W replicas.',
     nemeses: ['partition'],
   },
-  // The bug needs N - W > 0, so it cannot show with one or two nodes.
+  // The bug needs N - W > 0, so it cannot occur with one or two nodes.
   'stale-quorum': {
     summary: 'Reads wait for only N - W replicas, so read and write quorums may not overlap.',
     nemeses: ['partition'],
@@ -84,8 +87,9 @@ export const bugs = {
     nemeses: ['clock:bump', 'clock:strobe'],
   },
   'forget-on-restart': { summary: 'Acknowledged versions are lost on restart.', nemeses: ['kill'] },
-  // The options disable all other repairs, so the claim is eventual consistency without crashes. The short intervals
-  // make sure that a hint is sent during the partition. The workload reads every replica at the end.
+  // The options disable all repairs except hinted handoff, so the system claims only eventual consistency, in runs
+  // without crashes. The short intervals ensure that a hint is sent during the partition. The workload reads every
+  // replica at the end.
   'lost-hint': {
     summary: 'Hints are dropped when sent instead of when acknowledged, so a partitioned replica never catches up.',
     nemeses: ['partition'],

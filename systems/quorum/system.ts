@@ -10,8 +10,8 @@ import { bugs, options, quorumsOverlap, parseSettings, type Settings } from './s
 const operations = ['read', 'write', 'delete'];
 
 /**
- * Returns the operations that must succeed with a given set of healthy nodes. A read needs R replicas, and W for its
- * write-back. A write or delete needs W replicas, and R for its stamp.
+ * Returns the operations that must succeed with a given set of healthy nodes. A read needs R replicas, and W replicas
+ * for its write-back. A write or delete needs R replicas to obtain its stamp, and W replicas to store it.
  */
 const liveOperations =
   ({ r, w, versions, writeBack }: Settings): Claim['live'] =>
@@ -24,8 +24,8 @@ const liveOperations =
 const maxTransmissions = 4;
 
 /**
- * Bounds the time to converge. Open rounds expire after `timeout`, which is checked every `resend`. Repair must then
- * cover every key and, with anti-entropy, every peer.
+ * Bounds the time to converge. First the open rounds must expire, which takes `timeout` plus up to one `resend`
+ * interval until the next check. Repair must then cover every key and, with anti-entropy, every peer.
  */
 const convergenceBound =
   ({ n, repairInterval, batch, timeout, resend, antiEntropy }: Settings): NonNullable<Claim['convergesWithin']> =>
@@ -50,7 +50,8 @@ function deriveClaims(settings: Settings, exchange: Duration): readonly Claim[] 
     return [{ model: 'linearizable', assumes: {}, ...common }];
   const eventual = { model: 'eventual', ...common, convergesWithin: convergenceBound(settings) } as const;
   if (antiEntropy) return [{ ...eventual, assumes: {} }];
-  // A coordinator that crashes after a store and before writing the hint loses track of the missed write.
+  // Assume no crashes. If a coordinator crashes after a store but before writing the hint, the replica that missed the
+  // write never gets it.
   if (handoff) return [{ ...eventual, assumes: { noCrash: true } }];
   // Read repair only fixes keys that are read, so it does not guarantee convergence.
   return [];

@@ -66,7 +66,7 @@ export function formatApplied(
 export const formatTruncation = (from: number, to: number): string =>
   `truncated ${from === to ? `entry ${from}` : `entries ${from} to ${to}`}`;
 
-/** `basis` names the reason why the node may serve the read, such as `under its lease`. */
+/** Describes a read for the log. `basis` is the reason why the node may serve it, such as `under its lease`. */
 export const formatRead = (node: NodeView, key: string, basis?: string): string =>
   `read ${key} = ${brief(node.stateMachine.peek(key))} as ${node.role.kind} in term ${node.term}${basis === undefined ? '' : ` ${basis}`}, applied up to entry ${node.lastApplied}`;
 

@@ -8,7 +8,7 @@ import type { NodeId } from '../../src/core/ids.ts';
 import type { Entry } from './messages.ts';
 
 interface Configuration {
-  /** The index of the configuration's entry or snapshot; 0 for the initial configuration. */
+  /** The log index of the entry or snapshot that holds this configuration; 0 for the initial configuration. */
   readonly index: number;
   readonly members: readonly NodeId[];
 }
@@ -61,7 +61,10 @@ export class Membership {
     return configuration.members;
   }
 
-  /** Mirrors `Log.replaceFrom`. Must be called whenever configuration entries are added or removed. */
+  /**
+   * Applies a `Log.replaceFrom` to the list of configurations. Must be called whenever configuration entries are added
+   * to or removed from the log.
+   */
   replaceFrom(from: number, entries: readonly Entry[]): void {
     let changes = false;
     while (this.#last.index >= from) {
@@ -80,7 +83,7 @@ export class Membership {
     if (changes) this.#refresh();
   }
 
-  /** Discards the configurations that were superseded by `index`, which must be committed. */
+  /** Discards the configurations that are no longer in effect at `index`, which must be committed. */
   compactUpTo(index: number): void {
     const at = this.#history.findLastIndex((candidate) => candidate.index <= index);
     if (at > 0) this.#history.splice(0, at);

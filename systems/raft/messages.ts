@@ -48,7 +48,10 @@ export interface Vote {
   readonly term: number;
   readonly lastIndex: number;
   readonly lastTerm: number;
-  /** Set during a leadership transfer, so that voters grant it despite an active leader (dissertation, 4.2.3). */
+  /**
+   * Set during a leadership transfer. Voters then grant the vote even if they have an active leader (dissertation,
+   * 4.2.3).
+   */
   readonly transfer?: true;
 }
 
@@ -92,16 +95,17 @@ export interface Rejected {
   /** The `previousIndex` of the request, which lets the leader detect stale rejections. */
   readonly previousIndex: number;
   /**
-   * The term of the follower's entry at `previousIndex`, and the first index of that term. If the follower has no such
-   * entry, these are null and the index after its last entry.
+   * `conflictTerm` is the term of the follower's entry at `previousIndex`, and `conflictIndex` is the first index of
+   * that term. If the follower has no such entry, `conflictTerm` is null and `conflictIndex` is the index after its
+   * last entry.
    */
   readonly conflictTerm: number | null;
   readonly conflictIndex: number;
 }
 
 /**
- * Rejects an append or snapshot from an earlier term. This is a separate message type because a re-elected leader could
- * mistake an `append-reply` to its earlier term for the confirmation of a current round.
+ * Rejects an append or snapshot from an earlier term. An `append-reply` cannot serve this purpose: if the sender has
+ * been re-elected since, it could mistake the reply for a confirmation of a heartbeat round in its new term.
  */
 export interface Outdated {
   readonly type: 'outdated';

@@ -63,7 +63,10 @@ export class RaftNode {
   lastApplied = 0;
   /** The start of the election timeout: when this node last heard from a leader, voted or campaigned. */
   electionTimerStart: Instant;
-  /** When this node last heard from any leader. With reads=lease, starting up counts as such a contact. */
+  /**
+   * When this node last heard from any leader. With reads=lease, it is also set at startup, because the node may have
+   * confirmed a lease just before it crashed.
+   */
   heardAt: Instant | null = null;
   /** The last index of the snapshot on disk. The in-memory log also keeps the entries since the previous snapshot. */
   snapshotIndex = 0;
@@ -115,9 +118,9 @@ export class RaftNode {
   }
 
   /**
-   * Whether this node is the leader or has heard from one within the minimum election timeout, and so must reject
-   * candidates (dissertation, 4.2.3 and 9.6). This applies even if that leader's term has ended, because its lease may
-   * still be valid.
+   * Whether this node must reject candidates, because it is the leader or has heard from a leader within the minimum
+   * election timeout (dissertation, 4.2.3 and 9.6). This applies even if that leader's term has ended, because its
+   * lease may still be valid.
    */
   get hasActiveLeader(): boolean {
     if (this.role.kind === 'leader') return true;
@@ -255,7 +258,10 @@ export class RaftNode {
     this.effects.reply(request, notLeaderError(this.leader));
   }
 
-  /** A leader logs every entry. Other nodes log only the operations of earlier terms, which keeps their logs short. */
+  /**
+   * Writes a diagnostic log line for an applied entry. A leader does so for every entry. Other nodes do so only for
+   * operations of earlier terms, which keeps their output short.
+   */
   #logApplied(entry: Entry, response: ResponseBody | null): void {
     const { role, lastApplied: index } = this;
     if (role.kind !== 'leader' && (entry.term === this.#term || entry.command.kind !== 'operation')) return;
@@ -318,7 +324,7 @@ export interface LeaderState {
   readonly commands: Map<number, RequestId>;
   /** Pending ReadIndex reads, oldest first. */
   readonly reads: PendingRead[];
-  /** The latest heartbeat round sent, and the latest round confirmed by a majority. */
+  /** `round` is the latest heartbeat round sent, and `confirmed` is the latest round that a majority has confirmed. */
   round: number;
   confirmed: number;
   /** Send times of recent rounds, oldest first. Used only with reads=lease. */
@@ -338,18 +344,22 @@ export interface Follower {
   matchIndex: number;
   /** The index of the next entry to send. Entries between `matchIndex` and this index may be in flight. */
   nextIndex: number;
-  /** False while the leader probes for the last matching index with empty appends. */
+  /**
+   * Whether the leader streams entries to the follower. False while it probes for the last matching index with empty
+   * appends.
+   */
   streaming: boolean;
   /** The last index of each unacknowledged append that carried entries. */
   inFlight: number[];
   /** The snapshot transfer in progress, if any. */
   sending: { readonly snapshot: Snapshot; offset: number; sentAt: Instant } | null;
   /**
-   * Set from the start of a snapshot transfer until the follower has all committed entries. The leader retains the
-   * entries after this index; otherwise the follower could need another snapshot as soon as it has installed one.
+   * The index after which the leader must retain its log for this follower. Otherwise the follower could need another
+   * snapshot as soon as it has installed one. Set from the start of a snapshot transfer until the follower has all
+   * committed entries.
    */
   recoversFrom: number | null;
-  /** The latest round that the follower confirmed, and the time at which the leader sent it. */
+  /** `round` is the latest round that the follower confirmed, and `roundSentAt` is when the leader sent that round. */
   round: number;
   roundSentAt: number;
   heardAt: Instant;
@@ -372,7 +382,10 @@ export interface SentRound {
 export type ChangeType = 'add_server' | 'remove_server';
 
 export type MembershipChange =
-  /** The new server is catching up (dissertation, 4.2.1). The current round ends when it reaches `target`. */
+  /**
+   * The new server is catching up (dissertation, 4.2.1). The current catch-up round ends when the server's log reaches
+   * the index `target`.
+   */
   | {
       readonly kind: 'catching-up';
       readonly node: NodeId;
@@ -405,7 +418,10 @@ export const newFollower = (id: NodeId, next: number, now: Instant, isVoter: boo
   heardAt: now,
 });
 
-/** Returns the highest value that a majority of members has reached. `own` counts only if this node is a member. */
+/**
+ * Returns the highest value that a majority of members has reached. `own` is the leader's value, which counts only if
+ * the leader is a member.
+ */
 export function majorityValue(
   { membership }: RaftNode,
   { followers }: LeaderState,
@@ -438,7 +454,10 @@ function compactIfDue(node: RaftNode): void {
   node.membership.compactUpTo(discardUpTo);
 }
 
-/** Returns the indexes after which the log must be retained for responsive followers that are catching up. */
+/**
+ * Returns `recoversFrom` for each responsive follower that is catching up. Compaction must retain the entries after
+ * these indexes.
+ */
 const retainedIndexes = (node: RaftNode): readonly number[] =>
   node.role.kind !== 'leader'
     ? []

@@ -137,7 +137,10 @@ function onRequest(node: RaftNode, id: RequestId, body: RequestBody): void {
 // A node that has heard from a leader within the minimum election timeout rejects both pre-votes and votes (4.2.3). As
 // a result, a node that rejoins after a partition does not disrupt the leader.
 
-/** Heartbeats move the deadline without resetting the timer, so the timer may fire early and must then be set again. */
+/**
+ * Handles the election timer. Heartbeats postpone the election without resetting the timer, so it may fire early and
+ * must then be set again.
+ */
 function onElectionTimer(node: RaftNode): void {
   if (node.role.kind === 'leader') return;
   const left = since(node.now, node.electionDue);
@@ -167,7 +170,8 @@ function onPreVoteReply(node: RaftNode, from: NodeId, reply: PreVoteReply): void
 
 function onVote(node: RaftNode, from: NodeId, request: Vote): void {
   const { term, lastTerm, lastIndex, transfer } = request;
-  // Reject the candidate without adopting its term. Otherwise the next append reply would depose a healthy leader.
+  // Reject the candidate without adopting its term. Otherwise this node's next append reply would carry the higher term
+  // and depose a healthy leader.
   if (node.hasActiveLeader && transfer !== true && term >= node.term)
     return node.effects.log?.(formatRejection(node, from, request));
   if (term > node.term) node.becomeFollower(term, null);
@@ -378,8 +382,9 @@ function onAccepted(node: RaftNode, leadership: LeaderState, follower: Follower,
 }
 
 /**
- * Moves `nextIndex` back by a whole term (paper, end of 5.3): to just after the leader's last entry of the conflicting
- * term, or to the follower's first entry of that term if the leader has none.
+ * Handles a rejected append by moving `nextIndex` back a whole term (paper, end of 5.3). If the leader has entries of
+ * the conflicting term, `nextIndex` moves to just after the last of them. Otherwise it moves to the follower's first
+ * entry of that term.
  */
 function onRejected(node: RaftNode, leadership: LeaderState, follower: Follower, reply: Rejected): void {
   if (follower.sending !== null) return resumeSnapshot(node, leadership, follower);
@@ -411,7 +416,7 @@ function stream(node: RaftNode, leadership: LeaderState, follower: Follower): vo
   }
 }
 
-/** If the next entry has been compacted, switches to probing at the log's base and returns true. */
+/** If the follower's next entry has been compacted, switches to probing at the log's base. Returns whether it did. */
 function clampToLogBase({ log }: RaftNode, follower: Follower): boolean {
   if (follower.nextIndex > log.base) return false;
   follower.nextIndex = log.base + 1;
@@ -536,7 +541,8 @@ function onRead(node: RaftNode, leadership: LeaderState, request: RequestId, key
 /** Updates the latest round confirmed by a majority, serves the ready reads, and starts another round if needed. */
 function confirmRounds(node: RaftNode, leadership: LeaderState): void {
   const confirmed = majorityValue(node, leadership, leadership.round, (follower) => follower.round);
-  // After a membership change, the new majority may be behind. Earlier confirmations remain valid.
+  // Never move `confirmed` back. After a membership change, the new majority may have confirmed fewer rounds, but
+  // earlier confirmations remain valid.
   leadership.confirmed = Math.max(leadership.confirmed, confirmed);
   answerReads(node, leadership);
   const last = leadership.reads.at(-1);

@@ -60,7 +60,10 @@ export const options = {
   },
 } as const;
 
-/** To find a bug in the protocol, search for its name. bugs.test.ts shows each one next to the correct behavior. */
+/**
+ * The planted bugs. Search for a bug's name to find it in the protocol. bugs.test.ts shows each bug next to the correct
+ * behavior.
+ */
 export const bugs = {
   // A partitioned leader serves old values while the majority accepts new writes. Jepsen found this in etcd 0.4 and
   // Consul 0.2 ("Jepsen: etcd and Consul", 2014).
@@ -69,25 +72,26 @@ export const bugs = {
       'A leader serves reads without confirming its leadership, and does not step down when it loses contact with the majority.',
     nemeses: ['partition'],
   },
-  // Implemented by the host. If a majority is killed at once, it can elect a leader that lacks an acknowledged write,
-  // or two leaders in one term.
+  // This bug is implemented in the host, not in the protocol. If a majority is killed at once, the restarted nodes can
+  // elect a leader that lacks an acknowledged write, or two leaders in one term.
   'no-fsync': {
     summary: 'Votes and entries are acknowledged up to a second before they are durable, so a kill loses them.',
     nemeses: ['kill'],
     sync: 'every-second',
   },
-  // Two leaders of one term can then write different entries at the same index, which Log Matching cannot detect. The
-  // bug also loses the term, because losing only the vote is almost invisible: the voter would have to restart between
-  // two candidates' requests in the same term, and pre-vote leaves only milliseconds for that.
+  // A double vote can elect two leaders in one term. They can write different entries at the same index, which the log
+  // consistency check cannot detect. The bug also loses the term, because losing only the vote would almost never show:
+  // the voter would have to restart between two candidates' requests in the same term, and pre-vote leaves only
+  // milliseconds for that.
   'forget-vote': {
     summary:
       'When a node votes for another node, it persists neither the vote nor the term, so it can vote twice in one term after a restart.',
     nemeses: ['kill:majority', 'kill:all'],
     nodeCount: 3,
   },
-  // See figure 8 of the paper. The bug shows as a failed assertion, because no read is served before the no-op commits.
-  // The no-op is replicated right after the older entries, so the bug needs one entry per append, fast elections and
-  // frequent leader changes.
+  // See figure 8 of the paper. The bug shows as a failed assertion rather than in the history, because no read is
+  // served before the no-op commits. The no-op is replicated right after the older entries, which leaves only a short
+  // window. The bug therefore needs one entry per append, fast elections and frequent leader changes.
   'old-term-commit': {
     summary:
       'A leader commits an entry from an earlier term by counting replicas, although another leader may still overwrite it.',
@@ -125,7 +129,7 @@ export const bugs = {
     nemeses: ['kill'],
     options: { snapshotEvery: 20 },
   },
-  // This also breaks membership changes: two leaders can change the same configuration independently.
+  // Without the no-op, membership changes are unsafe too: two leaders can change the same configuration independently.
   'no-leader-noop': {
     summary: 'A new leader appends no no-op entry, so it serves reads before it knows which entries are committed.',
     nemeses: ['kill'],
@@ -186,8 +190,9 @@ export function parseSettings(given: SystemOptions): Settings {
 }
 
 /**
- * Shortens the election timeout by the clock drift d. In real time, a fast follower rejects candidates for only timeout
- * / (1 + d), while a slow leader trusts its lease for lease / (1 - d). The lease must end first.
+ * Returns the lease duration: the election timeout minus a margin for the clock drift d. In real time, a fast follower
+ * rejects candidates for only timeout / (1 + d), while a slow leader trusts its lease for lease / (1 - d). The lease
+ * must end first.
  */
 const leaseDuration = (electionTimeout: Duration, drift: number): Duration =>
   nanoseconds(Math.floor((electionTimeout * (1 - drift)) / (1 + drift)));

@@ -5,7 +5,10 @@ import { type Command, KeyValueMachine, type Operation, type SnapshotItem } from
 import type { Session } from '../shared/sessions.ts';
 import type { Settings } from './settings.ts';
 
-/** `early` is a transaction's response as computed on arrival. Set only by the bug read-before-log. */
+/**
+ * An operation as stored in the log. Only the bug read-before-log sets `early`: the response to a transaction, computed
+ * when the request arrived instead of when it was applied.
+ */
 type LoggedOperation = Operation & { readonly early?: ResponseBody };
 
 export class StateMachine extends KeyValueMachine {

@@ -12,7 +12,7 @@ import { bugs, options, parseSettings, type Settings } from './settings.ts';
 const single = ['read', 'write', 'cas', 'delete'];
 const transactional = ['read', 'txn'];
 
-/** The minimum range of election timeouts that makes split votes rare. */
+/** The minimum spread of election timeouts at which split votes are rare. */
 const minTimeoutSpread = milliseconds(4);
 
 /** The number of consecutive split votes that the recovery bound allows for. */
@@ -33,7 +33,8 @@ const liveOperations =
 export function recoveryBounds(settings: Settings, exchange: Duration): Pick<Claim, 'recoversWithin' | 'agreesWithin'> {
   const { heartbeat, electionMin, electionMax, maxSessions, snapshotChunk } = settings;
   if (electionMin - heartbeat < exchange || electionMax - electionMin < minTimeoutSpread) return {};
-  // A follower may need the rest of an old snapshot and then a new one, at one round trip per chunk.
+  // The number of round trips for a follower to catch up. It may need the rest of an old snapshot and then a new one,
+  // at one round trip per chunk.
   const catchUp = (keys: number): number => 2 * Math.ceil((keys + maxSessions) / snapshotChunk) * exchange;
   const within = (keys: number): Duration =>
     nanoseconds(Math.ceil(Math.max(maxElections * electionMax, catchUp(keys))));

@@ -10,9 +10,9 @@ export interface Disk<R> {
   log?(text: string): void;
 }
 
-/** The state that the records of a log describe. */
+/** The in-memory state that is built by applying a log's records. */
 export interface LoggedState<R> {
-  /** Applies a record, when it is written and again during recovery. */
+  /** Applies a record. Called when the record is written, and again when it is replayed during recovery. */
   apply(record: R): void;
   /** Returns records that rebuild the current state. */
   checkpoint(): readonly R[];
@@ -23,8 +23,8 @@ export interface LoggedState<R> {
 }
 
 /**
- * The minimum length for compaction. A large log must roughly double first, or a long run would spend most of its time
- * compacting.
+ * Returns the log length below which a state of `size` records is not compacted. A large log must roughly double
+ * between compactions, or a long run would spend most of its time compacting.
  */
 export const doubledLength = (size: number): number => 2 * size - 1_000;
 
@@ -33,7 +33,10 @@ export class CompactingLog<R> {
   readonly #compactEvery: number;
   #length = 0;
 
-  /** Replays the surviving records. The log is compacted once it contains `compactEvery` obsolete records. */
+  /**
+   * Recovers the state by replaying `records`. The log is compacted whenever it contains `compactEvery` obsolete
+   * records.
+   */
   constructor(state: LoggedState<R>, compactEvery: number, records: Iterable<R>) {
     this.#state = state;
     this.#compactEvery = compactEvery;

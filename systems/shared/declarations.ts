@@ -1,6 +1,6 @@
 /**
- * Declares each option and planted bug of a system once. The lists that harness needs and the typed settings that the
- * protocol reads both derive from two tables, written `as const`.
+ * Lets a system declare each option and planted bug once, in two `as const` tables. The lists that harness needs are
+ * derived from these tables, and so are the typed settings that the protocol reads.
  */
 import { invariant } from '../../src/core/errors.ts';
 import { merge } from '../../src/core/merge.ts';
@@ -55,7 +55,9 @@ export const listOptions = (options: OptionTable): readonly OptionDefinition[] =
 export const listBugs = (bugs: BugTable): readonly Bug<NemesisName>[] =>
   Object.entries(bugs).map(([name, bug]) => ({ name, options: {}, ...bug }));
 
-/** Parses the options of a run. A missing option, as in a plan that was stored before it existed, gets its default. */
+/**
+ * Parses the options of a run. A missing option gets its default, because a stored plan may be older than the option.
+ */
 export function readSettings<Options extends OptionTable, Bugs extends BugTable>(
   options: Options,
   _bugs: Bugs,

@@ -11,7 +11,7 @@ export interface Segment<Payload> {
   /** The sequence number of the first payload, counting from 0. */
   readonly first: number;
   readonly payloads: readonly Payload[];
-  /** The number of payloads that have been delivered in the opposite direction. */
+  /** The cumulative acknowledgment: the number of payloads that this segment's sender has delivered from its peer. */
   readonly ack: number;
 }
 
@@ -37,7 +37,7 @@ export class DurableChannel<Payload> {
     this.#delivered = ack;
   }
 
-  /** The number of unacknowledged payloads. The owner must limit it. */
+  /** The number of unacknowledged payloads. The channel does not limit it, so its owner must. */
   get backlog(): number {
     return this.#outbox.length;
   }
@@ -51,7 +51,10 @@ export class DurableChannel<Payload> {
     this.#outbox.push(payload);
   }
 
-  /** Returns the payloads that are next in order. The owner must call `markDelivered` once for each. */
+  /**
+   * Accepts a segment, and returns the payloads that can now be delivered in order. The channel's owner must call
+   * `markDelivered` once for each.
+   */
   receive({ first, payloads, ack }: Segment<Payload>): Payload[] {
     this.#acknowledged += this.#outbox.splice(0, Math.max(0, ack - this.#acknowledged)).length;
     this.#owesAck ||= payloads.length > 0;
@@ -73,7 +76,10 @@ export class DurableChannel<Payload> {
     return first < this.#transmitted ? this.#take(first, this.#transmitted) : null;
   }
 
-  /** Returns the oldest payloads if one has been unacknowledged since the previous call, and otherwise null. */
+  /**
+   * Returns the oldest unacknowledged payloads for retransmission. Returns null if everything that was transmitted
+   * before the previous call has been acknowledged.
+   */
   takeOverdue(): Segment<Payload> | null {
     const isOverdue = this.#acknowledged < this.#overdue;
     this.#overdue = this.#transmitted;

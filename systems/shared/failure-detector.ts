@@ -42,8 +42,8 @@ type DetectorEffects = Pick<
 interface Peer {
   readonly life: number;
   /**
-   * The number of ticks since the peer's last message. Counting ticks instead of time keeps a stalled node from
-   * suspecting all its peers.
+   * The number of ticks since the peer's last message. A stalled node does not tick, so counting ticks instead of time
+   * keeps it from suspecting all its peers when it resumes.
    */
   silence: number;
 }
@@ -93,7 +93,8 @@ export class FailureDetector {
 
   /**
    * Monitors an incarnation that is known to have started, for example from a log record or another node's message.
-   * Returns whether it was unknown. A node without a known incarnation is never suspected: it may still be starting.
+   * Returns whether the incarnation is new to the detector. A node is never suspected until one of its incarnations is
+   * known, because it may still be starting.
    */
   watch(node: NodeId, life: number): boolean {
     if (life <= (this.lifeOf(node) ?? 0)) return false;

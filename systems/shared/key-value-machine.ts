@@ -75,7 +75,10 @@ export class KeyValueMachine {
     this.#sessions.restore(items);
   }
 
-  /** Returns the current state of the session and the keys that a command uses, for a replica that does not execute it. */
+  /**
+   * Returns the current state of a command's session and keys. Another replica can `merge` these items instead of
+   * executing the command.
+   */
   itemsTouchedBy(index: number, command: Command): readonly SnapshotItem[] {
     const id = command.kind === 'operation' ? command.session : index;
     const session = this.#sessions.get(id);
@@ -115,7 +118,8 @@ export class KeyValueMachine {
     this.wasDuplicate = !isNew;
     const response = isNew ? this.execute(operation) : session.response;
     this.#sessions.use(id, isNew ? { sequence, response } : session);
-    // A client runs one operation at a time, so it is no longer waiting for the response to an older operation.
+    // Reject an operation older than the session's latest. Its response is gone, but the client runs one operation at a
+    // time and so is no longer waiting for it.
     if (sequence < session.sequence || response === null)
       return errorBody(codes.crash, `Session ${id} has already moved past operation ${sequence}`);
     return response;

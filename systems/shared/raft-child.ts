@@ -37,7 +37,7 @@ export class RaftChild {
     };
     const own = { ...context, random: context.random.fork(scopeName) };
     this.#machine = new RaftMachine(now, own, scope.records, this.#effects);
-    // A parent may read on every heartbeat, which would flood the log.
+    // Do not log each operation. The parent may read on every heartbeat, which would flood the log.
     this.#machine.node.logsOperations = false;
   }
 
@@ -78,7 +78,10 @@ export class RaftChild {
     this.#machine.propose(now, command, this.#effects);
   }
 
-  /** Submits a client request to the local Raft node, which responds at the latest when it steps down. */
+  /**
+   * Submits a client request to the local Raft node. `callback` gets the response, at the latest when the node steps
+   * down.
+   */
   request(now: Now, body: RequestBody, callback: ResponseCallback): void {
     const id = ++this.#requests;
     this.#callbacks.set(id, callback);

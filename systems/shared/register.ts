@@ -10,7 +10,7 @@ export type RegisterUpdate =
       readonly key: string;
       readonly from: Json;
       readonly to: Json;
-      /** Writes `to` if the key does not exist. */
+      /** If set, the cas writes `to` when the key does not exist. */
       readonly creates?: true;
     };
 

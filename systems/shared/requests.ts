@@ -1,4 +1,7 @@
-/** Validates the requests of clients. An invalid request yields the error to reply with; test it with `isError`. */
+/**
+ * Validates client requests. For an invalid request, the parsers return the error body to reply with. Use `isError` to
+ * check their result.
+ */
 import type { Json } from '../../src/core/json.ts';
 import { codes } from '../../src/protocol/outcomes.ts';
 import { parseParts, parseTransactionPart } from '../../src/protocol/transactions.ts';
@@ -8,7 +11,10 @@ import type { RegisterUpdate } from './register.ts';
 
 export type RegisterRequest = { readonly type: 'read'; readonly key: string } | RegisterUpdate;
 
-/** A request of `sessionClient`. A read must reflect at least the log position `after`, which is 0 if there is none. */
+/**
+ * A request from `sessionClient`. The `after` of a read is the client's session token: the read must reflect the log up
+ * to at least that position. It is 0 if the client has no token.
+ */
 export type SessionRequest = Command | { readonly kind: 'read'; readonly key: string; readonly after: number };
 
 export const isError = (parsed: object): parsed is ErrorBody => 'type' in parsed && parsed.type === 'error';

@@ -37,16 +37,16 @@ export interface ClientPolicy {
   /** Returns the request for the next attempt. Default: `requestOf(call)`. */
   request?(call: Call): RequestBody;
   /**
-   * A harmless request that must precede the operation's own request, for example to open a session. `request` returns
-   * it first. `accept` gets each `<type>_ok` reply, even a late one, and returns whether to continue with the next
-   * request.
+   * Describes a harmless request that must precede the operation's own request, for example to open a session. The
+   * policy's `request` must return that request first. `accept` is called with each `<type>_ok` reply, even a late one,
+   * and returns whether the client should now send the next request.
    */
   readonly preparation?: { readonly type: string; accept(call: Call, reply: ResponseBody): boolean };
   /** Called with the reply that completes an operation. */
   onResult?(call: Call, reply: ResponseBody): void;
   /**
-   * Discards any state that the error has invalidated, such as a session, and returns whether it did. If so, the
-   * operation starts again, unless an earlier attempt may have taken effect.
+   * Called with an error, so that the policy can discard state that is no longer valid, such as a session. Returns
+   * whether it discarded any. If so, the operation starts again, unless an earlier attempt may have taken effect.
    */
   resets?(error: OperationError): boolean;
 }

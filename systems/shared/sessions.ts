@@ -24,7 +24,7 @@ export interface SessionItem extends Session {
 export const minSessions = 24;
 
 export class SessionTable {
-  /** Least recently used first. A Map iterates in insertion order. */
+  /** The sessions by ID, least recently used first. This relies on a Map iterating in insertion order. */
   readonly #sessions = new Map<number, Session>();
   readonly #maxSessions: number;
 

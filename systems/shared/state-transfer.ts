@@ -1,11 +1,12 @@
 /**
- * Sends a snapshot in chunks, one at a time (Ongaro & Ousterhout 2014, section 7). The receiver answers each chunk with
- * the number of items that it has, so the transfer resumes after a lost message and starts again after a restart. The
- * protocol wraps chunks and answers in its own messages, and retransmits the current chunk.
+ * A chunk of a snapshot. Snapshots are sent one chunk at a time (Ongaro & Ousterhout 2014, section 7). The receiver
+ * answers each chunk with the number of items that it has, so the transfer resumes after a lost message and starts over
+ * after a restart. Each protocol wraps the chunks and answers in its own messages, and must retransmit the current
+ * chunk.
  */
 
 export interface Chunk<Item> {
-  /** The position of the first item in the snapshot. */
+  /** The index of this chunk's first item within the snapshot. */
   readonly offset: number;
   readonly items: readonly Item[];
   readonly isLast: boolean;

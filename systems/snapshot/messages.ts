@@ -3,7 +3,7 @@ import type { NodeId } from '../../src/core/ids.ts';
 import type { ProtocolTypes } from '../../src/protocol/protocol.ts';
 import type { Segment } from '../shared/durable-channel.ts';
 
-/** A number of tokens of one counter. */
+/** An amount of tokens that belong to one counter. A counter's value is the total of its tokens. */
 export interface Tokens {
   readonly key: string;
   readonly amount: number;
@@ -40,11 +40,14 @@ export interface Collection {
 
 export type Payload =
   | ({ readonly type: 'transfer' } & Tokens)
-  /** With `markers=off`, the initiator sends a `query`, which is not forwarded. */
+  /**
+   * A `marker` is forwarded by its recipients. With `markers=off`, the initiator instead sends a `query`, which is not
+   * forwarded.
+   */
   | { readonly type: 'marker' | 'query'; readonly snapshot: Snapshot }
   | { readonly type: 'report'; readonly tallies: readonly Tally[] };
 
-/** A crash can keep any prefix of the log, so each record is a complete event. */
+/** A log record. Each record holds a complete event, because a crash can cut the log after any record. */
 export type LogRecord =
   | ({ readonly kind: 'credited' } & Tokens)
   | ({ readonly kind: 'transferred'; readonly to: NodeId } & Tokens)
@@ -59,7 +62,7 @@ export type LogRecord =
     };
 
 export interface SnapshotTypes extends ProtocolTypes {
-  /** The type is that of the first payload. It only labels the message in diagrams. */
+  /** A channel segment. Its `type` is that of its first payload, and serves only to label the message in diagrams. */
   readonly message: { readonly type: Payload['type'] | 'ack' } & Segment<Payload>;
   readonly record: LogRecord;
   readonly timer: 'resend' | 'ack' | 'timeout';

@@ -47,11 +47,11 @@ class SnapshotNode implements Machine<SnapshotTypes> {
   readonly #random: Random;
   readonly #state: NodeState;
   readonly #log: CompactingLog<LogRecord>;
-  /** The counts that the running snapshot will answer. */
+  /** The `count` requests that the running snapshot will answer. */
   #running: readonly Count[] = [];
   /**
-   * The counts that wait for the next snapshot. The running snapshot started before they arrived, so its result may be
-   * stale.
+   * The `count` requests that wait for the next snapshot. The running snapshot started before they arrived, so its
+   * result could be stale for them.
    */
   readonly #queued: Count[] = [];
   readonly #timers = new Set<Timer>();
@@ -87,7 +87,7 @@ class SnapshotNode implements Machine<SnapshotTypes> {
     return { role: 'peer', counters: { ...this.#counters } };
   }
 
-  /** No node holds the value of a counter. */
+  /** Always returns undefined, because a counter's tokens are spread over all nodes and no node knows their total. */
   peek(): undefined {
     return undefined;
   }
@@ -105,7 +105,7 @@ class SnapshotNode implements Machine<SnapshotTypes> {
     else effects.reply(id, malformed(type, 'a positive integer'));
   }
 
-  // The computation that snapshots observe.
+  // Minting and transferring tokens: the computation that snapshots observe.
 
   #mint({ key, amount }: Tokens, effects: Out): ResponseBody {
     const { self, nodes } = this.#context;
@@ -136,11 +136,14 @@ class SnapshotNode implements Machine<SnapshotTypes> {
     this.#running = this.#queued.splice(0);
     effects.clearTimer('timeout');
     this.#writeAndMark({ kind: 'initiated', keys: [...new Set(this.#running.map(({ key }) => key))] }, effects);
-    // The snapshot of a single node is complete at once.
+    // In a single-node cluster, the snapshot is already complete.
     this.#answerCounts(effects);
   }
 
-  /** Logs an event that may record the balances, and then sends the markers before any other event. */
+  /**
+   * Logs an event. If the event makes this node record its balances for a snapshot, the markers are sent before any
+   * other event can happen.
+   */
   #writeAndMark(record: LogRecord, effects: Out): void {
     this.#log.write(record, effects);
     if (this.#settings.bugs.has('send-before-marker')) this.#scheduleAck(effects);
@@ -205,7 +208,10 @@ class SnapshotNode implements Machine<SnapshotTypes> {
     }
   }
 
-  /** Acknowledgments are delayed, because most of them can be piggybacked. */
+  /**
+   * Schedules an acknowledgment. It is delayed because it can usually be piggybacked on an outgoing payload in the
+   * meantime.
+   */
   #scheduleAck(effects: Out): void {
     this.#schedule('ack', nanoseconds(this.#settings.resend / 2), effects);
   }

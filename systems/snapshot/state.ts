@@ -26,7 +26,7 @@ export class NodeState implements LoggedState<LogRecord> {
     this.#channels = new Map(this.peers.map((peer) => [peer, new DurableChannel()]));
   }
 
-  /** Whether this node has initiated a snapshot for which a report is missing. */
+  /** Whether this node has initiated a snapshot and is still waiting for reports. */
   get isCollecting(): boolean {
     return this.collection !== null && this.collection.reports.length <= this.peers.length;
   }
@@ -102,8 +102,8 @@ export class NodeState implements LoggedState<LogRecord> {
   }
 
   /**
-   * The marker-receiving rule: the first marker records the balances, and every marker ends the recording of its
-   * channel.
+   * The marker-receiving rule. On a snapshot's first marker, the node records its balances. On every marker, it stops
+   * recording the channel on which the marker arrived.
    */
   #onMarker(from: NodeId, snapshot: Snapshot): void {
     let recording = this.recordings.get(snapshot.initiator);
@@ -124,7 +124,10 @@ export class NodeState implements LoggedState<LogRecord> {
     }
   }
 
-  /** Tokens that arrive after the balances were recorded, but before their channel's marker, were in transit. */
+  /**
+   * Receives tokens. A snapshot counts them as in transit if they arrive after this node has recorded its balances, but
+   * before the marker on their channel.
+   */
   #onTransfer(from: NodeId, { key, amount }: Tokens): void {
     this.#add(key, amount);
     if (this.#settings.bugs.has('channels-not-recorded')) return;

@@ -16,7 +16,8 @@ function deriveClaims({ markers, resend, timeout }: Settings, roundTrip: Duratio
       model: 'linearizable',
       operations,
       assumes: {},
-      // An interrupted snapshot and a new one take three hops each, and each hop may need several transmissions.
+      // Recovery may have to finish an interrupted snapshot and then take a new one. Each takes three hops, and each
+      // hop may need several transmissions.
       ...(canFinish ? { recoversWithin: nanoseconds(30 * resend + 3 * roundTrip) } : {}),
       operationTime: nanoseconds(2 * resend + roundTrip),
       live: (healthy, nodes) => (healthy.length === nodes.length ? operations : []),

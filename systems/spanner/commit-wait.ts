@@ -20,7 +20,7 @@ export class CommitWaits {
     this.#node = node;
   }
 
-  /** Calls `done` once the timestamp has passed, but at the latest after `maxCommitWait`. */
+  /** Calls `done` once the timestamp has passed or `maxCommitWait` has elapsed, whichever comes first. */
   start(timestamp: Timestamp, done: () => void): void {
     if (this.#node.settings.commitWait === 'off') return done();
     this.#waits.add({ timestamp, startedAt: this.#node.now.monotonic, done });

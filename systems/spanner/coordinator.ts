@@ -37,13 +37,16 @@ interface Preparing {
   /** The shards that have not prepared yet, in ascending order. */
   readonly pending: ShardId[];
   readonly values: Map<string, Json>;
-  /** The maximum of TT.now().latest on arrival and the prepare timestamps so far. */
+  /**
+   * The lower bound for the commit timestamp: the maximum of the prepare timestamps so far, and of TT.now().latest at
+   * the time the request arrived.
+   */
   timestamp: Timestamp;
 }
 
 type Phase =
   | Preparing
-  /** The commit wait, followed by the replication of the decision. */
+  /** The phase `deciding` covers the commit wait and the subsequent replication of the decision. */
   | { readonly kind: 'deciding'; readonly commit: Commit; readonly answer: ResponseBody }
   | { readonly kind: 'decided'; readonly commit: Commit; readonly pending: Set<ShardId> };
 
@@ -53,7 +56,10 @@ export class Coordinator {
   readonly #participant: Participant;
   readonly #waits: CommitWaits;
   readonly #transactions = new Map<TransactionId, Phase>();
-  /** The unanswered requests. Transactions of earlier terms have none. */
+  /**
+   * The unanswered client requests, by transaction. A transaction that was taken over from an earlier term has no
+   * entry.
+   */
   readonly #clients = new Map<TransactionId, { readonly request: RequestId; readonly deadline: Instant }>();
   /**
    * The last transaction ID issued. A later leader may safely reuse an ID that never reached the log, because no other

@@ -16,7 +16,10 @@ export const shardIds: readonly ShardId[] = [0, 1, 2];
 /** Nanoseconds on the wall clock. */
 export type Timestamp = number;
 
-/** The IDs of one coordinator shard increase, and are congruent to that shard modulo the number of shards. */
+/**
+ * A transaction ID. Each coordinator shard issues increasing IDs, and an ID modulo the number of shards gives that
+ * shard.
+ */
 export type TransactionId = number;
 
 /** Keys with their values. A key that does not exist is omitted. */
@@ -29,7 +32,10 @@ export interface Prepare {
   readonly operation: Operation;
 }
 
-/** Applies a transaction's writes on one shard and releases its locks. In the coordinator's log, it is the decision. */
+/**
+ * Applies a transaction's writes on one shard and releases its locks. In the coordinator shard's log, this entry is
+ * also the commit decision.
+ */
 export interface Commit {
   readonly type: 'commit';
   readonly id: TransactionId;
@@ -41,12 +47,18 @@ export interface Commit {
   readonly finishedBelow: TransactionId;
 }
 
-/** An entry of a shard's log. `mark` raises the high-water mark for a read. */
+/**
+ * An entry of a shard's log. A `mark` entry raises the shard's high-water mark (shard.ts) to a read's timestamp, so
+ * that later transactions prepare above it.
+ */
 export type Command = Prepare | Commit | { readonly type: 'mark'; readonly timestamp: Timestamp };
 
 export interface ReadAt {
   readonly type: 'read-at';
-  /** Unique across nodes, incarnations and retries at a later timestamp. */
+  /**
+   * Identifies the read attempt. It is unique across nodes and incarnations, and a retry at a later timestamp gets a
+   * new ID.
+   */
   readonly id: string;
   readonly timestamp: Timestamp;
   readonly keys: readonly string[];
@@ -72,10 +84,10 @@ export interface Committed {
 
 export type ReadReply =
   | { readonly type: 'read-result'; readonly id: string; readonly shard: ShardId; readonly values: Values }
-  /** The shard has discarded versions that the read may need. It can serve a read at `mark`. */
+  /** The shard has discarded versions that the read may need. The read can be retried at the timestamp `mark`. */
   | { readonly type: 'read-too-old'; readonly id: string; readonly mark: Timestamp };
 
-/** Assigns a key by the sum of its characters, which spreads consecutively numbered keys evenly. */
+/** Returns the shard of a key, from the sum of its character codes. This spreads consecutively numbered keys evenly. */
 export function shardOf(key: string): ShardId {
   let sum = 0;
   for (let index = 0; index < key.length; index++) sum += key.charCodeAt(index);

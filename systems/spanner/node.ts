@@ -1,4 +1,7 @@
-/** The services that a node provides to its coordinators, participants and reader, and TrueTime (paper, 3). */
+/**
+ * The services that a node provides to its coordinators, participants and reader. This file also implements TrueTime
+ * (paper, 3).
+ */
 import type { NodeId } from '../../src/core/ids.ts';
 import type { Now } from '../../src/core/time.ts';
 import type { Effects } from '../../src/protocol/protocol.ts';

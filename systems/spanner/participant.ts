@@ -1,7 +1,7 @@
 /**
  * The leader of a shard, for one Raft term. It holds the lock table, logs prepares and commits (paper, 4.2.1), and
- * serves reads at a timestamp (4.1.3). Every reply derives from committed entries and never becomes false, so even a
- * deposed leader's replies are correct.
+ * serves reads at a timestamp (4.1.3). Its replies are based only on committed entries and stay valid forever, so even
+ * a deposed leader's replies are correct.
  */
 import type { NodeId } from '../../src/core/ids.ts';
 import { type Instant, plus } from '../../src/core/time.ts';
@@ -27,7 +27,7 @@ interface LockRequest {
   /** The subset of `keys` with write locks. */
   readonly exclusive: readonly string[];
   status: 'waiting' | 'granted' | 'committing';
-  /** The sender of the latest request, or null if there was none in this term. */
+  /** The node that sent the transaction's latest request, or null if no request has arrived in this term. */
   coordinator: NodeId | null;
 }
 
@@ -39,7 +39,7 @@ interface WaitingRead extends ReadAt {
 export class Participant {
   readonly #node: SpannerNode;
   readonly #shard: Shard;
-  /** In order of arrival. */
+  /** The granted and waiting lock requests by transaction, in order of arrival. */
   readonly #locks = new Map<TransactionId, LockRequest>();
   readonly #reads = new Map<string, WaitingRead>();
   #proposedMark: Timestamp = -Infinity;
@@ -70,7 +70,7 @@ export class Participant {
     this.release(id);
   }
 
-  /** Whether the transaction waits for its locks, in which case it is not in the log. */
+  /** Whether the transaction is still waiting for its locks. If so, its prepare has not been logged yet. */
   isWaiting(id: TransactionId): boolean {
     return this.#locks.get(id)?.status === 'waiting';
   }
@@ -101,8 +101,8 @@ export class Participant {
   }
 
   /**
-   * Prepares each waiting transaction that conflicts with no earlier transaction, whether granted or waiting. This
-   * prevents starvation.
+   * Grants locks to waiting transactions and prepares them. To prevent starvation, a transaction keeps waiting if it
+   * conflicts with any earlier transaction, even one that is itself still waiting.
    */
   #grantLocks(): void {
     const [used, written] = [new Set<string>(), new Set<string>()];
@@ -128,7 +128,8 @@ export class Participant {
     const { id } = commit;
     if (this.#shard.hasCommitted(id)) return this.#node.send(from, { type: 'committed', id, shard: this.#shard.id });
     const request = this.#locks.get(id);
-    // Only a deposed leader can have missed the prepare.
+    // Ignore a commit for a transaction that is not prepared here. That can happen only if this node is a deposed
+    // leader and has missed the prepare.
     if (request === undefined || !this.#shard.prepared.has(id)) return;
     request.coordinator = from;
     if (request.status === 'committing') return;

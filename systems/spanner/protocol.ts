@@ -94,7 +94,7 @@ export class SpannerMachine implements Machine<SpannerTypes>, SpannerNode {
     effects.setTimer('tick', this.settings.heartbeat);
   }
 
-  /** The primary is the leader of s0, which coordinates the most transactions. */
+  /** Reports the leader of shard s0 as the primary, because that shard coordinates the most transactions. */
   inspect(): Inspection {
     const [s0, s1, s2] = this.replicas;
     const { role, shards } = this.#role;

@@ -17,7 +17,7 @@ interface Query {
   readonly deadline: Instant;
 }
 
-/** A query at one timestamp. */
+/** One attempt to run a query, at a fixed timestamp. */
 interface Attempt extends Query {
   readonly id: string;
   readonly timestamp: Timestamp;

@@ -88,8 +88,9 @@ export const bugs = {
 
 export interface Settings extends SettingsOf<typeof options, typeof bugs> {
   /**
-   * The limit of a commit wait, on the monotonic clock. Clocks within their bound need at most 4 epsilon. Without a
-   * limit, one timestamp from a clock that is an hour ahead would block a shard for an hour.
+   * The maximum duration of a commit wait, on the monotonic clock. If all clocks are within their error bound, a wait
+   * takes at most 4 epsilon. Without a limit, one timestamp from a clock that is an hour ahead would block a shard for
+   * an hour.
    */
   readonly maxCommitWait: Duration;
   /** The options of each shard's Raft group. */

@@ -27,7 +27,7 @@ export interface PreparedTransaction extends Prepare {
 interface OldVersion {
   readonly type: 'old-version';
   readonly key: string;
-  /** Undefined if the key did not exist. */
+  /** The key's value in this version, or undefined if the key did not exist. */
   readonly value: Json | undefined;
   readonly overwrittenAt: Timestamp;
 }
@@ -50,17 +50,20 @@ export type ShardItem =
   | PreparedTransaction
   | Commit;
 
-/** Wall clocks may be negative. */
+/** The lowest possible timestamp. It is not 0, because wall-clock times may be negative. */
 const minTimestamp: Timestamp = Number.MIN_SAFE_INTEGER;
 
 export class Shard {
   readonly id: ShardId;
   readonly prepared: Map<TransactionId, PreparedTransaction> = new Map();
-  /** A new coordinator retransmits these decisions, and a participant uses them to detect duplicates. */
+  /**
+   * The recent commit decisions, by transaction. A new coordinator retransmits them, and a participant uses them to
+   * detect duplicate requests.
+   */
   readonly decisions: Map<TransactionId, Commit> = new Map();
   readonly #values = new Map<string, Json>();
   readonly #maxOldVersions: number;
-  /** In log order, which for each key is also timestamp order. */
+  /** The overwritten versions in log order, which for each key is also timestamp order. */
   #oldVersions: OldVersion[] = [];
   #bounds: Bounds;
 

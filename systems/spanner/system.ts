@@ -13,12 +13,15 @@ import { SpannerMachine, operations } from './protocol.ts';
 import { type Settings, bugs, options, parseSettings } from './settings.ts';
 
 /**
- * The number of conflicting transactions that the recovery bound assumes a client may wait for before it gets its
+ * The recovery bound assumes that a client waits for at most this many conflicting transactions before it gets its
  * locks.
  */
 const maxConflicts = 500;
 
-/** Adds lock waits to Raft's bounds. No bound is claimed if a read or a commit wait can outlast the timeout. */
+/**
+ * Returns Raft's recovery bounds plus the time spent waiting for locks. No bound is claimed if a read or a commit wait
+ * can outlast the timeout.
+ */
 function recoveryBounds(settings: Settings, roundTrip: Duration): Pick<Claim, 'recoversWithin' | 'agreesWithin'> {
   const { raftOptions, timeout, maxCommitWait } = settings;
   const { agreesWithin } = raftRecoveryBounds(parseRaftSettings(raftOptions), roundTrip);

@@ -10,7 +10,7 @@ import { type ClusterOptions, TestCluster } from './cluster.ts';
 
 export interface BugScript<C> {
   readonly bug: string;
-  /** What happens with the bug, as the title of the test. */
+  /** A sentence that describes the bug's effect. It is used as the title of the test. */
   readonly claim: string;
   readonly options?: ClusterOptions;
   readonly script: (cluster: C) => Json;
@@ -22,13 +22,16 @@ export interface BugScript<C> {
 interface BugScriptOptions<C> {
   /** The system's subclass of `TestCluster`, if it has one. */
   readonly Cluster?: new (options: ClusterOptions) => C;
-  /** Whether the traces of both runs are compared with `testdata/bug-NAME.txt`. A failure shows them in any case. */
+  /**
+   * Whether to compare the traces of both runs with `testdata/bug-NAME.txt`. A failing test prints the traces either
+   * way.
+   */
   readonly savesTraces?: boolean;
   /** Filters the trace lines. By default all are shown. */
   readonly isShown?: (line: string) => boolean;
 }
 
-/** Registers a test for each script, and a test that each planted bug has a script. */
+/** Registers a test for each script, plus one test that checks that every planted bug has a script. */
 export function testBugScripts<D extends ProtocolTypes, C extends TestCluster<D> = TestCluster<D>>(
   system: ProtocolSystem<D>,
   scripts: readonly BugScript<C>[],

@@ -19,28 +19,33 @@ export const keys: readonly string[] = ['a', 'b'];
 export interface ChaosOptions extends Pick<ClusterOptions, 'bug' | 'values' | 'byzantine'> {
   /** Whether every operation is a list-append transaction. Default: operations on registers. */
   readonly transactional?: boolean;
-  /** Default: true, unless the claim assumes `noCrash`. */
+  /** Whether the schedule crashes nodes. Default: true, unless the claim assumes `noCrash`. */
   readonly crashes?: boolean;
-  /** Whether the nodes must end with the same values. Default: if the claim is `eventual` or has `agreesWithin`. */
+  /**
+   * Whether the nodes must end with the same values. Default: true if the claim is `eventual` or has `agreesWithin`.
+   */
   readonly converges?: boolean;
   /** The model to check. Default: the claimed one. */
   readonly model?: Guarantee;
 }
 
 /**
- * Adapts the chaos test to a system. Time jumps ahead whenever a randomly chosen timer fires, so `values` should
- * lengthen the system's timeouts.
+ * Adapts the chaos test to a system. The test fires timers at random and advances the clock to their deadlines, so time
+ * passes quickly. Use `values` to lengthen the system's timeouts accordingly.
  */
 export interface ChaosSetup<C> extends ChaosOptions {
   /** The system's subclass of `TestCluster`, if it has one. */
   readonly Cluster?: new (options: ClusterOptions) => C;
   /** The cluster sizes that a seed chooses from. Default: 3 to 5. */
   readonly nodeCounts?: readonly number[];
-  /** Default: 1,500. */
+  /** The number of random steps in a run. Default: 1,500. */
   readonly steps?: number;
-  /** The fault-free milliseconds before the first step. */
+  /** How long the cluster runs without faults before the first step, in milliseconds. */
   readonly warmUp?: number;
-  /** Probability that a step is a fault-free interval, which a system may need to elect a leader. Default: 0. */
+  /**
+   * Probability that a step runs the cluster for a while without faults, which a system may need to elect a leader.
+   * Default: 0.
+   */
   readonly calmProbability?: number;
   /** Rounds of client activity at the end of each fault-free interval, which let more operations succeed. Default: 0. */
   readonly calmRounds?: number;
@@ -136,7 +141,10 @@ export class ChaosTest<D extends ProtocolTypes, C extends TestCluster<D> = TestC
     return counts;
   }
 
-  /** Counts the seeds from 1 to `seeds` with a violation that matches `symptom`, and stops at `limit`. */
+  /**
+   * Runs the seeds from 1 to `seeds`, and counts how many have a violation that matches `symptom`. Stops once the count
+   * reaches `limit`.
+   */
   countViolations(seeds: number, limit: number, options: ChaosOptions, symptom = /./u): number {
     let count = 0;
     for (let seed = 1; seed <= seeds && count < limit; seed++)
@@ -157,7 +165,10 @@ const registerCall =
     return { f: 'cas', key, value: [Math.max(1, value - 1 - random.below(4)), value] };
   };
 
-/** Reads all keys, or appends to at least `key` and reads some. */
+/**
+ * Generates a transaction. It either reads all keys, or appends to `key` and possibly other keys, mixed with some
+ * reads.
+ */
 function transaction(key: string, random: Random, unique: () => number): Call {
   const isReadOnly = random.chance(0.4);
   const reads = keys.filter(() => isReadOnly || random.chance(0.5)).map((one) => ['read', one, null]);
@@ -178,7 +189,10 @@ function divergence(
   return null;
 }
 
-/** Checks the models that knossos-ts decides. For other models, such as `eventual`, any history passes. */
+/**
+ * Checks the history against a model that knossos-ts supports. For other models, such as `eventual`, any history
+ * passes.
+ */
 function checkHistory(history: readonly HistoryEvent[], model: Guarantee | undefined): string | null {
   const valid = decide(history, model);
   return valid === true ? null : `${valid === false ? 'Not' : 'Perhaps not'} ${model}`;

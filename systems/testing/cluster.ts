@@ -20,7 +20,7 @@ interface NodeState<M> {
   disk: StoredRecord[];
   /** The disk contents before the latest step, which `crashBeforeSync` restores. */
   before: StoredRecord[];
-  /** Null unless the node's sync is delayed. */
+  /** The node's unsynced writes and held outputs after `delaySync`. Null if its sync is not delayed. */
   unsynced: Unsynced | null;
   readonly timers: Map<string, number>;
   clock: Clock;
@@ -33,7 +33,9 @@ interface Unsynced {
   readonly outputs: (() => void)[];
 }
 
-/** A node's two clocks. Both run at `rate`; the fields hold their readings at cluster time `since`. */
+/**
+ * A node's wall clock and monotonic clock. Both run at `rate`; the fields hold their readings at cluster time `since`.
+ */
 interface Clock {
   readonly rate: number;
   readonly monotonic: number;
@@ -55,7 +57,7 @@ interface StoredRecord {
   readonly text: string;
 }
 
-/** The pseudo message type that makes `settle` deliver the messages of child machines. */
+/** A pseudo message type. Pass it to `settle` to deliver the messages of child machines. */
 type Scoped = 'scoped';
 
 export interface ClusterOptions {
@@ -324,7 +326,10 @@ export class TestCluster<D extends ProtocolTypes, M extends Machine<D> = Machine
     this.#cut.clear();
   }
 
-  /** Crashes the node before its latest step is durable. The step's messages are never sent (rule 2 of the host). */
+  /**
+   * Crashes the node before its latest step is durable. The step's messages are never sent, because the host holds them
+   * until then (rule 2 in host.ts).
+   */
   crashBeforeSync(name: string): void {
     const node = this.#node(name);
     node.disk = node.before;
@@ -333,7 +338,10 @@ export class TestCluster<D extends ProtocolTypes, M extends Machine<D> = Machine
     this.crash(name);
   }
 
-  /** Leaves the node's writes unsynced, and holds its sends and replies, until `sync` or `crash` (rule 2 of the host). */
+  /**
+   * Leaves the node's writes unsynced until `sync` or `crash` is called. Meanwhile its sends and replies are held (rule
+   * 2 in host.ts).
+   */
   delaySync(name: string): void {
     this.#node(name).unsynced ??= { disks: [], outputs: [] };
   }

@@ -26,7 +26,7 @@ interface ScheduleOptions {
   readonly crashes: boolean;
   /** Whether every message arrives before time passes, so that a failure detector suspects only crashed nodes. */
   readonly isSynchronous: boolean;
-  /** Probability that a step is a fault-free interval, with prompt delivery and punctual timers. */
+  /** Probability that a step runs the cluster for a while without faults, with prompt delivery and punctual timers. */
   readonly calmProbability: number;
   /** Rounds of client activity at the end of each fault-free interval. */
   readonly calmRounds: number;
@@ -88,7 +88,7 @@ export class RandomSchedule<D extends ProtocolTypes> {
     this.#sync();
     cluster.heal();
     for (const name of cluster.names) if (!cluster.isUp(name)) cluster.start(name);
-    // A response may trigger another request; the clients are idle after two rounds.
+    // Let the clients finish. A response may trigger another request, so they become idle only after two rounds.
     for (let round = 0; round < 3; round++) {
       this.#deliverResponses();
       cluster.advance(10_000);
@@ -197,7 +197,10 @@ export class RandomSchedule<D extends ProtocolTypes> {
     return { process, home, machine, timers: new Set(), pending: new Map(), call: null };
   }
 
-  /** Starts an operation if the client is idle. Otherwise it may fire a timer; timeouts are rare. */
+  /**
+   * Starts an operation if the client is idle. Otherwise may fire one of the client's timers, but only rarely a
+   * timeout.
+   */
   #advanceClient(client: Client): void {
     if (client.call === null) {
       if (this.#ending) return;

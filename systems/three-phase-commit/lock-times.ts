@@ -7,8 +7,8 @@ type Counters = { readonly [name: string]: number };
 const prefix = 'unlockedWithinMs';
 
 /**
- * Adds a duration to the histogram. Each bucket is a counter, because harness sums counters. Bucket bounds have two
- * significant digits.
+ * Adds a lock's hold time to the histogram. Each bucket is stored as a separate counter, so that the harness can sum
+ * the histograms like any other counters. Bucket bounds have two significant digits.
  */
 export function countLockTime(counters: Counters, held: Duration): Counters {
   const time = Math.max(1, inMilliseconds(held));

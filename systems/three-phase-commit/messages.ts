@@ -1,6 +1,6 @@
 /**
- * The messages of three-phase commit. Transactions, their ids and the log records are those of two-phase commit: the
- * precommitted state is not logged, because a node that has restarted takes no part in the decision.
+ * The messages of three-phase commit. Transactions, their ids and the log records are shared with two-phase commit. The
+ * precommitted state needs no log record, because a node that has restarted takes no part in the decision.
  */
 import type { Heartbeat, Incarnation } from '../shared/failure-detector.ts';
 import type { Ack, Global, Transaction, TransactionId, TwoPhaseRecord } from '../two-phase-commit/messages.ts';
@@ -12,15 +12,20 @@ export interface ThreePhaseTypes {
   readonly timer: 'heartbeat' | 'resend';
 }
 
-/** A message about one transaction. A node that knows the decision answers each of them with the decision. */
+/**
+ * A message about one transaction. A node that already knows the decision answers any such message with the decision.
+ */
 export type TransactionMessage = Prepare | RoundMessage | Recover;
 
-/** Requests a vote. The answer is `vote-commit`, or else `global-abort`, since a single vote to abort decides. */
+/**
+ * Requests a vote. The answer is `vote-commit` or `global-abort`. No separate abort vote is needed, because a single
+ * one already decides the transaction.
+ */
 export interface Prepare extends Transaction {
   readonly type: 'prepare';
   /**
-   * One incarnation of each node. An incarnation is a survivor until it crashes. The participants coordinate the rounds
-   * in turn, starting with the original coordinator.
+   * The participants: one incarnation of each node. A participant is called a survivor as long as that incarnation has
+   * not crashed. The participants take turns coordinating the rounds, starting with the original coordinator.
    */
   readonly participants: readonly Incarnation[];
   /** The coordinator's oldest unfinished transaction. Every participant has acknowledged all older ones. */

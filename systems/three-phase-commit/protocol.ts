@@ -70,7 +70,10 @@ class ThreePhaseMachine implements Machine<ThreePhaseTypes>, Site {
   readonly #detector: FailureDetector;
   /** The undecided transactions on which this incarnation has voted, by id. */
   readonly #survivors = new Map<string, Survivor>();
-  /** The undecided transactions of earlier incarnations, each with the peers that have also restarted undecided. */
+  /**
+   * The transactions that were undecided when this node restarted. `restarted` holds the peers that have also restarted
+   * without knowing the decision.
+   */
   readonly #recovering = new Map<string, { readonly id: TransactionId; readonly restarted: Set<NodeId> }>();
   /** The clients that wait for this node's transactions, with the response to send after a commit. */
   readonly #clients = new Map<string, { readonly request: RequestId; readonly answer: ResponseBody }>();
@@ -88,7 +91,8 @@ class ThreePhaseMachine implements Machine<ThreePhaseTypes>, Site {
     const { heartbeat, suspectAfter, compactEvery, bugs } = this.settings;
     this.#journal = new Journal(parseJournalSettings({ bug: null, values: { compactEvery } }), records);
     this.#detector = new FailureDetector(context, { interval: heartbeat, timeout: suspectAfter }, step.effects);
-    // A single node logs END right after its decision, but the crash may have torn that record.
+    // In a single-node cluster, END is logged right after the decision. The crash may have torn the END record, so log
+    // it now.
     if (this.#peers.length === 0)
       for (const { id } of this.#journal.decisionsBy(this.self)) this.#journal.end(id, step.effects);
     for (const transaction of this.#journal.ready()) {
@@ -139,8 +143,8 @@ class ThreePhaseMachine implements Machine<ThreePhaseTypes>, Site {
   }
 
   /**
-   * Executes the operation on the local replica. Every commit needs this node's vote, so an unlocked key holds its
-   * latest committed value, and an operation that writes nothing needs no commit protocol.
+   * Executes the operation on the local replica. Every commit needs this node's vote, so an unlocked key always holds
+   * its latest committed value. An operation that writes nothing therefore needs no commit protocol.
    */
   #onRequest(request: RequestId, body: RequestBody, step: Step): void {
     const { effects } = step;
@@ -204,8 +208,8 @@ class ThreePhaseMachine implements Machine<ThreePhaseTypes>, Site {
   }
 
   /**
-   * Whether this node has yet to vote. A coordinator logs a transaction before it sends anything, so if it does not
-   * know one of its own transactions, that transaction is finished.
+   * Whether this node has yet to vote on the transaction. Always false for its own transactions: a coordinator logs a
+   * transaction before it sends anything, so an unknown one must already be finished.
    */
   #hasNotVoted(id: TransactionId): boolean {
     const journal = this.#journal;
@@ -214,8 +218,8 @@ class ThreePhaseMachine implements Machine<ThreePhaseTypes>, Site {
   }
 
   /**
-   * Votes on a transaction. If PREPARE does not name this incarnation, it votes abort, because the other nodes would
-   * not ask for its state.
+   * Votes on a transaction. Votes abort if PREPARE names an earlier incarnation of this node, because the termination
+   * protocol would not ask the current incarnation for its state.
    */
   #onPrepare(prepare: Prepare, step: Step): void {
     const { id, keys, participants } = prepare;
@@ -274,7 +278,8 @@ class ThreePhaseMachine implements Machine<ThreePhaseTypes>, Site {
   }
 
   /**
-   * Forgets a transaction once all peers have logged a decision. The peers forget it once `oldest` has moved past it.
+   * Records a peer's acknowledgment, and forgets the transaction once all peers have logged the decision. The peers
+   * forget it later, when a PREPARE carries a newer `oldest`.
    */
   #acknowledge(from: NodeId, id: TransactionId, { effects }: Step): void {
     if (this.#journal.decisionOn(id) === null) return;
@@ -309,9 +314,10 @@ class ThreePhaseMachine implements Machine<ThreePhaseTypes>, Site {
   }
 
   /**
-   * A restarted node keeps its locks and asks for the decision, since the survivors may have decided without it. After
-   * a total failure, it waits for every node. Only survivors commit, and they log the decision before they reveal it.
-   * So if all nodes have restarted undecided, no node has committed and none ever will.
+   * Resolves the transactions that were undecided at the restart. The node keeps its locks and asks for the decision,
+   * since the survivors may have decided without it. If all nodes have crashed, it waits to hear from every one of
+   * them. If all have restarted undecided, no node has committed and none ever will, because only survivors commit, and
+   * they log the decision before they reveal it.
    */
   #recover(step: Step): void {
     const { length } = this.#peers;
@@ -393,8 +399,8 @@ class Survivor {
   }
 
   /**
-   * Ignores earlier rounds. A dead coordinator's PRECOMMIT may still be in flight, and must not change a state that has
-   * been reported to its successor.
+   * Handles a message, unless it is from an earlier round. A dead coordinator's PRECOMMIT may still be in flight, and
+   * must not change a state that this node has already reported to the backup coordinator.
    */
   onMessage(from: NodeId, { type, round }: RoundMessage, step: Step): void {
     if (round < this.#round) return;
@@ -505,5 +511,5 @@ const conflict = errorBody(codes.transactionConflict, 'Another transaction holds
 
 const unavailable = (why: string): ResponseBody => errorBody(codes.temporarilyUnavailable, `Not started: ${why}`);
 
-/** The error is definite, because a decision is final. */
+/** The response to an aborted transaction. The error is definite, because a decision is final. */
 const aborted = (why: string): ResponseBody => errorBody(codes.temporarilyUnavailable, `Aborted: ${why}`);

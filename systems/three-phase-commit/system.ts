@@ -21,7 +21,10 @@ function bounds(settings: Settings, roundTrip: Duration): Pick<Claim, 'recoversW
   return { recoversWithin: within, agreesWithin: () => within };
 }
 
-/** Survivors release their locks, but a new write needs every vote, so progress is claimed only with all nodes. */
+/**
+ * Returns the claims. Progress is claimed only if all nodes are healthy: survivors release their locks after a crash,
+ * but a new write needs every node's vote.
+ */
 function claims(given: SystemOptions, _nodes: readonly NodeId[], roundTrip = slowRoundTrip): readonly Claim[] {
   const settings = parseSettings(given);
   const { heartbeat, suspectAfter } = settings;

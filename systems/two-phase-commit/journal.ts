@@ -89,7 +89,10 @@ export class Journal {
     return this.#decided.get(id.coordinator)?.get(formatId(id))?.decision ?? null;
   }
 
-  /** Returns the remembered decisions of this coordinator, in the order in which they were logged. */
+  /**
+   * Returns the decisions that this node remembers for the given coordinator's transactions, in the order in which they
+   * were logged.
+   */
   decisionsBy(coordinator: NodeId): readonly Decided[] {
     return [...(this.#decided.get(coordinator)?.values() ?? [])];
   }
@@ -105,8 +108,8 @@ export class Journal {
   }
 
   /**
-   * Forgets this coordinator's transactions that are older than `oldest`. An outdated `oldest`, from a delayed message,
-   * is ignored.
+   * Forgets the transactions of `oldest`'s coordinator that are older than `oldest`. An outdated `oldest`, from a
+   * delayed message, is ignored.
    */
   forgetOlder(oldest: TransactionId): void {
     if (this.isFinished(oldest)) return;

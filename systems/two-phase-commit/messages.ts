@@ -56,14 +56,18 @@ export type TwoPhaseRecord =
   | { readonly kind: Decision; readonly id: TransactionId }
   /** Logged by the coordinator when every participant has acknowledged the decision. */
   | { readonly kind: 'end'; readonly id: TransactionId }
-  /** Written by compaction in place of finished transactions: a key's value, and each coordinator's `oldest`. */
+  /**
+   * Compaction replaces finished transactions with the remaining two kinds of record: each key's value, and each
+   * coordinator's `oldest`.
+   */
   | { readonly kind: 'value'; readonly key: string; readonly value: Json; readonly version: number }
   | { readonly kind: 'oldest'; readonly coordinator: NodeId; readonly id: TransactionId };
 
 /**
  * Identifies a transaction. Textbooks often assume reliable FIFO channels, but here a message can arrive long after its
- * transaction has finished, even after the coordinator has restarted. Ids are therefore never reused, and a
- * coordinator's ids are ordered: every transaction older than its oldest unfinished one is finished.
+ * transaction has finished, even after the coordinator has restarted. Ids are therefore never reused. A coordinator's
+ * ids are also ordered, so a single id, that of its oldest unfinished transaction, shows that all earlier ones are
+ * finished.
  */
 export interface TransactionId {
   readonly coordinator: NodeId;

@@ -216,7 +216,8 @@ class Coordinator {
    */
   recover(step: Step): void {
     const { self, peers, journal } = this.#node;
-    // A single node logs END right after its decision, but the crash may have torn that record.
+    // In a single-node cluster, END is logged right after the decision. The crash may have torn the END record, so log
+    // it now.
     if (peers.length === 0) for (const { id } of journal.decisionsBy(self)) journal.end(id, step.effects);
     for (const { id } of journal.ready())
       if (id.coordinator === self) {
@@ -303,7 +304,10 @@ class Coordinator {
       if (!votes.has(peer)) effects.send(peer, { type: 'prepare', transaction, oldest });
   }
 
-  /** Returns this coordinator's oldest unfinished transaction. `id` must be unfinished. */
+  /**
+   * Returns this coordinator's oldest unfinished transaction. `id` must be one of its unfinished transactions, and is
+   * the result if none is older.
+   */
   #oldest(id: TransactionId): TransactionId {
     const { self, journal } = this.#node;
     const open = [...this.#waiting.values()].map(({ transaction }) => transaction.id);
@@ -331,7 +335,10 @@ class Coordinator {
     for (const peer of this.#node.peers) step.effects.send(peer, { type: `global-${decision}`, ids: [id] });
   }
 
-  /** Logs GLOBAL-COMMIT or GLOBAL-ABORT. A single node has no ACKs to wait for, so it also ends the transaction. */
+  /**
+   * Logs GLOBAL-COMMIT or GLOBAL-ABORT. In a single-node cluster there are no ACKs to wait for, so it also ends the
+   * transaction.
+   */
   #log(id: TransactionId, decision: Decision, { effects }: Step): void {
     const { peers, journal } = this.#node;
     journal.decideOwn(id, decision, effects);
@@ -360,8 +367,8 @@ class Coordinator {
   }
 
   /**
-   * Sends the known decisions among `ids`. Undecided transactions are announced later, and forgotten ones were already
-   * acknowledged by this participant.
+   * Answers a participant's request for the decisions on `ids`. Undecided transactions are skipped, because their
+   * decision is sent later. Forgotten ones are skipped, because the participant has already acknowledged them.
    */
   #answerAsk(from: NodeId, ids: readonly TransactionId[], { effects }: Step): void {
     const { journal, settings } = this.#node;
@@ -510,8 +517,8 @@ interface Reader {
 
 /**
  * Serves reads from the local replica. Every committed write needed this node's vote, so the node either has the value
- * or still holds the lock. A locked key may have a newer committed value, so the read waits until the lock is released,
- * or times out so that the client can try another node.
+ * or still holds the lock. A locked key may have a newer committed value, so a read of it waits for the lock to be
+ * released. If that takes too long, the read times out so that the client can try another node.
  */
 class Readers {
   readonly #node: TwoPhaseNode;

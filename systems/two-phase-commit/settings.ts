@@ -35,7 +35,10 @@ export const options = {
   },
 } as const;
 
-/** To find a bug in the protocol, search for its name. bugs.test.ts shows each one next to the correct behavior. */
+/**
+ * The planted bugs. Search for a bug's name to find it in the protocol. bugs.test.ts shows each bug next to the correct
+ * behavior.
+ */
 export const bugs = {
   // After the restart, the participant acknowledges the commit without applying its writes.
   'vote-not-logged': {
@@ -68,8 +71,8 @@ export const bugs = {
     summary: 'A write is acknowledged when PREPARE is sent, although the transaction may still abort.',
     nemeses: ['partition', 'pause'],
   },
-  // If the coordinator still remembers the commit, the old write overwrites newer ones. Otherwise no decision arrives,
-  // and the liveness phase fails.
+  // If the coordinator still remembers the commit, the participant applies the old write again, over newer writes.
+  // Otherwise no decision ever arrives, and the liveness phase fails.
   'accept-old-prepare': {
     summary:
       'A participant treats a late PREPARE as new, so it commits the transaction twice or locks its keys forever.',
@@ -81,8 +84,9 @@ export const bugs = {
     nemeses: ['packets', 'partition'],
     workload: 'append',
   },
-  // Missing an acknowledged write (G-single-realtime) violates strict serializability. Readers on two nodes can also
-  // see two writes in opposite orders, a long fork (G-nonadjacent) that violates snapshot isolation.
+  // A reader can miss an acknowledged write (G-single-realtime), which violates strict serializability. Readers on two
+  // nodes can also see two writes in opposite orders. That is a long fork (G-nonadjacent), which violates snapshot
+  // isolation.
   'audit-ignores-locks': {
     summary: 'Read-only transactions ignore the locks of in-doubt transactions, so they can read stale values.',
     nemeses: ['packets', 'partition'],

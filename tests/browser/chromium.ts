@@ -59,7 +59,8 @@ export class Browser implements AsyncDisposable {
       if (!/^(?:file|data):/.test(request.url())) requests.push(request.url());
     });
     await page.setViewportSize({ width: 1280, height: 900 });
-    // A background page is never laid out, and closing the previous page may have just activated another one.
+    // Bring the page to the front, because a background page is never laid out. Closing the previous page may just have
+    // activated a different one.
     await page.bringToFront();
     await page.goto(url);
     return { page, errors, requests };

@@ -35,8 +35,8 @@ export const overlappingLabels = (page: Page): Promise<string[]> =>
   })`);
 
 /**
- * How far down the page, in screen heights, each part of the first incident appears: its nodes, its fault, the
- * preceding change and the marked item. Null for a part that is not shown.
+ * How far down the page each part of the first incident appears, in screen heights. The parts are the incident's nodes,
+ * its fault, the preceding change and the marked item. A part that is not shown is null.
  */
 export type Depths = { readonly [what in 'nodes' | 'fault' | 'change' | 'mark']: number | null };
 

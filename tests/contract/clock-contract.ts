@@ -18,7 +18,7 @@ async function readClock(
   node: NodeId,
 ): Promise<{ readonly wall: number; readonly monotonic: number }> {
   let best = { wall: 0, monotonic: 0, took: Number.POSITIVE_INFINITY };
-  // The fastest response is the most precise.
+  // Take several samples and keep the one with the fastest response, which is the most precise.
   for (let sample = 0; sample < 4; sample++) {
     const sent = driver.cluster.world.now();
     const { wall, monotonic } = (await driver.request(node, { type: 'clock' })) as { wall: number; monotonic: number };
@@ -68,7 +68,8 @@ export function clockContract(name: string, environment: () => Environment, drif
         expect(new Set(seen)).toEqual(new Set([0, 5]));
         expect(seen.filter((at, index) => at !== seen[index - 1]).length).toBeGreaterThan(5);
         expect(await driver.heal(id)).toEqual(ok(/^n2's wall clock is steady again/));
-        // The strobe is confirmed while the clock is displaced, so healing right away must step it back.
+        // `inject` returns once it has seen the clock displaced. Healing immediately therefore tests that the clock is
+        // stepped back.
         const second = await driver.inject(strobe);
         expect(await driver.heal(second.id)).toEqual(ok(/^n2's wall clock is steady again/));
         for (let sample = 0; sample < 5; sample++) {

@@ -131,7 +131,7 @@ export function environmentContract(name: string, environment: () => Environment
         expect(await driver.request(n1, { type: 'drawn' })).toMatchObject({ type: 'drawn_ok' });
       });
       expect(cluster.findings()).toMatchObject([{ kind: 'crash', node: n2 }]);
-      // Accept .js as well as .ts: of the compiled files in the test image, only the first has a source map.
+      // Accept .js as well as .ts, because only the first compiled file in the test image has a source map.
       expect(cluster.findings()[0]?.text).toMatch(
         /^the ledger was asked to break \(tests\/fixtures\/ledger\.[jt]s:\d+:\d+\)$/m,
       );

@@ -63,7 +63,10 @@ export class TestCluster {
     return new Promise((resolve) => this.cluster.faults.peek(node, key, resolve));
   }
 
-  /** Returns the nodes that receive a broadcast from `from`. The broadcast is repeated to mask random loss. */
+  /**
+   * Returns the nodes that receive a broadcast from `from`. The broadcast is repeated, so that random packet loss does
+   * not affect the result.
+   */
   async reachedFrom(from: NodeId): Promise<readonly NodeId[]> {
     const text = `note ${++this.#attempt}`;
     for (let time = 0; time < 4; time++) await this.request(from, { type: 'note', text });

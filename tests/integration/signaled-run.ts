@@ -57,7 +57,7 @@ export async function runAndSignal(
 ): Promise<SignaledResult> {
   const words = `test --system raft --env local --node-count 3 --time-limit ${seconds} --seed 1`.split(' ');
   const env = { NO_COLOR: '1', TMPDIR: project.folder };
-  // Give it its own process group, as a shell does.
+  // Give the harness its own process group, as a shell does.
   const running = execa(process.execPath, [program, ...words], {
     cwd: project.folder,
     reject: false,

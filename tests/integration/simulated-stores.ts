@@ -1,4 +1,7 @@
-/** Runs stores in simulation, in projects that differ in every respect that should have no effect on a run. */
+/**
+ * Runs stores in simulation. To test determinism, the runs use projects that differ in everything that should not
+ * matter, such as their path and environment variables.
+ */
 import { copyFileSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
@@ -7,7 +10,10 @@ import type { Diagnosis } from '../../src/cli/commands/doctor-system.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { TempProject } from './temp-project.ts';
 
-/** A built-in store, or the store of `harness init` with a server in that language. */
+/**
+ * The name of a built-in store, or a language. A language stands for the store that `harness init` creates, with its
+ * server written in that language.
+ */
 export type StoreName = 'etcd' | 'redis' | 'nats' | 'Node' | 'Python';
 
 /** Replaces text in a file of the project. Fails if the text is missing. */
@@ -48,11 +54,17 @@ export const otherProject = (): TempProject =>
 
 export interface StoreRun {
   readonly report: RunReport;
-  /** The trace hash, and the contents of the history and the logs by path. */
+  /**
+   * The outputs that must be identical in a repeated run: the trace hash, and the contents of the history and log files
+   * by path.
+   */
   readonly repeatable: { readonly [name: string]: string | undefined };
 }
 
-/** Runs `harness test --env sim` with these flags. Only a child process (`harness`) gets the project's variables. */
+/**
+ * Runs `harness test --env sim` with these flags. The project's environment variables apply only if the CLI runs in a
+ * child process (`harness`).
+ */
 export async function simulate(
   project: TempProject,
   flags: string,
@@ -78,7 +90,10 @@ export async function doctor(project: TempProject): Promise<Diagnosis> {
   return diagnosis;
 }
 
-/** Runs a store in two projects, and checks that it is linearizable and repeats. `edit` is applied to both. */
+/**
+ * Runs a store in two different projects, and checks that it is linearizable and that both runs have identical results.
+ * `edit` is applied to both projects.
+ */
 export async function expectRepeats(
   store: StoreName,
   more: string,
@@ -91,7 +106,8 @@ export async function expectRepeats(
   const { report, repeatable } = await simulate(one, flags);
   expect(report.models.filter(({ judged }) => judged)).toMatchObject([{ model: 'linearizable', valid: true }]);
   expect(report.findings).toEqual([]);
-  // A system call refused by the supervisor would turn the store's real failures into inconclusive runs.
+  // The supervisor must not refuse any system call, because a refusal would turn the store's real failures into
+  // inconclusive runs.
   expect(repeatable['history.jsonl']).not.toContain('"refusal"');
   expect(report.counts.ok).toBeGreaterThan(10);
   expect((await simulate(other, flags, 'harness')).repeatable).toEqual(repeatable);

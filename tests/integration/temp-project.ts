@@ -65,7 +65,7 @@ export class TempProject implements Disposable {
     };
     const [cwd, argv] = [process.cwd(), process.argv];
     process.chdir(this.folder);
-    // Printed commands take the program's name from argv.
+    // Replace argv, because the CLI takes its own name from there when it prints commands.
     process.argv = [process.execPath, program, ...words];
     try {
       const code = await main(words, terminal);

@@ -1,6 +1,7 @@
 /**
  * Loads the sources with the TypeScript compiler, so that the layer tests check real imports and symbols rather than
- * matching text. A canary is a virtual file that is overlaid on the real tree and that only the compiler sees.
+ * matching text. Tests can add canaries: virtual files that are overlaid on the real tree and are visible only to the
+ * compiler.
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -37,8 +38,8 @@ export interface Canary {
 }
 
 /**
- * Compiles the canaries with the repository's settings, and lists them in the given order. Each gets its own virtual
- * folder, so that several can have the same path in one program.
+ * Compiles the canaries with the repository's settings, and lists them in the given order. Each canary gets its own
+ * virtual folder, so that one program can contain several canaries with the same path.
  */
 export const openCanaries = (canaries: readonly Canary[]): Program => {
   const located = canaries.map(({ path, text }, index) => ({ path, text, at: `canary-${index}/${path}` }));
@@ -79,7 +80,7 @@ function open(config: string, overlay: { readonly [path: string]: string }): Pro
     .filter((name) => name.startsWith(root) && !/\/(node_modules|dist)\//.test(name))
     .map((name) => ({
       path: name.slice(root.length),
-      // Fetched on demand, because transferring a tree from the compiler is expensive.
+      // The syntax tree is fetched on demand, because transferring it from the compiler is expensive.
       get tree() {
         return requireTree(program.getSourceFile(name), name);
       },

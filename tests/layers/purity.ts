@@ -70,8 +70,9 @@ const isNameOfParent = (name: Identifier): boolean => 'name' in name.parent && n
 const isDeclaration = (name: Identifier): boolean => declarationKinds.has(name.parent.kind) && isNameOfParent(name);
 
 /**
- * Whether the name may refer to a global, a member of a global, or a forbidden method. Only these names are resolved,
- * because resolving the others would type-check every expression. `declared` holds the names that the file declares.
+ * Whether the name may refer to a global, a member of a global, or a forbidden method. Only such names are passed to
+ * the compiler, because resolving all names would type-check every expression. `declared` holds the names that the file
+ * declares.
  */
 function mayBeGlobal(name: Identifier, declared: ReadonlySet<string>): boolean {
   const { text, parent } = name;
@@ -82,7 +83,10 @@ function mayBeGlobal(name: Identifier, declared: ReadonlySet<string>): boolean {
   );
 }
 
-/** `declaredIn` lists the files that declare the name. It is empty for `globalThis` and for type keywords. */
+/**
+ * Whether a pure layer must not use this name. `declaredIn` lists the files that declare the name, and is empty for
+ * `globalThis` and for type keywords.
+ */
 function isImpure(name: Identifier, declaredIn: readonly string[]): boolean {
   if (declaredIn.length === 0) return name.text === 'globalThis';
   const ours = declaredIn.some((file) => !file.includes('/node_modules/'));

@@ -53,7 +53,7 @@ function withTables(path: string, text: string, parts: readonly string[]): strin
   return [text.slice(0, start) + startMarker, ...parts, text.slice(end)].join('\n\n');
 }
 
-/** Returns a system's README with current tables. */
+/** Returns a system's README with its generated tables brought up to date. */
 export const withSystemTables = (readme: string, { name, options, bugs }: System): string =>
   withTables(`systems/${name}/README.md`, readme, [
     '## Options',
@@ -63,7 +63,7 @@ export const withSystemTables = (readme: string, { name, options, bugs }: System
     bugTable(bugs),
   ]);
 
-/** Returns the project's README with a current table of systems. */
+/** Returns the project's README with its table of systems brought up to date. */
 export const withSystemList = (readme: string): string =>
   withTables('README.md', readme, [
     rows(['`--system`', 'Design and default guarantee'], systems, ({ name, summary }) => [
@@ -207,7 +207,7 @@ function supportedSystems(all: readonly System[], request: (system: System) => O
   return supported.length === all.length ? 'all' : supported.map(({ name }) => code(name)).join(', ');
 }
 
-/** Uses the same validation as a real run. */
+/** Whether a simulated run accepts this request. Uses the same validation as a real run. */
 function isPossible(request: Omit<PlanRequest, 'seed'>): boolean {
   try {
     expand({ ...request, seed: 1 }, simulated, catalogue);

@@ -25,7 +25,9 @@ export interface Reference {
   readonly from: string;
   readonly line: number;
   readonly kind: 'import' | 'type' | 're-export' | 'dynamic' | 'require' | 'url' | 'meta';
-  /** The specifier as written, or null if it is not a literal. A conditional yields one reference per branch. */
+  /**
+   * The specifier as written, or null if it is not a literal. A conditional expression yields one reference per branch.
+   */
   readonly specifier: string | null;
 }
 
@@ -36,8 +38,8 @@ export function findReferences({ path, tree }: Source): readonly Reference[] {
     if (reference !== null)
       for (const specifier of reference.specifiers)
         found.push({ from: path, line: lineNumberAt(tree, node.getStart(tree)), kind: reference.kind, specifier });
-    // Do not descend into a URL, so that its import.meta is not reported. Any other use of import.meta is forbidden,
-    // because it cannot be traced to a file.
+    // Skip the children of a URL reference, so that the import.meta in it is not reported. Any other use of import.meta
+    // is forbidden, because it cannot be traced to a file.
     if (reference?.kind !== 'url') node.forEachChild(visit);
   };
   tree.forEachChild(visit);

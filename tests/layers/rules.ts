@@ -10,15 +10,15 @@ import type { Reference } from './references.ts';
 interface Layer {
   readonly path: string;
   /**
-   * The other layers, folders and files that it may import. `knossos-ts` is the package. Listing a layer does not
-   * include the layers nested in it.
+   * The other layers, folders and files that this layer may import. `knossos-ts` stands for the package. Listing a
+   * layer does not include the layers nested in it.
    */
   readonly allowed: readonly string[];
-  /** The layers from which it may import only types. */
+  /** The layers from which this layer may import only types. */
   readonly types?: readonly string[];
-  /** Whether it may use `node:*` and packages. */
+  /** Whether this layer may use `node:*` and packages. */
   readonly external: boolean;
-  /** Packages that it may import even if `external` is false, because they contain only pure functions. */
+  /** Packages that this layer may import even if `external` is false, because they contain only pure functions. */
   readonly packages?: readonly string[];
 }
 
@@ -131,7 +131,7 @@ export const layers: readonly Layer[] = [
       'src/campaigns/matrix',
       'src/environments',
       ...implementations,
-      // To check whether the process of a run is still alive.
+      // This import is needed to check whether the process of a run is still alive.
       `${real}/process-table.ts`,
       supervisor,
       'src/store-api',

@@ -16,7 +16,7 @@ export interface ObservedRun {
   readonly steps: readonly string[];
   /** The invocations and completions of the history. */
   readonly operations: readonly string[];
-  /** Empty unless the run was recorded. */
+  /** The recorder of the run's script. It is empty unless the run was recorded. */
   readonly recorder: ScriptRecorder;
 }
 

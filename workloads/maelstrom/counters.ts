@@ -1,7 +1,7 @@
 /**
- * Maelstrom's g-counter and pn-counter: one counter. Every final read must be the sum of the acknowledged adds and any
- * subset of the indeterminate ones. Unlike in Maelstrom, earlier reads are checked too: they must not exceed what the
- * adds so far can reach.
+ * Maelstrom's g-counter and pn-counter workloads, each on a single counter. Every final read must be the sum of the
+ * acknowledged adds and any subset of the indeterminate ones. Unlike in Maelstrom, earlier reads are checked too: they
+ * must not exceed the range of sums that the adds so far can produce.
  */
 import { type CounterAnalysis, type Operation, PossibleSums, checkEventualCounter } from 'knossos-ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
@@ -23,7 +23,7 @@ const operations = ['add', 'read'];
 
 const maxDelta = 4;
 
-/** `fraction` is the fraction of the calls that are adds. */
+/** Builds a counter workload. `fraction` is the fraction of the calls that are adds. */
 const counterWorkload = (name: string, summary: string, minDelta: number, fraction: number): ProgramWorkload => ({
   name,
   summary,
@@ -53,7 +53,10 @@ const counterWorkload = (name: string, summary: string, minDelta: number, fracti
   },
 });
 
-/** Maelstrom derives g-counter by dropping the negative adds from pn-counter, which leaves two reads per add. */
+/**
+ * One third of the calls are adds, as in Maelstrom. It derives g-counter by dropping the negative adds from pn-counter,
+ * which leaves two reads per add.
+ */
 export const gCounter: ProgramWorkload = counterWorkload(
   'g-counter',
   'Adds 0 to 4 to one counter and reads it. Every node must end with the sum of the adds.',

@@ -1,4 +1,7 @@
-/** What Maelstrom's eventually consistent workloads share: one object, updates mixed with reads, and final reads. */
+/**
+ * Shared code for Maelstrom's eventually consistent workloads. Each of them mixes updates and reads on a single object,
+ * and ends with final reads.
+ */
 import type { EventualAnalysis, Operation } from 'knossos-ts';
 import { groupBy } from '../../src/core/group-by.ts';
 import { noKey } from '../../src/core/ids.ts';
@@ -39,8 +42,8 @@ export const updatesAndReads = (mix: Mix, count: number = 0): Generator => ({
 });
 
 /**
- * How long the nodes have to converge after the last operation and the last fault. A shorter time would also change the
- * messages-per-operation figure, which includes the gossip of this period.
+ * How long the nodes have to converge after the last operation and the last fault. Shortening it would also change the
+ * reported messages per operation, because that figure includes the gossip during this period.
  */
 const convergenceTime = seconds(10);
 
@@ -60,7 +63,10 @@ const readAt = (time: Instant): Generator => ({
     context.now < time ? { kind: 'wait', until: time, rest: readAt(time) } : readEverywhere([read], 0).next(context),
 });
 
-/** Reads Maelstrom's histories. `update` is the function that updates, and `field` holds the result of a read. */
+/**
+ * Describes how to import a history that Maelstrom recorded. `update` is the name of the update function, and `field`
+ * is the reply field that holds the result of a read.
+ */
 export const recordedUpdatesAndReads = (update: string, field: string): ProgramWorkload['recorded'] => ({
   hasFinalPhase: true,
   converter: () => ({
@@ -73,7 +79,10 @@ export const recordedUpdatesAndReads = (update: string, field: string): ProgramW
 export const successfulReads = (history: readonly Operation[]): readonly Operation[] =>
   history.filter(({ f, type }) => f === 'read' && type === 'ok');
 
-/** Returns the result for a violation that the library found, or excuses it if the nodes were still catching up. */
+/**
+ * Returns `result`, which reports a violation that knossos-ts found. If the nodes were still catching up at the end,
+ * the violation is excused instead.
+ */
 export function allowForBacklog(result: PropertyResult, { backlog }: EventualAnalysis): PropertyResult {
   if (backlog === undefined) return result;
   const { read: evidence, reason } = backlog;
@@ -84,7 +93,10 @@ export function allowForBacklog(result: PropertyResult, { backlog }: EventualAna
   );
 }
 
-/** Returns a remark if the history passes `check`, but would not if each process had made only one final read. */
+/**
+ * Returns a remark if the history passes `check` only because the final reads were repeated, and would fail with a
+ * single final read per process.
+ */
 export function lateConvergenceRemarks(
   history: readonly Operation[],
   finalFrom: number | null,

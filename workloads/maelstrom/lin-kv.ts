@@ -1,6 +1,6 @@
 /**
- * Maelstrom's lin-kv: the `register` workload with integer keys. A cas never expects null, because the protocol does not
- * say whether that matches a missing key.
+ * Maelstrom's lin-kv: the `register` workload with integer keys. A cas never expects null, because the protocol does
+ * not specify whether null matches a missing key.
  */
 import { type Json, brief } from '../../src/core/json.ts';
 import { keyName, keyNumber } from '../../src/generators/key-rotation.ts';
@@ -22,14 +22,14 @@ const api: ProgramApi = {
   },
   isReadOnly: ({ f }) => f === 'read',
   checkReply({ type }, { value }) {
-    // Null stands for a missing key, like the error 20.
+    // Accept null as a missing key, equivalent to error 20 (key does not exist).
     if (type !== 'read' || value === null || Number.isInteger(value)) return null;
     if (value === undefined) return 'the field "value" is missing';
     return `the field "value" must be an integer, as it was written, but is ${brief(value)}`;
   },
   result: ({ f, value }, reply) => (f === 'read' ? (reply['value'] ?? null) : f === 'cas' ? { swapped: true } : value),
-  // Only the errors that Maelstrom's workload defines for a function reveal the key's state. Other errors are plain
-  // failures.
+  // An error reveals the key's state only if Maelstrom's workload defines that error for the function. Any other error
+  // is a plain failure.
   observation({ f }, code) {
     if (f === 'read') return code === keyDoesNotExist ? null : undefined;
     if (f !== 'cas') return undefined;
@@ -54,7 +54,10 @@ const converter: RecordedConverter = {
   },
 };
 
-/** Half of the clients only read. With the weights of `register`, a short run at 5 calls per second might have no cas. */
+/**
+ * Favor cas. Half of the clients only read, so with the weights of `register`, a short run at 5 calls per second might
+ * have no cas at all.
+ */
 const weights: { readonly [f: string]: number } = { read: 25, write: 25, cas: 50 };
 
 export const linKv: ProgramWorkload = {

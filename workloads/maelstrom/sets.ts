@@ -28,11 +28,11 @@ import {
 } from './eventual.ts';
 
 interface Names {
-  /** The function, and the type of the request, that adds an element. */
+  /** The name of the function that adds an element. It is also the type of the request. */
   readonly add: string;
-  /** The field of that request, which is also the word for an element. */
+  /** The request field that holds the element. Its name is also the word for an element in messages. */
   readonly element: string;
-  /** The field of a read's reply. */
+  /** The field of a read's reply that holds the elements. */
   readonly elements: string;
 }
 
@@ -75,14 +75,20 @@ export const gSet: ProgramWorkload = setWorkload(
   { add: 'add', element: 'element', elements: 'value' },
 );
 
-/** Accepts null, as Maelstrom does: Go encodes a nil slice that way. */
+/**
+ * Validates a list in a reply. Like Maelstrom, it accepts null as an empty list, because Go encodes a nil slice as
+ * null.
+ */
 function checkList(reply: ResponseBody, field: string): string | null {
   const list = reply[field];
   if (list === undefined) return `the field "${field}" is missing`;
   return list === null || Array.isArray(list) ? null : `the field "${field}" must be an array, but is ${brief(list)}`;
 }
 
-/** A final read must have the acknowledged elements, and the indeterminate ones that some read has returned. */
+/**
+ * Returns the check for whether a final read has settled. The read must contain every acknowledged element, and every
+ * indeterminate element that some read has returned.
+ */
 function expectElements(completions: readonly Completion[]): IsSettled {
   const added = (type: 'ok' | 'info'): readonly Json[] =>
     completions.flatMap(({ call, outcome }) => (call.f !== 'read' && outcome.type === type ? [call.value] : []));
@@ -100,15 +106,15 @@ function expectElements(completions: readonly Completion[]): IsSettled {
 function checkSet(history: readonly Operation[], finalFrom: number | null, names: Names): PropertyResult {
   const analysis = checkEventualSet(history, finalFrom);
   const result = withRecordedOperations(describeSet(analysis, names), history);
-  // Without a final read, the figures would count elements that are still on their way as lost.
+  // Omit the figures if there was no final read, because they would count elements that are still propagating as lost.
   if (analysis.finalReads.length === 0) return result;
   const adds = history.filter(({ f }) => f === names.add);
   return { ...result, figures: measure(traceElements(adds, successfulReads(history)), names) };
 }
 
 /**
- * Replaces the operations in a violation with the recorded ones, because the library renames functions and shortens the
- * results of reads.
+ * Replaces the operations in a violation with the originals from the history, because knossos-ts renames functions and
+ * shortens the results of reads.
  */
 function withRecordedOperations(result: PropertyResult, history: readonly Operation[]): PropertyResult {
   if (result.valid !== false) return result;
@@ -150,7 +156,7 @@ function describeMissing(
   names: Names,
 ): PropertyResult {
   const { value, lacking } = first;
-  // The set starts empty, so every expected element has an operation as evidence.
+  // `evidence` is always set: the set starts empty, so an element can only be expected because of some operation.
   const [offending, known] = [lacking[0], first.evidence] as [Operation, Operation];
   const element = `${capitalize(names.element)} ${showReplied(value)}`;
   const others = lacking.length === 1 ? '' : ` and from ${pluralize(lacking.length - 1, 'other final read')}`;
@@ -173,7 +179,7 @@ function describeMissing(
 
 const quantiles = [0, 0.5, 0.95, 0.99, 1];
 
-/** Whether the last read to start returned the element. */
+/** Whether the element is stable, meaning that the read with the latest invocation returned it. */
 const isStable = ({ lastPresent, lastAbsent }: ElementHistory): boolean =>
   lastPresent !== undefined && lastPresent.called > (lastAbsent?.called ?? -1);
 
@@ -181,8 +187,8 @@ const isLost = (element: ElementHistory): boolean =>
   !isStable(element) && (element.lastAbsent?.called ?? -1) > (element.known?.returned ?? Infinity);
 
 /**
- * The stable latency in whole milliseconds: from when an element became known until just after the start of the last
- * read that lacked it.
+ * Returns the stable latency in whole milliseconds. It starts when the element became known, and ends just after the
+ * invocation of the last read that lacked the element.
  */
 const stableLatency = ({ known, lastAbsent }: ElementHistory): number =>
   Math.max(0, Math.floor(((lastAbsent?.invokedAt ?? -1) + 1 - (known?.completedAt ?? 0)) / 1e6));

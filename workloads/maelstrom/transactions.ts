@@ -14,7 +14,7 @@ interface Kind {
   readonly change: { readonly call: 'append' | 'write'; readonly message: string };
   /** What a read returns for a key that exists. */
   readonly value: { readonly description: string; readonly matches: (value: Json) => boolean };
-  /** The hint for a read of 0, which is never written. */
+  /** The hint to show when a read returns 0, a value that the workload never writes. */
   readonly zeroHint?: string;
 }
 
@@ -47,7 +47,10 @@ const makeApi = (kind: Kind): ProgramApi => ({
   },
 });
 
-/** A reply must repeat the request part for part, with the values of the reads filled in. */
+/**
+ * Compares a reply with its request. The reply must contain the same parts in the same order, with the values of the
+ * reads filled in.
+ */
 function findMismatch(kind: Kind, sent: readonly Part<number>[], returned: Json | undefined): string | null {
   if (returned === undefined) return 'the field "txn" is missing';
   if (!isList(returned)) return `the field "txn" must be an array, but is ${brief(returned)}`;
@@ -70,7 +73,10 @@ function findMismatch(kind: Kind, sent: readonly Part<number>[], returned: Json 
 const toReplyPart = (part: Json): Json =>
   isList(part) && typeof part[0] === 'string' ? part.with(0, part[0].replace(/^:/, '')) : part;
 
-/** Maelstrom records the function of each part as a keyword. */
+/**
+ * Creates the converter for histories that Maelstrom recorded. In those, the function of each part is a keyword, such
+ * as `:r`.
+ */
 function makeConverter({ change }: Kind, workload: Pick<Workload, 'accepts'>): RecordedConverter {
   const toCallPart = (part: Json): Json => {
     const [f, key, value = null] = isList(part) ? part : [];

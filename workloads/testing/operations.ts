@@ -3,9 +3,9 @@ import type { Operation, Value } from 'knossos-ts';
 
 export interface Step {
   readonly f: string;
-  /** Milliseconds. They also give the order of events. */
+  /** The invocation time in milliseconds. The times also determine the order of events. */
   readonly from: number;
-  /** Default: 1 ms after `from`. */
+  /** The completion time. Default: 1 ms after `from`. */
   readonly to?: number;
   readonly node?: number;
   readonly type?: Operation['type'];

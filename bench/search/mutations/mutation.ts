@@ -7,8 +7,8 @@ import type { ClusterOptions } from '../../../systems/testing/cluster.ts';
 import type { Edit } from '../mutated.ts';
 
 /**
- * Each mutation file exports one of these as `mutation`. `TestCluster` is the class of that name in the system's
- * testing/cluster.ts, or else the generic one in systems/testing/cluster.ts.
+ * Each mutation file exports a `Mutation` named `mutation`. `TestCluster` is the class in the system's
+ * testing/cluster.ts. If the system has none, it is the generic class in systems/testing/cluster.ts.
  */
 export interface Mutation<TestCluster> {
   /** The bug, in one sentence. */

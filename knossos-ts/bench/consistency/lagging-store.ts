@@ -1,8 +1,9 @@
 /**
- * A store with one log and readers that lag behind it, like a consensus store with local reads: sequentially
- * consistent, but not linearizable. Each client has a position in the log that never goes back. A write or cas appends
- * to the log; a read takes place somewhere between the client's position and the end. Operations of different clients
- * overlap in time. Some writes and cas end in `info`, may or may not take effect, and retire their process.
+ * Simulates a store with one log and lagging readers, like a consensus store with local reads. The store is
+ * sequentially consistent, but not linearizable. Each client has a log position that never decreases. A write or cas
+ * appends to the log. A read takes place between the client's position and the end of the log. Operations of different
+ * clients overlap in time. Some writes and cas operations end in `info`: they may or may not take effect, and their
+ * process is retired.
  */
 import type { HistoryEvent, Value } from '../../src/history/operation.ts';
 import { below, pick, seeded, type Random } from '../../src/testing/seeded.ts';
@@ -11,14 +12,14 @@ export interface Lag {
   readonly operations: number;
   readonly clients: number;
   readonly keys: number;
-  /** The fractions of all operations that are cas, writes and indeterminate. */
+  /** The fractions of cas operations, writes and indeterminate operations among all operations. */
   readonly cas: number;
   readonly writes: number;
   readonly info: number;
   /** Maximum number of log entries by which a reader lags behind. */
   readonly behind: number;
   readonly seed: number;
-  /** A single violation in the last tenth of the history, if any. */
+  /** The violation to inject, if any. It occurs once, in the last tenth of the history. */
   readonly violation: Violation | undefined;
 }
 
@@ -78,7 +79,7 @@ class LaggingStore {
   readonly #versions: Version[][];
   #end = 0;
   readonly #clients: readonly Client[];
-  /** The remaining steps of the violation. Undefined until it starts. */
+  /** The remaining steps of the injected violation. Undefined until the injection starts. */
   #violation: ((made: number) => Step)[] | undefined;
 
   constructor(lag: Lag) {

@@ -63,7 +63,8 @@ for (const violation of violations) {
   });
 }
 for (const [cell, lag] of Object.entries(shapes)) measureWeaker(cell, { ...lag, violation: undefined });
-// If no order of all operations is found, each model has to be decided separately.
+// Measure the weaker models on histories with a violation. These have no sequential order, so each model has to be
+// decided separately.
 for (const violation of violations) measureWeaker(violation, { ...shape, violation });
 measure('all models, ordinary', (seed) => {
   const history = laggingStore({ ...shape, seed, violation: undefined });

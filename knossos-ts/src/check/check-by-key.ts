@@ -15,8 +15,9 @@ import { buildAnalysis } from './summary.ts';
 const maxBatchOperations = 5_000;
 
 /**
- * Returns the `LongHistory` behind `history` if `checkByKey` can check it, and undefined otherwise. Ties must be
- * `ordered`, no operation may span several keys, and operations with and without a key must not be mixed.
+ * Returns the `LongHistory` behind `history` if `checkByKey` can check it, and undefined otherwise. `checkByKey`
+ * requires that `ties` is `ordered`, that no operation spans several keys, and that either all operations have a key or
+ * none has.
  */
 export function separableHistory(
   history: Iterable<HistoryEvent>,
@@ -42,7 +43,8 @@ export async function checkByKey(history: LongHistory, options: CheckOptions): P
       milliseconds > 0
         ? await check(groups.eventsOf(from, to), { ...options, budget: { ...budget, milliseconds } })
         : undefined;
-    // If the time ran out while the batch was being read, some keys are missing from the analysis.
+    // If time ran out while the batch was being read, the analysis lacks some keys. All keys of the batch are then
+    // reported as not started.
     if (found?.keys.length === to - from) for (const key of found.keys) keys.push(restorePositions(key, groups));
     else
       for (let key = from; key < to; key++)

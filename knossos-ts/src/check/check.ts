@@ -50,8 +50,8 @@ export class StreamCheck {
   readonly #router: Router;
 
   /**
-   * `breaks` lists the positions of events whose time is not comparable with that of the previous event. The list may
-   * grow while events are added.
+   * `breaks` lists the positions of events whose timestamp cannot be compared with the previous event's timestamp. The
+   * list may grow while events are added.
    */
   constructor(options: SyncCheckOptions, breaks?: readonly number[]) {
     this.#router = new Router(undefined, routerOptions(options, breaks));
@@ -76,7 +76,7 @@ export class StreamCheck {
     const limits = toLimits(options, started);
     const remaining = await runStructuralEngines(router, options, limits, maxObjects);
     if (remaining.operations <= maxObjects) return runSearch(router, remaining, options, limits, started);
-    // Skip the search, but return any violation that was already found, because checking the history again might run
+    // Skip the search. Still return a violation that was already found, because a second check of the history might run
     // out of time.
     findRemaining(router, 'memory');
     const analysis = analyze(router, started);
@@ -229,7 +229,7 @@ function createRounds(
   const rounds = new Rounds(limits, (number, verdict) => (verdicts[number] = verdict));
   function* tasks(): Generator<NumberedTask> {
     for (const [number, history] of keys.entries()) {
-      // After the deadline the task is abandoned at once, so its operations are not needed.
+      // After the deadline, the task is abandoned immediately, so do not spend time building its operations.
       const operations = limits.clock() < limits.deadline ? operationsOf(history) : [];
       yield { number, task: new KeyTask(dataType, history.key, operations, { witness }) };
     }
@@ -271,17 +271,17 @@ function annotate(verdict: Verdict, dataType: DataType<unknown>, given: Value, h
     history.on === undefined ? reading() : interpretOperations(dataType, history.on(keys));
   const named = dataType.name === 'key-value' ? withAnomaly(verdict.counterexample, given, on) : verdict.counterexample;
   const counterexample = withRecordingHint(named, given, (key) => on([key]).operations);
-  // An interrupted explanation may blame a later operation. That must not change the verdict, so also look for a
-  // different initial value among the first operations.
+  // If the explanation was interrupted, the counterexample may blame a later operation than the first offending one.
+  // The verdict must not depend on that, so also check whether the first operations suggest a different initial value.
   const isRegister = dataType.isRegister === true || dataType.name === 'key-value';
   const initial =
     counterexample.initial ??
     (isRegister
       ? findOtherInitial(interpretOperations(dataType, history.slice(0, Math.min(history.size, 100))).operations, given)
       : undefined);
-  // The counterexample may suggest a different initial value, such as a map of accounts. If the data type also fails to
-  // interpret some operations, the wrong data type was probably chosen, so the verdict is `unknown`. This rule does not
-  // apply to sets, queues and lists, since they start empty.
+  // The counterexample may suggest a different initial value, such as a map of accounts. If the data type also cannot
+  // interpret some operations, the user probably chose the wrong data type, so the verdict is `unknown`. This rule does
+  // not apply to sets, queues and lists, because they start empty.
   const isCollection = !isRegister && isList(initial ?? null);
   const doubt = initial === undefined || isCollection ? undefined : reading().doubt;
   return doubt === undefined ? { valid: false, counterexample } : unknown('error', doubt.why);

@@ -25,8 +25,8 @@ export interface Doubt {
   readonly since: Operation;
   /**
    * Whether some uninterpretable operation completed with `ok`. If false, all uninterpretable operations are
-   * indeterminate and may have had no effect. A legal order of the other operations then proves that the history is
-   * legal.
+   * indeterminate and may have had no effect. In that case, a legal order of the remaining operations is enough to
+   * prove the history legal.
    */
   readonly isAcknowledged: boolean;
 }
@@ -117,8 +117,9 @@ export class WrongType {
   }
 
   /**
-   * Returns a message that names an unsupported operation if the wrong data type probably caused the violation: the
-   * history has an unsupported operation, and the violated key has no supported update.
+   * Checks whether the violation was probably caused by choosing the wrong data type. That is the case if the history
+   * has an unsupported operation and the violated key has no supported update. If so, returns a message that names the
+   * unsupported operation.
    */
   reasonFor(violated: KeyHistory): string | undefined {
     const isUpdate = (one: Operation): boolean =>

@@ -47,8 +47,9 @@ export function* judgeListTransactions(
 }
 
 /**
- * Checks a group of keys that transactions connect. A large group first reuses the columns of the whole history. If
- * duplicate elements leave the result undecided, the group is checked again with columns of its own.
+ * Checks a group of keys that are connected by transactions. For a large group, the first attempt reuses the columns of
+ * the whole history. If duplicate elements leave that attempt undecided, the group is checked again with columns built
+ * from its own transactions.
  */
 export function* judgeListGroup(
   dataType: DataType<unknown>,
@@ -74,8 +75,8 @@ export class ListViolation implements Violation {
   readonly #offenderSearch: OffenderSearch;
   readonly #isAmbiguous: boolean;
   /**
-   * A counterexample that replaces the default. It shows either an earlier violation, or the same violation more simply
-   * on a single key.
+   * A counterexample to report instead of the default one. It shows either an earlier violation, or a simpler form of
+   * the same violation on a single key.
    */
   #other: Counterexample | undefined;
 

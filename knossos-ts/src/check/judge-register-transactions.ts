@@ -40,7 +40,7 @@ import { interpretOperations, type Interpretation } from './interpret-operations
 
 /**
  * The result of searching for an order: either a legal order, or the state of the failed search. After a failure,
- * `tried.sources.findings` lists any direct anomalies, which are anomalies that were found without a search.
+ * `tried.sources.findings` lists the direct anomalies, that is, the anomalies that were found without a search.
  */
 export type Ordered = { readonly order: readonly number[] } | { readonly tried: RegisterOrders };
 
@@ -71,8 +71,8 @@ function* orderRegisters(history: RegisterHistory, last?: number): Generator<voi
 export const isForAllKeys = (initial: Value): boolean => typeof initial !== 'object' || initial === null;
 
 /**
- * Checks one group of keys. The result is undecided if an operation is uninterpretable, or if a rejected write observed
- * a value.
+ * Checks one group of keys. The result is undecided if an operation is uninterpretable, or if a rejected write reported
+ * the current value.
  */
 export function* judgeRegisterTransactions(
   dataType: DataType<unknown>,
@@ -85,7 +85,7 @@ export function* judgeRegisterTransactions(
   if (found === undefined) return { kind: 'undecided' };
   if ('order' in found) return { kind: 'legal', witness: () => found.order };
   const { tried } = found;
-  // Other engines explain the anomalies of a single key better.
+  // Leave anomalies on a single key to the other engines, which explain them better.
   if (tried.sources.findings.all.length > 0) return { kind: 'undecided' };
   const some = smallestContradiction(tried, tried.contradiction, strictestRules(tried.known));
   const operationsAt = (all: readonly number[]): readonly Operation[] => all.map((one) => operations[one] as Operation);
@@ -112,7 +112,7 @@ const firstReaders = (sources: RegisterSources, transactions: readonly number[])
 export interface Contradiction {
   /** Operations that have no legal order. */
   readonly operations: readonly Operation[];
-  /** The history up to the last return of these operations already contains the violation. */
+  /** The operations that bound the violation: once they have all returned, the history is already illegal. */
   readonly completedBy: readonly Operation[];
 }
 
@@ -201,15 +201,15 @@ export interface RegisterInput {
 interface Proof {
   /** The transactions that contradict each other. */
   readonly transactions: readonly number[];
-  /** Of `transactions` and their `firstReaders`, the transaction that returned last. */
+  /** The last transaction to return among `transactions` and their `firstReaders`. */
   readonly last: number;
   /** The indices of the keys involved. */
   readonly keys: ReadonlySet<number>;
 }
 
 /**
- * Builds the violation for a failed search. Returns undefined if a direct anomaly cannot be reproduced on its key
- * alone.
+ * Builds the violation for a failed search. Returns undefined if an anomaly that was found without a search does not
+ * recur when its key is checked alone.
  */
 function* buildViolation(input: RegisterInput, tried: RegisterOrders): Generator<void, Violation | undefined> {
   const proof = extractProof(input, tried);
@@ -220,8 +220,9 @@ function* buildViolation(input: RegisterInput, tried: RegisterOrders): Generator
 }
 
 /**
- * A violation that was found in the columns of a history. The explanation creates operation objects only for the keys
- * involved. That is sound, because a legal order of the whole history would also be legal for any subset of its keys.
+ * A violation that was found in the columns of a history. To explain it, operation objects are created only for the
+ * keys involved. Ignoring the other keys is sound, because a legal order of the whole history would also be legal for
+ * any subset of its keys.
  */
 class ColumnViolation implements Violation {
   readonly kind = 'violated';
@@ -316,7 +317,10 @@ function projectOnto(keys: ReadonlySet<number>, input: RegisterInput): Part {
   };
 }
 
-/** Returns the last acknowledged transaction to return before transaction `end` did, or `missing` if there is none. */
+/**
+ * Returns the last acknowledged transaction that returned before transaction `end` returned, or `missing` if there is
+ * none.
+ */
 function lastBefore({ registers, columns }: RegisterInput, end: number): number {
   const { returned, size } = columns;
   const { outcome } = registers.columns;
@@ -328,12 +332,15 @@ function lastBefore({ registers, columns }: RegisterInput, end: number): number 
   return last;
 }
 
-/** The maximum number of operations that `withAnomaly` checks. A time limit would make the result nondeterministic. */
+/**
+ * The maximum number of operations that `withAnomaly` checks. The limit is a count, because a time limit would make the
+ * result nondeterministic.
+ */
 const maxOperations = 20_000;
 
 /**
- * The anomalies that the explanation for a single key cannot show. That explanation ignores failed transactions and the
- * individual reads and writes within a transaction.
+ * The anomalies that a single-key explanation cannot show, because it ignores failed transactions and the individual
+ * reads and writes within a transaction.
  */
 const missedBySingleKey: ReadonlySet<Anomaly> = new Set(['G1a', 'G1b', 'internal', 'future-read']);
 

@@ -15,8 +15,8 @@ export interface KeyHistory {
   /** The operations from position `from` up to but not including `to`, ordered by invocation. */
   slice(from: number, to: number): readonly Operation[];
   /**
-   * Returns all operations on the given keys, and possibly others. Only the history of a group of keys has this method;
-   * without it, callers use all operations.
+   * Returns all operations on the given keys, and possibly other operations. This method exists only on the history of
+   * a group of keys. If it is absent, callers use all operations.
    */
   on?(keys: readonly Value[]): readonly Operation[];
 }
@@ -54,7 +54,7 @@ const eventsPerStep = 2_000;
  */
 export class HistoryLoader {
   readonly columns: EventColumns;
-  /** Undefined if the history is an array. */
+  /** The stream of events to read. Undefined if the history is an array. */
   readonly #stream: Iterable<HistoryEvent> | undefined;
   #partition: Partition | undefined;
   #keys: readonly KeyHistory[] | undefined;

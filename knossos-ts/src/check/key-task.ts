@@ -20,26 +20,26 @@ import { before, interpretOperations, type Doubt } from './interpret-operations.
 export type Clock = () => number;
 
 /**
- * The amount of search work between two checks of the clock. This much work takes a few tenths of a millisecond, no
- * matter how many operations are concurrent.
+ * The amount of search work between two reads of the clock. It takes a few tenths of a millisecond, no matter how many
+ * operations are concurrent.
  */
 const workPerStep = 4_000;
 
 /**
- * The work limit for extracting the order found so far from an interrupted search. If the limit is reached, the
- * counterexample omits the order.
+ * The work limit for extracting, from an interrupted search, the order that it has found so far. If the limit is
+ * reached, the counterexample omits the order.
  */
 const maxOrderWork = 100_000;
 
 /**
- * How much search work to spend on a register before trying to refute it by counting writes. The search runs first
- * because it finds the first impossible operation, and usually a smaller counterexample.
+ * The search work to spend on a register before trying to prove a violation by counting writes. The search runs first
+ * because it finds the first impossible operation, and usually yields a smaller counterexample.
  */
 const workBeforeCounting = { atLeast: 500_000, perOperation: 100 };
 
 /**
- * The work limit per operation when `shrinksBriefly` is set. It is enough only for candidates whose search rarely
- * backtracks.
+ * The work limit per operation for checking a shrinking candidate when `shrinksBriefly` is set. This is enough only if
+ * the search rarely backtracks.
  */
 const briefWorkPerOperation = 40;
 
@@ -62,10 +62,10 @@ export class KeyTask {
   readonly #options: TaskOptions;
   /** The input of the search. Undefined until the operations have been interpreted. */
   #steps: Steps | undefined;
-  /** Set if the data type cannot interpret some operations. */
+  /** Describes the operations that the data type cannot interpret. Undefined if there are none. */
   #doubt: Doubt | undefined;
   #search: Search | undefined;
-  /** An operation whose return ends a prefix of the history that is known to be illegal. */
+  /** An operation by whose return the history is known to be illegal. */
   #violatedAt: Operation | undefined;
   /** A violation that was found without a search. */
   #violation: DirectViolation | undefined;
@@ -99,12 +99,12 @@ export class KeyTask {
     return this.#search?.work ?? 0;
   }
 
-  /** The number of returns for which the search has found a legal order. */
+  /** How far the search has progressed: the number of return events up to which it has found a legal order. */
   get progress(): number {
     return this.#search?.reached?.events ?? 0;
   }
 
-  /** Whether a violation was found, and `advance` has only its explanation left to do. */
+  /** Whether a violation was found, so that `advance` only has to finish the explanation. */
   get needsExplanation(): boolean {
     return this.#explanation !== undefined;
   }
@@ -156,9 +156,9 @@ export class KeyTask {
   }
 
   /**
-   * Restarts the check on the history before the first uninterpretable operation. This is needed after a violation is
-   * found, because an indeterminate operation that was left out might explain the violation. Returns false if no
-   * restart is needed.
+   * Restarts the check on the prefix before the first uninterpretable operation. Call this when a violation is found:
+   * the check left out the uninterpretable indeterminate operations, and one of them might explain the violation.
+   * Returns false if no restart is needed.
    */
   #retryOnPrefix(): boolean {
     if (this.#doubt === undefined || this.#doubt.isAcknowledged) return false;
@@ -203,8 +203,8 @@ export class KeyTask {
   }
 
   /**
-   * Runs one step of the check that counts writes. A shortage of writes decides the key only if its counterexample is
-   * verified.
+   * Runs one step of the check that counts writes. If it finds too few writes to explain the history, the key counts as
+   * violated only if the counterexample passes verification.
    */
   #count({ dataType, operations }: Steps): Verdict | undefined {
     const step = (this.#counting ??= findShortage(operations)).next();

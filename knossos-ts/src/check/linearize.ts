@@ -55,7 +55,7 @@ export function linearize(
       const order = steps.map(({ operation, state }) => ({ operation: original(operation).id, state }));
       return impossible === undefined ? { valid: true, order } : { valid: false, order, impossible };
     }
-    // Another key may have been violated earlier, so the prefix is checked again.
+    // Check the shortened history again, because another key may have been violated even earlier.
     const last = original(verdict.counterexample.impossible);
     if (last.type !== 'ok') return { valid: 'unknown', detail: 'the first impossible operation is unknown' };
     impossible = last.id;
@@ -68,7 +68,10 @@ function whyUndecided(verdict: Verdict & { readonly valid: 'unknown' }, keys: re
   return keys.flatMap((key) => (key.verdict.valid === 'unknown' ? key.verdict.detail : []))[0] ?? verdict.detail;
 }
 
-/** Returns the steps of the witnesses with their states, or undefined if the witnesses are incomplete or illegal. */
+/**
+ * Replays the legal orders that the engines found (witnesses), and returns each step with its state. Returns undefined
+ * if the witnesses are incomplete or illegal.
+ */
 function replay(
   model: DataTypeName,
   initial: Value,
@@ -82,8 +85,8 @@ function replay(
   if (order.filter(isOk).length !== operations.filter(isOk).length) return undefined;
   const apply = dataType.partsOf === undefined ? objectStepper(dataType) : mapStepper(dataType as DataType<Cells>);
   const steps: OrderStep[] = [];
-  // Omit indeterminate operations at the end of the order, which were never observed, and indeterminate reads, which
-  // have no effect.
+  // Omit indeterminate operations at the end of the order, because nothing observed them. Also omit indeterminate
+  // reads, because they have no effect.
   for (const operation of order.slice(0, order.findLastIndex(isOk) + 1)) {
     if (!isOk(operation) && dataType.readOnly?.(operation) === true) continue;
     const state = apply(operation);
@@ -97,7 +100,7 @@ const isOk = ({ type }: Operation): boolean => type === 'ok';
 
 /**
  * Merges the orders of independent keys into one order that respects real time. Each operation is placed as early as
- * possible: at the latest invocation among itself and its predecessors in its key's order.
+ * possible: at its own invocation or at the position of its predecessor on the same key, whichever is later.
  */
 function merge(orders: readonly (readonly Operation[])[]): readonly Operation[] {
   const placed = orders.flatMap((order) => {
@@ -118,7 +121,10 @@ function objectStepper(dataType: DataType<unknown>): Stepper {
   };
 }
 
-/** Steps only the keys that an operation touches, so that the cost does not grow with the number of keys. */
+/**
+ * Returns a stepper that applies each operation only to the keys that it touches, so that the cost does not grow with
+ * the number of keys.
+ */
 function mapStepper(dataType: DataType<Cells>): Stepper {
   const all = new Map<ValueKey, Cell>();
   return (operation) => {

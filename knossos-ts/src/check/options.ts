@@ -8,9 +8,9 @@ export interface CheckOptions {
   /** The value of every key before the first write. Default null, which also means "not found". */
   readonly initial?: Value;
   /**
-   * How events with the same time are ordered. Default `concurrent`: their order is unknown, so an operation precedes
-   * another only if it completed at an earlier time than the other was called. `ordered`: they happened in the order in
-   * which they are listed, for example because one recorder wrote them one after the other.
+   * How events with the same time are ordered. With `concurrent` (the default), their order is unknown: operation A
+   * precedes B only if A completed strictly before B was called. With `ordered`, they happened in the listed order, for
+   * example because a single recorder wrote them.
    */
   readonly ties?: TieRule;
   readonly budget?: Partial<Budget>;
@@ -31,7 +31,7 @@ export interface CheckOptions {
 export interface Budget {
   /** The time limit in milliseconds. Default: 60,000. */
   readonly milliseconds: number;
-  /** Limit for the estimated memory of the searches, over all threads. Default 1 GiB. */
+  /** The memory limit for the searches of all threads together, in bytes. Memory use is estimated. Default 1 GiB. */
   readonly bytes: number;
 }
 

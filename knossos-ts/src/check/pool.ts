@@ -147,8 +147,8 @@ class PoolWorker {
         await yieldToEventLoop();
         if (this.#hasExited) return;
         if (sharedClock() < this.#deadline) continue;
-        // The deadline passed while the batch was being sent, so the batch is never checked. Keys from earlier batches
-        // still get their verdicts.
+        // The deadline passed while the batch was being sent, so this batch will not be checked. Keys from earlier
+        // batches still get their verdicts.
         this.#exitReason = ['time', 'not started'];
         this.#send({ kind: 'finish' });
         return;

@@ -45,7 +45,7 @@ import { MalformedOperation } from '../data-types/malformed.ts';
 
 export interface Decision {
   readonly verdict: Verdict;
-  /** Undefined if no engine had started. */
+  /** The engine that checked the key. Undefined if no engine had started. */
   readonly engine: EngineName | undefined;
 }
 
@@ -57,8 +57,8 @@ export interface RouterOptions {
 }
 
 /**
- * Whether the data type can be checked directly from columns, without operation objects. A history with transactions or
- * repeated values may still need the objects.
+ * Whether the data type can be checked directly from columns (typed arrays), without operation objects. A history with
+ * transactions or repeated values may still need the objects.
  */
 export const hasColumns = (model: DataTypeName): boolean =>
   model === 'list-append' || registerFunctions[model] !== undefined;
@@ -109,7 +109,10 @@ export class Router {
     return this.#options.initial;
   }
 
-  /** Whether the check needs an object for every operation from the start. Valid once the history has been read. */
+  /**
+   * Whether the check must create an object for every operation up front. Use this only after the history has been
+   * read.
+   */
   get needsOperations(): boolean {
     const { keys } = this.reading;
     const hasKeyless = keys.length > 1 && keys.some(({ key }) => key === null);
@@ -136,8 +139,8 @@ export class Router {
   }
 
   /**
-   * Whether the history has an operation without a key that the data type cannot interpret. Such an operation may have
-   * changed any key, so this method adds it to every key and leaves all keys to the search.
+   * Returns true if the history has a keyless operation that the data type cannot interpret. Such an operation may have
+   * changed any key, so this method also adds it to every key, and leaves all keys to the search.
    */
   *#hasUninterpretableKeyless(): Generator<void, boolean> {
     const { keys, columns } = this.reading;
@@ -156,8 +159,8 @@ export class Router {
 
   /**
    * Checks list-append transactions, starting with one check of the whole history. Returns false if the history has
-   * unsupported operations. If a group of keys remains undecided, its keys are checked one by one for a violation; if
-   * none is found, the group is left to the search.
+   * unsupported operations. If a group of keys remains undecided, each of its keys is checked separately for a
+   * violation. If none is found, the group is left to the search.
    */
   *#judgeListTransactions({
     transactions,
@@ -199,8 +202,8 @@ export class Router {
   }
 
   /**
-   * Checks each group of keys that transactions connect. A group is left to the search if it cannot be decided as a
-   * whole and none of its keys shows a violation by itself.
+   * Checks each group of keys that are connected by transactions. A group is left to the search if the check of the
+   * whole group is undecided and no single key shows a violation.
    */
   *#judgeKeyGroups(): Generator<void> {
     const parts = partition(this.dataType, yield* this.#operations());
@@ -316,7 +319,8 @@ export class Router {
       yield* violation.search();
     } catch (error) {
       if (!(error instanceof MalformedOperation)) throw error;
-      // An uninterpretable operation can end the search early. Keep the result so far.
+      // An uninterpretable operation can end the search for the first offending operation early. Keep the
+      // counterexample found so far.
     } finally {
       this.decisions[number] = { verdict: { valid: false, counterexample: violation.explain() }, engine };
     }
@@ -391,8 +395,8 @@ function registerPlace(
   const first = operations.source?.[from] ?? from;
   const dataType = ofHistory.isRegister === true ? ofHistory : ofHistory.narrowed?.([events.operation(first)]);
   if (dataType?.isRegister !== true) return undefined;
-  // An empty history is enough here. The reader can interpret the functions that this engine supports without looking
-  // at other operations.
+  // Create the reader with an empty history. For the functions that this engine supports, the reader does not need to
+  // see other operations.
   const read = dataType.reader?.([]);
   const operation = (number: number): Operation => {
     const recorded = events.operation(number);

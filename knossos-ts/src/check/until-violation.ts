@@ -15,7 +15,10 @@ import { earlier } from './summary.ts';
 const firstTurn = { atLeast: 8_000, perOperation: 60 };
 /** The factor by which each later turn increases the total work on a key. */
 const growth = 1.25;
-/** The minimum work that a key gets, as a fraction of the work given to the key with the least progress. */
+/**
+ * The minimum weight of a key's turn. The key with the least progress has weight 1, and keys with more progress get
+ * less work.
+ */
 const minWeight = 0.25;
 
 const skipped = unknown('aborted', 'stopped because another key is violated; pass exhaustive: true to check every key');
@@ -32,7 +35,7 @@ export function checkUntilViolation(tasks: readonly KeyTask[], limits: Limits): 
   };
   for (const [task, verdict] of verdicts)
     if (verdict.valid === false && task.needsExplanation) unexplained.set(verdict.counterexample, task);
-  // Explain the earliest violation, which the overall verdict shows. Explain later violations only if their
+  // Always explain the earliest violation, because the overall verdict shows it. Explain later violations only if their
   // counterexamples are short.
   for (const [bare, task] of [...unexplained].toSorted(([one], [other]) => (earlier(other, one) === one ? -1 : 1))) {
     if (limits.clock() >= limits.deadline) break;
@@ -42,7 +45,7 @@ export function checkUntilViolation(tasks: readonly KeyTask[], limits: Limits): 
   return tasks.map((task) => verdicts.get(task) ?? skipped);
 }
 
-/** Returns the verdicts of the keys that were decided, with counterexamples that are not shrunk. */
+/** Returns the verdicts of the keys that were decided. Their counterexamples are not shrunk yet. */
 function search(tasks: readonly KeyTask[], { clock, deadline, bytes }: Limits): Map<KeyTask, Verdict> {
   const verdicts = new Map<KeyTask, Verdict>();
   /** The undecided keys whose search is in memory. */
@@ -79,7 +82,8 @@ function search(tasks: readonly KeyTask[], { clock, deadline, bytes }: Limits): 
   };
   for (const task of tasks) turn(task, firstTurn.atLeast + firstTurn.perOperation * task.size);
   for (let work = firstTurn.atLeast; open.size > 0; work *= growth) {
-    // A key that is stuck early gets more work, because it has fewer orders to rule out.
+    // Give more work to a key whose search is stuck early in its history, because that search has fewer orders to rule
+    // out.
     const minProgress = [...open].reduce((min, { progress }) => Math.min(min, progress), Infinity);
     for (const task of open) {
       if (isViolated) return verdicts;

@@ -46,7 +46,7 @@ export interface CheckContext {
   readonly signal?: AbortSignal | undefined;
   /** Width of the terminal in columns. Undefined if the output is not a terminal. */
   readonly width?: number | undefined;
-  /** If set, the result includes the history, up to this number of events. */
+  /** If set, the result includes the history, truncated to this number of events. */
   readonly maxEvents?: number | undefined;
 }
 
@@ -59,9 +59,9 @@ export interface CheckResult {
   readonly notes: readonly string[];
   /** The merged verdict of all keys. Absent with `--models`. */
   readonly verdict?: Verdict;
-  /** Present if the model was detected. */
+  /** The data type that was detected. Present only if the model was detected automatically. */
   readonly detected?: Detection;
-  /** Present if the context has `maxEvents`. */
+  /** The checked history. Present only if `CheckContext.maxEvents` is set. */
   readonly history?: CheckedHistory;
 }
 
@@ -99,12 +99,15 @@ export async function checkCommand(path: string, flags: CheckFlags, context: Che
 }
 
 /**
- * The time allowed for the recheck that `adviseOnNilReads` runs, in milliseconds. Twice the duration of the first check
- * is added to it.
+ * The base time limit for the second check that `adviseOnNilReads` runs, in milliseconds. The full limit is this value
+ * plus twice the duration of the first check.
  */
 const minSuggestionTime = 10_000;
 
-/** Runs `check`, and loads the history if the context asks for it. A pipe is copied once for all passes. */
+/**
+ * Runs `check`, and also loads the history if `maxEvents` is set. Input from a pipe is copied once, and every pass
+ * reads that copy.
+ */
 function checkAndLoad<Options extends Omit<CheckFileOptions, 'model'>, Result extends CheckedHistory['analysis']>(
   path: string,
   { input, maxEvents }: CheckContext,

@@ -11,7 +11,10 @@ const verdictsOf = (analysis: Analysis) =>
 
 const isNilRead = ({ f, type, output }: Operation): boolean => f === 'read' && type === 'ok' && output === null;
 
-/** Returns a note if the history has a violation that disappears in `recheck`, which ignores reads of nil. */
+/**
+ * Returns a note if the history has a violation, but `recheck` finds none. `recheck` checks the history again and
+ * ignores reads of nil.
+ */
 export async function adviseOnNilReads(analysis: Analysis, recheck: () => Promise<Analysis>): Promise<string[]> {
   const involvesNil = verdictsOf(analysis).some(
     (verdict) => verdict.valid === false && verdict.counterexample.operations.some(isNilRead),

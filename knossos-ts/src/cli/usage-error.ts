@@ -28,7 +28,10 @@ export function unknownName(kind: string, name: string, known: readonly string[]
   return new UsageError(`Unknown ${kind} "${name}".${hint} Known: ${known.join(', ')}.`);
 }
 
-/** Returns a hint for Elle's model names, where suggesting the closest spelling would mislead. */
+/**
+ * Returns a hint if `name` is one of Elle's model names. For these names, suggesting the closest spelling would be
+ * misleading.
+ */
 function elleHint(name: string): string | undefined {
   if (name === 'rw-register') return ' For transactions over registers, use --model key-value.';
   return /serializ|snapshot|committed|repeatable/.test(name) ? ' --models all shows the isolation levels.' : undefined;

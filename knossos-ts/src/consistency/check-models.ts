@@ -71,7 +71,7 @@ export class ModelsCheck {
   readonly #verdicts = new Verdicts();
   events: readonly HistoryEvent[] = [];
   #operations: readonly Operation[] = [];
-  /** Whether some events have equal timestamps that the linearizability check may treat as concurrent. */
+  /** Whether some events have equal timestamps. The linearizability check may treat such events as concurrent. */
   #hasTies = false;
   #tied = 0;
   /**
@@ -91,7 +91,8 @@ export class ModelsCheck {
     this.#options = options;
     this.#budget = { ...defaultBudget, ...options.budget };
     this.#time = new TimeLimit(this.#budget.milliseconds, options.signal);
-    // In a history of single operations, the isolation levels follow from sequential consistency and linearizability.
+    // If isolation levels were requested, also check sequential consistency. In a history without transactions, the
+    // levels follow from that model and from linearizability.
     const forLevels = requestedLevels(options).length > 0 ? (['sequential'] as const) : [];
     this.#wanted = new Set([...requestedModels(options), ...forLevels]);
   }
@@ -171,8 +172,8 @@ export class ModelsCheck {
   }
 
   /**
-   * Tries the fast path, which looks for a sequential order. Such an order proves all weaker models, and finding it is
-   * usually faster than checking any one of them.
+   * Tries the fast path, which looks for a sequential order. Such an order proves that all weaker models hold, and
+   * finding it is usually faster than checking any of those models.
    */
   #tryOrder(deciders: Deciders): void {
     if (this.#verdicts.has('sequential') || this.#time.isLate()) return;
@@ -220,9 +221,9 @@ export class ModelsCheck {
   }
 
   /**
-   * Whether the linearizability check still has to run. The check can be useful even if linearizability was not
-   * requested. It may decide an isolation level. It may also prove the weaker models when ambiguous writers or unknown
-   * sessions prevent checking them directly.
+   * Whether the linearizability check still has to run. It can be useful even if linearizability was not requested,
+   * because it may decide an isolation level. It may also prove weaker models that cannot be checked directly, because
+   * a value has several possible writers or the sessions are unknown.
    */
   wantsLinearizability(): boolean {
     const isUseful = this.#wanted.has('linearizable') || this.#indexed?.kind === 'ambiguous' || !this.#hasSessions;
@@ -244,10 +245,10 @@ export class ModelsCheck {
   }
 
   /**
-   * Yields the rules to try for ordering events with equal timestamps (ties). The listed order is tried first, because
-   * a history that is linearizable in that order is also sequentially consistent. Ties are treated as concurrent only
-   * if that attempt fails. Success then no longer implies sequential consistency: a read that ties with a write by the
-   * same process could be ordered before that write.
+   * Yields the rules to try for ordering events with equal timestamps (ties). The first rule keeps them in history
+   * order, because a history that is linearizable under this rule is also sequentially consistent. Ties are treated as
+   * concurrent only if the first rule fails. Linearizability then no longer implies sequential consistency: a read
+   * could be ordered before an earlier write by the same process if their timestamps tie.
    */
   *tieRules(): Generator<TieRule> {
     yield 'ordered';
@@ -383,7 +384,8 @@ type Stage = 'sessions' | 'causal';
 /**
  * The stage of each model, listed in the order in which the models are checked. PRAM comes after causal memory, because
  * PRAM needs no separate check if causal memory holds. Sequential consistency and linearizability have no stage,
- * because they need their own searches, which run last, followed by regularity. Omitting any other model is a compile error.
+ * because they need their own searches. Those searches run after the stages, and regularity is checked last. Omitting
+ * any other model is a compile error.
  */
 const stages: { readonly [model in Staged]: Stage } = {
   'read-your-writes': 'sessions',
@@ -425,7 +427,7 @@ export class TimeLimit {
 
   /**
    * Returns a function that reports whether the search for the first impossible operation has run out of time. The
-   * search gets as much time as the check has used so far, but at least `minRefinementMs`.
+   * search's time limit is the time that the check has used so far, but at least `minRefinementMs`.
    */
   refinementDeadline(): () => boolean {
     const until = clock() + Math.max(clock() - this.startedAt, minRefinementMs);

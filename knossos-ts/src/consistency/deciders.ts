@@ -65,7 +65,8 @@ export class Deciders {
   /** Checks one model. For sequential consistency this skips the fast path, so call `hasOrder` first. @throws TimeUp */
   decide(model: Exclude<ConsistencyModel, 'linearizable'>): Decision {
     const outcome = this.#decideIndexed(model);
-    // A cycle that needs no read of null is the simpler counterexample.
+    // No search for the sources of null reads is needed if all sources are known, or if a cycle was found without those
+    // reads. Such a cycle is also the simpler counterexample.
     if (!this.#index.isPartial || (outcome.valid === false && outcome.cycle.length > 0)) return outcome;
     this.#sources ??= new SourceSearch(this.#history, this.#index.initial, this.#watch);
     const { isLate, bytes } = this.#options;

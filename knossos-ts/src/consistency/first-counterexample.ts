@@ -85,7 +85,8 @@ function refute(
     return { involved, explain: () => deciders.explain(model, outcome) };
   } catch (error) {
     if (!(error instanceof TimeUp || error instanceof MalformedOperation)) throw error;
-    // The check timed out, or hit an unsupported operation that matters in this prefix but not in the whole history.
+    // The check timed out, or it hit an unsupported operation. Such an operation can matter in a prefix even if it does
+    // not matter in the whole history.
     return undefined;
   }
 }

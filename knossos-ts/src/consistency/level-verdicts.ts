@@ -64,8 +64,8 @@ function knownVerdicts(models: Verdicts, transactions: TransactionAnalysis | und
 }
 
 /**
- * Lists the counterexamples in order of preference. Named anomalies come first. Among them, anomalies that depend on
- * neither session order nor real time are preferred.
+ * Lists the counterexamples in order of preference. Named anomalies come first, starting with those that depend on
+ * neither session order nor real time.
  */
 function counterexamples(known: Known, transactions: TransactionAnalysis | undefined): readonly LevelCounterexample[] {
   const { anomalies = [], breaks = [] } = transactions?.isolation ?? {};

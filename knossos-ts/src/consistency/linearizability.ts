@@ -1,4 +1,7 @@
-/** Checks linearizability for delta-atomicity, which first moves the start of each read to an earlier time. */
+/**
+ * The linearizability check that is used to compute delta-atomicity. That computation moves the start of each read to
+ * an earlier time before each check.
+ */
 import { checkSync } from '../check/check.ts';
 import type { Budget } from '../check/options.ts';
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';

@@ -21,12 +21,13 @@ export const implies: { readonly [model in ConsistencyModel]: readonly Consisten
   linearizable: ['sequential', 'regular'],
   sequential: ['causal-memory', 'causal-convergence'],
   'causal-memory': ['pram', 'causal'],
-  // The set of writes visible to a process only grows, and all processes agree on the write order, so reads are
-  // monotonic.
+  // Causal convergence implies monotonic reads: the set of writes visible to a process only grows, and all processes
+  // agree on the write order.
   'causal-convergence': ['causal', 'monotonic-reads'],
   pram: ['read-your-writes', 'monotonic-reads', 'monotonic-writes'],
   causal: ['read-your-writes', 'monotonic-writes', 'writes-follow-reads'],
-  // Regularity constrains each read separately, so a later read may return an older value.
+  // Regularity does not imply monotonic reads: it constrains each read separately, so a later read may return an older
+  // value.
   regular: ['monotonic-writes'],
   'read-your-writes': [],
   'monotonic-reads': [],

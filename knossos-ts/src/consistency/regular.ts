@@ -33,7 +33,7 @@ export function checkRegular(index: HistoryIndex, watch: Watch): Outcome {
 /** The writes to one key, in the order in which they returned. */
 interface Writes {
   readonly byReturn: readonly number[];
-  /** For each prefix of `byReturn`, the write in it that was invoked last. */
+  /** Entry i is the write that was invoked last among `byReturn[0]` to `byReturn[i]`. */
   readonly lastCalled: readonly number[];
 }
 
@@ -46,7 +46,7 @@ class RegularCheck {
     this.#index = index;
     this.#explainer = new Explainer(index, buildGraph(index), undefined, false);
     this.#writes = index.writesOf.map((writes) => {
-      // Two indeterminate writes both return at Infinity, and their difference is NaN.
+      // Indeterminate writes return at Infinity, so subtracting the returns of two such writes gives NaN.
       const byReturn = [...writes].toSorted((one, other) => this.#at(one).returned - this.#at(other).returned || 0);
       let last = byReturn[0] as number;
       const lastCalled = byReturn.map(

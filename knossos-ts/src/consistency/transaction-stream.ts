@@ -17,7 +17,10 @@ import { type ModelsAnalysis, type ModelVerdict, Verdicts } from './verdict.ts';
 
 export interface Streamed {
   readonly analysis: ModelsAnalysis;
-  /** Whether `checkModels` would return the same result. If false, `checkModels` may be able to decide more models. */
+  /**
+   * Whether this result is final, that is, `checkModels` would return the same. If false, `checkModels` may be able to
+   * decide more models.
+   */
   readonly isFinal: boolean;
 }
 
@@ -46,7 +49,10 @@ export class TransactionStream {
     }
   }
 
-  /** Returns undefined if no verdict is possible without the stored events. */
+  /**
+   * Checks the streamed transactions. Returns undefined if a verdict requires the events, which the stream does not
+   * store.
+   */
   judge(options: ModelsOptions): Streamed | undefined {
     const startedAt = performance.now();
     const wanted = requestedModels(options);

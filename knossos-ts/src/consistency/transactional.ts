@@ -25,7 +25,7 @@ export function transactionOptions(options: ModelsOptions, left: number): Transa
   return { milliseconds: left / 2, initial, ties, levels };
 }
 
-/** Returns undefined if the transactions cannot be checked by dependency analysis. */
+/** Checks the transactions by dependency analysis. Returns undefined if that analysis cannot handle them. */
 export function judgeTransactional(
   events: readonly HistoryEvent[],
   options: TransactionOptions,

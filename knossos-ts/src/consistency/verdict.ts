@@ -18,18 +18,15 @@ export type UnknownModelReason = UnknownReason | 'ambiguous' | 'absence' | 'ties
 export type ModelVerdict =
   | {
       readonly valid: true;
-      /**
-       * The stronger model that holds and therefore implies this model. Set only if this model was not checked
-       * separately.
-       */
+      /** The stronger model from which this verdict was derived. Set only if this model was not checked separately. */
       readonly impliedBy?: ConsistencyModel;
     }
   | {
       readonly valid: false;
       readonly counterexample: ModelCounterexample;
       /**
-       * The weaker model whose violation implies that this model is violated too. Set only if this model was not
-       * checked separately.
+       * The violated weaker model from which this verdict was derived. Set only if this model was not checked
+       * separately.
        */
       readonly impliedBy?: ConsistencyModel;
     }
@@ -115,8 +112,8 @@ export class Verdicts {
   }
 
   /**
-   * Sets a verdict and propagates it. A model that holds proves all weaker models, and a violated model refutes all
-   * stronger ones. Propagated verdicts replace `unknown`.
+   * Sets a verdict and propagates it. If a model holds, so do all weaker models. If it is violated, so are all stronger
+   * models. Propagated verdicts replace `unknown`.
    */
   set(model: ConsistencyModel, verdict: ModelVerdict): void {
     this.#verdicts.set(model, verdict);
@@ -157,7 +154,7 @@ export class Verdicts {
   }
 }
 
-/** Adds the strongest models that hold and the weakest that are violated. */
+/** Returns the verdicts together with the strongest models that hold and the weakest that are violated. */
 export function summarize(verdicts: ModelsAnalysis['verdicts']): Pick<ModelsAnalysis, 'verdicts' | 'holds' | 'breaks'> {
   const which = (valid: boolean): ConsistencyModel[] =>
     [...verdicts].flatMap(([model, verdict]) => (verdict.valid === valid ? [model] : []));

@@ -75,8 +75,8 @@ function shorten(value: Value): string {
 const maxShownLength = 60;
 
 /**
- * Drops indeterminate appends and puts whose text was never returned by a get. In a legal order, a put must overwrite
- * that text before the next get, so omitting these operations changes no result.
+ * Drops indeterminate appends and puts whose text no get returned. If such an operation took effect, a put must have
+ * overwritten its text before the next get. Omitting the operation therefore changes no result.
  */
 function withoutUnseenTexts(operations: readonly Operation[]): readonly Operation[] {
   if (!operations.some(({ type }) => type === 'info')) return operations;
@@ -114,8 +114,8 @@ function textLookahead(operations: readonly Operation[]): Lookahead<string> {
 const appearsIn = (seen: readonly string[], text: string): boolean => seen.some((one) => one.includes(text));
 
 /**
- * Returns the sorted results of all gets, omitting any result that is a prefix of another. About one string per put
- * remains.
+ * Returns the sorted results of all gets, omitting any result that is a prefix of another. This leaves about one string
+ * per put.
  */
 function textsSeen(operations: readonly Operation[]): readonly string[] {
   const texts = new Set<string>();
@@ -129,8 +129,8 @@ function textsSeen(operations: readonly Operation[]): readonly string[] {
 const byCodeUnits = (one: string, other: string): number => (one < other ? -1 : one > other ? 1 : 0);
 
 /**
- * Returns the first string in `sorted` that is not less than `text`. If any string in `sorted` starts with `text`, the
- * returned string does.
+ * Returns the first string in `sorted` that is not less than `text`. To find out whether any string starts with `text`,
+ * it is enough to test the returned string.
  */
 function firstFrom(sorted: readonly string[], text: string): string | undefined {
   let [low, high] = [0, sorted.length];

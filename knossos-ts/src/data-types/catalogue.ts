@@ -16,8 +16,8 @@ import { unorderedQueue } from './unordered-queue.ts';
 export type { DataTypeName };
 
 /**
- * The constructor of each data type. Each constructor takes the initial value and documents its format. Null always
- * means empty.
+ * The constructor of each data type. Each takes the initial value, whose format is documented at the constructor. An
+ * initial value of null always means empty.
  */
 export const dataTypes: { readonly [name in DataTypeName]: (initial: Value) => DataType<unknown> } = {
   register,

@@ -32,8 +32,8 @@ export function microsOf(operation: Operation): readonly Micro[] {
   const { type, input, output } = operation;
   const reported = type === 'ok' ? partsIn(output) : undefined;
   const micros = parseMicros(operation, reported ?? input, reported !== undefined);
-  // The result must list the same micro-operations as the input. Otherwise the check would miss a write that took
-  // effect but is absent from the result.
+  // The result must list the same micro-operations as the input. If a write were missing from the result, the check
+  // would ignore it although it took effect.
   if (reported !== undefined && isList(input) && !isSame(parseMicros(operation, input, false), micros))
     throw malformed(
       operation,

@@ -27,7 +27,7 @@ export const counter = (initial: Value): DataType<Count> => ({
   words: counterWords,
 });
 
-/** The amount of an `add`; 1 by default. Zero is always the number 0, never a bigint. */
+/** Returns the amount of an `add`, which defaults to 1. Zero is always returned as the number 0, never as a bigint. */
 export function amountOf(operation: Operation): Count {
   const { input } = operation;
   const amount = input === null ? 1 : wholeNumber(input);
@@ -51,7 +51,7 @@ export function wholeNumber(value: Value): Count | undefined {
   return typeof value === 'number' && Number.isInteger(value) ? value : undefined;
 }
 
-/** Converts to a number if that is exact, so that equal counts have one representation. */
+/** Converts a bigint to a number if no precision is lost, so that equal counts have the same representation. */
 const small = (value: bigint): Count => (Number.isSafeInteger(Number(value)) ? Number(value) : value);
 
 export const sum = (one: Count, other: Count): Count => {

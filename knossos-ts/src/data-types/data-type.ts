@@ -21,10 +21,10 @@ export interface DataType<S> {
   /** Returns a key that identifies the state. Different states must have different keys. */
   key(state: S): ValueKey;
   /**
-   * Returns a function that normalizes the results that clients recorded. That function converts a result to the form
-   * that `step` expects, or turns the operation into a `fail` if the result reports no effect. It throws if it does not
-   * recognize the operation's `f` or result, and later operations are then not checked. Default: results are used
-   * unchanged.
+   * Returns a function that normalizes the results that clients recorded. The returned function converts a result to
+   * the form that `step` expects, or turns the operation into a `fail` if the result reports no effect. It throws if it
+   * does not recognize the operation's `f` or result; the operations after that one are then not checked. Default:
+   * results are used unchanged.
    */
   reader?(operations: readonly Operation[]): (operation: Operation) => Operation;
   /**
@@ -33,8 +33,8 @@ export interface DataType<S> {
    */
   unfolded?(operations: readonly Operation[]): readonly Operation[];
   /**
-   * True if the operation can never change the state. This may depend on its function and result, but not on the
-   * current state: a write of 5 is a mutation even if the value is 5 already. Default: false for all.
+   * Whether the operation can never change the state. The answer may depend on the operation's function and result, but
+   * not on the current state: a write of 5 is a mutation even if the value is 5 already. Default: false for all.
    */
   readOnly?(operation: Operation): boolean;
   /**
@@ -43,19 +43,20 @@ export interface DataType<S> {
    */
   readonly overwrites?: boolean;
   /**
-   * Whether the state is a single value with the operations in `register-values.ts`. This lets register engines and
-   * explanations of violations inspect values. Counting writes also requires `leaves`. Default: false.
+   * Whether the state is a single value with the operations in `register-values.ts`. If so, the register engines and
+   * the code that explains violations may inspect the values. To also prove violations by counting writes, define
+   * `leaves`. Default: false.
    */
   readonly isRegister?: boolean;
   /**
-   * Returns the state after an operation that is not read-only. Applies to data types with `overwrites`, and is
-   * optional even for them. Together with `isRegister`, it lets the checker refute a history by counting writes.
+   * Returns the state after an operation that is not read-only. This optional member applies only to data types with
+   * `overwrites`. If `isRegister` is also set, it lets the checker prove a violation by counting writes.
    */
   leaves?(mutator: Operation): S;
   /**
    * Returns a key that identifies the operation's effect. Operations with the same key must behave the same in every
-   * state, even if their outcomes differ, like an `ok` and an `info` write of 5. If omitted or undefined, operations
-   * are equivalent when `f`, `key`, `input`, `type` and `output` are equal.
+   * state. Their outcomes may differ: an `ok` and an `info` write of 5 can share a key. If this member is omitted or
+   * returns undefined, operations are equivalent when `f`, `key`, `input`, `type` and `output` are equal.
    */
   effect?(operation: Operation): ValueKey | undefined;
   /** Whether the operation is legal in every state, like a plain write. Default: false for all. */
@@ -70,8 +71,8 @@ export interface DataType<S> {
    */
   outlook?(operations: readonly Operation[]): Lookahead<S> | undefined;
   /**
-   * Returns an order of the operations that is likely to be legal, which engines try before they search. `operations`
-   * contains no `fail`. If omitted or undefined, there is no guess.
+   * Returns an order of the operations that is likely to be legal. Engines try this order before they search.
+   * `operations` contains no `fail`. If this member is omitted or returns undefined, there is no guess.
    */
   guess?(operations: readonly Operation[]): readonly Operation[] | undefined;
   /**
@@ -80,8 +81,9 @@ export interface DataType<S> {
    */
   partsOf?(operation: Operation): readonly Value[];
   /**
-   * Returns a simpler data type that gives the same verdict for these operations but better explanations. For example,
-   * a map with a single key narrows to a register. If omitted or undefined, this data type is used.
+   * Returns a simpler data type that gives the same verdict for these operations, but better explanations. For example,
+   * a map with a single key narrows to a register. If this member is omitted or returns undefined, the original data
+   * type is used.
    */
   narrowed?(operations: readonly Operation[]): DataType<unknown> | undefined;
   /** Formats the state for display. */
@@ -98,15 +100,15 @@ export interface Lookahead<S> {
   /** Whether the state may be part of a legal order. Return false only if it certainly is not. */
   isViable?(state: S): boolean;
   /**
-   * Whether no operation can read this state. Return true only if every read-only operation is illegal from this state
-   * until the next `blind` operation. Requires all mutators to be `total`.
+   * Whether no operation can read this state. Return true only if every read-only operation is illegal in this state,
+   * and stays illegal until the next `blind` operation. To use this rule, all mutators must be `total`.
    */
   isUnread?(state: S): boolean;
   /** Returns a simpler equivalent state, in which exactly the same remaining operations are legal. */
   simplest?(state: S): S;
   /**
-   * Replaces `step` for an operation, and returns the simplified state directly. This avoids creating many states that
-   * `simplest` would discard. Returns undefined to fall back to `step`.
+   * Replaces `step` for an operation, and returns the simplified state directly. This avoids creating many states only
+   * for `simplest` to discard them. Returns undefined to fall back to `step`.
    */
   after?(state: S, operation: Operation): S | undefined;
   /**
@@ -147,7 +149,7 @@ export class Rejection {
   }
 }
 
-/** The input of an engine: operations that are each a single step, and the simplest data type that fits them. */
+/** The input of an engine: the operations, split into atomic steps, and the simplest data type that can check them. */
 export interface Steps {
   readonly dataType: DataType<unknown>;
   readonly operations: readonly Operation[];

@@ -23,7 +23,7 @@ export function drained({ type, output, ...rest }: Operation): readonly Value[] 
 export function withoutDrains(operations: readonly Operation[], initially: number): readonly Operation[] {
   if (!operations.some(({ f }) => f === 'drain')) return operations;
   const bound = operations.filter(({ type }) => type !== 'fail');
-  // An indeterminate drain may have taken all values that the other operations left in the queue.
+  // An indeterminate drain may have taken every value that no other operation took, so count those values.
   const taken = bound.reduce((sum, one) => sum + (drained(one)?.length ?? Number(hasValue(one))), 0);
   const left = Math.max(initially + bound.filter(({ f }) => f === 'enqueue').length - taken, 0);
   const split = operations.flatMap((operation): readonly Operation[] => {
@@ -49,7 +49,8 @@ function dequeuesOf(drain: Operation, seen: readonly Value[], isAlone: boolean):
     ...drain,
     id: id + (index + 1) / scale,
     f: 'dequeue',
-    // If no other operation overlaps the drain, the positions of its dequeues already define their order.
+    // `input` records the order of the drain's dequeues. That is unnecessary if no other operation overlaps the drain,
+    // because their history positions then define the order.
     input: type === 'ok' && !isAlone ? { drain: id, place: index } : null,
     output,
     ...(isAlone && type === 'ok' ? { called: called + index * turn, returned: called + (index + 0.5) * turn } : {}),

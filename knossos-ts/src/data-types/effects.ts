@@ -1,7 +1,7 @@
 /**
- * What an operation reads and writes, for all data types. Explanations and reports ask `effectsOf` instead of testing
- * function names, so a new function needs only a row in `meanings`. Operations may be unchecked: a result that cannot
- * be interpreted reads nothing and is no refusal.
+ * Describes what an operation reads and writes, for all data types. Explanations and reports call `effectsOf` instead
+ * of testing function names, so supporting a new function takes only a row in `meanings`. Operations need not have been
+ * validated: an operation whose result cannot be interpreted counts as reading nothing and as not refused.
  */
 import type { Operation, Value } from '../history/operation.ts';
 import { parseCasResult, parseInsertResult, partsIn, tookEffect } from '../history/results.ts';
@@ -17,10 +17,15 @@ export interface KeyedValue {
 /** The fields of an operation that determine its effects. */
 export type Call = Pick<Operation, 'f' | 'key' | 'input' | 'type' | 'output'>;
 
-/** The kind of object that a function applies to. A collection is a set or a list. A plain read applies to `any`. */
+/**
+ * The kind of object that a function applies to. `collection` means a set or a list. A plain read has the target `any`.
+ */
 export type Target = 'register' | 'collection' | 'transaction' | 'other' | 'any';
 
-/** The fields are computed on demand, so asking for one is cheap even if the result is a long list. */
+/**
+ * What an operation reads and writes. Each field is computed on demand, so accessing one field is cheap even if the
+ * operation returned a long list.
+ */
 export interface Effects {
   readonly target: Target;
   /** Whether the call cannot change the state, whatever its outcome. */
@@ -31,17 +36,23 @@ export interface Effects {
   readonly keys: readonly Value[];
   /** The values that a successful operation observed: the result of a read, or the value that a cas found. */
   readonly reads: readonly KeyedValue[];
-  /** `reads`, with each list replaced by its elements, so that they can be matched with `writes`. */
+  /** Like `reads`, but each list is replaced by its elements, so that the elements can be matched with `writes`. */
   readonly elementsRead: readonly KeyedValue[];
   /** The values that the operation tries to write, whatever its outcome. A delete writes null. */
   readonly attempts: readonly KeyedValue[];
-  /** The values that the operation wrote or may have written: `attempts`, unless it failed or was refused. */
+  /**
+   * The values that the operation wrote or may have written. Equal to `attempts`, or empty if the operation failed or
+   * was refused.
+   */
   readonly writes: readonly KeyedValue[];
 }
 
 export const effectsOf = (call: Call): Effects => new LazyEffects(call, parseParts);
 
-/** Like `effectsOf`, for a history that has not been checked yet. Its fields throw if a transaction is malformed. */
+/**
+ * Like `effectsOf`, but for a history that has not been checked yet. Accessing a field of the result throws if a
+ * transaction is malformed.
+ */
 export const strictEffectsOf = (operation: Operation): Effects => new LazyEffects(operation, () => microsOf(operation));
 
 /** How a successful operation ended. `found` is the value that it observed, if any. */
@@ -61,7 +72,10 @@ const returnsValue = ({ output }: Call): Result => ({ refused: false, found: out
 const addsInput = ({ input }: Call): Value => input;
 const refusedIfFalse = ({ output }: Call): Result => ({ refused: output === false });
 
-/** `accepted` returns whether the operation took effect, or undefined if the result does not tell. */
+/**
+ * Builds the meaning of a register function that tries to write. `accepted` returns whether the operation took effect,
+ * or undefined if its result does not reveal that.
+ */
 const onRegister = (accepted: (call: Call) => Value | undefined): Meaning => ({
   target: 'register',
   attempt: attemptedValue,
@@ -94,7 +108,7 @@ const meanings: ReadonlyMap<string, Meaning> = new Map<string, Meaning>([
 
 const unknownMeaning: Meaning = { target: 'other' };
 
-/** A part of a transaction. `c` compares the version of a key with `value`. */
+/** A micro-operation of a transaction. The function `c` compares the version of a key with `value`. */
 export interface Part extends Omit<Micro, 'f'> {
   readonly f: Micro['f'] | 'c';
   /** The version that a read returned with its value. */

@@ -38,7 +38,7 @@ export function contentsOf(initial: Value): Contents {
   );
 }
 
-/** Returns the state key for a list, with a fast path for numbers, which nearly all values are. */
+/** Returns the state key for a list. Has a fast path for numbers, because nearly all values are numbers. */
 export const contentsKey = (contents: Contents): ValueKey => {
   let key = '';
   for (const value of contents) key += typeof value === 'number' ? `${value},` : `${nested(value)},`;
@@ -63,8 +63,8 @@ export const foundEmpty = ({ f, type, output }: Operation): boolean =>
   f === 'dequeue' && type === 'ok' && output === null;
 
 /**
- * Drops indeterminate enqueues whose value was never dequeued. The check can assume that neither such an enqueue nor
- * any indeterminate dequeue of its value took effect.
+ * Drops indeterminate enqueues whose value no dequeue returned. The check can assume that such an enqueue did not take
+ * effect, and that no indeterminate dequeue removed its value.
  */
 export function withoutUntaken(operations: readonly Operation[]): readonly Operation[] {
   const indeterminate = operations.filter(({ f, type }) => f === 'enqueue' && type === 'info');
@@ -85,7 +85,7 @@ export function enqueued(operation: Operation): Value | undefined {
 
 /**
  * Returns a function that normalizes the results of queue operations. A dequeue result such as `:empty`, false or an
- * empty list becomes null, which means that the queue was empty. If that result was also enqueued as a value, it is
+ * empty list becomes null, which means that the queue was empty. If the same value was also enqueued, the result is
  * ambiguous and the function throws.
  */
 export function queueReader(history: readonly Operation[]): (operation: Operation) => Operation {

@@ -58,7 +58,8 @@ export function renamer(vocabulary: Vocabulary): <T extends { readonly f: string
   const canonical = Object.keys(vocabulary);
   const names = new Map<string, string>();
   return (named) => {
-    // Most names are already canonical, and a few comparisons are faster than a map lookup.
+    // Try the canonical names first. Most names are already canonical, and a few comparisons are faster than a map
+    // lookup.
     for (let at = 0; at < canonical.length; at++) if (canonical[at] === named.f) return named;
     let f = names.get(named.f);
     if (f === undefined) names.set(named.f, (f = canonicalName(named.f, vocabulary) ?? named.f));

@@ -137,8 +137,8 @@ const isSeen = (lists: ReadonlyMap<ValueKey, Seen>, { key, value = null }: Micro
   lists.get(valueKey(key))?.elements.has(valueKey(value)) === true;
 
 /**
- * Drops indeterminate appends that no read observed. In a legal order, no read of the same list can follow such an
- * append, so leaving it out changes no result. An indeterminate transaction is dropped if none of its appends was
+ * Drops indeterminate appends that no read observed. If such an append took effect, it came after all reads of its
+ * list, so leaving it out changes no result. An indeterminate transaction is dropped if none of its appends was
  * observed.
  */
 function withoutUnseenAppends(operations: readonly Operation[]): readonly Operation[] {
@@ -171,7 +171,7 @@ function listLookahead(operations: readonly Operation[]): Lookahead<Cells> | und
       const long = [...cells].filter(([key, { value }]) => isList(value) && value.length > longestOf(key).length);
       if (long.length === 0) return cells;
       const simple = new Map<ValueKey, Cell>(cells);
-      // No read observes the elements beyond the longest list that was read, so replace them with a single null.
+      // No read sees the elements that extend beyond the longest read, so replace those elements with a single null.
       for (const [key, cell] of long) simple.set(key, { ...cell, value: [...longestOf(key), null] });
       return simple;
     },

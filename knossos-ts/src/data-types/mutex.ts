@@ -64,8 +64,8 @@ function read(operation: Operation): Operation {
 }
 
 /**
- * Whether the result is a record that contains the input. Jepsen's Hazelcast tests record an acquired lock as `{:client
- * "c1", :fence 7, :uid INPUT}`.
+ * Whether `output` is a record in which some field equals `input`. For example, Jepsen's Hazelcast tests record an
+ * acquired lock as `{:client "c1", :fence 7, :uid INPUT}`.
  */
 export const holds = (output: Value, input: Value): boolean =>
   input !== null &&

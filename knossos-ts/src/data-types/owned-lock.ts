@@ -76,9 +76,9 @@ function read(operation: Operation): Operation {
 }
 
 /**
- * Drops indeterminate operations that cannot help to explain the history. If an owner never released the lock
- * successfully, its indeterminate acquires could only block other owners. If an owner never acquired the lock
- * successfully, its indeterminate releases could only undo an indeterminate acquire.
+ * Drops indeterminate operations that can never make the history legal. If an owner has no successful release, its
+ * indeterminate acquires could only block other owners. If an owner has no successful acquire, its indeterminate
+ * releases could only undo an indeterminate acquire.
  */
 function withoutUnmatched(operations: readonly Operation[], initial: Value): readonly Operation[] {
   const happened = operations.filter((operation) => operation.type === 'ok' && !wasRefused(operation));

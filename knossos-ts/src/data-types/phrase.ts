@@ -1,4 +1,4 @@
-/** Puts an operation into words. Every sentence, label and story that mentions an operation uses `phrase`. */
+/** Formats an operation as text. Every sentence, label and story that mentions an operation uses `phrase`. */
 import type { Operation, Value } from '../history/operation.ts';
 import { printable, shortened } from '../history/printable.ts';
 import { abridged, isList, showKey, showValue } from '../history/value.ts';
@@ -14,7 +14,7 @@ import { effectsOf, fieldOf, parseParts, type Part } from './effects.ts';
 export type PhraseForm = 'label' | 'noun' | 'keyed' | 'past';
 
 export interface PhraseStyle {
-  /** The wording of the operation's data type, which replaces the forms `noun` and `past`. */
+  /** The phrases of the operation's data type. If set, they override the default `noun` and `past` forms. */
   readonly words?: Words | undefined;
   /** Formats a value. Default: like JSON, with long values shortened. */
   readonly value?: (value: Value) => string;
@@ -33,7 +33,7 @@ export function phrase(operation: Operation, form: PhraseForm, style: PhraseStyl
 export const describeLocation = ({ key, node }: Operation): string =>
   `${key === null ? '' : ` on key ${showKey(key)}`}${node === undefined ? '' : ` at node ${node}`}`;
 
-/** The past tense of a function, and the preposition before its key. */
+/** For each function, its past tense and the preposition that goes before the key. */
 const verbs: ReadonlyMap<string, readonly [past: string, preposition: string]> = new Map([
   ['read', ['read', 'from']],
   ['write', ['wrote', 'to']],
@@ -43,7 +43,7 @@ const verbs: ReadonlyMap<string, readonly [past: string, preposition: string]> =
   ['append', ['appended', 'to']],
 ]);
 
-/** Functions whose result says more than that they succeeded, although they have an input. */
+/** Functions for which both the input and the result are shown, because the result is more than an acknowledgment. */
 const withInputAndResult: ReadonlySet<string> = new Set(['send', 'poll', 'list_committed_offsets']);
 
 class Phrases implements Record<PhraseForm, () => string> {
@@ -116,24 +116,33 @@ class Phrases implements Record<PhraseForm, () => string> {
     return object === undefined ? this.#name : `${this.#name} of ${object}`;
   }
 
-  /** Undefined if the function takes no input. */
+  /** Formats the input. Returns undefined if the function takes no input. */
   #input(): string | undefined {
     const { f, input } = this.#operation;
     return input === null && f !== 'write' ? undefined : this.#show(input);
   }
 
-  /** The value that a refused operation on a register found, after `prefix`. Empty if it reported none. */
+  /**
+   * Returns `prefix` followed by the value that a refused register operation found. Returns an empty string if the
+   * operation reported no value.
+   */
   #found(prefix: string): string {
     const [found] = this.#isRefused ? effectsOf(this.#operation).reads : [];
     return found === undefined ? '' : prefix + this.#show(found.value);
   }
 
-  /** Lists the parts of a transaction: `if alice is 3, alice := 70, read bob = 80 (2)`. Here 3 and 2 are versions. */
+  /**
+   * Formats the parts of a transaction, for example `if alice is 3, alice := 70, read bob = 80 (2)`. Here 3 and 2 are
+   * versions.
+   */
   #parts(): string {
     return abridged(parseParts(this.#operation), (part) => `${part.f === 'c' ? 'if ' : ''}${this.#part(part)}`);
   }
 
-  /** The versions that a refused transaction found, after `prefix`. Empty if it reported none. */
+  /**
+   * Returns `prefix` followed by the versions that a refused transaction found. Returns an empty string if the
+   * transaction reported no versions.
+   */
   #conflicts(prefix: string): string {
     const current = parseParts({ input: fieldOf(this.#operation.output, 'current') ?? null, output: null });
     return current.length === 0 ? '' : prefix + abridged(current, (part) => this.#part(part));

@@ -60,7 +60,7 @@ function inflowsOf(operations: readonly Operation[], initial: readonly Value[]):
 }
 
 interface Segment {
-  /** The position at which the segment starts with an empty queue. */
+  /** The history position at which the segment starts. The queue is empty at this position. */
   readonly from: number;
   /** The dequeues that found the queue empty at `from`. */
   readonly found: Operation[];
@@ -92,7 +92,7 @@ function orderPassages(passages: readonly Passage[]): readonly Passage[] | undef
   const ins = passages.toSorted((one, other) => inReturned(one) - inReturned(other));
   const outs = passages.toSorted((one, other) => one.outReturned - other.outReturned);
   const taken = new Set<Passage>();
-  /** Values whose enqueue can come next. The value with the earliest dequeue call is last. */
+  /** The values that can be enqueued next, sorted so that the value whose dequeue was called first is at the end. */
   const open: Passage[] = [];
   const sequence: Passage[] = [];
   let [called, firstIn, firstOut] = [0, 0, 0];
@@ -133,8 +133,8 @@ class Schedule {
   }
 
   /**
-   * Adds a segment. `found` are the dequeues that found the queue empty at position `from`, and `sequence` holds the
-   * values that passed through afterward.
+   * Adds a segment that starts with an empty queue at position `from`. `found` holds the dequeues that found the queue
+   * empty there. `sequence` holds the values that were then enqueued and dequeued.
    */
   add(found: readonly Operation[], sequence: readonly Passage[], from: number): void {
     for (const empty of found) this.#put(empty, from);

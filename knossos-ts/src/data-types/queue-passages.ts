@@ -20,11 +20,11 @@ export interface Passage {
   readonly value: Value;
   readonly enqueue: Operation | undefined;
   /**
-   * The dequeue that returned the value, or else the indeterminate dequeue that was matched to it. Undefined if there
-   * is neither.
+   * The dequeue that returned the value. If there is none, the indeterminate dequeue that is assumed to have removed
+   * the value. Undefined if there is neither.
    */
   readonly dequeue: Operation | undefined;
-  /** The index of this value among the values that no dequeue returned, or -1 if a dequeue returned it. */
+  /** The index of this value in `Passages.untaken`, or -1 if a dequeue returned the value. */
   readonly rank: number;
   /** The value enters the queue after position `inCalled` and no later than `inReturned`. */
   readonly inCalled: number;
@@ -38,15 +38,15 @@ export interface Passage {
 }
 
 export interface Passages {
-  /** Ordered by `inReturned`. */
+  /** The passages of all values, sorted by `inReturned`. */
   readonly all: readonly Passage[];
   /** The values that no dequeue returned. */
   readonly untaken: readonly Passage[];
 }
 
 /**
- * Computes the passage of each value. `inflows` must list the initial values in queue order, and must omit
- * indeterminate enqueues whose value was never dequeued, since those need not have happened. `takers` are the
+ * Computes when each value entered and left the queue. `inflows` must list the initial values in queue order. It must
+ * omit indeterminate enqueues whose value was never dequeued, because those may not have happened. `takers` are the
  * indeterminate dequeues.
  */
 export function passagesOf(inflows: readonly Inflow[], takers: readonly Operation[]): Passages {
@@ -74,7 +74,7 @@ export function passagesOf(inflows: readonly Inflow[], takers: readonly Operatio
 export class EmptyMoments {
   readonly #all: readonly Passage[];
   #next = 0;
-  /** The queue cannot be empty before this position, because a value that was already examined is still in it. */
+  /** The queue cannot be empty before this position, because it still holds one of the values examined so far. */
   #until = -Infinity;
 
   constructor({ all }: Passages) {

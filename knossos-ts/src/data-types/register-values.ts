@@ -58,8 +58,9 @@ export interface Refusal {
 }
 
 /**
- * Returns the refusal if the operation was refused: a cas that did not swap, an insert that found a value, or a write
- * or delete that had no effect, for example because the key did not exist.
+ * Returns the details of the refusal, or undefined if the operation was not refused. A refused operation is a cas that
+ * did not swap, an insert that found a value, or a write or delete that had no effect, for example because the key did
+ * not exist.
  */
 export function refusal(operation: Operation): Refusal | undefined {
   if (operation.type !== 'ok') return undefined;
@@ -94,7 +95,10 @@ export function casInput(operation: Operation): readonly [Value, Value] {
   );
 }
 
-/** Returns the result of a cas, or undefined if it is not ok. An indeterminate cas that takes effect always swaps. */
+/**
+ * Returns the result of a cas, or undefined if the operation's type is not `ok`. If an indeterminate cas takes effect,
+ * it always counts as having swapped.
+ */
 export function casResult(operation: Operation): CasResult | undefined {
   if (operation.type !== 'ok') return undefined;
   const { output } = operation;
@@ -105,8 +109,8 @@ export function casResult(operation: Operation): CasResult | undefined {
 }
 
 /**
- * Returns the result of an insert, or undefined if it is not ok. An indeterminate insert that takes effect always
- * inserts.
+ * Returns the result of an insert, or undefined if the operation's type is not `ok`. If an indeterminate insert takes
+ * effect, it always counts as having inserted.
  */
 export function insertResult(operation: Operation): InsertResult | undefined {
   if (operation.type !== 'ok') return undefined;

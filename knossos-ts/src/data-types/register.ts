@@ -104,7 +104,7 @@ function stepRegister(state: Value, operation: Operation): Value | Rejection {
     if (refused !== undefined) return state;
     return f === 'write' ? input : null;
   }
-  // A read that is not ok observed nothing.
+  // A read whose type is not `ok` observed nothing, so it is legal in every state.
   if (f === 'read') return type === 'ok' ? expectState(state, output, 'read') : state;
   return f === 'insert' ? stepInsert(state, operation) : stepCas(state, operation);
 }
@@ -134,7 +134,7 @@ function stepInsert(state: Value, operation: Operation): Value | Rejection {
   return result.current === undefined ? state : expectState(state, result.current, 'refused insert');
 }
 
-/** The state if it equals the observed value, otherwise a rejection. */
+/** Returns the state if it equals the observed value, and a rejection otherwise. */
 const expectState = (state: Value, seen: Value, what: string): Value | Rejection =>
   sameValue(state, seen)
     ? state
@@ -146,8 +146,8 @@ const expectState = (state: Value, seen: Value, what: string): Value | Rejection
  */
 function registerReader(history: readonly Operation[]): (operation: Operation) => Operation {
   /**
-   * Throws if some operation tried to write this result as a value. A result such as "not found" would then be
-   * ambiguous.
+   * Throws if some operation tried to write a value that equals this operation's result. A result such as "not found"
+   * could then be either a status or a stored value.
    */
   const assertNeverWritten = (operation: Operation): void => {
     const { f, output } = operation;
@@ -213,7 +213,8 @@ function withoutUnobserved(operations: readonly Operation[]): readonly Operation
   }
   const dropped = new Set<Operation>();
   const unseen = [...indeterminate.keys()].filter((value) => !observers.has(value));
-  // A dropped cas no longer counts as an observer of its expected value, so that value may become unobserved too.
+  // Once a cas is dropped, it no longer observes its expected value. The write of that value may then be unobserved
+  // too.
   for (const value of unseen) {
     for (const writer of indeterminate.get(value) ?? []) {
       dropped.add(writer);

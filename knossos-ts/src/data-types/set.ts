@@ -74,8 +74,9 @@ export function presenceSeen(operation: Operation): boolean | undefined {
 }
 
 /**
- * Returns a function that normalizes results. A null input counts as an element only if some read returned null as a
- * member of the set. Otherwise the function throws: the element was probably 0, and the recorder omitted it.
+ * Returns a function that normalizes results. An input of null is accepted as an element only if some read returned
+ * null as a member of the set. Otherwise the function throws, because the element was probably a 0 that the recorder
+ * omitted.
  */
 function reader(history: readonly Operation[]): (operation: Operation) => Operation {
   const rename = renamer(vocabularies.set);
@@ -99,7 +100,7 @@ function read(operation: Operation): Operation {
   if (f !== 'read' && !functions.has(f)) throw unknownFunction(operation, 'A set', 'add, remove, contains and read');
   if (type !== 'ok') return operation;
   if (f === 'read') membersSeen(operation);
-  // Some clients return the input, or the set after the operation.
+  // Some clients return the input, or the whole set after the operation. Treat such a result as null.
   else if (f !== 'contains' && (isList(output) || sameValue(output, input))) return { ...operation, output: null };
   else presenceSeen(operation);
   return operation;

@@ -21,7 +21,7 @@ import {
 } from './fifo-queue.ts';
 import { queueOrder } from './queue-order.ts';
 
-/** Every possible content of the queue. The values within each content are sorted. */
+/** All contents that the queue may have. Each entry is a sorted list of values. */
 export type Possibilities = readonly Contents[];
 
 /** `initial` is null or the list of initial values. */
@@ -132,7 +132,10 @@ export function unorderedLookahead(
   const isUnique = new Set(values.map(valueKey)).size === values.length;
   const [untaken = null] = values.filter((value) => !isTaken(value));
   const alike = (count: number): Contents => Array.from({ length: count }, () => untaken);
-  /** Replaces all unreturned values with one representative. The result stays sorted, as the data type requires. */
+  /**
+   * Replaces each value that no dequeue returned with the same representative value. The result stays sorted, as the
+   * data type requires.
+   */
   const simple = (contents: Contents): Contents => {
     const seen = contents.filter(isTaken);
     const above = seen.findIndex((value) => byValue(value, untaken) > 0);
@@ -141,8 +144,8 @@ export function unorderedLookahead(
   };
   const takeUnreturned = (contents: Contents): Contents => {
     const index = contents.findIndex((value) => !isTaken(value));
-    // If every queued value is returned by some other dequeue, any removal leads to a dead end, so remove the first
-    // value.
+    // If other dequeues return all the queued values, removing any of them leads to a dead end. The choice then does
+    // not matter, so remove the first value.
     return contents.toSpliced(Math.max(index, 0), 1);
   };
   return {

@@ -9,7 +9,8 @@ import { Rejection, type DataType, type Lookahead } from '../data-types/data-typ
 const maxOperations = 200_000;
 
 /**
- * The work charged per step, in the units of the search's `Meter`. It is above 1 because some steps copy a large state.
+ * The work charged per step, in the units of the search's `Meter`. A step costs more than one unit because some steps
+ * copy a large state.
  */
 const workPerStep = 10;
 
@@ -39,8 +40,8 @@ export function* checkOrder(
   for (const operation of order) {
     const next = lookahead?.after?.(state, operation) ?? dataType.step(state, operation);
     if (next instanceof Rejection) return undefined;
-    // With lookahead, one state may represent several possible states. Only indeterminate operations, whose results are
-    // unknown, produce such states, so only their steps need simplifying.
+    // Simplify the state only after an indeterminate operation. With lookahead, a state may stand for several possible
+    // states, but only an operation with an unknown result can produce such a state.
     state = operation.type === 'info' ? (lookahead?.simplest?.(next) ?? next) : next;
     yield workPerStep;
   }

@@ -2,7 +2,9 @@
 import type { Counterexample } from '../verdict.ts';
 
 export type Judgement =
-  /** `witness` computes a legal order of the operation numbers. Call it at most once. */
+  /**
+   * The history is legal. `witness` computes a legal order of the operation numbers, and may be called at most once.
+   */
   | { readonly kind: 'legal'; readonly witness: () => readonly number[] }
   | Violation
   /** No violation was found, but the operations that the engine ignored may contain one. */

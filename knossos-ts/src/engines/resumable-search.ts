@@ -3,7 +3,7 @@ import type { Operation } from '../history/operation.ts';
 
 export type SearchResult =
   | { readonly legal: true }
-  /** The operations that were called before `at` returned have no legal order. */
+  /** The history is illegal: the operations that were called before the return of `at` have no legal order. */
   | { readonly legal: false; readonly at: Operation };
 
 export interface Search {
@@ -13,18 +13,19 @@ export interface Search {
   readonly work: number;
   /** An estimate of the memory used by memoized configurations. */
   readonly bytes: number;
-  /** Undefined while the history is still being prepared. */
+  /** How far the search has progressed. Undefined while the history is still being preprocessed. */
   readonly reached: Reached | undefined;
   /**
-   * Returns the longest legal order found, which is complete if the history is legal. Returns undefined if
-   * reconstructing it exceeds `work`. Reconstruction costs as much as a search without backtracking.
+   * Returns the longest legal order found. If the history is legal, the order covers all of it. Returns undefined if
+   * reconstructing the order would cost more than `work`. Reconstruction costs as much as a search without
+   * backtracking.
    */
   order(work?: number): Operation[] | undefined;
 }
 
 /**
- * The progress of a search. `of` is the total number of return events, and `events` is the length of the prefix that
- * has a legal order. `next` is the first operation to return after that prefix.
+ * The progress of a search. It has found a legal order for the first `events` return events, out of a total of `of`.
+ * `next` is the operation that returns next.
  */
 export interface Reached {
   readonly events: number;

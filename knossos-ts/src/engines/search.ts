@@ -14,7 +14,8 @@ import { tryGuessedOrder } from './guessed-order.ts';
 import type { SearchResult, Search, Reached } from './resumable-search.ts';
 
 /**
- * Creates a search. Set `isCustom` for a user-defined data type, which may not declare all the hints that hold for it.
+ * Creates a search. Set `isCustom` for a user-defined data type, because such a type may omit hints (such as
+ * `readOnly`) that apply to it.
  */
 export function searchFor<S>(dataType: DataType<S>, history: readonly Operation[], isCustom: boolean = false): Search {
   // The search treats states as opaque, so the state type `S` can be dropped here.

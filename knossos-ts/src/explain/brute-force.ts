@@ -5,15 +5,15 @@
 import type { Operation } from '../history/operation.ts';
 import { Rejection, type DataType } from '../data-types/data-type.ts';
 
-/** The maximum number of operations in a short proof, for which brute force is cheap enough to run repeatedly. */
+/** The maximum number of operations in a short proof. At this size, brute force is cheap enough to run repeatedly. */
 export const bruteForceLimit = 12;
 
 /** The maximum number of operations that brute force accepts, because it stores sets of operations as bit masks. */
 export const maxBruteForceOperations = 30;
 
 /**
- * The limit on visited states, which takes a few tenths of a second to reach. It is needed because even a few
- * concurrent appends have very many orders.
+ * The maximum number of states to visit. Reaching it takes a few tenths of a second. The limit is needed because even a
+ * few concurrent appends have very many orders.
  */
 const maxStates = 20_000;
 

@@ -1,7 +1,7 @@
 /**
- * Verifies a core: a few operations that have no legal order, whatever the other operations did (see core.ts). It tries
- * every order of the core's operations, with every value that other operations can write in between. It is deliberately
- * simple, uses only the data type, and shares no code with the search that found the core.
+ * Verifies a core: a few operations that have no legal order, whatever the other operations did (see core.ts). The
+ * verifier tries every order of the core's operations, and every value that other operations can write between them. It
+ * is deliberately simple, uses only the data type, and shares no code with the search that found the core.
  */
 import type { Operation } from '../history/operation.ts';
 import type { ValueKey } from '../history/value.ts';

@@ -14,9 +14,9 @@ import { findOrder, isSelfContained } from './orders.ts';
 import { isRefuted, type Core } from './core-verifier.ts';
 
 /**
- * Returns a few operations that have no legal order, but would have one if the result of `offending` were ignored.
- * Returns undefined if there is no small proof. `known` is the history as of the return of `offending`, sorted by
- * invocation.
+ * Returns a small proof: a few operations that have no legal order, but become legal if the result of `offending` is
+ * ignored. Returns undefined if there is no such proof. `known` is the history up to the return of `offending`, sorted
+ * by invocation.
  */
 export function* coreProof(
   dataType: DataType<unknown>,
@@ -75,7 +75,8 @@ function minimize(members: readonly Step[], around: Surroundings): readonly Step
 
 /**
  * Returns the priority for removing an operation from the core; lower ranks are tried first. Plain writes are tried
- * last, because they are the cheapest to keep: they observe no value, so they pull no other write into the proof.
+ * last, because they are the cheapest to keep: they observe no value, so the proof needs no extra write to explain
+ * them.
  */
 const removalRank = ({ observed: met, written: left }: Step): number =>
   met === noValue ? 2 : left === noValue ? 1 : 0;
@@ -88,7 +89,7 @@ export interface Step {
   readonly operation: Operation;
   /** The value that the operation observed, or `noValue` if it observed none. */
   readonly observed: number;
-  /** The value that the register did not hold, if the operation shows nothing more than that. Otherwise `noValue`. */
+  /** For an operation that shows only that the register did not hold some value: that value. Otherwise `noValue`. */
   readonly excluded: number;
   /** The value that the operation wrote, or `noValue` if it changed nothing. */
   readonly written: number;
@@ -97,16 +98,16 @@ export interface Step {
 /** Maximum number of core candidates of each kind. */
 const maxCandidates = { earlier: 14, concurrent: 5, writers: 5 };
 
-/** The operations near the offending one. Only these can be members of a core. */
+/** The operations near the offending operation. A core is chosen only from these. */
 export class Surroundings {
   readonly offending: Step;
-  /** Successful operations that returned before the offending one was called, latest call first. */
+  /** Successful operations that returned before the offending operation was called, latest call first. */
   readonly earlier: readonly Step[];
-  /** Successful operations that overlap the offending one, latest call first. */
+  /** Successful operations that overlap the offending operation, latest call first. */
   readonly concurrent: readonly Step[];
-  /** The latest operations that may have written the value that the offending one observed, sorted by invocation. */
+  /** The latest possible writers of the value that the offending operation observed, sorted by invocation. */
   readonly writers: readonly Step[];
-  /** The earliest call among the offending, earlier and concurrent operations. */
+  /** The position of the earliest call among the offending operation, `earlier` and `concurrent`. */
   readonly since: number;
   /** All operations that may have changed the value after `since`, sorted by invocation. */
   readonly mutators: readonly Step[];
@@ -173,9 +174,9 @@ export class Surroundings {
 const maxConfigurations = 5_000;
 
 /**
- * Whether `members` have an order consistent with real time, assuming that every other operation may take effect any
- * number of times between its call and its return. Every legal order of the whole history yields such an order, so if
- * there is none, the history is violated. Accepts at most 30 members, because sets of them are stored as bit masks.
+ * Whether `members` have an order that is consistent with real time. Every other operation may take effect any number
+ * of times between its call and its return. A legal history always has such an order, so a result of false proves a
+ * violation. Accepts at most 30 members, because sets of members are stored as bit masks.
  */
 function hasOrder(members: readonly Step[], around: Surroundings): boolean {
   return new CoreSearch(members, around).extend(0, around.initial);
@@ -222,8 +223,8 @@ class CoreSearch {
   }
 
   /**
-   * Returns the interval that follows the members in `placed`. An operation can take effect next only if it returned
-   * after `since` and was called before `until`.
+   * Returns the interval between the members in `placed` and the remaining members. An operation can take effect in
+   * this interval only if it returned after `since` and was called before `until`.
    */
   #gapAfter(placed: number): { readonly since: number; readonly until: number } {
     let [since, until] = [-Infinity, Infinity];
@@ -235,8 +236,8 @@ class CoreSearch {
   }
 
   /**
-   * Returns the values that the register can reach from `value` between `since` and `until`, through operations that
-   * are not members of the core.
+   * Returns the values that the register can hold if it starts with `value` and operations outside the core take effect
+   * between `since` and `until`.
    */
   #reachable(value: number, since: number, until: number): ReadonlySet<number> {
     const reached = new Set([value]);
@@ -252,8 +253,8 @@ class CoreSearch {
 }
 
 /**
- * Keeps only the earliest of the pending operations with the same effect. The later ones are redundant, because the
- * earliest can take effect whenever they can.
+ * Of several pending operations with the same effect, keeps only the earliest. The later operations are redundant,
+ * because the earliest can take effect whenever they can.
  */
 function distinct(mutators: readonly Step[]): readonly Step[] {
   const known = new Set<string>();
@@ -275,8 +276,8 @@ function withSources(
   history: readonly Operation[],
   offending: Operation,
 ): readonly Operation[] {
-  // An operation almost always observed the latest write of its value, so try that write first. If that does not give a
-  // valid proof, look up the observed writes in a legal order.
+  // An operation almost always observed the latest write of its value, so try that write first. If the resulting proof
+  // is invalid, find a legal order and take the observed writes from it.
   for (const mustPrecede of [true, false]) {
     const whole = closeUnderSources(core, (member) => latestSource(history, member, mustPrecede));
     if (isSelfContained(dataType, whole, offending)) return whole;

@@ -31,9 +31,11 @@ import { explainRegister, withLater } from './register-sentences.ts';
 import { shrink, type ShrinkBudget } from './shrink.ts';
 import { ValueIndex } from './value-index.ts';
 
-/** Callbacks that report intermediate results, so that the caller can stop at any time and keep the best one. */
+/**
+ * Callbacks that report intermediate results, so that the caller can stop at any time and keep the best result so far.
+ */
 interface Progress {
-  /** Called when the prefix that ends with the return of `last` is known to be violated. */
+  /** Called when the prefix that ends with the return of `last` is found to have no legal order. */
   readonly onCloser: (last: Operation) => void;
   /** Called with a smaller set of operations that has no legal order. */
   readonly onSmaller: (operations: readonly Operation[]) => void;
@@ -42,17 +44,17 @@ interface Progress {
 interface ExplainOptions extends Partial<Progress> {
   readonly shrinkBudget?: ShrinkBudget | undefined;
   /**
-   * Whether a proof by counting writes may replace a long counterexample, even if that proof blames a later operation.
-   * Default: false.
+   * Whether a long counterexample may be replaced by a proof that counts writes, even if that proof blames a later
+   * operation. Default: false.
    */
   readonly mayCount?: boolean;
 }
 
-/** The budget for shrinking if counting writes already explains the violation. */
+/** The smaller shrinking budget that applies when a proof that counts writes already explains the violation. */
 const briefShrinking: ShrinkBudget = { perCandidate: 100_000, total: 1_000_000 };
 /**
- * The maximum number of operations in a readable counterexample. Above it, a proof by counting writes is preferred,
- * even if that proof blames an operation other than the first impossible one.
+ * The maximum number of operations in a readable counterexample. A longer counterexample is replaced by a proof that
+ * counts writes, even if that proof does not blame the first impossible operation.
  */
 const maxReadable = 60;
 
@@ -98,9 +100,9 @@ export function* explainFirst(
 }
 
 /**
- * Finds a direct violation that an earlier operation caused, but that became certain only when the offending operation
- * returned. Until then, the offending operation's possible effects could explain the earlier result. For example, a
- * pending dequeue may have removed any value.
+ * Finds a direct violation (one that needs no search) by an operation before the offending operation. Such a violation
+ * becomes certain only when the offending operation returns, because until then its possible effects could explain the
+ * earlier result. For example, a pending dequeue may have removed any value.
  */
 function findBelatedViolation(
   dataType: DataType<unknown>,
@@ -152,7 +154,7 @@ function* firstImpossibleStep(
 
 /** The operations on a key. */
 export interface KeyOperations {
-  /** The history as recorded. The sentence may refer to operations after the violation. */
+  /** The history as recorded. It is needed because the explanation may mention operations after the violation. */
   readonly whole: readonly Operation[];
   /** The history as of the offending operation's return. It has no legal order. */
   readonly known: readonly Operation[];
@@ -191,7 +193,10 @@ export function* explain(
 interface KeyProof {
   /** All operations on the key, as recorded. */
   readonly whole: readonly Operation[];
-  /** A subset without a legal order, as of the offending operation's return. */
+  /**
+   * A subset of the operations that has no legal order. Results that arrived after the offending operation returned are
+   * omitted.
+   */
   readonly proof: readonly Operation[];
 }
 
@@ -226,8 +231,8 @@ export function explainProof(
 }
 
 /**
- * Removes read-only operations from the proof, as long as the proof stays valid. Operations without a known result are
- * tried first, because some reads are needed only to rule out the effects of those operations.
+ * Removes read-only operations from the proof, as long as the proof stays valid. Indeterminate operations are tried
+ * first: a read may be needed only to rule out the effect of such an operation, and can then be removed too.
  */
 function dropNoOps(
   dataType: DataType<unknown>,
@@ -278,8 +283,8 @@ export function explainDirectViolation(
 }
 
 /**
- * Builds a counterexample without shrinking. It contains the key's whole history up to the return of `at`, which has no
- * legal order. `order` is the longest legal order, if there was time to compute it.
+ * Builds a counterexample without shrinking. It contains the key's whole history up to the return of `at`. That prefix
+ * must have no legal order. `order` is the longest legal order, if there was time to compute it.
  */
 export function bareCounterexample(
   dataType: DataType<unknown>,
@@ -317,8 +322,8 @@ function genericSentence(
   const these = operations.length <= bruteForceLimit ? 'these ' : '';
   const who = `process ${impossible.process}`;
   const state = words?.state ?? 'value';
-  // For an object with several parts, `describe` lists only the parts that have changed, so its description of the
-  // initial state would be useless.
+  // If the object has several parts, `describe` lists only the changed parts. It would therefore say nothing useful
+  // about the initial state.
   const hasParts = dataType.partsOf !== undefined;
   if (operations.length === 1) {
     const alone = `Nothing explains the result of the only operation${named}`;

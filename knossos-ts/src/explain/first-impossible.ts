@@ -13,11 +13,14 @@ import { firstViolated, type Violated } from './first-violated.ts';
 
 /** Known bounds on the position of a violation. */
 export interface Bounds {
-  /** The operations called before `to` returned have no legal order. Default: the last operation to return. */
+  /**
+   * Upper bound: the operations that were called before this operation returned have no legal order. Default: the last
+   * operation to return.
+   */
   readonly to?: Operation | undefined;
-  /** The operations that returned before `from` have a legal order. Default: unknown. */
+  /** Lower bound: the operations that returned before this operation have a legal order. Default: unknown. */
   readonly from?: Operation | undefined;
-  /** A direct violation in the whole history. If set, it replaces the bounds. */
+  /** A violation that was found in the whole history without a search. If set, it replaces `from` and `to`. */
   readonly violation?: DirectViolation | undefined;
 }
 
@@ -27,15 +30,18 @@ export interface Bounds {
  */
 const workPerPrefix = { atLeast: 100_000, perOperation: 60 };
 /**
- * The work limit for the short search that runs on each prefix before the check for direct violations. For most legal
- * prefixes, this search is faster than that check.
+ * The work limit for a short first search of each prefix. That search runs before the check for direct violations,
+ * because it is faster for most legal prefixes.
  */
 const workAtFirst = { atLeast: 20_000, perOperation: 20 };
 /** The work limit for all prefixes together, which amounts to a few seconds. */
 const totalWork = 40_000_000;
 
 interface Options {
-  /** Called with the last operation of each prefix that is found to be violated, longest prefix first. */
+  /**
+   * Called whenever a prefix is found to have no legal order, with the last operation of that prefix. Longer prefixes
+   * are reported first.
+   */
   readonly onCloser: (last: Operation) => void;
   /** Tries to prove a violation in a prefix without a search. Returns the offending operation, or undefined. */
   readonly refute: (operations: readonly Operation[]) => Generator<void, Operation | undefined>;
@@ -129,10 +135,10 @@ class Prefixes {
   }
 
   /**
-   * Converts two operations to bounds on the shortest violated prefix. The operations that returned before `from` have
-   * a legal order, and the operations that were called before `to` returned have none. The upper bound may lie beyond
-   * `to`, because the violation may depend on results that arrived later. For example, a cas may be refused after its
-   * new value has already been read.
+   * Returns bounds on the shortest prefix without a legal order. The operations that returned before `from` must have a
+   * legal order, and the operations called before `to` returned must have none. The upper bound may lie beyond `to`,
+   * because the violation may depend on results that arrived later. For example, a cas may be refused after its new
+   * value has already been read.
    */
   violated(from: Operation | undefined, to: Operation | undefined): Violated {
     const low = this.indexOf(from) ?? 0;

@@ -10,9 +10,9 @@ import { completed, knownAt } from '../history/prefix.ts';
 
 /** Bounds on the shortest violated prefix. A prefix is identified by the index of its end. */
 export interface Violated {
-  /** The prefix that ends here is violated. */
+  /** Upper bound: the prefix that ends at this index has no legal order. */
   readonly to: number;
-  /** All prefixes that end before this index are legal. Default: 0. */
+  /** Lower bound: all prefixes that end before this index are legal. Default: 0. */
   readonly from?: number;
   /** The prefix to probe next. Default: `to - 1`. */
   readonly next?: number;
@@ -39,7 +39,7 @@ export function* firstViolated(known: Violated, probe: Probe): Generator<void, n
 
 /** A violation of some prefix. */
 export interface Refuted<Counterexample> {
-  /** The ids of the operations in the proof; undefined if it may involve all of them. */
+  /** The ids of the operations in the proof. Undefined if the proof may involve any operation of the prefix. */
   readonly involved: readonly (number | 'initial')[] | undefined;
   readonly explain: () => Counterexample;
 }

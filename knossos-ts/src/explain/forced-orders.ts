@@ -10,8 +10,8 @@ import { createNamer } from './phrases.ts';
 import { capitalize, duration, instant } from '../text/format.ts';
 
 /**
- * The maximum number of pairs to list. A proof with more operations than this gets no list, because a longer list would
- * not help the reader.
+ * The maximum number of pairs to list, because a longer list would not help the reader. If a proof has more than this
+ * many operations, no pairs are listed.
  */
 const maxForced = 60;
 

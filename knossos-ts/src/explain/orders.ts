@@ -12,7 +12,10 @@ import { bruteForceLimit, hasNoOrder } from './brute-force.ts';
 import { nameWithProcess, createNamer } from './phrases.ts';
 
 export type OrderAnalysis = Pick<Counterexample, 'impossible' | 'order' | 'rejected'> & {
-  /** Undefined if there are too many operations to try all orders. */
+  /**
+   * Other orders that a reader might try, and why each is illegal. Undefined if there are too many operations to try
+   * all orders.
+   */
   readonly alternatives: Counterexample['alternatives'] | undefined;
   /** The legal order that ends before the offending operation. */
   readonly found: readonly Operation[];
@@ -43,8 +46,8 @@ export function analyzeOrders(
 }
 
 /**
- * Builds a proof from `operations`, which have no legal order. `known` is cut off at the offending operation's return,
- * unless the violation depends on later results.
+ * Builds a proof from `operations`, which must have no legal order. The proof's `known` omits results that arrived
+ * after the offending operation returned, unless the violation depends on them.
  */
 export function truncateProof(
   dataType: DataType<unknown>,
@@ -112,7 +115,7 @@ export function replayOrder(
 
 export interface LegalOrder {
   readonly operations: readonly Operation[];
-  /** An ok operation that real time allows next, but that is illegal in this state. */
+  /** An ok operation that could come next according to real time, but is illegal in the state after this order. */
   readonly refused: Operation;
   readonly why: string;
 }
@@ -126,13 +129,13 @@ export interface Orders {
   /** The other maximal legal orders, longest first. */
   readonly deadEnds: readonly LegalOrder[];
   /**
-   * Pairs of operations that only real time keeps in order. The data type would have allowed `early` before `late` in
-   * some order, but `late` returned before `early` was called.
+   * Pairs of operations whose order is forced only by real time. The data type would allow `early` before `late`, but
+   * `late` returned before `early` was called.
    */
   readonly keptOut: readonly { readonly early: Operation; readonly late: Operation }[];
 }
 
-/** Limit on partial orders, which takes a few tenths of a second to reach. */
+/** The maximum number of partial orders to visit. Visiting this many takes a few tenths of a second. */
 const maxNodes = 5_000;
 
 interface Node<S> {
@@ -144,8 +147,8 @@ interface Node<S> {
 
 /**
  * Enumerates all legal orders of a few operations. Returns undefined if there are too many operations or orders, or if
- * no order reaches a dead end. If several operations are illegal at a dead end, `offending` is preferred as the refused
- * operation.
+ * no order reaches a dead end. If several operations are illegal at a dead end and `offending` is among them, it is
+ * reported as the refused operation.
  */
 function legalOrders<S>(
   dataType: DataType<S>,
@@ -206,8 +209,8 @@ function endingAt(offending: Operation, order: LegalOrder, words?: Words): Legal
 }
 
 /**
- * Returns an unplaced operation that must precede `operation` in real time. If there are several, returns the last to
- * return, which is the closest in time to `operation`.
+ * Returns an operation that is not yet in the order (`placed`) but must precede `operation` in real time. If there are
+ * several, returns the last to return, which is the closest in time to `operation`.
  */
 function findBlocker(operations: readonly Operation[], placed: number, operation: Operation): Operation | undefined {
   let found: Operation | undefined;
@@ -246,8 +249,8 @@ function searchOrder(dataType: DataType<unknown>, operations: readonly Operation
 }
 
 /**
- * Finds an order for the case in which other operations depend on the offending operation's effect. Treats the
- * offending operation as pending, and returns the part of the order that precedes it.
+ * Returns a legal order up to the offending operation, when other operations depend on that operation's effect. The
+ * search treats the offending operation as pending, and the order is cut off just before it.
  */
 function orderUntilEffect(
   dataType: DataType<unknown>,

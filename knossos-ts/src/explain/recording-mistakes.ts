@@ -14,9 +14,9 @@ import { isList, sameValue, showValue, valueKey, type ValueKey } from '../histor
 import type { Counterexample } from '../verdict.ts';
 
 /**
- * Adds a hint to the counterexample if a recording mistake would explain it. `initial` is the initial value that the
- * check assumed. `history` returns all operations on a key, and is called only if the offending operation saw an
- * unexplained value.
+ * Adds a hint to the counterexample if a recording mistake would explain the violation. `initial` is the initial value
+ * that the check assumed. `history` returns all operations on a key, and is called only if the offending operation saw
+ * an unexplained value.
  */
 export function withRecordingHint(
   found: Counterexample,
@@ -81,14 +81,13 @@ class SourceScan {
   readonly #suspect: KeyedValue;
   readonly #offending: Operation;
   readonly #writes = new FirstWrites();
-  /** Whether an operation that completed before the offending one saw a different value. */
+  /**
+   * Whether an operation that completed before the offending operation saw a value other than the unexplained value.
+   */
   #isContradicted = false;
   /** A written value that prints the same as the unexplained value but has a different type. */
   lookalike: Value | undefined;
-  /**
-   * The id of an operation that is recorded as failed, but that tried to write the unexplained value early enough to be
-   * its source.
-   */
+  /** The id of a failed operation that tried to write the unexplained value, early enough to be its source. */
   failed: number | undefined;
 
   constructor(suspect: KeyedValue, offending: Operation) {
@@ -135,23 +134,32 @@ const typeName = (value: Value): string =>
   typeof value === 'string' ? 'string' : typeof value === 'boolean' ? 'boolean' : 'number';
 
 interface KeyWrites {
-  /** The position from which the key may have differed from its initial state. */
+  /**
+   * The position of the first write that may have changed the key. A read called before this position can still return
+   * the initial value.
+   */
   changed: number;
   /** For each value, the position at which the first attempt to write it was invoked. */
   readonly attempts: Map<ValueKey, number>;
 }
 
-/** Decides whether a read can only have returned its key's initial value. Every suggestion of `--init` uses this rule. */
+/**
+ * Tracks the first writes to each key, to decide whether a read must have returned the key's initial value. All hints
+ * that suggest `--init` rely on this class.
+ */
 export class FirstWrites {
   readonly #keys = new Map<ValueKey, KeyWrites>();
 
-  /** Operations may be added in any order, and both while they are pending and after they have completed. */
+  /**
+   * Records a write by the operation. Operations may be added in any order. The same operation may be added while it is
+   * pending and again after it has completed.
+   */
   add({ f, type, called, returned }: Operation, written: KeyedValue): void {
     const [key, value] = [valueKey(written.key), valueKey(written.value)];
     let writes = this.#keys.get(key);
     if (writes === undefined) this.#keys.set(key, (writes = { changed: Infinity, attempts: new Map() }));
-    // A counter read may include a pending add, so an add counts as a change from its call. Any other write counts only
-    // from its return, because until then a read can still return the initial value.
+    // An add counts as a change from the moment of its call, because a counter read may include a pending add. Any
+    // other write counts only from its return, because until then a read can still return the initial value.
     if (type !== 'fail') writes.changed = Math.min(writes.changed, f === 'add' ? called : returned);
     writes.attempts.set(value, Math.min(writes.attempts.get(value) ?? Infinity, called));
   }
@@ -160,8 +168,8 @@ export class FirstWrites {
   isInitialRead({ f, called, returned }: Operation, { key, value }: KeyedValue): boolean {
     const writes = this.#keys.get(valueKey(key));
     if (writes === undefined) return true;
-    // `--init` applies to every key. For a transaction, a value therefore counts as initial only if it is never written
-    // to this key, not even later.
+    // Be stricter for transactions, because a suggested `--init` would apply to every key: the value counts as initial
+    // only if no operation writes it to this key, even after the read.
     const isUnwritten = [value, ...elementsOf(value)].every((one) => {
       const attempt = writes.attempts.get(valueKey(one));
       return attempt === undefined || (f !== 'txn' && returned < attempt);

@@ -25,7 +25,7 @@ export type ExplanationKind =
 export interface Explanation {
   readonly kind: ExplanationKind;
   readonly sentence: string;
-  /** An operation that the sentence mentions although it was called after the offending operation returned. */
+  /** An operation that the sentence mentions and that was called after the offending operation returned. */
   readonly later?: Operation;
 }
 
@@ -39,8 +39,8 @@ export const withLater = (
 const maxPairwise = 100;
 
 /**
- * Explains why `offending` is impossible. It must have returned after the other operations. Returns undefined if no
- * pattern matches.
+ * Explains why `offending` is impossible. `offending` must be the last of the operations to return. Returns undefined
+ * if no pattern matches.
  */
 export function explainRegister(
   valueIndex: ValueIndex,
@@ -96,7 +96,10 @@ function attemptsItself(subject: Operation, value: Value): boolean {
   return attempted !== undefined && sameValue(attempted, value);
 }
 
-/** Detects two successful cas operations from the same value, which the register held only once. */
+/**
+ * Detects a lost update: two cas operations succeeded with the same expected value, although the register held that
+ * value only once.
+ */
 function lostUpdate(
   valueIndex: ValueIndex,
   operations: readonly Operation[],

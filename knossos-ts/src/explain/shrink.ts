@@ -1,8 +1,8 @@
 /**
- * Shrinks a history that has no legal order to a smaller history that has none either. Only removals that cannot make a
- * legal history illegal are tried: all operations that involve a certain value, or an operation that changes nothing.
- * Removing a single write would not be safe, because it would leave reads of a value that was never written. Removals
- * are tried in the order of delta debugging (Zeller & Hildebrandt 2002).
+ * Shrinks a history that has no legal order to a smaller history that also has none. A removal must never make a legal
+ * history illegal, so only two kinds are tried: removing all operations that involve a certain value, and removing an
+ * operation that changes nothing. Removing a single write would not be safe, because it would leave reads of a value
+ * that was never written. Removals are tried in the order of delta debugging (Zeller & Hildebrandt 2002).
  */
 import type { DataType } from '../data-types/data-type.ts';
 import { seesAbsence, observedValue, producedValue } from '../data-types/register-values.ts';
@@ -13,17 +13,21 @@ import { sameValue, valueKey, type ValueKey } from '../history/value.ts';
 
 /** Work limits, in search units. */
 export interface ShrinkBudget {
-  /** The limit for one candidate. An undecided candidate counts as legal. */
+  /**
+   * The work limit for checking one candidate history. A candidate that is still undecided at the limit counts as
+   * legal.
+   */
   readonly perCandidate: number;
   /** The limit for all candidates. Shrinking stops when it is reached. */
   readonly total: number;
 }
 
-/** A few seconds in total. */
+/** The default limits, which allow a few seconds of shrinking in total. */
 const defaultBudget: ShrinkBudget = { perCandidate: 1_000_000, total: 60_000_000 };
 
 /**
- * The numbers of trailing operations that `keepLast` tries to keep. The cause of a violation is usually near the end.
+ * The sizes, in operations, of the history suffixes that `keepLast` tries in turn. The cause of a violation is usually
+ * near the end.
  */
 const lastCalls = [50, 1_000, 20_000];
 
@@ -65,8 +69,8 @@ function* dropAll(oracle: Oracle, history: readonly Operation[]): Generator<void
 }
 
 /**
- * Tries to keep only the operations on values that the trailing operations or the offending operation use. Returns
- * `history` unchanged if the violation would be lost.
+ * Tries to remove all operations on values that neither the last few operations nor the offending operation use.
+ * Returns `history` unchanged if that would remove the violation.
  */
 function* keepLast(oracle: Oracle, history: readonly Operation[]): Generator<void, readonly Operation[]> {
   for (const calls of lastCalls) {
@@ -165,7 +169,7 @@ class Oracle {
  */
 export class ValueBlocks {
   readonly #touching = new Map<ValueKey, Operation[]>();
-  /** The values that a cas derived from each value. */
+  /** For each value, the new values that cas operations replace it with. */
   readonly #derived = new Map<ValueKey, ValueKey[]>();
 
   constructor(history: readonly Operation[]) {

@@ -10,7 +10,7 @@ import { attemptedValue, observedValue, producedValue } from '../data-types/regi
 interface Writes {
   readonly writers: readonly Operation[];
   readonly isUnique: boolean;
-  /** The position by which all of the writes had definitely taken effect; Infinity if unknown. */
+  /** The history position by which all of `writers` had definitely taken effect; Infinity if unknown. */
   readonly settled: number;
 }
 
@@ -85,7 +85,10 @@ export class ValueIndex {
     return writers.length > 0 && writers.every((writer) => this.replaces(writer, value, end));
   }
 
-  /** Whether no operation other than `end` can have written the value between the returns of `since` and `end`. */
+  /**
+   * Whether the value was certainly not written between the return of `since` and the return of `end`, except by `end`
+   * itself.
+   */
   isAtRest(value: Value, since: Operation, end: Operation): boolean {
     return this.#writesBefore(value, end).writers.every(
       (writer) => writer === end || writer.returned <= since.returned,

@@ -20,7 +20,10 @@ import { indeterminateTransactions, lenientRegister, reentrantLock, type Rewrite
 
 /** Further checks of the same file. */
 export interface Rechecks {
-  /** Checks the rewritten history against the detected model. Returns undefined if the rewrite changes nothing. */
+  /**
+   * Rewrites the history, and checks the result against the detected model. Returns undefined if the rewrite changes
+   * nothing.
+   */
   readonly rewritten: (createRewrite: () => Rewrite) => Promise<readonly KeyVerdict[] | undefined>;
   readonly totalQueue: () => Promise<readonly KeyVerdict[]>;
   readonly readUncommitted: () => Promise<IsolationVerdict | undefined>;
@@ -41,7 +44,8 @@ export async function keepCertainViolations(
     detected.fit === 'strict' ? enforceAdvice(model) : detectionDoubt(found, { model, ...usages });
   const violated = analysis.keys.filter((one) => one.verdict.valid === false);
   const byKey = new Map(certain.map((found) => [valueKey(found.key), found]));
-  // A variant may group the keys differently, so its counterexample may match none of the violated keys.
+  // A variant of the model may group the keys differently, so the key of its counterexample may match none of the
+  // violated keys.
   const regrouped = violated.some(({ key }) => byKey.has(valueKey(key))) ? undefined : certain[0];
   const owner = regrouped && (violated.find(({ key }) => isRelated(key, regrouped)) ?? violated[0]);
   const keys = analysis.keys.map((one): KeyVerdict => {
@@ -77,7 +81,10 @@ const counterexamplesOf = (verdicts: readonly Verdict[]): readonly Counterexampl
 const violationsOn = (keys: readonly KeyVerdict[]): readonly Counterexample[] =>
   counterexamplesOf(keys.map(({ verdict }) => verdict));
 
-/** Returns the violations that no variant allows, or undefined if no variant differs from the model on this history. */
+/**
+ * Returns the violations that remain under every common variant of the model. Returns undefined if no variant differs
+ * from the model on this history.
+ */
 async function findCertain(
   analysis: FileAnalysis,
   usages: Usages,
@@ -92,7 +99,8 @@ async function findCertain(
     const found = reentrant && violationsOn(reentrant);
     if (found?.length === 0 || !usages.hasLockArguments) return found;
     const named = violationsOn((await rechecks.rewritten(() => reentrantLock(true))) ?? []);
-    // If a release has an argument that no acquire had, the arguments are not lock names.
+    // A counterexample without an acquire means that a release had an argument that no acquire had. In that case the
+    // arguments are not lock names.
     const areNames = named.every(({ operations }) => operations.some(({ f }) => f === 'acquire'));
     return areNames ? named : (found ?? violationsOn(analysis.keys));
   }
@@ -102,7 +110,10 @@ async function findCertain(
   return lenient && violationsOn(lenient);
 }
 
-/** The store may guarantee only a weak isolation level, so a violation must rule out even the weakest level. */
+/**
+ * Returns the certain violations of a transactional history. The store may guarantee only a weak isolation level, so a
+ * violation is certain only if even the weakest level forbids it.
+ */
 async function findInTransactions(
   analysis: FileAnalysis,
   usages: Usages,

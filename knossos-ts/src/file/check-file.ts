@@ -54,7 +54,10 @@ export async function checkFile(path: string, options: CheckFileOptions = {}): P
   return withPlainFile(path, (file) => checkPlain(file, options, startedAt), options);
 }
 
-/** A small file fits in any heap. Assuming a minimal heap for it avoids `node:v8`, which is slow to load. */
+/**
+ * A small file fits in any heap, so the check assumes a minimal heap size for it. That avoids loading `node:v8`, which
+ * is slow.
+ */
 const [maxSmallFileBytes, minHeapBytes] = [2 ** 16, 2 ** 26];
 
 async function checkPlain(path: string, options: CheckFileOptions, startedAt: number): Promise<FileAnalysis> {
@@ -65,15 +68,15 @@ async function checkPlain(path: string, options: CheckFileOptions, startedAt: nu
 }
 
 /**
- * Creates the rechecks of a file. Each gets the whole time limit, because the first check may have used up that time
- * after finding its violation.
+ * Creates the follow-up checks that decide whether a violation is certain. Each gets the full time limit again, because
+ * the first check may have used up the time after finding its violation.
  */
 function createRechecks(path: string, options: CheckFileOptions, { model }: FileAnalysis): Rechecks {
   const recheck = async (more: InternalOptions & { readonly model: FileModel }) =>
     (await checkModel(path, { ...options, witness: false, ...more }, new ModelChoice(more.model), performance.now()))
       .keys;
   const rename = renamer(vocabularyOf(model));
-  /** Passes the client events to a new consumer, and returns that consumer unless reading stops early. */
+  /** Creates a consumer, passes it all client events, and returns it. Returns undefined if reading stops early. */
   const scan = <Consumer extends { add: (event: ClientEvent) => void }>(create: (initial: Value) => Consumer) =>
     scanInOrder(path, options, async (pass) => {
       const consumer = create(pass.initial);
@@ -141,7 +144,7 @@ function validateInitial(model: FileModel, { initial = null }: CheckFileOptions)
 
 /**
  * Checks an invariant while reading the file. If no model was specified, checks all detectable invariants at once,
- * because the right one may not be known until the last read.
+ * because it may take until the last read to detect which invariant applies.
  */
 async function checkInvariant(pass: Pass, options: CheckFileOptions, choice: ModelChoice): Promise<Judged> {
   const guess = choice.model as InvariantName;
@@ -180,8 +183,8 @@ const bytesPerOperation = 200;
 
 async function checkLinearizable(pass: Pass, task: Task): Promise<Judged> {
   const { options, limit, size } = task;
-  // Registers and lists are stored in columns, without an object per operation, so a file above the limit may still fit
-  // in memory.
+  // A file above the limit may still fit in memory, because operations on registers and lists are stored compactly in
+  // columns instead of as objects.
   const mayFit = (): boolean =>
     options.bytesAtOnce === undefined && hasColumns(options.model) && columnsFitInMemory(size);
   const whole =
@@ -192,8 +195,8 @@ async function checkLinearizable(pass: Pass, task: Task): Promise<Judged> {
 }
 
 /**
- * Checks the file as a whole, with at most `maxSearched` operation objects. Returns undefined if the history does not
- * fit in memory.
+ * Checks the file as a whole, creating at most `maxSearched` `Operation` objects. Returns undefined if the history does
+ * not fit in memory.
  */
 async function checkWhole(pass: Pass, { choice, options }: Task, maxSearched: number): Promise<Judged | undefined> {
   const check = new StreamCheck(options);

@@ -23,8 +23,8 @@ export interface HistoryCheck<Result> {
   readonly unread: (verdict: Undecided, facts: FileFacts) => Result;
   readonly isViolated: (result: Result) => boolean;
   /**
-   * Downgrades a violation in `result` to `unknown` unless `other` confirms it. If `doubt.holds` is `doubted`, valid
-   * results become `unknown` as well.
+   * Downgrades a violation in `result` to `unknown` unless `other`, the result for a different event order, confirms
+   * it. If `doubt.holds` is `doubted`, valid results become `unknown` as well.
    */
   readonly confirmed: (result: Result, other: Result, doubt: Doubt) => Result;
 }
@@ -49,12 +49,18 @@ export interface SourceOptions extends ReadOptions {
   readonly temporaryFolder?: string;
 }
 
-/** `judge` takes the events in some order, and an additional time limit in milliseconds. */
+/**
+ * A check that can be run on different orders of the same events. `judge` takes the events in one order, and optionally
+ * an additional time limit in milliseconds.
+ */
 interface OrderCheck<Result> extends Pick<HistoryCheck<Result>, 'isViolated' | 'confirmed'> {
   readonly judge: (open: () => Reading, milliseconds?: number) => Promise<Result>;
 }
 
-/** The time budget counts from `startedAt`. `limit` is the maximum number of characters to sort in memory. */
+/**
+ * Runs the check on the events of a file, sorting them first if necessary. The time budget counts from `startedAt`.
+ * `limit` is the maximum number of characters to sort in memory.
+ */
 export async function judgeInOrder<Result extends object>(
   path: string,
   options: SourceOptions,
@@ -87,13 +93,16 @@ export async function judgeInOrder<Result extends object>(
     return unread(whyUnread(counts, counts.stopped), describeFile(file.open(), counts, startedAt));
   if (by === undefined) throw broken;
   if (by === 'index') return { ...(await check.judge(file.open)), ...readingFacts(first) };
-  // If the lines are already in timestamp order, only the order of events with equal timestamps can have caused the
-  // error. Pass the original error along, so that it is reported if reordering those events does not help.
+  // If the lines are already in timestamp order, the error `broken` can only come from the order of events with equal
+  // timestamps. Pass it along, so that it is reported if reordering those events does not help.
   const result = await judgeByTime(file, lines, check, disorder === undefined ? broken : undefined);
   return disorder === undefined ? result : { ...result, disorder };
 }
 
-/** Passes the ordered events to `read`, which gives no verdict. Returns undefined if sorting the file was stopped. */
+/**
+ * Passes the ordered events to `read` without checking them, and returns its result. Returns undefined if sorting the
+ * file stopped early.
+ */
 export async function scanInOrder<Result>(
   path: string,
   options: SourceOptions,

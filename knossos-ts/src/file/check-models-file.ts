@@ -36,7 +36,7 @@ export interface ModelsFileAnalysis
     ModelsAnalysis,
     Observations,
     Pick<FileAnalysis, 'format' | 'independent' | 'operations' | 'torn' | 'readMilliseconds'> {
-  /** A read that suggests a different initial value than the one in the options. */
+  /** A read that suggests that the initial value in the options is wrong. */
   readonly initialRead?: InitialRead;
   /** The number of events that were read. */
   readonly events?: number;

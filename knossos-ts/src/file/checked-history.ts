@@ -21,10 +21,7 @@ export interface CheckedHistory {
   readonly initial: Value;
 }
 
-/**
- * Rereads the plain file at `path`, up to the point where its check stopped reading, and keeps the first `maxEvents`
- * events.
- */
+/** Reads the plain file at `path` again, as far as the check read it, and keeps the first `maxEvents` events. */
 export async function loadCheckedHistory(
   path: string,
   options: Omit<CheckFileOptions, 'model'>,
@@ -42,7 +39,10 @@ export async function loadCheckedHistory(
   return { analysis, events, operations, ties, dataType: isInvariant(model) ? null : model, initial };
 }
 
-/** Reads all `count` events even if it keeps fewer, because a later line may show that the file needs sorting. */
+/**
+ * Returns the first events of the file. It reads all `count` events even if it keeps fewer, because a later line may
+ * show that the file needs sorting.
+ */
 function firstEvents(reading: Iterable<HistoryEvent>, count: number, maxEvents: number): readonly HistoryEvent[] {
   const events: HistoryEvent[] = [];
   let read = 0;

@@ -12,9 +12,8 @@ import { orderFile, type OrderedFile, type Reading, inLineOrder } from './ordere
 const chunkLength = 2 ** 16;
 export interface ConvertOptions extends ReadOptions {
   /**
-   * The number of characters to buffer before writing any output. Default: 33,554,432. Once output has been written, it
-   * is too late to sort the events. A line that is out of order usually appears early, while the output is still
-   * buffered.
+   * The number of characters to buffer before writing any output. Default: 33,554,432. The events can be sorted only
+   * while nothing has been written, and an out-of-order line usually appears early enough for that.
    */
   readonly held?: number;
 }

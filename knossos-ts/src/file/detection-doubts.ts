@@ -27,8 +27,8 @@ export function detectionDoubt(found: Counterexample, detected: Detected): strin
  * isolation level, so the violation is certain only if it rules out even the weakest level.
  */
 function levelDoubt({ anomaly, initial }: Counterexample, model: FileModel): string | undefined {
-  // A read of a value that was never written is also a certain violation. If values repeat, that read has no anomaly
-  // name, but its counterexample has `initial` set.
+  // A read of a value that was never written is also a certain violation. In a history with repeated values, such a
+  // read is not reported as a named anomaly, so recognize it by the counterexample's `initial` field.
   if (anomaly?.level === 'read-uncommitted' || initial !== undefined) return undefined;
   const what =
     anomaly === undefined

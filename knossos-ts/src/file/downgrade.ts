@@ -38,15 +38,15 @@ export function confirmAnalysis(analysis: Analysis, other: Analysis, { detail, h
 }
 
 /**
- * Returns an identifier for a group of keys that does not depend on the order of the keys. A group lists its keys in
- * order of first use, and that order may differ between the two analyses.
+ * Returns an identifier for a group of keys, ignoring the order of the keys. A group lists its keys in order of first
+ * use, and that order may differ between the two analyses.
  */
 const unorderedKey = (key: Value): ValueKey =>
   valueKey(isList(key) ? key.map((one) => String(valueKey([one]))).toSorted() : key);
 
 /**
- * Whether the model's violation depends on the real-time order of events across processes. False if the violation is
- * implied by that of a model that ignores real time.
+ * Whether the model is violated, and the violation depends on the real-time order across processes. False if it follows
+ * from the violation of a model that ignores real time.
  */
 function isBrokenByTime({ verdicts }: ModelsAnalysis, model: ConsistencyModel): boolean {
   const verdict = verdicts.get(model);
@@ -100,8 +100,8 @@ export const isRuledOutByTime = (analysis: ModelsAnalysis): boolean =>
   isolationLevels.some((level) => needsTime(analysis, level));
 
 /**
- * Keeps a violation that depends on real time only if it also occurs in `other`, which is the analysis of the same
- * events in a different order.
+ * Downgrades an isolation violation that depends on real time to `unknown`, unless it also occurs in `other`. `other`
+ * is the analysis of the same events in a different order.
  */
 export const confirmLevels = <A extends ModelsAnalysis>(analysis: A, other: ModelsAnalysis, doubt: Doubt): A =>
   downgradeLevels(analysis, doubt.detail, (level, valid) =>

@@ -1,4 +1,7 @@
-/** Reads Jepsen's history.edn or history.txt without interpreting its operations, for programs that know the workload that wrote it. */
+/**
+ * Reads Jepsen's history.edn or history.txt without interpreting its operations. It is meant for callers that know the
+ * workload and interpret the operations themselves.
+ */
 import { createEventReader } from '../formats/detect.ts';
 import { filePieces } from '../formats/history-file.ts';
 import { decodePiece } from '../formats/piece.ts';
@@ -9,7 +12,10 @@ import { withCopy } from './temporary-file.ts';
 export interface EdnEvent extends Pick<HistoryEvent, 'time' | 'process' | 'type'> {
   /** The line on which the event starts, from 1. */
   readonly line: number;
-  /** The fields of the map, named without the colon. A keyword in a value is a string with its colon. */
+  /**
+   * The fields of the event's map. Field names have no leading colon, but keywords in values become strings that keep
+   * it.
+   */
   readonly fields: { readonly [name: string]: Value };
 }
 

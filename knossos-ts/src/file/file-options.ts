@@ -22,8 +22,9 @@ export interface CheckFileOptions extends Omit<FileOptions, 'model'> {
   /** Whether bank accounts may be overdrawn. Default: true if the model is detected, false if it is given. */
   readonly allowNegativeBalances?: boolean;
   /**
-   * Whether the reads after the last update are final, if the history does not show which reads are. An eventual set
-   * or counter, or a total queue, has then lost any update that they lack. Default false.
+   * Whether to treat the reads after the last update as final reads, if the history does not mark any read as final.
+   * For an eventual set, an eventual counter or a total queue, an update that is missing from those reads then counts
+   * as lost. Default: false.
    */
   readonly finalReads?: boolean;
 }
@@ -43,11 +44,11 @@ export interface Detection {
 /** Properties of a file that affect how its verdict should be interpreted. */
 export interface ReadingFacts {
   /**
-   * The first line that is out of timestamp order, if the events have no indices. The events are then checked in
-   * timestamp order. A violation that occurs only in timestamp order is reported as `unknown`.
+   * Describes the first line that is out of timestamp order. Set only if the events have no indices; they are then
+   * checked in timestamp order. A violation that occurs only in timestamp order is reported as `unknown`.
    */
   readonly disorder?: string;
-  /** Set if the file records only the order within each process. */
+  /** False if the file records no real-time order, only the order within each process. Otherwise absent. */
   readonly realTime?: false;
   /** The names of unknown operation fields, which were ignored. */
   readonly ignoredFields?: readonly string[];
@@ -80,7 +81,7 @@ export interface FileAnalysis extends ReadingFacts, Analysis {
     readonly count: number;
     readonly first: { readonly operation: number; readonly f: string; readonly result: Value };
   };
-  /** Sentences about suspicious results that the model allows. */
+  /** Warnings about results that the model allows but that look suspicious. */
   readonly warnings?: readonly string[];
   /** The parse error, if the last event is truncated and was ignored. */
   readonly torn?: string;

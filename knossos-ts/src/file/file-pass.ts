@@ -1,4 +1,4 @@
-/** One pass over the ordered events of a file, and what every check reports about it. */
+/** One pass over the ordered events of a file, and the facts about the file that every kind of check reports. */
 import type { Budget } from '../check/options.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { count } from '../text/format.ts';
@@ -11,7 +11,9 @@ export interface Pass {
   /** Reads the events from the start. */
   readonly open: () => Reading;
   readonly pace: ReadLimits;
-  /** Every key's initial value: that of the options, or else that of the format, or else null. */
+  /**
+   * The initial value of every key. It comes from the options if set there, then from the format, and defaults to null.
+   */
   readonly initial: Value;
   /** The start of the whole check, on the `performance.now` clock. */
   readonly startedAt: number;
@@ -26,11 +28,17 @@ export type Undecided = Extract<Verdict, { readonly valid: 'unknown' }>;
 
 export interface ReadResult {
   readonly facts: FileFacts;
-  /** The verdict on every question, if reading stopped before the end of the file. */
+  /**
+   * The `unknown` verdict to report for everything that was to be checked. Set if reading stopped before the end of the
+   * file.
+   */
   readonly stopped?: Undecided;
 }
 
-/** Passes each event to `keep` until the file ends, or until a limit of the pass or `maxHeap` is reached. */
+/**
+ * Passes each event to `keep`. Stops at the end of the file, at one of the pass's limits, or when the heap reaches
+ * `maxHeap`.
+ */
 export async function readPass(
   pass: Pass,
   keep: (event: HistoryEvent) => void,

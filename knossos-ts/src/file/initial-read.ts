@@ -1,7 +1,7 @@
 /**
- * Finds a read that suggests a different initial value than the check assumes. Such a read violates every model, and
- * the usual cause is a missing `--init`. Events are examined as they are read, because the check of consistency models
- * does not keep transactions.
+ * Finds a read that suggests that the assumed initial value is wrong. Such a read violates every model, and the usual
+ * cause is a missing `--init`. Events are examined while the file is read, because the check of consistency models does
+ * not keep transactions in memory.
  */
 import { initialOf } from '../data-types/key-value.ts';
 import { strictEffectsOf, type KeyedValue } from '../data-types/effects.ts';
@@ -12,7 +12,7 @@ import { sameValue } from '../history/value.ts';
 import { createOperation } from '../intake/packed-operations.ts';
 import { MalformedOperation } from '../data-types/malformed.ts';
 
-/** Number of events to examine. A different initial value shows up early. */
+/** The number of leading events to examine. A wrong initial value shows up early in a history. */
 const maxEvents = 10_000;
 
 export interface InitialRead {

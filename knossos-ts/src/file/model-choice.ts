@@ -17,7 +17,7 @@ import type { RegisterVariant } from './variants.ts';
 /** An analysis without its model. */
 export type Judged = Omit<FileAnalysis, 'model'>;
 
-/** The facts about a history's functions that determine which variants of the detected model apply. */
+/** Facts about how a history uses its functions. They determine which variants of the detected model apply. */
 export interface Usages extends RegisterVariant {
   readonly hasReadArguments: boolean;
   readonly hasLockArguments: boolean;
@@ -82,9 +82,8 @@ export class ModelChoice {
     const detected = this.#detector.detection;
     const isRelated = this.#detector.sharesUpdatesWith(model);
     if (this.#named === undefined) {
-      // Writes or cas operations are enough to identify a register, even if the history also has unknown functions. The
-      // unknown functions cannot cause a false positive, because the check ignores everything after an unknown
-      // operation.
+      // A history with writes or cas operations counts as a register history, even if it also has unknown functions.
+      // Those cannot cause a false positive, because the check ignores everything after an unknown operation.
       const isRegister = model === 'cas-register' && isRelated && this.#detector.unknownTo(model).length > 0;
       const why = `The model was detected automatically; if the store should satisfy it, use --model ${model}`;
       return {
@@ -130,7 +129,10 @@ interface Usage {
   results: number;
 }
 
-/** Looks up how a history uses each function, by the function names of a particular model. */
+/**
+ * A view of how the history uses each function. Functions are looked up under the names that one particular model gives
+ * them.
+ */
 interface View {
   /** Returns the usage of a function, including its aliases. */
   readonly of: (f: string) => Usage;
@@ -151,8 +153,8 @@ function fitsRegister({ of, part }: View): boolean {
 }
 
 /**
- * Whether the history fits `append-string`. All values must be strings. There must also be an append, or a get that
- * returned the empty string although no put wrote it.
+ * Whether the history fits `append-string`. All values must be strings. In addition, the history must have an append,
+ * or else a get that returned an empty string that no put wrote.
  */
 const fitsText = ({ of }: View): boolean =>
   only(of('get').results | of('put').inputs | of('append').inputs, anyText) &&
@@ -224,7 +226,7 @@ export class ModelDetector {
   readonly #parts = new UsageTable<Value>();
   #detection: Detection | undefined;
 
-  /** The detection for the events added so far. Adding an event twice has no effect. */
+  /** The model detected from the events added so far. Adding an event twice does not change it. */
   get detection(): Detection {
     return (this.#detection ??= this.#detect());
   }

@@ -1,7 +1,7 @@
 /**
  * Determines whether a history could have revealed a violation. If no operation succeeded, every order is legal. If no
- * process observed another process's write, almost every order is legal. Tracking of writes stops as soon as a process
- * observes another's write, which usually happens early.
+ * process observed another process's write, almost every order is legal. Writes are tracked only until the first such
+ * observation, which usually happens early.
  */
 import { partFunction } from '../data-types/cells.ts';
 import { elementsOf, strictEffectsOf } from '../data-types/effects.ts';
@@ -33,7 +33,8 @@ export class ObservationTracker {
   constructor(model?: FileModel) {
     this.#model = model;
     this.#results = new ResultTracker(model);
-    // Each invariant determines for itself whether the history tested it.
+    // Invariant checkers decide for themselves whether the history could have revealed a violation, so `observed` is
+    // not tracked for them.
     if (model !== undefined && isInvariant(model)) this.#observed = undefined;
   }
 
@@ -101,9 +102,9 @@ const noPositions = { called: 0, returned: 0 };
 
 const writeKey = (key: Value, value: Value): ValueKey => valueKey([key, value]);
 
-// These predicates run for every event, and comparing names is faster than a set lookup.
+// The predicates below compare names directly, because they run for every event and a set lookup is slower.
 
-/** Whether the result of the function reveals nothing more than whether the call took effect. */
+/** Whether the function's result reveals only whether the call took effect, and nothing else about the state. */
 const isBlind = (f: string): boolean =>
   f === 'write' || f === 'put' || f === 'delete' || f === 'append' || f === 'enqueue' || f === 'release';
 /** Whether the function's result may reveal state, such as the new count or whether a set changed. */
@@ -136,8 +137,8 @@ export class ResultTracker {
     } else if (type !== 'ok') return;
     else if (f === 'txn') {
       this.#hasObservation ||= somePart(value, isRead);
-      // Without real time, a read may be listed before the append that it saw, so a read that returns a value also
-      // shows growth.
+      // A read that returns a value also proves that the collection has grown. This matters in a history without real
+      // time, where a read may be listed before the append that it saw.
       this.#hasGrown ||= somePart(value, hasValue);
     } else if (!isBlind(f) && !isReporting(f)) this.#hasObservation = true;
     else if (value !== null) this.#addResult(this.#invocations.get(process) as HistoryEvent, value);
@@ -158,7 +159,7 @@ export class ResultTracker {
     if (isCount || isPresence || isRefusal || f === 'release') this.#hasObservation = true;
     if (isCount || isEcho || isRefusal || acknowledgements.some((name) => tookEffect(result, name) !== undefined))
       return;
-    // The linearizable set and counter reject unrecognized results themselves.
+    // Do not count this result as ignored: the linearizable set and counter reject unrecognized results themselves.
     if (isReporting(f) && !isList(result) && !(this.#model !== undefined && isInvariant(this.#model))) return;
     const { count = 0, first = { operation: index, f, result } } = this.#ignored ?? {};
     this.#ignored = { count: count + 1, first };

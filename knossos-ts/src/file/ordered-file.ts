@@ -118,7 +118,7 @@ function* orderTies(entries: Iterable<Entry>): Generator<Entry> {
   let waiting: Entry[] = [];
   for (const entry of entries) {
     if (waiting.length > 0 && waiting[0]?.position !== entry.position) {
-      // No order of the waiting events is well-formed. Pass them on, so that `WellFormed` reports the error.
+      // No order of the waiting events is well-formed. Yield them anyway, so that `WellFormed` reports the error.
       yield* waiting;
       waiting = [];
     }
@@ -243,9 +243,9 @@ interface Span {
 }
 
 /**
- * Detects a file that concatenates the logs of several clients. Such a file consists of blocks of lines that share no
- * process, and some block has a timestamp earlier than the end of a previous block. The line order of such a file does
- * not reflect the order of the events.
+ * Detects a file that concatenates the logs of several clients. The line order of such a file does not reflect the
+ * order of the events. It is recognized by two properties: the lines form blocks that have no process in common, and
+ * some block has a timestamp earlier than the end of a previous block.
  */
 export class ConcatenationDetector {
   readonly #spans = new Map<number, Span>();
@@ -264,8 +264,8 @@ export class ConcatenationDetector {
   }
 
   get isConcatenated(): boolean {
-    // The map is ordered by each process's first event. `before` is the latest timestamp in the blocks of lines that
-    // precede the current block.
+    // `#spans` is ordered by each process's first event. `last`, `from` and `to` describe the current block of lines,
+    // and `before` is the latest timestamp in all earlier blocks.
     let [last, from, to, before] = [-1, Infinity, -Infinity, -Infinity];
     for (const span of this.#spans.values()) {
       if (span.first > last) {

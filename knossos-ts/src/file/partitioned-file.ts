@@ -31,8 +31,8 @@ export interface PartitionedFile extends Disposable {
   readonly seen: ObservationTracker;
   readonly parts: readonly FilePart[];
   /**
-   * Returns the events of a part. Any nemesis event among them is a marker. It means either that the history has no
-   * real-time order, or that the timestamps jumped backward at that point.
+   * Returns the events of a part. The only nemesis events among them are markers, which declare that the history has no
+   * real-time order or that the timestamps jumped backward at that point.
    */
   readonly events: (part: FilePart) => Iterable<HistoryEvent>;
   /** Number of events that share a timestamp with another. */
@@ -57,7 +57,7 @@ export async function partitionByKey(
   open: () => Iterable<HistoryEvent>,
   { watch, options, pace, limit, size }: PartitionOptions,
 ): Promise<PartitionedFile> {
-  // Use twice as many buckets as necessary, because groups differ in size.
+  // Use twice as many buckets (temporary files) as the total size requires, because key groups differ in size.
   const buckets = Math.min(Math.ceil((2 * size) / limit), maxBuckets);
   const groups = new KeyGroups(dataTypeNamed(options.model, options.initial ?? null), buckets);
   let spill = new Spill(buckets, options.temporaryFolder);
@@ -108,7 +108,7 @@ class Partitioner {
   #isTie = false;
   /** The number of times that the timestamps have jumped backward so far. */
   #setbacks = 0;
-  /** For each bucket, the value of `#setbacks` when its last marker was written. */
+  /** For each bucket, the value of `#setbacks` when the last marker was written to that bucket. */
   readonly #markedSetbacks: Uint32Array;
   tied = 0;
 
@@ -276,7 +276,10 @@ export interface Group {
   readonly key: Value;
 }
 
-/** Groups the keys that must be checked together because an operation uses several of them, and tracks each group's size. */
+/**
+ * Groups keys that must be checked together, and tracks the size of each group. Keys belong together if one operation
+ * uses them all.
+ */
 export class KeyGroups {
   readonly #dataType: DataType<unknown>;
   readonly #buckets: number;
@@ -309,7 +312,7 @@ export class KeyGroups {
     return group;
   }
 
-  /** Records which keys the event connects, without creating a group. */
+  /** Records that the keys of this event belong together, without creating a group for them. */
   tie(event: HistoryEvent): void {
     if (event.type !== 'invoke' || event.process === 'nemesis' || this.#isWhole) return;
     if (event.key === null && unreadableWithoutKey(this.#dataType, [asOperation(event)]).length > 0) {

@@ -58,7 +58,10 @@ function findHistory(folder: string): string {
   );
 }
 
-/** Adds the file name to errors, since the user named only the folder. */
+/**
+ * Runs `work` on a history file that was found in a folder. Adds the file name to errors, since the user named only the
+ * folder.
+ */
 async function inFolder<T>(file: string, work: (file: string) => Promise<T>): Promise<T> {
   try {
     return await work(file);
@@ -81,7 +84,10 @@ const parseDescriptor = (path: string): number => Number(/\/fd\/(\d+)$/.exec(pat
  * more than this is not a history.
  */
 const maxExpansion = 250;
-/** Decompressed size in bytes that is always allowed, because a small file of repeated lines is harmless. */
+/**
+ * The decompressed size in bytes up to which any compression ratio is allowed. A small file of repeated lines
+ * compresses very well, but is harmless.
+ */
 const alwaysAllowed = 2 ** 26;
 
 /** Whether the file starts with the gzip magic number. The file name is ignored. */

@@ -76,8 +76,8 @@ export const heapLimit = (): number => getHeapStatistics().heap_size_limit;
 const usedHeap = (): number => getHeapStatistics().used_heap_size;
 
 /**
- * Estimates the off-heap memory for a register history: `perByte` bytes for each byte of the file, plus `overhead`
- * bytes.
+ * Constants for estimating the off-heap memory of a register history: `perByte` bytes for each byte of the file, plus
+ * `overhead` bytes.
  */
 const [perByte, overhead] = [0.55, 100 * 2 ** 20];
 

@@ -56,8 +56,8 @@ export async function withTemporaryFiles<T>(
 }
 
 /**
- * Whether the error concerns a temporary file. A failed write always does, because no other files are written. For
- * other errors the path must be checked, because the history file can be in the same parent folder.
+ * Whether the error concerns a temporary file. Every failed write does, because only temporary files are written. Other
+ * errors are recognized by their path, because the history file can be in the same parent folder.
  */
 function concernsTemporaryFile(error: unknown, parent: string): error is NodeJS.ErrnoException {
   if (!(error instanceof Error)) return false;
@@ -66,5 +66,5 @@ function concernsTemporaryFile(error: unknown, parent: string): error is NodeJS.
   return path === undefined ? syscall === 'write' : path === parent || path.startsWith(join(parent, temporaryPrefix));
 }
 
-/** The name prefix of temporary folders. It distinguishes them from a history in the same parent folder. */
+/** The name prefix of temporary folders. It distinguishes them from a history file in the same parent folder. */
 export const temporaryPrefix = 'knossos-temporary-';

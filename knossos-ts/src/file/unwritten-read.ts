@@ -15,7 +15,7 @@ export class UnwrittenReadFinder {
   readonly #isCollection: boolean;
   readonly #open = new Map<number, HistoryEvent>();
   readonly #written = new Set<ValueKey>();
-  /** The first read of each value that has not been written so far. */
+  /** For each value that has been read but not yet written, the first read that returned it. */
   readonly #unwritten = new Map<ValueKey, KeyedValue & { readonly read: Operation }>();
   #problem: string | undefined;
 

@@ -1,6 +1,7 @@
 /**
- * Common variants of the detected data types. Each variant rewrites a history so that the strict data type accepts
- * whatever the variant allows. A violation in the rewritten history is therefore certain.
+ * Common, more lenient variants of the detected data types. Each variant is implemented as a rewrite of the history,
+ * after which the strict data type accepts whatever the variant allows. A violation in the rewritten history is
+ * therefore certain.
  */
 import { tookEffect } from '../history/results.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
@@ -11,7 +12,10 @@ export type ClientEvent = HistoryEvent & { readonly process: number };
 
 export const isOfClient = (event: HistoryEvent): event is ClientEvent => event.process !== 'nemesis';
 
-/** Receives every client event in order, with canonical function names. Returns the same object if nothing changes. */
+/**
+ * Rewrites one event, or returns the same object if nothing changes. It is called for every client event in order, with
+ * canonical function names.
+ */
 export type Rewrite = (event: ClientEvent) => HistoryEvent;
 
 export const rewriteReading = (
@@ -79,8 +83,8 @@ export function lenientRegister({ upserts, emptyString }: RegisterVariant): Rewr
 
 /**
  * Returns a rewrite that makes a lock reentrant. The lock counts as held only from the outermost acquire to the next
- * release, which is sound whether or not the store counts nested acquires. If `isNamed` is set, each argument names a
- * separate lock.
+ * release. This causes no false positives, whether or not the store counts nested acquires. If `isNamed` is set, each
+ * argument names a separate lock.
  */
 export function reentrantLock(isNamed: boolean): Rewrite {
   const holds = new Map<ValueKey, { isHeld: boolean; surplus: number }>();
@@ -100,7 +104,8 @@ export function reentrantLock(isNamed: boolean): Rewrite {
     if (type !== 'ok') return event;
     const isRefused =
       !sameValue(value, input) && tookEffect(value, f === 'acquire' ? 'acquired' : 'released') === false;
-    // After a nested release, the lock counts as free but may still be held, so a refusal proves nothing.
+    // Ignore refusals once the lock has been reentered. After a nested release, the rewritten history treats the lock
+    // as free, although the store may still consider it held.
     if (isRefused) return hasReentered ? ignored(event) : event;
     const hold = holds.get(valueKey([process, key])) ?? { isHeld: false, surplus: 0 };
     holds.set(valueKey([process, key]), hold);

@@ -64,8 +64,8 @@ export abstract class ByteLine {
   protected abstract takeNextItem(left: number): Value | undefined;
 
   /**
-   * Consumes the list that starts here. Most lists have at most three items, so those cases use array literals: an
-   * array that grows from empty reserves space for 17.
+   * Consumes the list that starts here. Lists of up to three items, the common case, are built with array literals to
+   * save memory: an array that grows from empty reserves space for 17 items.
    */
   protected takeList(left: number): Value | undefined {
     this.at++;
@@ -142,7 +142,8 @@ export class ValueCache {
   }
 
   /**
-   * Returns the value of the bytes from `from` to `end`. The range must not be empty, and three more bytes must follow.
+   * Returns the parsed value of the bytes from `from` to `end`. The range must not be empty. Bytes are read four at a
+   * time, so the view must have at least three more bytes after `end`.
    */
   get(view: DataView, from: number, end: number): Value | undefined {
     if (end - from > maxLength) return this.#parse(textIn(view, from, end));
@@ -179,12 +180,12 @@ const required = 0b1111;
 /** Collects the fields of a Jepsen map from the bytes of a line, in any order and in either EDN or JSON. */
 export class MapFields {
   readonly #words: readonly Word[];
-  /** The field order of the previous line, which is tried first. */
+  /** The order of the fields in the previous line. The next line is matched against this order first. */
   readonly #order: number[] = [];
   readonly #values: (Value | undefined)[] = names.map(() => undefined);
   #seen = 0;
 
-  /** `written` returns the text that introduces a field in this notation. */
+  /** `written` returns the text that precedes a field's value in the file's notation (EDN or JSON). */
   constructor(written: (name: string) => string) {
     this.#words = names.map((name) => word(written(name)));
   }

@@ -15,7 +15,10 @@ import { withoutReadResults } from './transaction-values.ts';
 import { uninvoked } from './well-formed.ts';
 import { cutOff } from './whole-file.ts';
 
-/** Whether the text holds only completions of transactions. `open` returns a reader with the option `asWritten`. */
+/**
+ * Whether the text holds only completions of transactions, without invocations. `open` must create a reader with the
+ * option `asWritten`.
+ */
 export function areCompletions(head: string, open: () => EventReader): boolean {
   if (/[:"]invoke\b/.test(head)) return false;
   try {
@@ -23,7 +26,7 @@ export function areCompletions(head: string, open: () => EventReader): boolean {
     for (const event of reader.push(`${head}\n`)) if (isDecisive(event)) return hasParts(valueIn(event));
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
-    // The error is reported when the whole text is read.
+    // Ignore the error here; it is reported later, when the whole text is read.
   }
   return false;
 }
@@ -31,8 +34,8 @@ export function areCompletions(head: string, open: () => EventReader): boolean {
 const valueIn = ({ value }: HistoryEvent): Value => (value as EventFields)['value'] ?? null;
 
 /**
- * Whether the event helps to detect the kind of history. An event without a value helps only if it is ok, because an
- * unsuccessful transaction may omit its value.
+ * Whether the event shows if the history consists of transactions. A failed or indeterminate event without a value does
+ * not, because an unsuccessful transaction may omit its value.
  */
 const isDecisive = (event: HistoryEvent): boolean =>
   event.process !== 'nemesis' && (event.type === 'ok' || valueIn(event) !== null);
@@ -82,7 +85,10 @@ export class CompletionsReader implements EventReader {
     yield* this.#transactions.eventsOf(fields);
   }
 
-  /** Line order defines the order within each process, so it must not contradict the indices or the times. */
+  /**
+   * Checks that the lines of a process agree with its indices or times. This is required because line order defines the
+   * order within each process.
+   */
   #checkOrder(event: HistoryEvent, process: number, { line, index = -1, time }: EventFields): void {
     if (index === -1 && isNoTime(time)) return;
     const [name, position] = index === -1 ? ['time', event.time] : ['index', event.index];

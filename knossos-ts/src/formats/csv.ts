@@ -153,7 +153,7 @@ const noHeader = (): HistoryError =>
 class CsvRows {
   readonly #separator: string;
   #cells: string[] = [];
-  /** The text so far of a quoted cell that continues on the next line. */
+  /** The text read so far of a quoted cell that continues on the next line. */
   #open: string | undefined;
   /** The number of characters in the current row. */
   length = 0;

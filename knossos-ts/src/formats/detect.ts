@@ -1,6 +1,6 @@
 /**
- * Detects the format of a history from its first characters. EDN and JSON do not declare whether their values are `[key
- * value]`, so that is inferred from a cas or from an operation without input, such as a read.
+ * Detects the format of a history from its first characters. EDN and JSON files do not declare whether their values are
+ * `[key value]` pairs. That is inferred from the value of a cas, or of an operation without input such as a read.
  */
 import { HistoryError } from '../history/history-error.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
@@ -77,12 +77,12 @@ function jsonFormat(text: string): FormatName {
  */
 export function detectIndependent(name: FormatName, { text, piece }: Head): boolean | undefined {
   if (name !== 'edn' && name !== 'json') return undefined;
-  // In single-object mode the reader rejects no values and leaves them as written.
+  // Read in single-object mode, because that mode accepts all values and leaves them as written.
   const reader = createReader(name, text, { independent: false });
   const events = readEvents(reader, piece);
   if (reader.hasKeylessEvents === true) return true;
   const invoked = events.filter(({ process, type, key }) => process !== 'nemesis' && type === 'invoke' && key === null);
-  // A transaction contains its own keys, so it does not show whether the values of the other operations are `[key
+  // Leave out transactions. They contain their own keys, so they do not show whether the other operations use `[key
   // value]`.
   const plain = invoked.filter(({ f, value }) => f !== 'txn' || !isTransaction(value));
   const isAboutOne = plain.map(isAboutSingleObject);
@@ -108,7 +108,7 @@ function readEvents(reader: EventReader, piece: Piece): HistoryEvent[] {
     for (const event of reader.end()) events.push(event);
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
-    // The error is reported when the whole text is read.
+    // Ignore the error here; it is reported later, when the whole text is read.
   }
   return events;
 }
@@ -156,7 +156,8 @@ function areOurEvents(head: string): boolean | undefined {
   if (maps.some(({ error = null }) => error !== null)) return true;
   const invocations = new Map<Value, JsonRecord>();
   let repeats = false;
-  // Lines may be in any order, so an invocation may be missing here.
+  // Sort by index, because the lines may be in any order. For the same reason, a completion's invocation may lie beyond
+  // these first lines.
   for (const map of maps.toSorted((one, other) => Number(one['index']) - Number(other['index']))) {
     const { process = null, type = null, f = null, value = null } = map;
     const invocation = invocations.get(process);
@@ -167,8 +168,8 @@ function areOurEvents(head: string): boolean | undefined {
     }
   }
   if (maps.some((map) => !('key' in map))) return false;
-  // The completions repeat their inputs, as in Jepsen's format. But one of our results can equal its input by chance,
-  // such as the count after a first add of 1, so use the field order to identify the format.
+  // Some completion repeats its input, which suggests Jepsen's format. But in our format a result can equal its input
+  // by chance, such as the count after a first add of 1. The field order therefore decides.
   if (repeats) return hasKeyFirst(first);
   // Jepsen's maps put the key inside the value, except for transactions, so a separate non-null key identifies our
   // format.
@@ -193,7 +194,7 @@ function readLeadingMaps(head: string): JsonRecord[] {
     for (const _ of reader.end());
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
-    // The error is reported when the whole text is read.
+    // Ignore the error here; it is reported later, when the whole text is read.
   }
   return maps;
 }
@@ -264,7 +265,10 @@ function notAHistory(head: string, isHistory: (text: string) => boolean): Histor
   }
 }
 
-/** Returns the field that contains the history, if it is part of a larger object: `{"events": [{"process": ...`. */
+/**
+ * If the history is wrapped in a larger object, as in `{"events": [{"process": ...`, returns the name of the field that
+ * contains it.
+ */
 function findWrapperField(text: string): string | undefined {
   const [, name] =
     /^\{\s*([":][^"\s]+"?)\s*:?\s*[[(]\s*\{[^{}]*[":](?:process|client_?id|client|call|op)\b/i.exec(text) ?? [];
@@ -281,7 +285,7 @@ const isTable = (line: string): boolean =>
     ? /\b(type|f|value)\b/i.test(line)
     : /(^|[,;\t|])\s*"?:?(invoke|ok)"?\s*[,;\t|]/i.test(line));
 
-/** Whether a line has cells, with any column names. */
+/** Whether a line looks like a table row, regardless of its column names. */
 const hasCells = (line: string): boolean => /^[\w\s"-]+([,;\t|][\w\s"-]*){2,}$/.test(line);
 
 const table = `, which looks like a table without columns for the operation and its start and end times; write one row per operation under a header such as ${csvExample}`;

@@ -43,12 +43,16 @@ function parseSingleForm(text: string): Value | undefined {
   }
 }
 
-/** Interns a name. `JSON.parse` returns one shared instance for equal short strings, so they compare by address. */
+/**
+ * Interns a name, so that comparing it later is a fast pointer comparison. `JSON.parse` returns one shared instance for
+ * equal short strings.
+ */
 const intern = (name: string): string => JSON.parse(`"${name}"`) as string;
 
 /** Scans EDN lines. Returns types and functions without their colons, which avoids slicing a string for every event. */
 export class EdnLineScanner extends ByteLine implements LineScanner<JepsenMap> {
-  // A `Word` needs at least four bytes, so the one for `:f` includes the colon of the keyword that follows it.
+  // Match the field `:f` as `:f :`, including the colon of the keyword that follows, because a `Word` needs at least
+  // four bytes.
   readonly #fields = new MapFields((name) => (name === 'f' ? ':f :' : `:${name} `));
   readonly #known = new ValueCache(parseSingleForm);
   readonly #functions = new ValueCache((text) => (/^[a-z][\w-]*$/i.test(text) ? intern(text) : undefined));

@@ -6,7 +6,7 @@ import { HistoryError } from '../history/history-error.ts';
 import { angleDepthChange } from './form-cutter.ts';
 import { maxValueDepth } from './format.ts';
 
-/** `:name`, without the colon. */
+/** An EDN keyword such as `:name`. The name is stored without the colon. */
 export class Keyword {
   readonly name: string;
 
@@ -39,7 +39,7 @@ export class EdnSet {
   }
 }
 
-/** `#tag form`. */
+/** A tagged EDN element: `#tag form`. */
 export class Tagged {
   readonly tag: string;
   readonly form: Edn;
@@ -53,12 +53,15 @@ export class Tagged {
 export type LiteralKind = 'symbol' | 'char' | 'ratio' | 'decimal' | 'float' | '#';
 
 /**
- * A value that is identified by its text: a symbol, a character, a ratio, a decimal or floating-point number with more
- * digits than a JavaScript number holds, `##Inf` and the like.
+ * An EDN value that is kept and compared as text. This covers symbols, characters, ratios, symbolic values such as
+ * `##Inf`, and decimal or floating-point numbers with more digits than a JavaScript number holds.
  */
 export class Literal {
   readonly kind: LiteralKind;
-  /** The character itself. For all other kinds the text as written, without `M` and `##`. */
+  /**
+   * For a character literal, the character itself. For all other kinds, the text as written, without an `M` suffix or a
+   * `##` prefix.
+   */
   readonly text: string;
 
   constructor(kind: LiteralKind, text: string) {
@@ -297,7 +300,7 @@ class Reader {
   }
 }
 
-/** `#:a{:b 1}` is `{:a/b 1}`. */
+/** Applies a namespace to the keys of a map, so that `#:a{:b 1}` becomes `{:a/b 1}`. */
 const inNamespace = (namespace: string, map: EdnMap, line: number): EdnMap =>
   new EdnMap(
     map.entries.map(([key, value]) => [
@@ -326,7 +329,7 @@ function parseNumber(token: string): Edn | undefined {
 }
 
 /**
- * Maximum length of a float token that is converted to a number at once. Longer tokens keep their text, because a
+ * The maximum length of a float token that is converted directly to a number. Longer tokens keep their text, because a
  * double may not hold all their digits.
  */
 const maxFloatLength = 18;

@@ -60,7 +60,9 @@ function toFieldName(key: Edn): string {
   return isAmbiguous(key) ? JSON.stringify(key) : key;
 }
 
-/** Whether this string key would collide with the field name of a key of another type. */
+/**
+ * Whether a string key in a map would get the same field name as a key of another type, such as a keyword or a number.
+ */
 const isAmbiguous = (key: string): boolean =>
   plainName.test(key) || /^["\]})]/.test(key) || parseSingleForm(key) !== undefined;
 
@@ -110,7 +112,10 @@ function writeName(name: string): string {
   return parseSingleForm(name) === undefined ? JSON.stringify(name) : name;
 }
 
-/** Writes a record with a single field as the special EDN form that it represents, if any. */
+/**
+ * If a single-field record stands for a special EDN form, such as a symbol or a tagged element, returns that form as
+ * text. Otherwise returns undefined.
+ */
 function writeSpecial(record: Fields, name: string): string | undefined {
   const value = record[name] ?? null;
   if (name === '##' && typeof value === 'string') return `##${value}`;

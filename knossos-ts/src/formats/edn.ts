@@ -50,7 +50,10 @@ class EdnReader implements EventReader, LineReader<JepsenMap> {
   readonly #cutter = new FormCutter({ hasComments: true });
   readonly #events: JepsenEvents;
   readonly #allFields: boolean;
-  /** Text that cannot be parsed yet, because it ends with a discarded form or another prefix of the next form. */
+  /**
+   * Text that must wait for more input, because it ends with something that precedes a form, such as a discarded form
+   * (`#_`).
+   */
   #pending: Cut | undefined;
   #scanner: EdnLineScanner | undefined;
   line = 0;
@@ -94,8 +97,9 @@ class EdnReader implements EventReader, LineReader<JepsenMap> {
   }
 
   /**
-   * Drops an incomplete form on the last line as torn. An incomplete form that spans several lines is an error instead:
-   * a bracket is missing further up, and the events after it must not be dropped silently.
+   * Ends the input. An incomplete form on the last line is dropped and reported as `torn`. An incomplete form that
+   * spans several lines is an error instead: a bracket is missing further up, and the events after it must not be
+   * dropped silently.
    */
   *end(): Generator<HistoryEvent> {
     const cut = this.#cutter.end();
@@ -152,7 +156,7 @@ function toJepsenMap({ entries, line }: EdnMap, allFields: boolean): JepsenMap {
   const fields: { [name: string]: Value } & JepsenMap = { line };
   for (const [key, form] of entries) {
     if (!(key instanceof Keyword) || !(allFields ? key.name !== 'line' : jepsenFields.has(key.name))) continue;
-    // Keep all digits of a time.
+    // Keep the time as text, so that none of its digits are lost.
     if (key.name === 'time' && form instanceof Literal) fields.time = form.text;
     else fields[key.name] = ednToValue(form instanceof Tagged && isTuple(form) ? form.form : form);
   }

@@ -8,7 +8,10 @@ import type { HistoryEvent } from '../history/operation.ts';
 /** A time as written in the file. Decimals with more digits than a double holds are kept as strings. */
 export type WrittenTime = number | bigint | string;
 
-/** Offset in nanoseconds (52 days) that keeps times with different origins apart. */
+/**
+ * The offset in nanoseconds (52 days) that separates the two kinds of time that a file may mix: times since 1970, and
+ * times since a clock's own start.
+ */
 const originOffset = 2 ** 52;
 
 /** The number `digits` / 10^`places`. */
@@ -25,8 +28,8 @@ export class ExactTimes {
   #last = Number.NaN;
   #origin: Decimal | undefined;
   /**
-   * Whether any time has been returned as written, without subtracting an origin. If so, nearby times must also be
-   * returned as written, so that they stay comparable.
+   * Whether some time has already been returned unchanged, without subtracting an origin. Nearby times must then be
+   * returned unchanged too, so that they stay comparable with it.
    */
   #isPlain = false;
 
@@ -39,8 +42,8 @@ export class ExactTimes {
   }
 
   /**
-   * Like `convert`, but allows the time to be missing. An event without a time must not tie with its neighbors, so it
-   * gets a time just after the previous one, or its index if there is no previous time.
+   * Like `convert`, but allows the time to be missing. An event without a time gets a time just after the previous
+   * event's, so that the two do not tie. If no earlier event had a time, the event's index is used.
    */
   at(written: unknown, index: number): number | undefined {
     if (!isNoTime(written)) {
@@ -53,8 +56,8 @@ export class ExactTimes {
   }
 
   /**
-   * Returns nanoseconds, relative to the first time if that is too large for a double, or undefined if `written` is not
-   * a time.
+   * Converts a written time to nanoseconds. If the file's first time is too large for a double to hold exactly, the
+   * result is relative to that first time. Returns undefined if `written` is not a time.
    */
   convert(written: unknown): number | undefined {
     if (typeof written === 'number' && this.#origin === undefined && Math.abs(written) <= Number.MAX_SAFE_INTEGER) {
@@ -96,13 +99,16 @@ function difference(one: Decimal, other: Decimal): number {
   return Number(scaled(one) - scaled(other)) / 10 ** places;
 }
 
-/** Whether the number represents the exact value. */
+/** Whether `rounded` equals the decimal `exact`, with no digits lost. */
 const isSame = (exact: Decimal, rounded: number): boolean => {
   const again = parseDecimal(rounded);
   return again !== undefined && difference(exact, again) === 0;
 };
 
-/** A constructor that returns its argument, so that a subclass adds its private fields to the event itself. */
+/**
+ * A base class whose constructor returns the event that it is given. A subclass therefore installs its private fields
+ * on that existing event instead of on a new object.
+ */
 const Itself = function (event: HistoryEvent): HistoryEvent {
   return event;
 } as unknown as new (event: HistoryEvent) => object;
@@ -130,5 +136,5 @@ export const withWrittenTime = (event: HistoryEvent, written: unknown): HistoryE
     ? event
     : (new WithWrittenTime(event, written as WrittenTime) as unknown as HistoryEvent);
 
-/** Returns the time of an event with all digits that were read. */
+/** Returns the time of an event as it was written in the file, with all its digits. */
 export const writtenTime = (event: HistoryEvent): WrittenTime => WithWrittenTime.timeOf(event) ?? event.time;

@@ -79,7 +79,10 @@ export class FormCutter {
     return this.#rest === '' || /^[\s,]*$/.test(this.#rest);
   }
 
-  /** Accounts for a line with one form that was read without the cutter, and returns its line number. */
+  /**
+   * Advances the line count past a single-form line that the caller parsed without the cutter. Returns the number of
+   * that line.
+   */
   skipLine(): number {
     const line = this.#line + this.#newlines;
     this.#line = line + 1;

@@ -19,9 +19,10 @@ export type FormatName =
 /** Properties that a file does not declare. Only Jepsen's formats, EDN and JSON, need them. */
 export interface FormatOptions {
   /**
-   * Whether values are `[key value]`, as created by jepsen.independent. Default true. If true, any other value is an
-   * error. A single-object history whose values all look like such pairs is then misread as having keys, which cannot
-   * happen if it has reads. Transactions have no key, and an explicit `key` field, even nil, always takes precedence.
+   * Whether values are `[key value]` pairs, as created by jepsen.independent. Default: true. If true, a value that is
+   * not a pair is an error. A single-object history in which every value looks like a pair is misread as having keys,
+   * but this cannot happen if the history has reads. Transactions have no key. An explicit `key` field always takes
+   * precedence, even if it is nil.
    */
   readonly independent?: boolean;
   /**
@@ -33,11 +34,15 @@ export interface FormatOptions {
 
 export interface ReaderOptions extends FormatOptions {
   /**
-   * Returns events without interpreting them, so that they can be sorted first: a completion depends on its invocation.
-   * The `value` of each event is its `EventFields`. Default false.
+   * Whether to return events without interpreting them. The `value` of each event is then its `EventFields`. This lets
+   * the caller sort the events first, which matters because the meaning of a completion depends on its invocation.
+   * Default: false.
    */
   readonly asWritten?: boolean;
-  /** With `asWritten`, in EDN: also keeps the fields that no format interprets, such as `:final?`. Default false. */
+  /**
+   * Whether to also keep the fields that no format interprets, such as `:final?`. Applies only to EDN with `asWritten`.
+   * Default: false.
+   */
   readonly allFields?: boolean;
   /** The values of registers are `[version value]`. Default false. */
   readonly versioned?: boolean;
@@ -55,7 +60,10 @@ export interface Format {
   /** The initial value of every key, if the format defines one. */
   readonly initial?: Value;
   readonly read: (options: ReaderOptions) => EventReader;
-  /** Interprets the fields that a reader returned with `asWritten`. Must be called in the order of the events. */
+  /**
+   * Returns a function that converts the fields from an `asWritten` reader to an event. That function must be called in
+   * event order.
+   */
   readonly interpret: (options: ReaderOptions) => (fields: EventFields) => HistoryEvent;
   /** Yields lines without newlines. */
   readonly write: (events: Iterable<HistoryEvent>) => Iterable<string>;
@@ -68,7 +76,8 @@ export interface EventReader {
   /** The error for an incomplete last event, which was dropped. Undefined if the text is complete. */
   readonly torn: Error | undefined;
   /**
-   * Whether any event is explicitly marked as having no key, as our writers do. If so, all unmarked events have a key.
+   * Whether any event is explicitly marked as having no key. Our writers mark every such event, so if one mark is
+   * present, all unmarked events have a key.
    */
   readonly hasKeylessEvents?: boolean;
   /** The names of unrecognized fields that might affect the verdict. Available after `end`. */
@@ -81,12 +90,12 @@ export interface EventReader {
   end(): Iterable<HistoryEvent>;
 }
 
-/** Implements `interpret` for formats whose reader has no `order`. */
+/** The `interpret` function of formats whose events cannot be sorted, because their reader has no `order`. */
 export const cannotBeSorted: Format['interpret'] = () => () => {
   throw new Error('The events of this format cannot be sorted');
 };
 
-/** Maximum length of an event in characters. Anything longer is not a history. */
+/** The maximum length of an event in characters. A longer event means that the input is not a history. */
 export const maxEventLength: number = 2 ** 26;
 
 /** Maximum nesting depth of values. No data type needs more, and recursive functions would overflow the stack. */

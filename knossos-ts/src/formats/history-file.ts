@@ -43,7 +43,7 @@ function* utf8Pieces(file: number, bytes: Buffer, length: number, path: string):
     if (end > 0) yield whole;
     rest = filled.copy(bytes, 0, end);
   }
-  // An incomplete character at the end belongs to a torn event.
+  // An incomplete character at the end of the file means that the last event was truncated.
   if (rest > 0) yield '\uFFFD';
 }
 
@@ -148,7 +148,8 @@ const foreign: readonly Kind[] = [
     remedy: 'use the history.edn or history.txt next to it',
   },
   {
-    // Fressian has no magic number. These bytes start a keyword without a namespace, and are not valid UTF-8.
+    // Fressian has no magic number, so match the bytes that start a keyword without a namespace. They are not valid
+    // UTF-8, so no text file matches.
     magic: 'caf7cd',
     offset: 'anywhere',
     name: "a test in Jepsen's binary format (Fressian)",
@@ -166,7 +167,8 @@ function detectEncoding(head: Uint8Array): Encoding {
   );
   if (kind !== undefined) throw new HistoryError(`expected a history, found ${kind.name}; ${kind.remedy}`);
   const [first = 1, second = 1, third = 1, fourth = 1] = bytes;
-  // A history starts with two ASCII characters, which reveals UTF-16 even if Windows wrote no byte order mark.
+  // A history starts with two ASCII characters, so a zero byte among them reveals UTF-16, even if Windows wrote no byte
+  // order mark.
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0 && third !== 0 && fourth === 0)) {
     return 'utf-16le';
   }

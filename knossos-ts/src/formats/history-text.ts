@@ -24,7 +24,10 @@ const afterLogger = new RegExp(
   `\\bj(?:epsen)?\\.(?:util|print)\\b\\S{0,20}\\s+(?:[-:|]\\s+)?((?:${processes})\\s+${types}\\s.*)$`,
   'm',
 );
-/** Without the name of the logger, only the tabs distinguish an operation from other messages. */
+/**
+ * Matches an operation in a log that omits the logger name. Only the tabs then distinguish an operation from other
+ * messages.
+ */
 const afterPrefix = new RegExp(`\\S +((?:${processes})\\t${types}\\t.*)$`, 'm');
 
 /**
@@ -39,14 +42,15 @@ export function historyTextKind(head: string): TextKind | undefined {
   if (/^[\s[(]*(?:[{;^]|#\S)/.test(head)) return undefined;
   if (afterLogger.test(head)) return 'log';
   if (afterPrefix.test(head)) return 'unnamed-log';
-  // The setup of a test may log so much that no operation occurs in the text used for detection.
+  // Also recognize a log by Jepsen's start message. A test may log so much during setup that no operation occurs in the
+  // text used for detection.
   return /\bjepsen\.core\b\W+Running test/.test(head) ? 'log' : undefined;
 }
 
 export class HistoryText implements EventReader {
   readonly #lines = new TextLines();
   readonly #events: JepsenEvents;
-  /** Finds the operation in a line of a log. Undefined for history.txt. */
+  /** The pattern that finds the operation in a log line. Undefined for history.txt. */
   readonly #logged: RegExp | undefined;
   /** Whether the previous event had an error, which may continue over several lines. */
   #isAfterError = false;
@@ -68,7 +72,8 @@ export class HistoryText implements EventReader {
   *end(): Generator<HistoryEvent> {
     const last = this.#lines.end();
     if (last === undefined || this.#logged?.test(last) === false) return;
-    // A trailing number may be truncated: 12 may be the start of 123.
+    // Read a last line without a newline only if it is clearly complete. A trailing number may be truncated: 12 may be
+    // the start of 123.
     if (/(?:[\]"})]|\snil)\s*$/.test(last)) yield* this.#read(last);
     else if (last.trim() !== '')
       this.torn = this.#error('the last line has no newline and may be truncated; add one if the line is complete');
@@ -108,8 +113,9 @@ export class HistoryText implements EventReader {
 }
 
 /**
- * Parses an error. Its strings are unquoted, so `[:precondition-failed expected 1, but had 4]` is a code and a string.
- * Digits are read as a number, unless the operation's value contains strings.
+ * Parses the error of an event. Jepsen prints its strings without quotes, so `[:precondition-failed expected 1, but had
+ * 4]` is a code followed by one string. If only digits follow the code, they are read as a number, unless the
+ * operation's value (`data`) contains strings.
  */
 function parseError(text: string, data: string): Value {
   const [, code, more = ''] = /^\[(:\S+?)\s*(?:\s(.*))?\]$/.exec(text) ?? [];

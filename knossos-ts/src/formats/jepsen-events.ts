@@ -190,8 +190,8 @@ export class JepsenEvents {
     if (f === 'txn' && isPair(value) && isTransaction(value[1]))
       return { key: null, value: plainParts(value[1], value[0]) };
     const invocation = type === 'invoke' ? undefined : this.#inputs.get(process);
-    // Decide whether the completion inherits the key of its invocation. A read that completes with a plain nil does
-    // not, because nil could also mean that the result is missing.
+    // Decide whether the completion inherits the key of its invocation. A read that completes with a plain nil does not
+    // inherit the key, because that nil could also mean that the result is missing.
     const isKnown = isPair(value)
       ? sameValue(value[0], invocation?.key ?? null)
       : invocation?.value !== null || value !== null;
@@ -200,8 +200,8 @@ export class JepsenEvents {
     }
     if (isPair(value)) {
       const [key, data] = value;
-      // The input of a single-object cas, [from to], is also a pair. Only the second element tells it apart from [key
-      // [from to]].
+      // A cas with a key must have the value [key [from to]]. The value of a single-object cas, [from to], is also a
+      // pair, so check that the second element is itself a pair.
       if (f !== 'cas' || isPair(data) || (data === null && type !== 'invoke')) return { key, value: data };
       throw this.#malformed(map, 'value', 'a pair [key [from to]]', singleObjectHint);
     }
@@ -233,7 +233,7 @@ function extractResult({ f, type, value }: HistoryEvent, invocation: HistoryEven
   return mutators.has(f) && invocation !== undefined && sameValue(value, invocation.value) ? null : value;
 }
 
-/** The error for a map with `:valid?`, which is the output of a checker. */
+/** Returns the error for a map with `:valid?`. Such a map is a checker's result, not an event. */
 export const resultsFileError = (line: number): HistoryError =>
   new HistoryError(
     `Line ${line}: expected a history, found the results of a Jepsen test; use the history.edn or history.txt next to it`,
@@ -243,7 +243,7 @@ export const resultsFileError = (line: number): HistoryError =>
 export const missingValueHint: string =
   ', found no such field; write null if there was no value, and do not omit zeros (no omitempty in Go)';
 
-/** Names both the library option and the command-line flag. */
+/** A hint for histories of a single object. It names both the library option and the command-line flag. */
 const singleObjectHint = '; for a history of a single object, use "independent: false" (--no-independent)';
 
 /** jepsen.history gives the index -1 to events without one. */
@@ -279,22 +279,25 @@ const adders = withAliases(['add']);
 const writers = withAliases(['write', 'put', 'append', 'enqueue', 'insert'], ['add']);
 
 /**
- * Detects invocations whose input was omitted because it was zero or an empty string, as with Go's `omitempty`.
- * Treating the input as null would make a correct read of that zero look like a violation.
+ * Detects invocations whose input was omitted because it was zero or an empty string, as with Go's `omitempty`. If such
+ * an input were treated as null, a later read of the zero would look like a violation.
  */
 class OmittedInput {
-  /** The lines of the first `add` with an input and of the first without one. */
+  /**
+   * `#added` is the line of the first `add` with an input, and `#bare` is the line of the first `add` without an input.
+   */
   #added: number | undefined;
   #bare: number | undefined;
 
   /**
-   * Records an invocation. If this invocation or an earlier one has certainly omitted its input, returns the line of
+   * Records an invocation. Once it is certain that some invocation so far has omitted its input, returns the line of
    * that invocation.
    */
   findMissing(f: string, hasInput: boolean, line: number): number | undefined {
     if (writers.has(f)) return hasInput ? undefined : line;
     if (!adders.has(f)) return undefined;
-    // A counter that is only incremented by one may omit the amounts, but then it must omit all of them.
+    // A history may omit the amounts of adds if the counter is only ever incremented by one. In that case no add may
+    // have an amount.
     if (hasInput) this.#added ??= line;
     else this.#bare ??= line;
     return this.#added === undefined ? undefined : this.#bare;
@@ -330,8 +333,8 @@ class StepwiseDrains {
     const taken = this.#taken.get(process);
     this.#taken.delete(process);
     if (taken === undefined || taken.length === 0 || event.type === 'info') return event;
-    // A failed drain took these values but never found the queue empty. It gets a result that no data type accepts, so
-    // the verdict is unknown.
+    // A drain that failed took these values, but never found the queue empty. Give it a result that no data type
+    // accepts, so that the verdict is `unknown`.
     return event.type === 'ok' ? { ...event, value: taken } : { ...event, type: 'ok', value: { taken } };
   }
 }

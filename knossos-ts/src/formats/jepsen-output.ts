@@ -9,12 +9,15 @@ export interface JepsenEvent {
   readonly f: string;
   readonly value: Value;
   /**
-   * The explicit key, set if a reader could not infer it from the value. It is null for a keyless event, whose value
-   * could be mistaken for `[key value]`. Transactions always have this field.
+   * The explicit key, set if a reader could not infer the key from the value. An event without a key gets null here, so
+   * that its value is not mistaken for `[key value]`. Transactions always have this field.
    */
   readonly key?: Value;
   readonly error?: Value;
-  /** Set if the result would be misread: it equals the input, or is nil while the input is not. */
+  /**
+   * The explicit result, set if a reader would misread it in `value`. That is the case if the result equals the input,
+   * or if the result is nil and the input is not.
+   */
   readonly result?: Value;
 }
 
@@ -56,7 +59,7 @@ function isMistakable({ type, f, value }: HistoryEvent, invocation: HistoryEvent
   return value === null && f !== 'read';
 }
 
-/** A keyword; in JSON it is a string. */
+/** The error code of a refused operation. It is a keyword in EDN, and a string in JSON. */
 const precondition = ':precondition-failed';
 
 /** Yields each event with the invocation that it completes. */

@@ -115,7 +115,7 @@ interface Middle {
 
 interface Known extends Middle {
   readonly length: number;
-  /** The text in groups of eight bytes; the last one may overlap the one before. */
+  /** The bytes of the text, in groups of eight. The last group may overlap the previous group. */
   readonly groups: Float64Array;
 }
 
@@ -152,7 +152,10 @@ const hashSlot = (view: DataView, from: number): number =>
   Math.imul(view.getInt32(from + 17, true) ^ Math.imul(view.getInt32(from + 22, true), 1_031), 0x9e3779b1) >>>
   (32 - bits);
 
-/** Returns a field name preceded by the byte `before`, in two variants: without and with a space between them. */
+/**
+ * Returns two patterns for a field name that follows the character `before`: one without a space between them, and one
+ * with a space.
+ */
 const named = (before: string, name: string): readonly [Word, Word] => [
   word(`${before}"${name}":`),
   word(`${before} "${name}":`),
@@ -239,7 +242,7 @@ export class JsonLineScanner extends JsonValueLine implements LineScanner<Histor
   #withNode(event: HistoryEvent): HistoryEvent | undefined {
     const node = this.#takeName(names.node) ? this.takeText() : undefined;
     if (typeof node !== 'string' || !this.takeEnd()) return undefined;
-    // Most completions of a run have a node, and object spread is several times slower.
+    // List the fields explicitly, because object spread is several times slower, and most completions have a node.
     const { index, time, process, type, f, key, value, error } = event;
     return error === undefined ? { index, time, process, type, f, key, value, node } : { ...event, node };
   }

@@ -157,7 +157,10 @@ export class OwnEvents {
     return this.areAsWritten ? { ...event, value: { ...record, time, line } as EventFields } : event;
   }
 
-  /** Converts the time of a scanned event, which still holds the integer as written, to a comparable time. */
+  /**
+   * Converts the time of a scanned event from the integer as written to a time that is comparable with those of other
+   * events.
+   */
   timed(event: HistoryEvent): HistoryEvent {
     const written = event.time;
     const time = this.#times.at(written, event.index) ?? written;
@@ -199,8 +202,8 @@ function withDefaults(written: Fields): Fields {
 }
 
 /**
- * Whether an event may omit its value. It may not if the writer could have omitted a zero, because reading that zero as
- * null would make a correct store appear to invent values.
+ * Whether an event may omit its value. Omission is not allowed where the missing value could have been a zero, because
+ * reading that zero as null would make a correct store appear to invent values.
  */
 function mayLackValue(type: unknown, f: string): boolean {
   if (type === 'invoke') return readers.has(f);

@@ -28,7 +28,10 @@ export class JsonObjects<Item = HistoryEvent> {
     return this.read(decodePiece(piece));
   }
 
-  /** Accounts for a line with one object that bypassed the cutter, and returns its line number. */
+  /**
+   * Advances the line count past a single-object line that was parsed without the `FormCutter`. Returns the number of
+   * that line.
+   */
   protected skipLine(): number {
     return (this.line = this.#cutter.skipLine());
   }

@@ -87,7 +87,7 @@ function* formatJson(events: Iterable<HistoryEvent>): Generator<string> {
       ...(node === undefined ? {} : { node }),
       ...(event.final === true ? { 'final?': true } : {}),
     };
-    // A time may have more digits than a number holds.
+    // Write the time as text, because it may have more digits than a JavaScript number holds.
     const times = `{"index":${index},"time":${writtenTime(event)},`;
     last = `${last === undefined ? '[' : ' '}${times}${writeJson(fields).slice(1)}`;
   }

@@ -60,8 +60,9 @@ function someInside(value: unknown, test: (part: unknown, left: number) => boole
 }
 
 /**
- * Returns a numeric field with all its digits, as a string if it has more decimal places than a double holds. `value`
- * is the parsed value of the field. With `isRound`, the text is consulted even if `value` is an integer.
+ * Returns a numeric field of the JSON `text` with all its digits. The result is a string if the number has more decimal
+ * places than a double holds. `value` is the field's parsed value. Set `isRound` to look at the text even if `value` is
+ * an integer, since rounding may have removed its fraction.
  */
 export function writtenNumber(text: string, field: string, value: unknown, isRound: boolean): unknown {
   if (typeof value !== 'number' || (Number.isInteger(value) ? !isRound : String(value).length < 16)) return value;

@@ -6,7 +6,7 @@ import { HistoryError } from '../history/history-error.ts';
 import type { HistoryEvent } from '../history/operation.ts';
 import { writtenTime, type WrittenTime } from './exact-times.ts';
 
-/** Whether an event has an index and a time. */
+/** Records whether an event has an index, and whether it has a time. */
 export interface Marks {
   readonly index: boolean;
   readonly time: boolean;

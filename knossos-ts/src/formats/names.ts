@@ -27,9 +27,9 @@ export const mutators: Functions = withAliases([
 const otherClientFunctions = withAliases(['read', 'dequeue', 'contains', 'cas', 'txn', 'drain', 'transfer']);
 
 /**
- * Whether an event belongs to the nemesis or another non-client process. Jepsen treats every non-numeric process that
- * way. Here, a named process that reads or writes counts as a client, because skipping its writes would cause false
- * positives.
+ * Whether an event belongs to the nemesis or another non-client process. Jepsen treats every non-numeric process as a
+ * non-client. Here, such a process counts as a client if it reads or writes, because skipping its writes would cause
+ * false positives.
  */
 export function isNonClient(process: Value | undefined, f: Value | undefined, value: Value | undefined): boolean {
   const name = keywordName(process);

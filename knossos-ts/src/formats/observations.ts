@@ -1,7 +1,7 @@
 /**
- * Extracts observations from completions. Clients record a refusal as a failure whose error has a name or a number,
- * usually with a human-readable message that is not interpreted. "No such key" is an observation like any other read,
- * and ignoring it would hide lost writes.
+ * Extracts observations of an object's state from completions. Clients record a refused operation as a failure whose
+ * error has a name or a number. Any human-readable message in the error is not interpreted. An error such as "no such
+ * key" observes the state just as a read does, and ignoring it would hide lost writes.
  */
 import { parseCasResult, parseInsertResult } from '../history/results.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
@@ -10,7 +10,7 @@ import { withValue } from './with-value.ts';
 
 type Finding = 'absent' | 'present' | 'refused' | 'empty';
 
-/** Errors by name or number. The numbers are those of Maelstrom's protocol. */
+/** The meaning of each known error, by name or number. The numbers are those of Maelstrom's protocol. */
 const findings: ReadonlyMap<string, Finding> = new Map<string, Finding>([
   ...['20', 'key-does-not-exist', 'does-not-exist', 'key-not-found', 'not-found', 'no-such-key'].map(
     (name) => [name, 'absent'] as const,
@@ -51,7 +51,10 @@ const normalizeName = (code: string | number): string =>
     .replace(/\.$/, '')
     .toLowerCase();
 
-/** Returns the result that an error implies, or undefined if the error is not an observation for this function. */
+/**
+ * Returns the result that an error implies for the function `f`, or undefined if the error reveals no state for that
+ * function.
+ */
 function impliedResult(error: Value, f: string, input: Value): Value | undefined {
   const finding = classifyError(error);
   if (finding === 'empty') return f === 'dequeue' ? null : undefined;
@@ -61,8 +64,8 @@ function impliedResult(error: Value, f: string, input: Value): Value | undefined
   if (f === 'read' || f === 'get') return null;
   if (f === 'write') return { written: false, current: null };
   if (f === 'delete') return { deleted: false, current: null };
-  // Some stores reject every cas on a missing key, even a cas from nil, so this error is not treated as an observation
-  // for a cas from nil.
+  // For a cas from nil, this error reveals nothing about the state: some stores reject every cas on a missing key, even
+  // a cas from nil.
   const isFromNothing = !isList(input) || (input[0] ?? null) === null;
   return f === 'cas' && !isFromNothing ? { swapped: false, current: null } : undefined;
 }

@@ -20,7 +20,10 @@ interface Call {
   readonly operation: RecordedOperation;
   process: number;
   isOpen: boolean;
-  /** Whether the process comes from the spare pool instead of a client's session, so it can be reused afterward. */
+  /**
+   * Whether the process number comes from the pool of spare numbers instead of a client's session. A spare number can
+   * be reused after the call.
+   */
   isSpare: boolean;
 }
 
@@ -31,7 +34,7 @@ export class OperationEvents {
   /** The last call in the session of each client. */
   readonly #sessions = new Map<ValueKey, Call>();
   readonly #spare: number[] = [];
-  /** The next process number above those of all clients. */
+  /** The next unused process number. It is higher than the numbers of all clients. */
   #unused = 0;
   #hasOverlap = false;
   /** The line of the last event. */
@@ -77,8 +80,8 @@ export class OperationEvents {
   }
 
   /**
-   * Rejects records that have no key but do have unknown fields. One of those fields might hold the key, and ignoring
-   * it would make all operations seem to share one object.
+   * Rejects records that have unknown fields but no key. An unknown field might hold the key, and ignoring it would
+   * make all operations seem to use one object.
    */
   #checkKeys(): void {
     const { ignoredFields } = this;
@@ -90,7 +93,10 @@ export class OperationEvents {
     );
   }
 
-  /** A client continues as a new process after an indeterminate operation, which may still be running. */
+  /**
+   * Assigns a process to a call. After an indeterminate operation, the client continues as a new process, because that
+   * operation may still be running.
+   */
   #assign(call: Call, previous: Call | undefined): void {
     const { client } = call.operation;
     const isRetired = previous?.operation.type === 'info';
@@ -140,7 +146,8 @@ export class OperationEvents {
 
   #event(map: JepsenMap, time: number, written: WrittenTime): HistoryEvent {
     this.line = map.line;
-    // The time is set afterward, because it has already been converted and may legitimately be -1.
+    // Set the time after the conversion to an event. It has already been converted once, and a legitimate -1 would be
+    // mistaken for a missing time.
     return withWrittenTime({ ...this.#events.event(map), time }, written);
   }
 }

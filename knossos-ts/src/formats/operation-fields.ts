@@ -1,7 +1,7 @@
 /** Maps the field names of operation records to their roles. Case, spaces and punctuation in a name are ignored. */
 import type { Value } from '../history/operation.ts';
 
-/** For each role, the usual name comes first, and takes precedence over later ones. */
+/** The field names for each role, in order of precedence. The usual name comes first. */
 const names = {
   client: 'client clientid process processid session sessionid thread threadid worker workerid',
   f: 'op operation f function optype operationtype method command cmd action kind',

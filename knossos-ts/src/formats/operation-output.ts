@@ -7,7 +7,10 @@ import type { FormatName } from './format.ts';
 import { readers } from './names.ts';
 
 export interface OperationRow {
-  /** The process, or null once an overlap marker has shown that processes do not correspond to client sessions. */
+  /**
+   * The process of the operation. Null after the `overlappingCalls` marker, because processes then do not correspond to
+   * client sessions.
+   */
   readonly client: number | null;
   readonly op: string;
   readonly key: Value;

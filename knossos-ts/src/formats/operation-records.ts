@@ -57,10 +57,13 @@ function parseOutcome(status: Value | undefined): Operation['type'] | undefined 
 const isRecord = (value: Value | undefined): value is { readonly [name: string]: Value } =>
   typeof value === 'object' && value !== null && !isList(value);
 
-/** Go writes the zero value of a field that an operation does not use. */
+/**
+ * Whether the value is missing or one of Go's zero values. Go writes those for the fields that an operation does not
+ * use.
+ */
 const isZero = (value: Value | undefined): boolean => (value ?? 0) === 0 || value === '';
 
-/** Functions for which a Go zero value in the result means that there is no result. */
+/** Functions that usually return nothing. For these, a Go zero value in the result field counts as no result. */
 const withoutResult = withAliases(['write', 'put', 'append', 'enqueue', 'delete'], ['add']);
 
 const casNames = withAliases(['cas']);
@@ -122,7 +125,8 @@ export class OperationRecords {
   }
 
   /**
-   * Collects the fields that describe the outcome. `isTypeUsed` is true if `type` holds the function, not the status.
+   * Collects the fields that describe the outcome. `isTypeUsed` is true if the record's `type` field names the
+   * function, and so cannot be the status.
    */
   #responseOf(fields: OperationFields, f: string, isTypeUsed: boolean): OperationFields {
     const response = { ...fields };
@@ -150,7 +154,10 @@ export class OperationRecords {
     return { ...rest, status };
   }
 
-  /** Determines the outcome. `open` holds the record's fields if the operation has no return time. */
+  /**
+   * Determines whether the operation is ok, fail or info. `open` is given only if the operation has no return time, and
+   * holds the record's fields.
+   */
   #typeOf(response: OperationFields, error: Value, open?: OperationFields): Operation['type'] {
     const { status = null, unknown } = response;
     const stated = parseOutcome(status);
@@ -196,7 +203,10 @@ function extractInput(f: string, given: Value | undefined, request: OperationFie
   return isSplit ? [from, to ?? given ?? null] : given;
 }
 
-/** Extracts the result. In a flat record (`flat`), the value of a read or a transaction may double as its result. */
+/**
+ * Extracts the result. `flat` is given for a record without `input` and `output` objects. In such a record, the `value`
+ * field of a read or a transaction may hold the result.
+ */
 function extractResult(f: string, response: OperationFields, flat: OperationFields): Value | undefined {
   const { result, swapped, found } = response;
   if (f === 'cas') return swapped ?? result ?? undefined;

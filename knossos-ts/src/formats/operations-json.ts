@@ -22,7 +22,10 @@ export const operationsJson: Format = {
   },
 };
 
-/** Whether the first object has the time of a call or a return, and the text has no invocations. */
+/**
+ * Whether the text holds records of whole operations: its first object has a call time or a return time, and it has no
+ * invocation events.
+ */
 export function areOperations(head: string): boolean {
   if (/:\s*":?invoke"/i.test(head)) return false;
   try {
@@ -30,7 +33,7 @@ export function areOperations(head: string): boolean {
       return names.map(roleOf).some((role) => role === 'call' || role === 'return');
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
-    // The error is reported when the whole text is read.
+    // Ignore the error here; it is reported later, when the whole text is read.
   }
   return false;
 }

@@ -1,7 +1,7 @@
 /**
- * The logs of Jepsen's etcd test that Porcupine's tests use: `INFO  jepsen.util - 0	:invoke	:cas	[3 0]`, on one
- * register. A failed cas there means that the register had a different value, which is an observation. A read that
- * timed out is a failure. The format has no keys, indices or times.
+ * Reads the logs of Jepsen's etcd test, which Porcupine's tests use. They cover one register, and a line looks like
+ * `INFO  jepsen.util - 0        :invoke :cas    [3 0]`. A failed cas means that the register had a different value, so
+ * it counts as an observation. A read that timed out is a failure. The format has no keys, indices or times.
  */
 import { tookEffect } from '../history/results.ts';
 import { HistoryError } from '../history/history-error.ts';

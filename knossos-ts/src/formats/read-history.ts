@@ -127,7 +127,8 @@ export class HistoryReading implements Iterable<HistoryEvent> {
     let text = '';
     let first: Piece | undefined;
     for (let piece = this.#next(); piece !== undefined; piece = this.#next()) {
-      // Keep the raw piece only if it is the only one, because the next piece may overwrite its bytes.
+      // Keep the raw piece only if the head consists of that single piece, because reading the next piece may overwrite
+      // its bytes.
       first = text === '' ? piece : undefined;
       text += decodePiece(piece);
       if (text.length >= enoughToDetect) break;
@@ -152,7 +153,10 @@ export interface Pieces {
   close(): void;
 }
 
-/** Iterates over the validated events of all pieces of a text. A generator would add a third to the scanning time. */
+/**
+ * Iterates over the validated events of all pieces of a text. This is a class because a generator would make scanning
+ * take a third longer.
+ */
 export class CheckedEvents implements IterableIterator<HistoryEvent> {
   readonly #reader: EventReader;
   readonly #pieces: Pieces;

@@ -24,7 +24,9 @@ export interface LineReader<Found extends object> {
 const slack = 32;
 const newline = 10;
 
-/** Iterates over the events of one piece. A generator would add a third to the scanning time. */
+/**
+ * Iterates over the events of one piece. This is a class because a generator would make scanning take a third longer.
+ */
 export class ScannedLines<Found extends object> implements IterableIterator<HistoryEvent> {
   readonly #scanner: LineScanner<Found>;
   readonly #reader: LineReader<Found>;

@@ -1,4 +1,7 @@
-/** Recognizes transactions by their parts, since some clients name them `:read` or `:write` instead of `:txn`. */
+/**
+ * Recognizes transactions by the shape of their value, a list of `[f key value]`. The function name is not enough,
+ * since some clients call transactions `:read` or `:write` instead of `:txn`.
+ */
 import type { EventType, HistoryEvent, Value } from '../history/operation.ts';
 import { isList } from '../history/value.ts';
 
@@ -13,10 +16,12 @@ export const hasParts = (value: Value): boolean =>
   value.every((part) => isList(part) && (part.length === 2 || part.length === 3) && functions.has(part[0] ?? null));
 
 export class TransactionNames {
-  /** The name of the current transaction of each process, if it is not `txn`. */
+  /**
+   * For each process, the function name under which its current transaction was recorded, if that name is not `txn`.
+   */
   readonly #given = new Map<HistoryEvent['process'], string>();
 
-  /** Returns `txn` if the invocation has parts, and otherwise `f`. */
+  /** Returns `txn` if the invocation's value is a list of `[f key value]`, and otherwise `f`. */
   functionOf(process: HistoryEvent['process'], type: EventType, f: string, value: Value): string {
     if (type !== 'invoke') return this.#given.size > 0 && this.#given.get(process) === f ? 'txn' : f;
     const isNamed = f !== 'txn' && process !== 'nemesis' && hasParts(value);

@@ -12,8 +12,8 @@ export const isTransaction = (value: Value): value is Parts =>
 const isRead = (f: Value | undefined): boolean => f === 'r' || f === 'read' || f === ':r' || f === ':read';
 
 /**
- * Removes the colon from function names: `["append", 3, 1]`. If `within` is given, each key is prefixed with it, the
- * key of the enclosing map: `["append", ["a", 3], 1]`.
+ * Removes the colon from the function names of a transaction: `["append", 3, 1]`. `within` is the key of the map that
+ * the transaction operates on, if any. Each key is then paired with it: `["append", ["a", 3], 1]`.
  */
 export const plainParts = (value: Parts, within?: Value): Value =>
   value.map((part) => {
@@ -25,8 +25,8 @@ export const plainParts = (value: Parts, within?: Value): Value =>
 const isBareRead = (part: Value): boolean => isList(part) && part.length === 2 && isRead(part[0]);
 
 /**
- * Adds the null placeholder to reads that are invoked as `[r key]`. Use it only for invocations: in a completion, the
- * missing value may be an omitted zero.
+ * Expands each read `[r key]` to `[r key null]`. Use this only for invocations: in a completion, the missing value may
+ * be an omitted zero.
  */
 export const withReadPlaceholders = (input: Value): Value =>
   isList(input) && input.some(isBareRead) ? withoutReadResults(input) : input;

@@ -1,7 +1,7 @@
 /**
- * Rejects values that Clojure's printer did not write completely. It prints an object as its class and address, so
- * equal objects look different. It prints `...` and `#` for data beyond `*print-length*` and `*print-level*`, so
- * different values look equal. Either could cause a false positive.
+ * Rejects values that Clojure's printer did not write completely. The printer writes an object as its class and
+ * address, so equal objects look different. It also writes `...` and `#` for data beyond `*print-length*` and
+ * `*print-level*`, so different values look equal. Either could cause a false positive.
  */
 import { HistoryError } from '../history/history-error.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';

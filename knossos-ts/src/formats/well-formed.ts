@@ -15,7 +15,7 @@ import { marksNoRealTime } from '../history/markers.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList, sameValue, showKey, showValue } from '../history/value.ts';
 
-/** The events are not a well-formed history when taken in line order. */
+/** Thrown if the events are not a well-formed history when taken in line order. */
 export class BrokenRule extends HistoryError {}
 
 export class WellFormed {
@@ -70,7 +70,8 @@ export class WellFormed {
       const [one, other] = [key, invocation.key].map(showKey(key) === showKey(invocation.key) ? showValue : showKey);
       throw broken(line, `process ${process} completes ${f} on key ${one}, but invoked it on key ${other}`);
     }
-    // For other formats the data type reports results that it cannot read.
+    // Validate cas results only in our own format. In the other formats, the data type reports the results that it
+    // cannot read.
     if (this.#format === 'jsonl' && f === 'cas' && type === 'ok' && !isCasResult(value)) {
       const found = showValue(value).slice(0, 60);
       throw broken(line, `expected the result of a cas to be {"swapped": true or false}, found ${found}`);

@@ -1,13 +1,13 @@
 /**
- * Errors for formats that must be read whole, because their records of operations or transactions are not in time
- * order.
+ * Errors for formats that must be read into memory completely, because their records of operations or transactions are
+ * not in time order.
  */
 import { getHeapStatistics } from 'node:v8';
 import { HistoryError } from '../history/history-error.ts';
 
 /**
- * Returns the error for a truncated file. Unlike in an event log, the incomplete end cannot be dropped: a read in the
- * file may have observed a write in the missing part.
+ * Returns the error for a truncated file. An event log can drop its incomplete end, but these formats cannot: they are
+ * not in time order, so a read in the file may have observed a write in the missing part.
  */
 export const cutOff = (torn: Error): HistoryError =>
   new HistoryError(

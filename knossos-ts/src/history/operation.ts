@@ -16,7 +16,7 @@ export interface HistoryEvent {
   readonly process: number | 'nemesis';
   readonly type: EventType;
   readonly f: string;
-  /** The independent key; null for a nemesis and for histories of a single object. */
+  /** The key of the object, as in jepsen.independent. Null for nemesis events and in histories of a single object. */
   readonly key: Value;
   /**
    * The input of an invocation, or the result of an ok completion. For a cas, the input is `[from, to]` and the result
@@ -48,9 +48,9 @@ export interface Operation {
   /** The result of an ok operation; null otherwise. */
   readonly output: Value;
   /**
-   * The positions of the call and the return in the event order, which alone determine real-time order. If ties are
-   * concurrent, `returned` is the position of the last event with the same time as the completion. For an info
-   * operation, `returned` is Infinity.
+   * The positions of the call and the return in the event order. Only these positions determine real-time order. If
+   * events with the same time count as concurrent, `returned` is the position of the last event that has the same time
+   * as the completion. For an info operation, `returned` is Infinity.
    */
   readonly called: number;
   readonly returned: number;

@@ -5,8 +5,8 @@
 import type { Operation } from './operation.ts';
 
 /**
- * Makes an operation indeterminate. Its result must be ignored, because the operation that explains the result may lie
- * outside the prefix.
+ * Returns the operation as indeterminate. Its result is dropped, because the result may depend on an operation outside
+ * the prefix.
  */
 export const pending = (operation: Operation): Operation => ({
   ...operation,

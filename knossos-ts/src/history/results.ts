@@ -1,7 +1,7 @@
 /**
- * Interprets the results that clients record for an operation that either takes effect or is refused: `true`, `"ok"`,
- * the input repeated, or `{"swapped": false, "current": 4}`. Any other result is reported as unreadable instead of
- * guessed at.
+ * Interprets the result of an operation that either takes effect or is refused. Clients record such a result as `true`,
+ * `"ok"`, a copy of the input, or a record such as `{"swapped": false, "current": 4}`. Any other result is reported as
+ * unreadable; its meaning is never guessed.
  */
 import type { CasResult, Value } from './operation.ts';
 import { isList, sameValue } from './value.ts';
@@ -12,7 +12,10 @@ const statuses: ReadonlyMap<string, boolean> = new Map([
   ...['fail', 'failed', 'no', 'false', 'refused', 'precondition-failed'].map((word) => [word, false] as const),
 ]);
 
-/** Generic success fields, checked after the function's own field. */
+/**
+ * Field names that report success for any function. They are checked after the function-specific field, such as
+ * `swapped`.
+ */
 const fields = ['success', 'succeeded', 'applied'];
 
 const asRecord = (result: Value): { readonly [name: string]: Value } =>
@@ -57,7 +60,7 @@ const notFoundKeywords: ReadonlySet<string> = new Set(
 
 /**
  * Parses the result of a cas, or returns undefined if it is ambiguous. A result that equals `from` or `to` is
- * ambiguous, because it could be the old value or the new one.
+ * ambiguous, because the store may have returned either the value before the cas or the value after it.
  */
 export function parseCasResult(result: Value, input: Value): CasResult | undefined {
   if (typeof asRecord(result)['swapped'] === 'boolean') return result as unknown as CasResult;

@@ -1,6 +1,6 @@
 /**
- * Compares and displays values. Each value has a key that can be compared with `===`. The key of a small number is the
- * number itself, so the common case costs nothing.
+ * Compares and displays values. Each value maps to a primitive `ValueKey` that can be compared with `===`. A small
+ * number is its own `ValueKey`, so the common case costs nothing.
  */
 import type { Value } from './operation.ts';
 import { printable, shortened } from './printable.ts';
@@ -31,7 +31,10 @@ function structureKey(value: readonly Value[] | { readonly [name: string]: Value
   return `{${names.map((name) => `${JSON.stringify(name)}:${nestedKey(value[name] ?? null)}`).join(',')}}`;
 }
 
-/** Strings inside a structure need a closing quote, or two structures could have the same key. */
+/**
+ * Returns the key of a value inside a list or record. A string gets a closing quote here; without it, two different
+ * structures could have the same key.
+ */
 const nestedKey = (value: Value): string =>
   typeof value === 'string' ? JSON.stringify(value) : String(valueKey(value));
 

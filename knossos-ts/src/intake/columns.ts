@@ -10,11 +10,11 @@
 const large = 2 ** 16;
 
 /**
- * A collection traverses the whole heap, so it is triggered only after this many bytes of shared memory have been
- * allocated.
+ * A garbage collection is triggered only after this many bytes of shared memory have been allocated, because each
+ * collection traverses the whole heap.
  */
 const minBytesToCollect = 2 ** 26;
-/** The allocated shared memory must also be at least this multiple of the used heap. */
+/** A garbage collection also requires the allocated shared memory to be at least this multiple of the used heap. */
 const minHeapRatioToCollect = 2;
 /** Size in bytes of the allocation that triggers the collector. */
 const triggerBytes = 2 ** 26;

@@ -24,19 +24,22 @@ const idle = -1;
 /** How the times of events are interpreted. */
 export interface Timing {
   readonly ties: TieRule;
-  /** Ascending positions of the events whose time is not comparable with the previous event's. Default: none. */
+  /**
+   * The positions, in ascending order, of events whose time is not comparable with the previous event's time. Default:
+   * none.
+   */
   readonly breaks?: readonly number[];
 }
 
-/** Receives operations as their events are paired, so that it can fill its own columns. */
+/** A listener that receives operations as their events are paired, and stores them in its own columns. */
 export interface OperationReader {
   /** Called for each invocation. Operations are numbered by invocation, from 0. */
   invoked(f: string, input: Value, event: HistoryEvent): void;
   /** Called for each completion. Some operations never complete. */
   completed(operation: number, f: string, type: Operation['type'], output: Value): void;
   /**
-   * Whether the reader itself stores the values of operations with function `f`. If so, the columns do not store a
-   * second copy of streamed values.
+   * Whether this reader stores the input and output of operations with the function `f`. If so, `EventColumns` does not
+   * store a second copy of them for a streamed history.
    */
   holds?(f: string): boolean;
   /** Returns the values of an operation for which `holds` is true. */
@@ -74,9 +77,9 @@ export class EventColumns {
   hasRealTime = true;
 
   /**
-   * `events` is the whole history, to be read with `advance`, or undefined if events will be passed to `add` one by
-   * one. `packed` is the storage for streamed events. By default it keeps enough fields to rebuild the operations, but
-   * not the original events.
+   * `events` is the whole history, which `advance` then processes. Pass undefined instead to stream events to `add` one
+   * by one. `packed` is the storage for streamed events. The default storage keeps enough fields to rebuild the
+   * operations, but not the original events.
    */
   constructor(
     events: readonly HistoryEvent[] | undefined,

@@ -1,7 +1,8 @@
 /**
  * A map from 32-bit integers to 32-bit integers that allocates no objects. The values of adjacent keys are stored
- * together in a block, and an open-addressing hash table locates the blocks. Most process ids and written values are
- * sequential. Such keys take six bytes each, are cache-friendly, and do not form long clusters in the hash table.
+ * together in a block, and an open-addressing hash table locates the blocks. This suits process ids and written values,
+ * most of which are sequential. Sequential keys take six bytes each, are cache-friendly, and do not form long clusters
+ * in the hash table.
  */
 import { cellsOf, nextCapacity, larger } from './columns.ts';
 
@@ -16,9 +17,11 @@ export class IntTable {
    * number 0 marks a free slot.
    */
   #slots: Int32Array;
-  /** The allocated array, of which `#slots` may use only a prefix. `clear` reuses this array. */
+  /** The array that backs `#slots`. It may be longer than `#slots`, because `clear` reuses it. */
   #backing: Int32Array;
-  /** The blocks of values, stored one after another. A key without a value has `none`. */
+  /**
+   * The values of all blocks, one block after another. The cell of a key that has no value holds the sentinel `none`.
+   */
   #values: Int32Array;
   #mask: number;
   /** The shift that reduces a hash to a slot index. */
@@ -35,12 +38,12 @@ export class IntTable {
     this.#values = cellsOf(Math.max(expected, perBlock));
   }
 
-  /** Number of keys that `numberOf` has numbered. */
+  /** The number of distinct keys that have been passed to `numberOf`. */
   get size(): number {
     return this.#size;
   }
 
-  /** Returns the value of a key, or `none`. */
+  /** Returns the value of a key, or the sentinel `none` if the key has no value. */
   get(key: number): number {
     const block = this.#slots[this.#findSlot(key >> bits) * 2 + 1] as number;
     return block === 0 ? none : (this.#values[(block - 1) * perBlock + (key & within)] as number);

@@ -1,6 +1,6 @@
 /**
- * Stores a long history in columns and exposes its events and operations as lazy arrays, with an index by key. The same
- * code can therefore read short and long histories.
+ * Stores a long history in columns, with an index by key. Its events and operations are exposed as lazy arrays, which
+ * create their elements on access. The same code can therefore read short and long histories.
  */
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
 import { EventColumns } from './event-columns.ts';
@@ -20,7 +20,7 @@ export class LongHistory {
   /** Nemesis events are rare, so they are kept as objects, along with their positions. */
   readonly #nemesis: HistoryEvent[] = [];
   readonly #nemesisPositions: number[] = [];
-  /** For each block, the first operation that had not completed when the block started. */
+  /** For each block of events, the number of the earliest operation that had not completed when the block started. */
   readonly #firsts: number[] = [];
   #operations: readonly Operation[] | undefined;
 
@@ -164,7 +164,7 @@ export class GroupedOperations {
   eventsOf(from: number, to: number): readonly HistoryEvent[] {
     const members = this.#between(from, to);
     const { called, returned, keys } = this.#columns;
-    // Encode each event as a single number that sorts by position: position * range + 2 * member index, plus 1 for a
+    // To sort the events by position, encode each as a single number: position * range + 2 * member index, plus 1 for a
     // completion.
     const range = 2 * members.length;
     const order = new Float64Array(range);

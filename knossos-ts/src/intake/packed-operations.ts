@@ -8,9 +8,9 @@ import { isList } from '../history/value.ts';
 import { FloatColumn, IntColumn, NarrowColumn } from './columns.ts';
 
 /**
- * Values are stored as integer codes, and common values get small codes. A non-negative integer below this limit is its
- * own code. An even negative code refers to a pair of such integers in `#pairs`. An odd negative code refers to any
- * other value, in `#others`.
+ * The limit for integers that are stored directly. Every value is stored as an integer code, and common values get
+ * small codes. A non-negative integer below this limit is its own code. An even negative code refers to a pair of such
+ * integers in `#pairs`. An odd negative code refers to any other value, in `#others`.
  */
 const limit = 2 ** 30;
 
@@ -31,16 +31,16 @@ export interface OperationValues {
 
 export class PackedOperations {
   /**
-   * The offsets between event indices and positions. The offset rarely changes, so each entry records a new offset and
-   * the first position to which it applies.
+   * The difference between an event's `index` and its position in the history. It rarely changes, so an entry is added
+   * only when it does, with the new `offset` and the first position to which it applies.
    */
   readonly #offsets: { readonly from: number; readonly offset: number }[] = [];
   readonly #processes = new NarrowColumn();
   /** The process ids that do not fit in a signed 32-bit integer, by operation number. */
   readonly #largeProcesses = new Map<number, number>();
   /**
-   * For each operation, the number of its kind (see `KindTable`) times four, plus the index of its completion type in
-   * `types`. The type is `invoke` until the operation completes.
+   * For each operation, its kind and completion type packed into one number: 4 * the kind's number (see `KindTable`) +
+   * the type's index in `types`. The type is `invoke` until the operation completes.
    */
   readonly #types = new NarrowColumn();
   readonly #kinds = new KindTable();
@@ -153,7 +153,7 @@ export class PackedOperations {
     const [index, process, type] = [this.indexAt(position), this.#processOf(number), this.#typeOf(number)];
     const time = this.#endOf(number);
     const value = this.#outputOf(number);
-    // Each variant is written out, because object spread would take five times as long.
+    // Each shape of event has its own object literal, because object spread would take five times as long.
     if (error === undefined)
       return node === undefined
         ? { index, time, process, type, f, key, value }
@@ -247,7 +247,7 @@ const maxLinearSearch = 4;
  */
 class KindTable {
   readonly #kinds: Kind[] = [];
-  /** The common kinds, indexed by function and node. */
+  /** The numbers of the kinds without an error or an invocation node (the common case), by function and node. */
   readonly #plain = new Map<string, Map<string | undefined, number>>();
   /** The kinds that have an error or an invocation node. */
   readonly #others = new Map<string, number>();

@@ -1,7 +1,7 @@
 /**
  * Handles events with the same time. Their order is unknown, so they count as concurrent. A tie is a run of consecutive
- * events with the same time, ignoring nemesis events. An operation is considered to return at the end of the tie that
- * contains its completion, so within a tie all calls come before all returns, as in Porcupine. If timestamps go
+ * events with the same time, ignoring nemesis events. An operation counts as returning at the end of the tie that
+ * contains its completion. Within a tie, all calls therefore come before all returns, as in Porcupine. If timestamps go
  * backward, the events keep the order in which they are listed.
  */
 import { cellsOf, IntColumn } from './columns.ts';
@@ -41,7 +41,8 @@ export class TimeTies {
     const widened = cellsOf(returned.length);
     for (let operation = 0; operation < returned.length; operation++) {
       const position = returned[operation] as number;
-      // No tie ends at position 0, so 0 means that the event is not in a tie.
+      // An entry of 0 in `ends` means that the event is not in a tie. This is unambiguous, because no tie can end at
+      // position 0.
       widened[operation] = position < 0 ? position : (ends[position] as number) || position;
     }
     return widened;

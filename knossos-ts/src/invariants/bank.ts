@@ -13,7 +13,7 @@ import { isList, sameValue, showKey, showValue } from '../history/value.ts';
 import type { Verdict } from '../verdict.ts';
 import { undecided, violation, type Invariant, type InvariantOptions, type KeyChecker } from './invariant.ts';
 
-/** The initial value may be null, the total or the balances. */
+/** The bank invariant. Its initial value may be null, the total of all accounts, or their balances. */
 export const bank: Invariant = {
   vocabulary: { read: ['get'], transfer: [] },
   rule: 'every read must show the same total, and may be stale',

@@ -9,9 +9,9 @@ import { MalformedOperation } from '../data-types/malformed.ts';
 import type { EventualAnalysis, EventualChecker } from './last-reads.ts';
 
 /**
- * Checks the operations of one set that starts empty. The final reads are those with `called > finalFrom`; null means
- * that the test ended before them. The caller must check that every node served a final read. The operations in the
- * result have the functions `add` and `read`.
+ * Checks the operations of one set that starts empty. Reads with `called > finalFrom` are the final reads. Pass null
+ * for `finalFrom` if the test ended before its final reads. The caller must check that every node served a final read.
+ * The operations in the result have the functions `add` and `read`.
  */
 export const checkEventualSet = (operations: readonly Operation[], finalFrom: number | null): SetAnalysis =>
   analyze(() => new EventualSet(options), eventualSet.vocabulary, operations, finalFrom);

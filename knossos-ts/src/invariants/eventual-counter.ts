@@ -1,7 +1,7 @@
 /**
- * An eventually consistent counter, as in the g-counter and pn-counter workloads of Maelstrom. Any read must lie between
- * the smallest and the largest sum of the adds that were invoked before it returned. A final read must be the sum of
- * the acknowledged adds and a subset of the indeterminate ones.
+ * An eventually consistent counter, as in the g-counter and pn-counter workloads of Maelstrom. Any read must lie
+ * between the smallest and the largest possible sum of the adds that were invoked before the read returned. A final
+ * read must equal the sum of all acknowledged adds and some subset of the indeterminate adds.
  */
 import { amountOf, counter, countSeen, sum, type Count } from '../data-types/counter.ts';
 import { vocabularies } from '../data-types/function-names.ts';
@@ -22,9 +22,7 @@ export const eventualCounter: Invariant = {
 };
 
 export interface CounterAnalysis extends EventualAnalysis {
-  /**
-   * The first read whose result is outside the bounds allowed by the adds invoked so far, together with those bounds.
-   */
+  /** The first read whose result is out of bounds, along with the bounds that the adds invoked until then allow. */
   readonly invented: { readonly read: Operation; readonly value: Count; readonly bounds: SumRange } | undefined;
   /** One entry for each read in `finalReads`. */
   readonly counts: readonly FinalCount[];
@@ -108,7 +106,10 @@ export class EventualCounter extends EventualChecker<CounterAnalysis> {
     return violation(sentence, read, [], isFirst ? { initial: value } : {});
   }
 
-  /** `isDue` says whether the read must include an acknowledged add. */
+  /**
+   * Compares a read with the sums that it may return. `isDue` tells whether the read must include a given acknowledged
+   * add.
+   */
   #count(read: Operation, isDue = (add: Operation): boolean => this.#precedes(add, read)): FinalCount {
     let acknowledged = this.#initial;
     let lastAdd: Operation | undefined;
@@ -135,7 +136,10 @@ export class EventualCounter extends EventualChecker<CounterAnalysis> {
     return undecided(`the indeterminate adds allow more than ${count(maxRanges)} ranges of sums`);
   }
 
-  /** Counts the acknowledged adds that the last read neither had to include nor did include. */
+  /**
+   * Counts the acknowledged adds that the last read does not verify: the read was not required to include them, and its
+   * result does not show that it did.
+   */
   #countUnchecked(read: Operation): number {
     const includesConcurrent = this.#count(read, () => true).isAllowed;
     const isChecked = (add: Operation): boolean =>

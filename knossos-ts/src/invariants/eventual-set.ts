@@ -24,7 +24,7 @@ export const eventualSet: Invariant = {
 export interface SetAnalysis extends EventualAnalysis {
   /** The invented elements, in the order in which they were first read. */
   readonly invented: readonly InventedElement[];
-  /** The number of elements that at least one final read was required to return. */
+  /** The number of elements that were required to appear in at least one final read. */
   readonly due: number;
   readonly missing: readonly MissingElement[];
 }
@@ -39,9 +39,12 @@ export interface InventedElement {
 
 export interface MissingElement {
   readonly value: Value;
-  /** The acknowledged add or the read that proves that the set had the element. Undefined for an initial element. */
+  /**
+   * Proof that the element was in the set: an acknowledged add, or a read that returned the element. Undefined for an
+   * initial element.
+   */
   readonly evidence: Operation | undefined;
-  /** The reads that lack the element although they started after `evidence`. Never empty. */
+  /** The reads that started after `evidence` but lack the element. Never empty. */
   readonly lacking: readonly Operation[];
   /** Whether the element is missing from every final read that was required to return it. */
   readonly isLost: boolean;
@@ -60,7 +63,10 @@ interface Element {
 
 interface Comparison extends Pick<SetAnalysis, 'due' | 'missing'> {
   readonly isTested: boolean;
-  /** The number of acknowledged elements that no last read had to return, and that no read did return. */
+  /**
+   * The number of acknowledged elements that were never verified: no read returned them, and no reader's last read was
+   * required to.
+   */
   readonly unchecked: number;
 }
 

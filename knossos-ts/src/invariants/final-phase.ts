@@ -5,19 +5,22 @@
 import type { HistoryEvent, Operation } from '../history/operation.ts';
 import { isList, valueKey, type ValueKey } from '../history/value.ts';
 
-/** The pause in nanoseconds, without any client event, after which reads count as final. */
+/** The minimum pause between client events, in nanoseconds, after which the following reads count as final. */
 export const minQuietPeriod = 5e9;
 
 /**
- * After this many updates without a read, the test is assumed to read only at its end. With fewer updates, the first
- * read may be an ordinary read in a test that was interrupted.
+ * If a history starts with this many updates and no read, the test is assumed to read only at its end. With fewer
+ * updates, the first read may be an ordinary read in a test that was interrupted.
  */
 const minUnreadUpdates = 100;
 
-/** Selects the final reads among the reads of a key that are flagged or follow all its updates, in invocation order. */
+/**
+ * Selects the final reads of a key. It receives the candidates in invocation order: the reads that are flagged as
+ * final, and the reads that follow all updates of the key.
+ */
 export type FinalPhase = (reads: readonly Operation[]) => readonly Operation[];
 
-/** Returns the final phase that starts after `position`. If `position` is null, no read is final. */
+/** Returns a `FinalPhase` that selects the reads called after `position`. If `position` is null, no read is final. */
 export const finalPhaseAfter =
   (position: number | null): FinalPhase =>
   (reads) =>
@@ -26,7 +29,10 @@ export const finalPhaseAfter =
 export class FinalPhaseFinder {
   /** The positions of the invocations that the history flags as final. A drain is final by definition. */
   readonly #flagged = new Set<number>();
-  /** Set if the history has the `phase` events of harness. */
+  /**
+   * The progress of the run, according to the `phase` events that harness records. Undefined if the history has no such
+   * events.
+   */
   #run: { finalFrom: number | null; isComplete: boolean } | undefined;
   #pausedAt: number | null = null;
   #lastTime = Infinity;
@@ -47,11 +53,13 @@ export class FinalPhaseFinder {
   add(event: HistoryEvent, called: number, name: string): void {
     const { type, f, key, time, index } = event;
     const isRead = name === 'read' || name === 'dequeue' || name === 'drain';
-    // A gap counts as a pause of the test only if no call is pending. Otherwise the system may have stalled.
+    // A gap between events counts as a deliberate pause only if no call is pending. Otherwise the system may have
+    // stalled.
     const isAfterPause = this.#pending === 0 && time - this.#lastTime >= minQuietPeriod;
     this.#pending += type === 'invoke' ? 1 : -1;
     this.#lastTime = time;
-    // A history without timestamps uses its indices as times.
+    // Detect real timestamps by their distance from the index, because a history without timestamps uses its indices as
+    // times.
     this.#hasTimes ||= Math.abs(time - index) > 1_000;
     if (isRead && (event.final === true || /^final/i.test(f) || name === 'drain')) this.#flagged.add(called);
     if (type !== 'invoke') return;
@@ -80,11 +88,14 @@ export class FinalPhaseFinder {
     return (reads) => reads.filter((read) => this.isFlagged(read));
   }
 
-  /** The declared final phase, or else the one that the timing and the order of the operations suggest. */
+  /**
+   * The final phase that the history declares. If it declares none, the phase is inferred from the timing and order of
+   * the operations.
+   */
   get inferred(): FinalPhase {
     if (this.#run !== undefined || this.#flagged.size > 0) return this.declared;
     if (this.#pausedAt !== null || this.#hasEarlyRead) return finalPhaseAfter(this.#pausedAt);
-    // The test reads only after its updates, like Jepsen's `set` test.
+    // The test reads only after all its updates, like Jepsen's `set` test, so every candidate read is final.
     if (this.#updates >= minUnreadUpdates) return (reads) => reads;
     return this.#hasTimes ? finalPhaseAfter(null) : (reads) => reads.filter(({ type }) => type === 'ok').slice(-1);
   }

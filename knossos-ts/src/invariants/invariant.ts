@@ -12,8 +12,8 @@ export interface Invariant {
   /** A human-readable clause that states the invariant. */
   readonly rule: string;
   /**
-   * Set if a history cannot be valid once its run is known to have ended before the final reads. Only such an invariant
-   * infers final reads that the history does not declare.
+   * Set if the invariant can be confirmed only by final reads. A run that is known to have ended before those reads
+   * then cannot pass. Only for such an invariant are final reads inferred when the history does not declare them.
    */
   readonly needsFinalReads?: true;
   /** Creates a checker for one key. @throws InvalidInitialValue when the initial value is invalid. */
@@ -23,7 +23,10 @@ export interface Invariant {
 export interface InvariantOptions {
   readonly initial: Value;
   readonly allowNegativeBalances: boolean;
-  /** Whether a queue may deliver only values whose enqueue had been invoked and did not fail. Default false. */
+  /**
+   * Whether a queue may deliver a value only after an enqueue of that value was invoked, and only if the enqueue did
+   * not fail. Default: false.
+   */
   readonly needsPriorEnqueue?: boolean;
   /** Whether `one` certainly completed before `other` was invoked. */
   readonly precedes: (one: Operation, other: Operation) => boolean;
@@ -37,7 +40,7 @@ export interface KeyChecker {
    */
   add(operation: Operation, isFlagged: boolean): void;
   verdict(phase: FinalPhase): Verdict;
-  /** Returns sentences about suspicious results that the invariant allows. */
+  /** Returns warnings about results that the invariant allows but that look suspicious. */
   warnings?(): readonly string[];
 }
 

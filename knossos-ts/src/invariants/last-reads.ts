@@ -9,7 +9,7 @@ import type { Verdict } from '../verdict.ts';
 import { minQuietPeriod, type FinalPhase } from './final-phase.ts';
 import { undecided, type KeyChecker } from './invariant.ts';
 
-/** A reader may still be catching up if its result improved at most this many nanoseconds before the last read. */
+/** A reader counts as still catching up if its result improved within this many nanoseconds before the last read. */
 const progressWindow = 10e9;
 
 /** The part of the analysis that the eventual set and the eventual counter share. */
@@ -21,7 +21,7 @@ export interface EventualAnalysis {
   readonly backlog?: Backlog;
 }
 
-/** A repeated final read that suggests that the nodes were still catching up. */
+/** Evidence that the nodes were still catching up: a retried final read that failed or showed progress. */
 export interface Backlog {
   readonly read: Operation;
   readonly reason: 'failed' | 'progress';
@@ -33,15 +33,17 @@ const isOk = ({ type }: Operation): boolean => type === 'ok';
 const byInvocation = (one: Operation, other: Operation): number => one.called - other.called;
 
 /**
- * The common part of the eventual set and the eventual counter. It keeps only the reads that can be final, so memory
- * does not grow with the length of the main phase.
+ * The base class of the eventual set and eventual counter checkers. It keeps only the reads that may turn out to be
+ * final, so memory does not grow with the length of the main phase.
  */
 export abstract class EventualChecker<Analysis extends EventualAnalysis> implements KeyChecker {
-  /** The reads that no update follows. */
+  /** The reads that were invoked after the latest update so far. */
   #trailing: Operation[] = [];
   /** The reads that the history flags as final. */
   readonly #flagged: Operation[] = [];
-  /** The flagged reads that ran long after all updates that had been invoked. */
+  /**
+   * The reads that are flagged as final and started at least `minQuietPeriod` after all earlier updates had completed.
+   */
   #afterPause: Operation[] = [];
   #lastSuccess: Operation | undefined;
   #lastUpdateCalled = -1;
@@ -67,7 +69,10 @@ export abstract class EventualChecker<Analysis extends EventualAnalysis> impleme
     }
   }
 
-  /** Unlike `analyze`, this does not pass a history in which some reader's final read never succeeded. */
+  /**
+   * Returns the verdict. It is stricter than that of `analyze`: the history does not pass if some reader's final read
+   * never succeeded.
+   */
   verdict(phase: FinalPhase): Verdict {
     const last = this.#select(phase);
     const [{ verdict }, { unserved }] = [this.analyzeReads(last), last];
@@ -95,15 +100,15 @@ export class LastReads {
   readonly reads: readonly Operation[];
   /** Whether the reads are final. If not, they can prove that no update was lost, but cannot prove a loss. */
   readonly areFinal: boolean;
-  /** The attempts of each reader, including the failed ones. */
+  /** The reads that each reader attempted, including those that failed. */
   readonly #attempts: readonly (readonly Operation[])[];
-  /** Whether a read ran among the updates, so that it may be stale even if it is flagged as final. */
+  /** Whether a read ran before the updates had ended. Such a read may be stale even if it is flagged as final. */
   readonly #isPremature: (read: Operation) => boolean;
-  /** The attempts of the readers that repeated their read and failed the last time. */
+  /** The attempted reads of each reader that retried and whose last attempt did not succeed. */
   readonly #failing: readonly (readonly Operation[])[];
 
   constructor(attempts: readonly Operation[], areFinal: boolean, isPremature: (read: Operation) => boolean) {
-    // A read that timed out may not name its node.
+    // Map each process to its node, because a read that timed out may not name the node itself.
     const nodes = new Map(attempts.flatMap(({ process, node }) => (node === undefined ? [] : [[process, node]])));
     const readers = new Map<string | number, Operation[]>();
     for (const read of attempts) {
@@ -134,9 +139,10 @@ export class LastReads {
   }
 
   /**
-   * Whether an update that `read` lacks counts as lost. A node whose retry failed may be overloaded, and still have to
-   * pass the update on. That explains another node's read only if some node may have the update. `isUnanimous` means
-   * that none of `reads` shows it.
+   * Whether an update that is missing from `read` counts as lost. It may only be delayed if some node's retried read
+   * failed, because that node may be overloaded and not have propagated the update yet. For a read on a different node,
+   * this excuse applies only if some node may have the update. `isUnanimous` means that the update is missing from all
+   * of `reads`.
    */
   provesLoss(read: Operation, isUnanimous: boolean): boolean {
     const isNoExcuse = (own: readonly Operation[]): boolean => isUnanimous && own.some(isOk) && !own.includes(read);
@@ -144,9 +150,9 @@ export class LastReads {
   }
 
   /**
-   * Returns the verdict for reads that lack updates: `lost`, unless the updates may only be late. `lost` is undefined
-   * if no read proves a loss. `problem` is a clause that says what is missing. `progress` scores a read: higher is
-   * closer to convergence.
+   * Returns the verdict for reads that lack updates. That is the verdict `lost`, or `unknown` if the updates may only
+   * be delayed. `lost` is undefined if no read proves a loss. `problem` is a clause that says what is missing.
+   * `progress` scores a read: higher is closer to convergence.
    */
   unlessLate(
     lost: Verdict | undefined,
@@ -178,8 +184,8 @@ export class LastReads {
 const finalReadAdvice = `if the read is final, use --final-reads, or else end the test with a read on every node, after a pause of ${duration(minQuietPeriod)} or flagged with :final? true`;
 
 /**
- * Returns the first read that reached the best score, or undefined if no read improved on the first. Oscillating values
- * do not count as progress.
+ * Returns the earliest read with the best `progress` score, or undefined if no read scores better than the very first.
+ * Oscillating values therefore do not count as progress.
  */
 function lastImprovement(reads: readonly Operation[], progress: (read: Operation) => number): Operation | undefined {
   const scores = reads.map(progress);
@@ -187,7 +193,9 @@ function lastImprovement(reads: readonly Operation[], progress: (read: Operation
   return best > 0 ? reads[best] : undefined;
 }
 
-/** Returns the verdict for a history in which no read can have noticed the loss of `count` acknowledged adds. */
+/**
+ * Returns the verdict for a history in which `count` acknowledged adds could have been lost without any read noticing.
+ */
 export const uncheckedAdds = (count: number): Verdict =>
   undecided(
     `no read succeeded after ${pluralize(count, 'acknowledged add')}, so a loss would not have been noticed; end the test with a read on every node`,

@@ -4,7 +4,10 @@ import { count } from '../text/format.ts';
 
 export type SumRange = readonly [min: Count, max: Count];
 
-/** Large amounts can make the number of ranges exponential. Small amounts soon merge into one. */
+/**
+ * The maximum number of ranges of possible sums to track. With large amounts, their number can grow exponentially. With
+ * small amounts, they soon merge into one range.
+ */
 export const maxRanges = 4096;
 
 const maxListed = 8;
@@ -12,12 +15,12 @@ const maxListed = 8;
 const magnitude = (amount: Count): number => Math.abs(Number(amount));
 
 export class PossibleSums {
-  /** Ascending and disjoint. */
+  /** The ranges of possible sums, ascending and disjoint. */
   readonly ranges: readonly SumRange[];
   /** If false, there were too many ranges, and `ranges` also covers sums that are impossible. */
   readonly isExact: boolean;
 
-  /** The sums of `base` and any subset of `optional`. */
+  /** Computes every sum of `base` and a subset of `optional`. */
   constructor(base: Count, optional: readonly Count[]) {
     let ranges: readonly SumRange[] = [[base, base]];
     this.isExact = true;

@@ -64,7 +64,10 @@ class TotalQueue implements KeyChecker {
     return item;
   }
 
-  /** The meaning of a result depends on all enqueued values, so results are read only at the end. */
+  /**
+   * Interprets the results of dequeues and drains. This happens only at the end, because the meaning of a result
+   * depends on all enqueued values.
+   */
   #readResults(): void {
     const operations = this.#operations.splice(0);
     const read = queueReader(operations);
@@ -160,8 +163,8 @@ class TotalQueue implements KeyChecker {
   }
 
   /**
-   * Returns the last operation that drained the queue. Late deliveries may follow an empty dequeue, so it counts only
-   * if it is final and nothing was enqueued or dequeued after it.
+   * Returns the last operation that drained the queue. A dequeue that found the queue empty may be followed by late
+   * deliveries. It therefore counts only if it is final, and nothing was enqueued or dequeued after it.
    */
   #findEnd(phase: FinalPhase): Operation | undefined {
     let last = this.#lastDequeue?.called ?? -1;

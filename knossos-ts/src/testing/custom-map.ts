@@ -24,7 +24,7 @@ export const hintedMap: DataType<string> = {
 };
 
 export interface KeyLoad extends TextLoad {
-  /** The index, among the key's gets, of a get that returns a value that was never written. Default: none. */
+  /** Which of the key's gets returns a value that was never written, as an index among those gets. Default: none. */
   readonly corruptGet?: number;
 }
 

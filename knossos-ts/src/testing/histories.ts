@@ -23,7 +23,9 @@ interface Draft {
   readonly happens: boolean;
   readonly called: number;
   readonly length: number;
-  /** When the operation takes effect, as a fraction of its duration: 0 is the call and 1 is the return. */
+  /**
+   * The instant at which the operation takes effect, as a fraction of its duration: 0 is the call and 1 is the return.
+   */
   readonly point: number;
 }
 

@@ -36,9 +36,9 @@ export function mustBeLegalOrder<S>(
 }
 
 /**
- * Whether the operation with id `impossible` is the first violation. The history up to that operation's return must be
- * illegal, but legal if the operation's result is ignored. Operations that return at the same position are ordered by
- * invocation.
+ * Whether the operation with id `impossible` is the first violation. That requires the history up to the operation's
+ * return to be illegal, and to become legal if the operation's result is ignored. Operations that return at the same
+ * position are ordered by invocation.
  */
 export function isFirstViolation(
   dataType: DataType<unknown>,

@@ -137,8 +137,9 @@ function compareLevels(text: string, history: TinyHistory, shape: Shape, ties: '
   for (const level of isolationLevels) {
     const { form, base } = rankOf.get(level)!;
     const allowed = isAllowed(levelAt({ form: Math.min(form, 1), base }), history, shape, { anomalies: direct });
-    // Real-time order includes session order, so a violation of a level's session form also violates its strong form.
-    // If the session form holds, the strong form is unknown, because the history has no real time.
+    // The history has no real time, so the `strong-` form of a level (form 2) is derived from its `strong-session-`
+    // form. If the session form is violated, so is the strong form, because real-time order includes session order. If
+    // the session form holds, the strong form is unknown.
     const expected = form === 2 && allowed === true ? 'unknown' : allowed;
     const found = levels.get(level);
     must(expected === undefined || found === expected, () => `${level} is ${expected}, found ${found}:\n${text}`);

@@ -48,7 +48,7 @@ export function registerHistory(random: Random, functions: readonly string[]): D
   const drafts = drawDrafts(random, functions, 10);
   const currentProbability = pick(random, [1, 1, 0.5]);
   const repeats = pick(random, [0, 0, 0, 0.2]);
-  // Probability of seeing a value that is only written later, which creates cycles.
+  // The probability that an operation observes a value that is written only later. Such observations create cycles.
   const ahead = pick(random, [0.1, 0.1, 0.7]);
   const made: Value[] = [initial];
   let fresh = 1;

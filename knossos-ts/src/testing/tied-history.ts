@@ -11,7 +11,7 @@ import { must, mustBeLegalOrder } from './legal-order.ts';
 import { randomHistory } from './random-history.ts';
 import { below, pick, type Random } from './seeded.ts';
 
-/** One data type for each engine. The list includes both single-key and multi-key types. */
+/** The data types to test: one for each engine, including both single-key and multi-key types. */
 const tiedModels: readonly DataTypeName[] = ['cas-register', 'key-value', 'list-append', 'fifo-queue'];
 
 export interface TiedHistory {

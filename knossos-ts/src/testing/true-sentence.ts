@@ -38,7 +38,7 @@ const attempts = ({ value, history, subject }: Context): Operation[] =>
     const written = writes(other);
     return other !== subject && written !== undefined && showValue(written) === value;
   });
-/** Returns the attempts that may have taken effect. */
+/** Returns the writes from `attempts` that may have taken effect. */
 const writers = (about: Context): Operation[] => attempts(about).filter(mayTakeEffect);
 
 const since = ({ observer }: Context, operation: Operation): boolean =>

@@ -40,7 +40,7 @@ const withoutSummary = (detail: string, summary: string): string =>
 
 function counterexampleText(counterexample: Counterexample, width: number): string[] {
   const { sentence, operations, order, rejected, forced, alternatives, verified, shortage } = counterexample;
-  // For a violated invariant, the rejection reason only repeats the sentence.
+  // Show only the timeline if the reason for the rejection repeats the sentence, as it does for a violated invariant.
   if (rejected.why === sentence) return timelineText(counterexample, width);
   if (shortage !== undefined) return shortageText(counterexample, shortage);
   if (operations.length > maxDrawn) {
@@ -78,8 +78,8 @@ const numbered = (lines: readonly string[]): string[] => [
 const spanText = ({ called, returned }: Operation): string => `[${called}, ${returned === Infinity ? '∞' : returned}]`;
 
 /**
- * Formats a write shortage: the changes to a value, and the operations that may have written it. Each operation is
- * shown with its id, so that a reader can find it in the history.
+ * Formats a `WriteShortage`: the times that a register changed to a value, and the smaller number of operations that
+ * may have written it. Each operation is shown with its id, so that a reader can find it in the history.
  */
 function shortageText(
   { sentence, operations, verified }: Counterexample,

@@ -50,8 +50,8 @@ function draw(operations: readonly Operation[], labels: readonly string[], impos
 }
 
 /**
- * Assigns the operations to rows. A process gets an extra row if its operations overlap. They overlap if an operation
- * returns at the same timestamp as the next is called, because tied returns are placed after all other events with that
+ * Assigns the operations to rows. A process gets an extra row if two of its operations overlap. That happens if one
+ * returns at the timestamp at which the next is called, because a return is placed after all other events with the same
  * timestamp.
  */
 function assignRows(operations: readonly Operation[]): readonly (readonly number[])[] {
@@ -109,7 +109,7 @@ function withResult(operation: Operation): string {
   return output === null && !returning.has(f) ? before : `${before} → ${show(output)}`;
 }
 
-/** Functions that always return a result, so a null output is shown. */
+/** Functions that always return a result. Their label shows the output even if it is null. */
 const returning: ReadonlySet<string> = new Set(['read', 'get', 'dequeue', 'contains']);
 
 /**

@@ -1,6 +1,6 @@
 /**
  * Formats the result of checking consistency models and isolation levels: one line per model, followed by the
- * violations of the weakest broken models.
+ * counterexamples for the weakest violated models.
  */
 import type { Edge, ModelCounterexample } from '../consistency/evidence/edges.ts';
 import { notForTransactions } from '../consistency/transactional.ts';
@@ -33,8 +33,8 @@ export function modelsText(analysis: ModelsFileAnalysis): string {
 }
 
 /**
- * Returns a note that write cycles were only partly checked, if the output reports that a form of read uncommitted
- * holds for registers.
+ * Returns a note that write cycles were only partly checked. The note is needed if the output reports that a register
+ * history satisfies some form of read uncommitted.
  */
 function writeCycleNote({ levels, transactions }: ModelsFileAnalysis): string[] {
   const held =
@@ -98,7 +98,7 @@ const endpointName = (end: number | 'initial'): string =>
 const maxSteps = 12;
 
 /**
- * Formats the strongest levels that hold, the undecided levels, and the weakest levels ruled out with their anomalies.
+ * Formats the strongest levels that hold, the undecided levels, and the weakest violated levels with their anomalies.
  */
 function isolationText(analysis: IsolationAnalysis, whyUndecided: string | undefined): string[] {
   const { holds, breaks, undecided } = analysis;
@@ -120,7 +120,7 @@ function levelsText(levels: ReadonlyMap<IsolationLevel, IsolationVerdict>): stri
     if (verdict.valid === 'unknown') return [`- ${level} is undecided: ${verdict.detail}.`];
     return verdict.valid ? [] : anomalyText(verdict.counterexample);
   });
-  // One anomaly often rules out several levels.
+  // Print each reason only once, because one anomaly often rules out several levels.
   const distinct = new Map(reasons.map((lines) => [lines.join('\n'), lines]));
   return [`Isolation: ${verdicts.join('; ')}.`, ...[...distinct.values()].flat()];
 }

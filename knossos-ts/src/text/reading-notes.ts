@@ -18,8 +18,8 @@ type FileFacts = Pick<
   Partial<Pick<FileAnalysis, 'tied' | 'events' | 'realTime' | 'ignoredFields'>>;
 
 /**
- * Returns one line per note. `holds` is whether any model holds. Warnings that the history tested little appear only in
- * that case.
+ * Returns one line per note. `holds` tells whether the history satisfies any model. Only then are warnings included
+ * that the history was too weak a test.
  */
 export function readingNotes(analysis: FileFacts, holds: boolean, ties?: TieRule): readonly string[] {
   const { operations, observed, torn, disorder, tied = 0, events = 0 } = analysis;
@@ -102,7 +102,7 @@ function realTimeNote({ verdicts, levels }: Requested): string {
   return `Note: this history has no real-time order, so linearizability and strict serializability cannot be proven.${advice} Transaction #2 is the first in the file, #4 the second, and so on.`;
 }
 
-/** Up to this fraction of events, ties are treated as coincidences and cause no warning. */
+/** The fraction of events that may share a timestamp without a warning. So few ties are treated as coincidences. */
 const maxTieFraction = 0.01;
 
 /**

@@ -12,11 +12,11 @@ export interface TransactionOptions {
   /** How events with equal times are ordered; see `check`. Process order always holds. Default: `concurrent`. */
   readonly ties?: TieRule;
   /**
-   * The isolation levels for which the checker searches for a version order. Other levels may stay `unknown`. Default:
-   * `isolationLevels`. `read-atomic` gets a verdict only if it is listed.
+   * The isolation levels that are worth a search for a version order. Other levels get no search, and may stay
+   * `unknown`. Default: `isolationLevels`. `read-atomic` gets a verdict only if it is listed.
    */
   readonly levels?: readonly IsolationLevel[];
-  /** The time limit. Default: 60,000. */
+  /** The time limit in milliseconds. Default: 60,000. */
   readonly milliseconds?: number;
 }
 
@@ -36,8 +36,8 @@ export interface TransactionAnalysis {
   /** The verdicts of all isolation levels. Absent for transactions over versioned registers. */
   readonly isolation?: IsolationAnalysis;
   /**
-   * Set for registers, whose reads reveal little about the order of writes. The check of read uncommitted then misses
-   * most write cycles.
+   * Set for register histories, because their reads reveal little about the order of writes. The check of read
+   * uncommitted then misses most write cycles.
    */
   readonly hasHiddenWriteOrder?: boolean;
 }
@@ -51,9 +51,9 @@ export const timeLimitReached = 'the time limit was reached';
 const minOffenderSearchMs = 1_000;
 
 /**
- * Returns a function that reports whether the search for the first offending transaction has timed out. The search gets
- * as much time as the check has used since `started`, and at least `minOffenderSearchMs`. The search never runs past
- * `deadline`.
+ * Returns a function that reports whether the search for the first offending transaction has timed out. The time limit
+ * equals the time that the check has used since `started`, but is at least `minOffenderSearchMs`. The search never runs
+ * past `deadline`.
  */
 export function offenderSearchTimeout(started: number, deadline: number): () => boolean {
   const now = performance.now();
@@ -63,7 +63,8 @@ export function offenderSearchTimeout(started: number, deadline: number): () => 
 
 /**
  * Adjusts the analysis of a history that has no real-time order. Such a history is checked as if all transactions
- * overlapped. Violations therefore remain valid, but a pass becomes `unknown` for each level that depends on real time.
+ * overlapped. Any violation found is therefore real, but a pass becomes `unknown` for each level that depends on real
+ * time.
  */
 export function withoutRealTime(analysis: TransactionAnalysis): TransactionAnalysis {
   const verdicts = new Map(analysis.verdicts);

@@ -12,7 +12,7 @@ export type DirectAnomaly =
   | 'G1b'
   /** A transaction observed a value that was never written. */
   | 'garbage'
-  /** A transaction observed a value with a version number that differs from the version that its write created. */
+  /** A transaction observed a value with a different version number than the write of that value created. */
   | 'incompatible-version'
   /** Two acknowledged transactions overwrote the same version, so one of the writes is lost. */
   | 'lost-update'
@@ -22,13 +22,18 @@ export type DirectAnomaly =
   | 'internal'
   /** A list contains two copies of an element that was appended only once. */
   | 'duplicate'
-  /** A list contains two appends of one transaction in the wrong order, or only the later append. */
+  /**
+   * A transaction appended twice to a list, and a read shows the two elements in the wrong order, or only the second.
+   */
   | 'reordered'
   /** A transaction observed its own write before making it. */
   | 'future-read'
   /** Two reads of a list diverge: neither is a prefix of the other. */
   | 'incompatible-order'
-  /** A transaction read one write of another transaction, but a version older than a second write. */
+  /**
+   * A transaction saw only some writes of another transaction: it read one write, but read a version older than
+   * another.
+   */
   | 'fractured-read'
   /** Every version order leads to a cycle, but no single cycle is common to all of them. */
   | 'no-order';
@@ -59,7 +64,7 @@ export type TransactionEdgeRule =
   | 'realtime';
 
 export interface TransactionEdge {
-  /** Operation ids. Operation `from` must precede operation `to`. */
+  /** The operation ids at the ends of the edge. Operation `from` must precede operation `to`. */
   readonly from: number;
   readonly to: number;
   readonly rule: TransactionEdgeRule;

@@ -21,7 +21,8 @@ export function checkTransactions(
   options: TransactionOptions = {},
 ): TransactionAnalysis {
   const { kind, events } = peek(history);
-  // Registers may turn out to be versioned, and are then read a second time.
+  // Buffer a stream of register events. If the registers turn out to be versioned, the events must be read a second
+  // time.
   const all = kind === 'lists' || Array.isArray(events) ? events : [...events];
   return checkIsolation(kind, all, options) ?? checkVersioned(all, options);
 }
@@ -43,7 +44,7 @@ export function checkIsolation(
 /** Decides the isolation levels of transactions over lists or plain registers. */
 export class IsolationCheck {
   readonly reader: ListTransactions | RegisterTransactions;
-  /** Receives the history. */
+  /** The columns to which the caller feeds the events of the history. */
   readonly columns: EventColumns;
 
   constructor(

@@ -44,8 +44,8 @@ export const inferKindFromWrite = (event: HistoryEvent): Peeked['kind'] =>
   isAppend(event.f) || listPartNames(event).some(isAppend) ? 'lists' : 'registers';
 
 /**
- * Classifies a history without writes. A read that returns a list indicates a list history, although it could also come
- * from a register whose initial value is a list.
+ * Classifies a history without writes. If any read returns a list, the history counts as a list history, although the
+ * read could also come from a register whose initial value is a list.
  */
 const inferKindFromReads = (events: readonly HistoryEvent[]): Peeked['kind'] =>
   events.some(returnsList) && events.every(({ process, f }) => process === 'nemesis' || f === 'read' || f === 'txn')

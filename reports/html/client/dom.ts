@@ -1,7 +1,7 @@
 /**
- * The subset of the DOM API that the page script uses. Declaring it here type-checks the script without exposing
- * browser globals to the rest of the harness. It also rules out accidental use of anything else, such as innerHTML or
- * the network.
+ * The subset of the DOM API that the page script uses. Declaring it here lets the compiler check the script without
+ * exposing browser globals to the rest of the harness. It also rules out accidental use of anything else, such as
+ * innerHTML or the network.
  */
 export interface PageElement {
   textContent: string | null;

@@ -6,11 +6,13 @@ import type { PageEvent, PageWindow } from './dom.ts';
 
 const fragment = (id: number | string): string => `#operation-${id}`;
 
-/** Navigates to the operation `id`. The list clears any filters that hide it and takes the focus. */
+/**
+ * Navigates to the operation `id`. The operation list takes the focus, and clears any filters that hide the operation.
+ */
 export function goTo(page: PageWindow, id: number | string): void {
   const { location } = page;
   if (location.hash === fragment(id)) page.dispatchEvent(new Event('hashchange'));
-  // Only the first jump adds a history entry, so Back returns to where the reader started.
+  // Only the first jump adds an entry to the browser history, so that Back returns to where the reader started.
   else if (parseOperationId(location.hash) === null) location.hash = fragment(id);
   else location.replace(fragment(id));
 }

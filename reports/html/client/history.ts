@@ -14,7 +14,7 @@ export async function showHistory(page: PageWindow): Promise<void> {
   const { document } = page;
   const [root, fallback] = [document.querySelector('[data-operations]'), document.querySelector('[data-fallback]')];
   if (root === null || fallback === null || typeof DecompressionStream === 'undefined') return;
-  // Show the empty list right away, so that the content below it moves less.
+  // Show the list right away, while it is still empty, so that the content below it shifts less when it fills.
   root.hidden = false;
   fallback.hidden = true;
   const data = (name: string): string => document.querySelector(`[data-${name}]`)?.textContent ?? '';

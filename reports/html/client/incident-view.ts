@@ -19,7 +19,8 @@ export class IncidentView {
       this.#show(select.value);
       this.#scrollToFailure();
     });
-    // A browser that restores the selection of an earlier visit fires no change event.
+    // Show the selected case now. The browser may have restored the selection of an earlier visit, which fires no
+    // change event.
     if (select !== null) this.#show(select.value);
     root.addEventListener('toggle', () => this.draw());
   }
@@ -46,7 +47,10 @@ export class IncidentView {
 
 interface CaseData {
   readonly scene: Scene;
-  /** One step per card, ending with the rejected operation. Empty if there is no order to step through. */
+  /**
+   * The steps of the legal order, one per card on the page, ending with the rejected operation. Empty if there is no
+   * order to step through.
+   */
   readonly steps: readonly { readonly operations: readonly number[]; readonly description: string }[];
 }
 
@@ -82,8 +86,8 @@ class CaseView {
   }
 
   /**
-   * Draws the case now, or as soon as it becomes visible. It is hidden while another case is selected or the page is
-   * hidden.
+   * Draws the case now, or as soon as it becomes visible. A case is not visible while another case is selected or the
+   * page is hidden.
    */
   draw(): void {
     if (this.#host.clientWidth === 0) {

@@ -1,7 +1,7 @@
 import { formatCount, pluralize } from '../../../src/core/format.ts';
 import type { PageDocument, PageElement } from './dom.ts';
 
-/** Longer lines are shortened, unless the reader searches them or asks for whole lines. */
+/** The length at which log lines are shortened, unless the reader is searching them or has asked for whole lines. */
 const previewLength = 160;
 
 /** Filters a node log by text and node. Faults and the failure stay visible, for orientation. */

@@ -51,7 +51,7 @@ export function applyQuery(search: string, state: ViewState): void {
 export function formatQuery(search: string, { run, range, whole, filter }: ViewState): string {
   const query = new URLSearchParams(search);
   const { key, f } = run.operations;
-  // The rounding error is less than a pixel.
+  // Use enough decimals to keep the rounding error below one pixel.
   const decimals = Math.max(0, Math.ceil(4 - Math.log10(range.to - range.from)));
   const time = (value: number): number | null => (range === whole ? null : Number(value.toFixed(decimals)));
   const values = {

@@ -1,4 +1,6 @@
-/** The time range, the filter and the selected operation, which the plots, the history view and the list share. */
+/**
+ * The state shared by the plots, the history view and the list: the time range, the filter and the selected operation.
+ */
 import type { RunOperations } from '../../operations/run-operations.ts';
 import type { TimeSpan } from '../../plots/plotted-run.ts';
 import type { PageWindow } from './dom.ts';
@@ -7,7 +9,7 @@ import { clampRange } from './plots/time-range.ts';
 
 export type Change = 'range' | 'filter' | 'selection';
 
-/** The shortest range, in seconds or in events. */
+/** The shortest range that the user can zoom to: in seconds, or in events if the history has no timestamps. */
 const minLengths = { timed: 1e-5, untimed: 4 } as const;
 
 export class ViewState {
@@ -26,7 +28,7 @@ export class ViewState {
     this.#range = this.whole;
   }
 
-  /** The time range in view. It is the object `whole` unless the reader has zoomed in. */
+  /** The time range in view. Unless the user has zoomed in, this is the same object as `whole`. */
   get range(): TimeSpan {
     return this.#range;
   }
@@ -35,7 +37,7 @@ export class ViewState {
     return this.#filter;
   }
 
-  /** The indexes of the operations that match the filter, at any time. */
+  /** The indexes of the operations that match the filter, regardless of the time range. */
   get matching(): Uint32Array {
     return (this.#matching ??= applyFilter(this.run.operations, this.#filter));
   }

@@ -1,4 +1,7 @@
-/** Reads the verdict and the violations from the analysis of one data type or invariant, or of several models. */
+/**
+ * Extracts the verdict and the violations from the analysis of a history file. The analysis covers one data type, one
+ * invariant, or several consistency models.
+ */
 import {
   type CheckedHistory,
   type FileAnalysis,
@@ -28,7 +31,8 @@ export interface Findings {
   readonly summary: string;
   readonly violations: readonly Violation[];
   /**
-   * Whether the check confirms the linearizability verdict `valid` for a key, or for the whole history if `isWhole`.
+   * Whether the file's check agrees with the linearizability verdict `valid`. That verdict is for `key`, or for the
+   * whole history if `isWhole` is set.
    */
   readonly isConfirmed: (key: Value, valid: boolean, isWhole: boolean) => boolean;
 }
@@ -58,7 +62,7 @@ function ofModel(analysis: FileAnalysis, isInvariant: boolean): Findings {
     summary: first[0]?.sentence ?? toSentence(verdict.valid === 'unknown' ? verdict.detail : summary),
     violations: all.map((counterexample) => {
       const { key, sentence, anomaly, operations, impossible, verified } = counterexample;
-      // An invariant has no order of operations to step through.
+      // A violated invariant has no order of operations to step through, so show it as a cycle without edges.
       const evidence = isInvariant
         ? ({ kind: 'cycle', operations, impossible, alsoImpossible: [], reasons: [], verified } as const)
         : (keyEvidence(counterexample) as Violation['evidence']);
@@ -109,8 +113,8 @@ const refutationOf = (verdict: ModelVerdict | IsolationVerdict | undefined): rea
   verdict?.valid === false ? [verdict.counterexample] : [];
 
 /**
- * Returns the findings for the levels requested by name, or else for the strongest levels that hold and the weakest
- * violated levels.
+ * Returns the findings for the isolation levels that the user named. If none were named, returns them for the strongest
+ * levels that hold and the weakest levels that are violated.
  */
 function isolationFindings({ levels, transactions }: ModelsFileAnalysis): {
   readonly holds: readonly string[];

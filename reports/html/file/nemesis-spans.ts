@@ -6,7 +6,7 @@ import { type HistoryEvent, type Value, overlappingCalls, printable } from 'knos
 import type { FaultSpan } from '../../operations/run-operations.ts';
 import { clip, formatValue } from '../../wording.ts';
 
-/** More spans than this would slow down every view of the page. */
+/** The maximum number of nemesis intervals. More would slow down every view of the page. */
 const maxSpans = 2000;
 
 /** Events that describe the history and are not actions of a nemesis. */
@@ -15,7 +15,9 @@ const markers: ReadonlySet<string> = new Set([overlappingCalls, 'no-real-time'])
 interface OpenSpan extends FaultSpan {
   to: number | null;
   readonly f: string;
-  /** The id of a fault in a history that harness wrote, where faults of one kind may overlap. */
+  /**
+   * The id of the fault. Only histories written by harness have ids, because faults of one kind may overlap in them.
+   */
   readonly id: Value | undefined;
 }
 

@@ -5,18 +5,24 @@
 import type { CheckedHistory, HistoryEvent } from 'knossos-ts';
 
 export interface TimeAxis {
-  /** The events with times on this axis, in nanoseconds. One position counts as a second. */
+  /**
+   * The events, with their times converted to this axis, in nanoseconds. On an axis of positions, consecutive positions
+   * are one second apart.
+   */
   readonly events: readonly HistoryEvent[];
   readonly isUntimed: boolean;
-  /** Whether the times are those of the file, which the checker's sentences quote. */
+  /**
+   * Whether the axis uses the file's timestamps unchanged. Only then does it match the times that the checker's
+   * explanations quote.
+   */
   readonly isAsWritten: boolean;
   /** A sentence that explains the axis. */
   readonly note: string;
 }
 
 /**
- * Timestamps whose span is below these limits, in total or per event, are taken to be counters or to have a coarser
- * unit than nanoseconds.
+ * The minimum time span of a history, in total and per event. If the span is smaller, the timestamps are assumed to be
+ * counters, or to have a coarser unit than nanoseconds.
  */
 const minSpan = { total: 1e7, perEvent: 100 } as const;
 

@@ -12,8 +12,8 @@ import type { TimeAxis } from './time-axis.ts';
 const maxViolations = 12;
 
 /**
- * `timed` has the operations by id, with times on the axis of the page. A counterexample is drawn only if the page has
- * all its operations.
+ * Renders the section. `timed` maps ids to operations whose times are on the page's axis. A counterexample is drawn
+ * only if the page includes all its operations.
  */
 export function violationsSection(
   violations: readonly Violation[],
@@ -58,12 +58,14 @@ const reasonsWithoutTimes: ReadonlyMap<string, string> = new Map([
 
 function onAxis(evidence: Evidence, timed: ReadonlyMap<number, Operation>, isAsWritten: boolean): Evidence {
   const operations = evidence.operations.map((operation) => {
-    // The steps of a drain have ids such as 7.1 and 7.2.
+    // The checker splits a queue's drain operation into steps with ids such as 7.1 and 7.2. Rounding down gives the id
+    // of the drain.
     const { invokedAt, completedAt } = timed.get(Math.floor(operation.id)) ?? operation;
     return { ...operation, invokedAt, completedAt };
   });
   if (isAsWritten || evidence.kind !== 'key') return { ...evidence, operations };
-  // The reasons of a write shortage quote no times, so they need no replacement.
+  // A write shortage (more changes to a value than writes of it) is explained without times, so its reasons need no
+  // replacement.
   if (evidence.counterexample.shortage !== undefined) return { ...evidence, operations };
   const reasons = evidence.reasons.map((one) => ({ ...one, why: reasonsWithoutTimes.get(one.rule) ?? one.why }));
   return { ...evidence, operations, reasons };

@@ -62,8 +62,8 @@ function evidenceToDraw({ evidence }: Incident, history: readonly HistoryEvent[]
 }
 
 /**
- * A fault's start is drawn only if it precedes the incident by at most this multiple of the incident's duration, or by
- * at most one second.
+ * Limits how far the drawing extends back to include the start of a fault: this multiple of the incident's duration, or
+ * one second if that is longer.
  */
 const maxLeadFactor = 3;
 

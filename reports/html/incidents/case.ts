@@ -74,8 +74,8 @@ function failure(text: string, line: string | null): Markup {
 }
 
 /**
- * Lists the ordering constraints, numbered like the arrows. The reasons of a cycle do not name their operations, so the
- * names are added.
+ * Lists the ordering constraints, with the same numbers as their arrows. For a cycle, the checker's text does not name
+ * the operations, so their names are added.
  */
 function reasons(evidence: OperationEvidence & { readonly kind: 'key' | 'cycle' }): Content {
   const all = numberReasons(evidence.reasons);

@@ -54,8 +54,8 @@ function formatIncidentTime(incident: Incident): string {
 }
 
 /**
- * Returns the heading for the faults: `Needed` if the failure depends on all of them, and otherwise just `During` or
- * `After`.
+ * Returns the heading for an incident's faults: `Needed` if the failure depends on all of them, `During` if any was
+ * active at the time, and `After` otherwise.
  */
 function faultsTitle(incident: Incident, faults: readonly FaultReport[]): string {
   const noun = faults.length === 1 ? 'fault' : 'faults';
@@ -77,7 +77,10 @@ const onsets: { readonly [kind in Evidence['kind']]: string } = {
   progress: 'the stall started',
 };
 
-/** Returns the heading for the nodes. The node that returned an impossible result did not necessarily cause it. */
+/**
+ * Returns the heading for an incident's nodes. The wording allows for the fact that a node may return an impossible
+ * result without having caused it.
+ */
 function nodesTitle({ nodes, evidence, deposed }: Incident): string {
   if ('operations' in evidence && deposed === undefined) return 'Observed on';
   return nodes.length === 1 ? 'Node' : 'Nodes';
@@ -196,8 +199,8 @@ function formatFaultTime(fault: FaultReport, incident: Incident): string {
 
 /**
  * Describes the last change in the cluster before an incident: lost records, a new leader, or a restarted node. If
- * nothing changed and the incident has neither a cause nor a hint, falls back to an offending node's last relevant log
- * line.
+ * there was none, falls back to the last relevant log line of an offending node, unless the incident already has a
+ * cause or a hint.
  */
 export function describeLastChange(incident: Incident, roles: readonly RoleChange[]): string | null {
   const { window, nodes, log, deposed, likelyCause, onset = window.to } = incident;
@@ -208,11 +211,12 @@ export function describeLastChange(incident: Incident, roles: readonly RoleChang
   }
   const loss = log.findLast(({ node, text }) => nodes.includes(node) && reportsLostRecords(text));
   if (loss !== undefined) return formatLogLine(loss);
-  // The role `up` only means that the store did not respond to an inspection. It counts as a change only if the node
-  // was down before.
+  // The role `up` only means that the node is running but did not report a role when inspected. It counts as a change
+  // only if the node was down before.
   const isChange = ({ node, role }: RoleChange, index: number): boolean =>
     role !== 'up' || roles.slice(0, index).findLast((change) => change.node === node)?.role === '';
-  // After the onset, only a new leader counts. Other changes may stem from later faults.
+  // After `onset`, the earliest time at which the state may have been wrong, only a new leader counts. Other role
+  // changes may stem from later faults.
   const isInTime = ({ at, leads }: RoleChange): boolean => at >= window.from && at < time && (leads || at <= onset);
   const inWindow = roles.filter((one, index) => isInTime(one) && isChange(one, index));
   const change =

@@ -42,8 +42,8 @@ const list = (items: readonly string[]): Markup =>
     ${items.length > maxCounted && html`<p class="sub">and ${formatCount(items.length - maxCounted)} more</p>`}`;
 
 /**
- * Renders a write shortage: the register's changes to a value, next to the smaller number of operations that may have
- * written it.
+ * Renders a write shortage: the register changed to a value more often than operations could have written that value.
+ * Shows the changes next to those operations.
  */
 function writeCount({ operations, verified }: Counterexample, { value, changes, writers }: WriteShortage): Markup {
   const labels = new Map(
@@ -232,8 +232,8 @@ function* occurrences(
 }
 
 /**
- * Finds the operation that a value in a sentence refers to. Among the operations with that value, prefers an operation
- * of the most recently mentioned process, and then a write.
+ * Finds the operation that a value in a sentence refers to. If several operations have that value, prefers those of the
+ * process that the sentence mentioned last, and then writes.
  */
 function findOperation(
   before: string,

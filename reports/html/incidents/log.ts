@@ -11,7 +11,7 @@ import { type Content, type Markup, html } from '../markup.ts';
 import { faultClass } from '../marks.ts';
 import { reportsLostRecords } from './context.ts';
 
-/** The average number of characters per line that a log may add to the page. */
+/** The size budget of a log on the page, as an average number of characters per line. */
 const lineBudget = 400;
 
 interface Row {
@@ -90,8 +90,8 @@ function filterControls(log: readonly LogLine[]): Markup {
 }
 
 /**
- * Says which log text is omitted from the page, and therefore cannot be found by the filter. Links to the full log
- * files.
+ * Renders a note on the log text that the page omits, since the filter cannot find that text. The note links to the
+ * full log files.
  */
 function omissions(log: readonly ShownLine[], leftOut: number, { files, plan }: RunReport): Markup {
   const truncated = log.filter(({ isTruncated }) => isTruncated).length;

@@ -56,7 +56,10 @@ export const nodeLanes = (incident: Incident, run: RunReport, drawn: Interval): 
     items: roleItems(node, run, drawn),
   }));
 
-/** Whether a node takes part in this drawing. Other keys of the incident may have failed on other nodes. */
+/**
+ * Whether a node is involved in the operations of this drawing. An incident may also list nodes that failed only on its
+ * other keys.
+ */
 const isShown = ({ evidence }: Incident, node: string): boolean =>
   !('operations' in evidence) || evidence.operations.some((operation) => (operation.node ?? node) === node);
 
@@ -131,7 +134,7 @@ export type Replicas = Extract<Evidence, { kind: 'replicas' }>;
 
 const valueId = (value: Value): string => formatValue(value, 10_000);
 
-/** Returns the last write of each value that a node held, plus the lost write. */
+/** Returns the last write of each final value that a replica held, plus the lost write if there is one. */
 export function findWrites({ key, held, lost }: Replicas, history: readonly HistoryEvent[]): readonly Operation[] {
   const last = new Map<string, Operation>();
   const values = new Set(held.map(({ value }) => valueId(value)));
@@ -144,8 +147,8 @@ export function findWrites({ key, held, lost }: Replicas, history: readonly Hist
 }
 
 /**
- * Adds each node's final value to its lane. If the values differ, the offending nodes are marked. If the values agree,
- * all nodes are marked, or none if the drawing already marks a lost write.
+ * Adds each node's final value to its lane, and marks the wrong values. If the values differ, those of the offending
+ * nodes are marked. If they agree, all are marked, unless the drawing already marks a lost write.
  */
 export function addFinalValues(
   lanes: readonly Lane[],

@@ -9,8 +9,8 @@ import type { Arrow, Item, Lane } from './scene.ts';
 const maxOperations = 24;
 const maxWithOtherKeys = 8;
 /**
- * At most `maxFollowers` later impossible operations are drawn. They must start within `followerFraction` of the
- * counterexample's duration after it ends.
+ * Limits the impossible operations that are drawn after the counterexample. At most `maxFollowers` are drawn, and each
+ * must start soon after the counterexample ends: within `followerFraction` of its duration.
  */
 const maxFollowers = 4;
 const followerFraction = 0.5;
@@ -39,8 +39,8 @@ export function drawnOperations(evidence: DrawnEvidence): readonly Operation[] {
 }
 
 /**
- * Drops unrelated keys from a long counterexample. A counterexample may order two operations through other keys, but
- * the operations on those keys have no arrows and would clutter the drawing.
+ * Drops the operations on unrelated keys from a long counterexample. They may be needed to order two other operations,
+ * but they have no arrows and would clutter the drawing.
  */
 function dropUnrelatedKeys({ operations, impossible, reasons }: DrawnEvidence): readonly Operation[] {
   if (operations.length <= maxWithOtherKeys || reasons.length === 0) return operations;
@@ -147,7 +147,10 @@ const dependencies: ReadonlyMap<string, string> = new Map(
   }).flatMap(([name, rules]) => rules.map((rule) => [rule, name] as const)),
 );
 
-/** Names the edges among `reasons` that connect the same two operations as `edge`: `rw`, or `wr, process`. */
+/**
+ * Returns the dependency names of all `reasons` that connect the same two operations as `edge`, such as `rw` or `wr,
+ * process`.
+ */
 export function nameDependency(edge: Reason, reasons: readonly Reason[]): string {
   const parallel = reasons.filter(({ before, after }) => before === edge.before && after === edge.after);
   return [...new Set(parallel.flatMap(({ rule }) => dependencies.get(rule) ?? []))].join(', ');
@@ -169,7 +172,7 @@ export function numberReasons(reasons: readonly Reason[]): readonly NumberedReas
     const pair = `${reason.before} ${reason.after}`;
     const known = pairs.get(pair);
     const why = clip(reason.why, 400);
-    // Prefer any rule other than reads-from, which says the least about why a read is illegal.
+    // Prefer any other rule to reads-from, because reads-from explains least why a read is illegal.
     const rule = known === undefined || known.rule === 'reads-from' ? reason.rule : known.rule;
     pairs.set(pair, { ...reason, rule, why: known === undefined ? why : `${known.why} ${why}` });
   }

@@ -10,7 +10,7 @@ export interface Scene {
   readonly arrows: readonly Arrow[];
   /** Intervals with nothing to draw, where the time axis has a break. */
   readonly quiet: readonly Span[];
-  /** Set if the times are only positions in the order of events, which the axis does not label. */
+  /** Set if the times are only positions in the order of events. The axis then has no labels. */
   readonly isUntimed?: true;
 }
 
@@ -51,7 +51,7 @@ export interface Item extends Span {
 export interface FaultBand extends Span {
   readonly colour: string;
   readonly label: string;
-  /** Whether the fault starts within the drawing. `ends` is the same for its end. */
+  /** Whether the fault starts within the drawing. Likewise, `ends` is whether it ends within the drawing. */
   readonly starts: boolean;
   readonly ends: boolean;
   /** The lane names of the affected nodes. */

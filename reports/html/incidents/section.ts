@@ -87,7 +87,10 @@ function body(incident: Incident, run: RunReport, history: readonly HistoryEvent
 
 const valueId = (value: Value): string => formatValue(value, 10_000);
 
-/** Returns a copy of the incident for each other key that has a counterexample, with the log of that key. */
+/**
+ * Returns one copy of the incident for each of its additional keys that has a counterexample. Each copy has the node
+ * log for its key.
+ */
 function otherKeys(incident: Incident, { models }: RunReport): readonly Incident[] {
   const { evidence, keys } = incident;
   if (evidence.kind !== 'key') return [];

@@ -14,22 +14,22 @@ import { findRepeatedSegments, findRepeats } from './repeats.ts';
 import { withContext } from './story-context.ts';
 import { Timeline, clientOf, findSentences } from './timeline.ts';
 
-/** Further clients share one lane. */
+/** The maximum number of clients with their own lane. The other clients share one lane. */
 const maxClientLanes = 4;
 /**
- * The diagram of a shrunk run initially shows all messages except repeats, if there are at most this many. For stores
- * and other runs, it initially shows only the story.
+ * The diagram of a shrunk run opens with all messages except repeats, provided that there are at most this many. The
+ * diagram of a store, or of any other run, opens with only the messages of the story.
  */
 const maxInitialMessages = 80;
 /**
- * When a node sends or receives a message of the story, the node's log lines at that instant join the story, if there
- * are at most this many.
+ * The log lines that a node writes while sending or receiving a story message are shown with the story, unless there
+ * are more than this many.
  */
 const maxLinesPerStep = 3;
 
 /**
- * A segment that contains the failure's key joins the story if it is sent within this many nanoseconds after an
- * operation of the story starts.
+ * A TCP segment that contains the failure's key is shown with the story if it is sent within this many nanoseconds
+ * after one of the story's operations starts.
  */
 const maxKeyDelay = 5e7;
 
@@ -101,7 +101,10 @@ export function buildDiagram(run: RunReport, trace: MessageTrace, history: reado
   };
 }
 
-/** Marks a message as a call of a store's client or as its result. A result may come at the instant of the call. */
+/**
+ * Classifies a message as a call to a store's client library or as the result of such a call. A result at the same
+ * instant as its call is ordered last.
+ */
 function asCall(
   { from, sentAt }: TracedMessage,
   nodes: readonly string[],
@@ -132,7 +135,7 @@ function rateMessages(
       (operation !== undefined && inStory.includes(operation) && !repeats.has(message.id))
     );
   });
-  // A store's segments cannot be paired as requests and replies, so no context is added.
+  // A store's TCP segments cannot be paired as requests and replies, so no related messages are added for a store.
   const shown = isStore === true ? new Set(chosen.map(({ id }) => id)) : withContext(chosen, messages);
   return ({ id, fate }) => {
     if (shown.has(id)) return details.story;
@@ -147,7 +150,10 @@ function offendingOperation(incident: Incident | undefined): number | undefined 
   return evidence !== undefined && 'impossible' in evidence ? evidence.impossible : undefined;
 }
 
-/** Maps the id of each message from or to a client to the operation that the client had in progress. */
+/**
+ * For each message that a client sent or received, maps the message id to the operation that the client had in
+ * progress.
+ */
 function matchOperations(
   messages: readonly TracedMessage[],
   operations: readonly Operation[],
@@ -181,7 +187,8 @@ function chooseLanes(
   const own = (all.length <= maxClientLanes ? all : named.slice(0, maxClientLanes)).toSorted(
     (one, other) => one.length - other.length || (one < other ? -1 : 1),
   );
-  // The first lane is for all other actors. Like any client lane, it is drawn only if it has something to show.
+  // The first lane is shared by all clients without a lane of their own. Like any client lane, it is drawn only if it
+  // has something to show.
   const actors = ['others', ...own, ...plan.nodes];
   const offenders = incident === undefined || incident.nodes.length === plan.nodes.length ? [] : incident.nodes;
   const offsets = incident?.clockOffsets ?? shrunk?.neededDisturbances.filter((one) => one.kind === 'clock-offset');

@@ -27,7 +27,7 @@ export interface DiagramLane {
   readonly isNode: boolean;
   readonly isOffending: boolean;
   readonly isByzantine?: true;
-  /** The node's clock offset, such as `+40.0 ms`, if the failure or the system depends on it. Otherwise empty. */
+  /** The node's clock offset, such as `+40.0 ms`. Empty unless the failure or the system depends on clock offsets. */
   readonly clock: string;
 }
 

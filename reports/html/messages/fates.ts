@@ -1,4 +1,7 @@
-/** The name and the arrowhead of each fate of a message, shared by the diagram and its legend. */
+/**
+ * The label and the arrowhead for each fate of a message, such as delivered or lost. The diagram and its legend share
+ * them.
+ */
 import type { MessageFate } from '../../../src/report/message-trace.ts';
 
 const head = 'M0 0l-7 3v-6z';

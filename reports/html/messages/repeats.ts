@@ -3,13 +3,16 @@ import type { Interval } from '../../../src/report/incident.ts';
 import { type TracedMessage, segmentShape } from '../../../src/report/message-trace.ts';
 import { parseBody } from './message-text.ts';
 
-/** Numeric fields that only pair a request with its reply, and therefore differ between two heartbeats. */
+/**
+ * Numeric fields that are ignored when messages are compared. They only pair a request with its reply, so they differ
+ * even between identical heartbeats.
+ */
 const counters: ReadonlySet<string> = new Set(['round', 'number', 'msg_id', 'in_reply_to']);
 
 /**
- * Returns the ids of repeats: messages with the same content and fate as the previous message of the same type on the
- * same link. The first such message during each of the `operations` is exempt, because it may serve that operation, as
- * when a heartbeat confirms leadership for a read.
+ * Returns the ids of repeats. A message is a repeat if it has the same content and fate as the previous message of its
+ * type on its link. The first such message during each of the `operations` does not count, because it may serve that
+ * operation. For example, a heartbeat may confirm leadership for a read.
  */
 export function findRepeats(messages: readonly TracedMessage[], operations: readonly Interval[]): ReadonlySet<number> {
   const previous = new Map<string, { readonly content: string; readonly sentAt: number }>();
@@ -32,9 +35,9 @@ export function findRepeats(messages: readonly TracedMessage[], operations: read
 const repeatWindow = 2e9;
 
 /**
- * Returns the ids of repeats: segments that match a recent segment on the same link in type, port, fate and content.
- * Exempt are the first segments after a partition, segments that contain the failure's key, and a `connect` whose
- * response is not a repeat.
+ * Returns the ids of repeated TCP segments. A segment is a repeat if it matches a recent segment on the same link in
+ * type, port, fate and content. These never count as repeats: the first segments after a partition, segments that
+ * contain the failure's key, and a `connect` whose response is not a repeat.
  */
 export function findRepeatedSegments(messages: readonly TracedMessage[]): ReadonlySet<number> {
   const links = new Map<string, { readonly isCut: boolean; readonly sentAt: Map<string, number> }>();

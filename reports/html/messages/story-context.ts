@@ -1,8 +1,8 @@
-/** Finds the messages that are needed to understand the messages of the story. */
+/** Finds the related messages without which the story's messages would be hard to follow. */
 import { groupBy } from '../../../src/core/group-by.ts';
 import type { TracedMessage } from '../../../src/report/message-trace.ts';
 
-/** A message sent within this many nanoseconds after its sender received a message is probably a reply. */
+/** If a node sends a message within this many nanoseconds after receiving one, the sent message is probably a reply. */
 const maxReplyDelay = 10e6;
 
 /**

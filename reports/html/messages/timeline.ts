@@ -16,7 +16,7 @@ import { faultClass, functionClass } from '../marks.ts';
 import { type Detail, type DiagramEvent, type DiagramItem, type Period, details, logTime } from './diagram.ts';
 
 const maxTextLength = 400;
-/** A sentence may shorten a log line that it quotes, but keeps at least this many characters. */
+/** A story sentence may truncate a log line that it quotes, but keeps at least this many characters of the line. */
 const minQuoteLength = 60;
 
 const plain = (text: string): string => clip(printable(clip(text, maxTextLength)), 2 * maxTextLength);
@@ -107,11 +107,11 @@ export class Timeline {
     const held = changes.filter(({ at }, index) => this.#overlaps(at, changes[index + 1]?.at ?? Infinity));
     const starts = held.map((change, index) => {
       const whole = formatRole(change);
-      // A short label covers fewer arrows, so only a leader's label has both the role and the term.
+      // Keep labels short, so that they hide fewer arrows. Only a leader's label shows both the role and the term.
       const [role = '', term = role] = whole.split(', ');
       const label = change.leads ? whole : held[index - 1]?.role === change.role ? term : role;
       const text = `${plain(change.node)} ${this.#trace.isStore === true ? describePolledRole(change) : `is ${whole}`}`;
-      // Place a server's `up` event before the log lines of its start.
+      // Place a server's `up` event before the log lines that the server writes at startup.
       const isStart = this.#trace.isStore === true && change.role === 'up' && held[index - 1]?.at !== change.at;
       const position = isStart ? ({ position: 'first' } as const) : {};
       return this.#addAt(change.node, {
@@ -155,7 +155,10 @@ export class Timeline {
     this.#addAt(node, { kind: 'role', position: 'first', at, label: 'false suspicion', text, color: 'bad' });
   }
 
-  /** Marks a failure that is not an operation: crashes, the final values of diverged replicas, or a stall. */
+  /**
+   * Adds events for a failure that has no offending operation: crashes, the final values of diverged replicas, or a
+   * stall.
+   */
   addFailure({ evidence, nodes, window, onset = window.to }: Incident, findings: readonly FindingReport[]): void {
     const failure = { kind: 'failure', color: 'bad' } as const;
     if (evidence.kind === 'crash') {
@@ -191,7 +194,10 @@ export class Timeline {
     return during !== undefined && logTime(during.from) <= logTime(at) && logTime(at) <= logTime(during.to);
   }
 
-  /** Adds an event that every level of detail shows, and links it to the sentences about its node at that time. */
+  /**
+   * Adds an event that is visible at every level of detail. Links it to the story sentences that mention its node at
+   * that time.
+   */
   #addAt(
     node: string | null,
     event: Omit<DiagramEvent, 'lane' | 'detail' | 'sentences'>,

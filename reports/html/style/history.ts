@@ -57,7 +57,10 @@ export const historyStyle: string = css`
     font-size: 12.5px;
     color: var(--ink-2);
   }
-  /* A fixed height keeps the list in place while the pointer moves. */
+  /*
+   * This note describes the item under the pointer. A fixed height keeps the list below from jumping when the text
+   * changes.
+   */
   .timeline-notes [data-pointed] {
     height: 3em;
     overflow-y: auto;

@@ -14,7 +14,10 @@ interface Annotation {
   readonly text: string;
 }
 
-/** Returns the workflow commands that annotate gaps and runs that did not pass. Runs keep their order. */
+/**
+ * Returns the workflow commands that create annotations for missing results and for runs that did not pass. The runs
+ * stay in their original order.
+ */
 export function buildAnnotations(record: Pick<CommandRecord, 'rows' | 'gaps' | 'matrix'>): readonly string[] {
   const withExitCode = (code: RunSummary['exitCode']): readonly Annotation[] =>
     record.rows
@@ -29,7 +32,7 @@ export function buildAnnotations(record: Pick<CommandRecord, 'rows' | 'gaps' | '
   }));
   return [
     ...formatAnnotations('error', 'failure', withExitCode(1)),
-    // Gaps come first, so that they are not cut off.
+    // Missing results come first, so that GitHub's limit on annotations does not cut them off.
     ...formatAnnotations('warning', 'run without a verdict', [...gaps, ...withExitCode(2)]),
   ];
 }

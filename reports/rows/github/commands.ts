@@ -5,8 +5,8 @@
  */
 
 /**
- * Neutralizes both syntaxes, so that output from a store cannot issue commands. Uses JSON escapes, so JSON output keeps
- * its meaning.
+ * Escapes both command syntaxes, so that output from a store cannot issue workflow commands. Uses JSON escapes, so that
+ * JSON output keeps its meaning.
  */
 export const withoutCommands = (text: string): string =>
   text.replace(/^(\s*):(?=:)/gm, String.raw`$1\u003a`).replaceAll('##[', String.raw`#\u0023[`);

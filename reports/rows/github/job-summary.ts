@@ -38,7 +38,10 @@ export function jobSummary(record: CommandRecord, changes: Changes, options: Sum
   return shortSummary(head, problems, options.maxBytes);
 }
 
-/** Lists the skipped runs. Their reasons are in the log, so they are repeated here only if nothing ran at all. */
+/**
+ * Lists the skipped runs. The reasons for skipping are already in the log, so they are included only if nothing ran at
+ * all.
+ */
 const skippedLines = ({ rows, skipped }: CommandRecord): readonly string[] =>
   rows.length === 0
     ? skipped.map(({ title, reason }) => `- ${escapeMarkdown(title)} was skipped: ${escapeMarkdown(reason)}\n`)
@@ -165,8 +168,8 @@ function formatTable({ rows }: Pick<CommandRecord, 'rows'>): string {
 }
 
 /**
- * Returns the title without the nemesis and the planted bug. The nemesis has its own column, and the bug applies to
- * only some cells.
+ * Returns the title without the nemesis and the planted bug. The table shows the nemesis as a column, and the bug
+ * applies to only some cells of a row.
  */
 const rowLabel = ({ title, nemesis, bug }: RunSummary): string =>
   title

@@ -29,8 +29,8 @@ export const githubReporter: RowReporterKind = {
 };
 
 /**
- * Prints a collapsible group. The details are untrusted, so workflow commands are disabled until a random token is
- * printed.
+ * Prints a collapsible log group. The details are untrusted, so workflow commands are disabled while they are printed.
+ * A random token enables commands again.
  */
 function printGroup(title: string, details: string, { print, command }: LogTarget): void {
   const token = randomUUID();
@@ -45,7 +45,8 @@ function printGroup(title: string, details: string, { print, command }: LogTarge
 const maxSummaryBytes = 2 ** 20;
 
 /**
- * Appends the command's summary. A passing command keeps half of the size limit free for failures in later commands.
+ * Appends the command's summary. A command that passed leaves half of the size limit unused, so that later commands in
+ * the step can still report failures.
  */
 function addSummary(record: CommandRecord, changes: Changes, variables: LogTarget['variables']): void {
   const path = variables['GITHUB_STEP_SUMMARY'] ?? '';

@@ -2,8 +2,8 @@ import type { PageElement, PageWindow } from '../../html/client/dom.ts';
 import type { Running, RunningTest } from '../running-test.ts';
 
 /**
- * The window of a page served by `harness serve`. It is the only page whose Content Security Policy allows requests,
- * and only to its own server.
+ * The window of the index page when `harness serve` serves it. No other page may send requests. This page's Content
+ * Security Policy allows them, but only to its own server.
  */
 export interface ServedWindow extends PageWindow {
   fetch(address: string): Promise<{ json(): Promise<unknown> }>;

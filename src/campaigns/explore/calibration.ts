@@ -19,7 +19,7 @@ import { rounded } from './draw-options.ts';
 import { defaultTimeout } from './draw-program.ts';
 
 export interface Calibration {
-  /** In milliseconds. */
+  /** The estimated longest timeout, in milliseconds. */
   readonly timeout: number;
   /** What was measured. `none` means that the timeout is a default. */
   readonly evidence: 'elections' | 'timers' | 'none';
@@ -27,7 +27,7 @@ export interface Calibration {
   readonly findings: readonly string[];
 }
 
-/** In milliseconds. */
+/** The bounds of the estimated timeout, in milliseconds. */
 const timeouts = { min: 100, max: 10_000 };
 /** How long to wait for the first leader, and then for a reaction to each isolation. */
 const [maxStartTime, maxIsolationTime] = [seconds(4), milliseconds(timeouts.max)];
@@ -37,7 +37,7 @@ const maxFailoverTime = seconds(20);
 
 /**
  * Returns the request for the calibration run. Its seed is fixed, so that all shards of a campaign get the same result.
- * A store may work only with the given number of nodes.
+ * A store keeps the requested node count, because it may not work with any other.
  */
 export const calibrationRequest = (
   { system, source, workload, set, nodeCount }: PlanRequest,
@@ -54,8 +54,8 @@ export const calibrationRequest = (
 });
 
 /**
- * `test` is the expanded `calibrationRequest`, and `environment` is the simulation. Rejects with a UsageError if the
- * system does not start, and with an UnsupportedError if the simulation cannot run it.
+ * Runs the calibration. `test` is the expanded `calibrationRequest`, and `environment` is the simulation. Rejects with
+ * a UsageError if the system does not start, and with an UnsupportedError if the simulation cannot run it.
  */
 export async function calibrate(
   { test, completed }: Required<Pick<RunSettings, 'test' | 'completed'>>,
@@ -88,8 +88,8 @@ export async function calibrate(
   const [failure] = cluster?.failures?.() ?? [];
   if (failure !== undefined) throw new UnsupportedError(failure);
   const elections = deployed[0]?.elections.durations ?? [];
-  // The first election often starts without a timeout, so it counts only if there was no other. For a store it never
-  // counts, because it is part of the startup.
+  // The first election often starts without waiting for a timeout, so use its duration only if there was no other
+  // election. Never use it for a store, whose first election is part of its startup.
   const time =
     median(elections.slice(1)) ?? (isStore ? null : (elections[0] ?? findTimerPeriod(messages, test.plan.nodes)));
   if (time === null) return { timeout: defaultTimeout, evidence: 'none', findings };
@@ -105,7 +105,7 @@ function maxWait({ system, plan }: Test): Duration {
 
 /** Isolates each new leader, or the first node if there is none, and measures the time until the next election. */
 class ElectionTimer {
-  /** In nanoseconds. */
+  /** The measured duration of each election, in nanoseconds. */
   readonly durations: number[] = [];
   readonly #cluster: Cluster;
   readonly #maxWait: Duration;
@@ -120,7 +120,7 @@ class ElectionTimer {
   constructor(cluster: Cluster, test: Test, finish: () => void) {
     this.#cluster = cluster;
     this.#maxWait = maxWait(test);
-    // Start timing now for a store, because its startup may have taken a long time.
+    // A store may have taken a long time to start, so measure from now instead of from time 0.
     this.#since = test.system.kind === 'service' ? cluster.world.now() : 0;
     this.#finish = finish;
   }
@@ -141,10 +141,12 @@ class ElectionTimer {
   #onLeader(node: NodeId, term: number | undefined): void {
     if (this.#isFinished || node === this.#isolated || (term !== undefined && term <= this.#highestTerm)) return;
     const now = this.#cluster.world.now();
-    // A late first election is timed from the start of the cluster, although a node was isolated in the meantime.
+    // Always time the first election from the start of the cluster, even if it was so late that a node has already been
+    // isolated.
     this.durations.push(this.durations.length === 0 ? now : now - this.#since);
     this.#highestTerm = term ?? this.#highestTerm;
-    // Without terms, stop after one failover: a deposed leader that has not noticed yet would count as newly elected.
+    // If the system reports no terms, stop after one failover. A deposed leader that still considers itself the leader
+    // would otherwise count as newly elected.
     if (this.durations.length > (term === undefined ? 1 : isolations)) return this.#end();
     this.#isolate(node);
   }
@@ -163,12 +165,16 @@ class ElectionTimer {
   }
 }
 
-/** A message that a node sends within this time after receiving one counts as a reaction to it. */
+/**
+ * If a node sends a message within this time after receiving one, the sent message counts as a reaction and not as
+ * timer-driven.
+ */
 const reactionTime = milliseconds(2);
 
 /**
- * Returns the median period of the messages that nodes send without a preceding input, in nanoseconds, or null if there
- * are none. A message is compared with the last one on its link that has the same content, or else the same type.
+ * Returns the median period of timer-driven messages in nanoseconds, or null if there are none. A message is
+ * timer-driven if its sender has not just received one. Its period is the time since the last message on its link with
+ * the same content or, failing that, the same type.
  */
 export function findTimerPeriod(messages: readonly ObservedMessage[], nodes: readonly string[]): number | null {
   const events = messages

@@ -1,7 +1,8 @@
 /**
  * Checks that a seed always produces the same trace, so that failures are reproducible. The seed runs in two threads
- * with different prior state, and the trace hashes are compared. If they differ, both threads rerun it and record every
- * step. The first differing step is at, or shortly after, the point where real time or real randomness leaked in.
+ * with different prior state, and the trace hashes are compared. If the hashes differ, both threads rerun the seed and
+ * record every step. The first differing step is at, or shortly after, the point where real time or real randomness
+ * leaked in.
  */
 import { HarnessError } from '../../core/errors.ts';
 import { areRunaways, isFailing, type SeedResult } from '../seed-result.ts';
@@ -29,7 +30,10 @@ export interface DeterminismCheck {
   readonly needsHash?: (seed: number) => boolean;
   /** Whether a seed that has failed without a trace hash is run again to get one. */
   readonly hashesFailures?: boolean;
-  /** Returns an explanation if the system is not to blame for different traces. See `describeUnrepeatable`. */
+  /**
+   * Returns the limitation of the harness that explains why a seed's traces differ, or null if the system is to blame.
+   * See `describeUnrepeatable`.
+   */
   readonly describeLimit?: (seed: number) => string | null;
 }
 
@@ -42,7 +46,8 @@ export const runTwice =
   async (seed) => {
     const one = await first.run(seed);
     if (!check.runsTwice(one)) return one;
-    // A failure stands even if it cannot be confirmed, for example after an interruption.
+    // Remember a failure, so that it is reported even if the second run does not finish, for example after an
+    // interruption.
     let failed = isFailing(one) ? one : null;
     try {
       const other = await second.run(seed);
@@ -76,8 +81,8 @@ function reportDivergence(one: SeedResult, other: SeedResult, difference: string
 }
 
 /**
- * Reports different traces that a limitation of the harness explains. The seed fails if either run failed, and is
- * otherwise undecided.
+ * Builds the result of a seed whose traces differ because of a limitation of the harness. The seed fails if either run
+ * failed, and is otherwise undecided.
  */
 function reportLimit(one: SeedResult, other: SeedResult, limit: string, difference: string): SeedResult {
   const failed = [one, other].find(isFailing);

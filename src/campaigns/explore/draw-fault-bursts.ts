@@ -21,15 +21,24 @@ import {
   userSettings,
 } from './draw-options.ts';
 
-/** The probability of fault bursts for a seed without quorum churn. The remaining seeds get long faults. */
+/**
+ * The probability that a seed gets fault bursts, given that it does not get quorum churn. The remaining seeds get long
+ * faults.
+ */
 const burstProbability = 2 / 3;
 
 const nodeCounts = [2, 3, 3, 3, 3, 4, 5, 5, 5];
 
-/** Scaling keeps the longest timeout well above the time of a disk sync, which is not scaled. */
+/**
+ * The longest timeout is never scaled below this. It must stay well above the duration of a disk sync, which is not
+ * scaled.
+ */
 const minScaledTimeoutMs = 50;
 
-/** In seconds. With a shorter pace, a run would fall below the minimum of `--time-limit`. */
+/**
+ * The minimum time unit of fault bursts, in seconds. With a smaller unit, a run would be shorter than `--time-limit`
+ * allows.
+ */
 const minBurstPace = 0.015;
 
 /** Returns null if this seed does not draw fault bursts. */
@@ -46,14 +55,14 @@ export function drawFaultBursts(base: PlanRequest, widest: Test, seed: number): 
     spread: needsAccurateTimeouts(widest) ? 1.2 : 2,
   };
   const times = scale === 1 ? {} : drawTimes(widest, given.system, scaling, random.fork('times'));
-  /** In seconds. */
+  /** The system's longest timeout after scaling, in seconds. */
   const pace = longestTimeout(widest.system.options, { ...widest.plan.systemOptions, ...times }) / 1000;
-  // Some systems need several consecutive timeouts to replace a node.
+  // Sometimes use a multiple of the timeout, because some systems need several consecutive timeouts to replace a node.
   const burstPace = base.faultBursts ?? Math.max(minBurstPace, pace * random.fork('stretch').pick([1, 1, 1, 2, 3]));
   const own = random.fork('requests');
   const nemeses = drawBurstNemeses(widest, nodeCount, random.fork('nemeses'));
-  // Kills that follow broadcasts need many attempts but only one operation each, so these runs are longer and have a
-  // lower rate.
+  // If broadcasts trigger the kills, a bug needs many kills but only one operation per kill. Such runs are therefore
+  // longer and have a lower request rate.
   const dilution = canFollowBroadcasts(widest) ? 4 : 1;
   const attemptTimeout = base.attemptTimeout ?? rounded(scale * 2 ** (own.unit() - 0.5));
   return {
@@ -87,7 +96,7 @@ function drawScale({ system }: Test, random: Random): number {
   return random.chance(0.4) ? Math.max(drawn, minScale) : 1;
 }
 
-/** Returns the nemeses that have a variant for this number of nodes. */
+/** Returns the selected nemeses that have at least one variant that works with this number of nodes. */
 const selectionsFor = ({ selections }: Test, nodeCount: number): Test['selections'] =>
   selections.filter(({ variants }) => variants.some(({ minimumNodes }) => minimumNodes <= nodeCount));
 
@@ -111,8 +120,8 @@ export function drawBurstNemeses(
 }
 
 /**
- * Draws one to ten concurrent keys. Keys are often retired early, because corruption stays visible once writes stop.
- * The other workload options are drawn as usual.
+ * Draws one to ten concurrent keys. Keys often get only a few operations, because a corrupted value stays visible once
+ * writes to its key stop. The other workload options are drawn as usual.
  */
 function drawKeys(set: Test['plan']['workloadOptions'], widest: Test, random: Random): readonly string[] {
   const drawn = new Map([
@@ -130,8 +139,8 @@ function drawNetworkProfile(
 ): string | undefined {
   const times = (from: number, to: number): number =>
     Math.min(maxDelay, rounded(1000 * pace * logUniform(from, to, random)));
-  // A slow network prolongs the intermediate states between messages, so that faults can hit them. Replies still arrive
-  // within all timeouts.
+  // A slow network keeps nodes in intermediate protocol states for longer, so that faults are more likely to hit those
+  // states. Replies still arrive within all timeouts.
   const delay = rounded(2 * scale * 20 ** random.unit());
   const words = scale < 1 || random.chance(0.75) ? [`delay=${rounded(delay / 20)}-${delay}`] : [];
   if (scale < 1) words.push(`slow-max=${rounded(40 * scale)}`);

@@ -24,7 +24,10 @@ import {
 } from './draw-quorum-churn.ts';
 import { type Turn, turnOf } from './focused-turns.ts';
 
-/** The other seeds get fault bursts or long faults, which cost two to three times as much. */
+/**
+ * The probability that a seed gets quorum churn. The other seeds get fault bursts or long faults, which cost two to
+ * three times as much.
+ */
 const churnProbability = 0.94;
 
 /** Returns null if this seed does not draw quorum churn, or if the request does not allow it. */
@@ -53,8 +56,8 @@ export function drawFocusedChurn(base: PlanRequest, widest: Test, seed: number):
 }
 
 /**
- * Draws quorum churn under which the system claims to recover, if possible, because stalls are bugs too. Falls back to
- * the mildest timing of `mixed` if the claim holds only with that timing.
+ * Draws quorum churn, and prefers timing under which the system claims to recover, so that stalls are detected too. If
+ * that claim does not hold with `tuning` but holds with the mildest timing of the `mixed` search, uses the latter.
  */
 function drawRecovering(base: PlanRequest, widest: Test, seed: number, tuning: ChurnTuning): PlanRequest | null {
   const recovers = (drawn: PlanRequest): boolean => recoveryGuarantee(withTimes(widest, drawn)).kind === 'guaranteed';
@@ -65,7 +68,10 @@ function drawRecovering(base: PlanRequest, widest: Test, seed: number, tuning: C
   return fallback !== null && recovers(fallback) ? fallback : tuned;
 }
 
-/** Applies the parts of a request that determine the time bounds of the system's claims. */
+/**
+ * Returns the test with the drawn node count, system options and network profile. These determine the time bounds of
+ * the system's claims.
+ */
 function withTimes(widest: Test, drawn: PlanRequest): Test {
   const { plan } = widest;
   const nodes = nodeNames(drawn.nodeCount ?? plan.nodes.length);
@@ -89,21 +95,24 @@ function drawTuning(turn: Turn, widest: Test, random: Random): ChurnTuning {
   };
 }
 
-/** Draws several keys for transactions, which interfere across keys and shards. `mixed` mostly draws a single key. */
+/**
+ * Draws several keys for transaction workloads, because transactions interfere across keys and shards. The `mixed`
+ * search mostly draws a single key.
+ */
 function drawKeys({ keys }: Turn, widest: Test, random: Random): ChurnTuning['workload'] {
   if (widest.workload.functions(widest.plan.workloadOptions).includes('txn'))
     return { keys: random.pick([2, 3, 5, 8]) };
   return keys === undefined || onlyConverges(widest) ? {} : { keys: random.pick(keys), 'operations-per-key': 150 };
 }
 
-/** Adds clock faults. They are long faults, so each spans several transitions. */
+/** Sometimes adds the clock nemesis. Its faults are long, so each spans several quorum changes. */
 function drawClockFaults(turn: Turn, widest: Test, drawn: PlanRequest, random: Random): Partial<PlanRequest> {
   const { nemesis, faultBursts: pace = 0, nemesisInterval } = drawn;
   const hasClock = widest.selections.some((one) => one.nemesis.name === 'clock' && one.variants.length > 0);
   if (!hasClock || onlyConverges(widest)) return {};
   if (!random.chance(turn.nemeses?.['clock'] ?? 0.15)) return {};
-  // The first clock fault starts after a third of the interval. It must not fall into the warmup, which includes an
-  // election.
+  // The first clock fault starts after a third of the nemesis interval. Make the interval long enough that this is
+  // after the warmup, which includes an election.
   const ideal = rounded((widest.system.leadership === 'leaderless' ? 4 : 12) * pace);
   const interval = nemesisInterval ?? ideal;
   const fitsRun = interval >= ideal / 2 && interval <= 4 * ideal;
@@ -111,8 +120,8 @@ function drawClockFaults(turn: Turn, widest: Test, drawn: PlanRequest, random: R
 }
 
 /**
- * Draws the numeric options again, so that each has a second chance to take one of its `explored` values. Timing
- * options are scaled instead.
+ * Draws the system's numeric options a second time, so that each is more likely to take one of its `explored` values.
+ * Timing options are excluded, because they are scaled instead.
  */
 function drawSizes(base: PlanRequest, widest: Test, random: Random): readonly string[] {
   const options = widest.system.options.filter(
@@ -122,7 +131,8 @@ function drawSizes(base: PlanRequest, widest: Test, random: Random): readonly st
 }
 
 /**
- * Draws either the shortest or the longest operation timeout that `mixed` uses, but leaves an operation enough time.
+ * Draws either the shortest or the longest operation timeout that the `mixed` search uses. The timeout always allows
+ * for the time that the system's claims say an operation needs.
  */
 function drawTimeouts(
   { longRetries = 0.25 }: Turn,
@@ -138,13 +148,16 @@ function drawTimeouts(
   return { operationTimeout: scaleOperationTimeout(pace, Math.max(attemptTimeout, ...needed), factor) };
 }
 
-/** Replicas are compared only at the end of a run. If that is the only check, many short runs beat a long one. */
+/**
+ * Often shortens the run if convergence is the only claim. Replicas are compared only at the end of a run, so many
+ * short runs find more than one long run.
+ */
 const drawLength = (widest: Test, random: Random): Partial<PlanRequest> =>
   onlyConverges(widest) && random.chance(0.6) ? { quorumChurn: 4 + random.below(12) } : {};
 
 /**
- * Draws late, duplicated or lost messages. These require the `packets` nemesis. If `all` omits that nemesis to avoid
- * false suspicions, late duplicates are still drawn, because they delay no heartbeat.
+ * Draws late, duplicated or lost messages, which require the `packets` nemesis. `--nemesis all` may omit that nemesis
+ * to avoid false suspicions. Late duplicates are drawn even then, because they delay no heartbeat.
  */
 function drawLateMessages(base: PlanRequest, widest: Test, drawn: PlanRequest, random: Random): Partial<PlanRequest> {
   const { nemesis = '', faultBursts: pace = 0, network } = drawn;
@@ -154,7 +167,7 @@ function drawLateMessages(base: PlanRequest, widest: Test, drawn: PlanRequest, r
   const kind = random.unit();
   if (!nemesis.split(',').includes('packets'))
     return base.nemesis === 'all' && needsAccurateTimeouts(widest) && kind < 0.5 ? duplicates : {};
-  // No system claims progress while messages are held back.
+  // Skip the liveness phase, because no system claims progress while messages are held back.
   if (kind < 0.2)
     return { network: `${network},hold=${random.pick([0.03, 0.1])},hold-max=${drawTime(0.3, 5)}`, liveness: false };
   if (kind < 0.4) return duplicates;

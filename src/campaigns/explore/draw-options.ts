@@ -12,8 +12,8 @@ import { listDrawnOptions } from './searches.ts';
 
 /**
  * Filters `counts` to the node counts that the options allow. Claims may depend on the count: R=1 and W=5 are
- * linearizable on five nodes but only eventually consistent on six. If the workload can check the claims for the
- * default count, counts for which it cannot are dropped too.
+ * linearizable on five nodes but only eventually consistent on six. Counts whose claims the workload cannot check are
+ * dropped too, unless it cannot check the claims for the default count either.
  */
 export function nodeCountsFor(widest: Test, counts: readonly number[]): readonly number[] {
   const defaultCount = defaultNodeCount(widest.system);
@@ -25,7 +25,7 @@ export function nodeCountsFor(widest: Test, counts: readonly number[]): readonly
   const isDecidable = (count: number): boolean =>
     areClaimsDecidable({ ...widest, plan: { ...widest.plan, nodes: nodeNames(count) } });
   if (isDecidable(closest)) return possible.filter(isDecidable);
-  // Use the largest cluster if the default one cannot tolerate this many Byzantine nodes.
+  // If the default cluster is too small to tolerate the requested number of Byzantine nodes, use the largest cluster.
   const largest = widest.plan.nodes.length;
   return widest.system.countByzantine !== undefined && isDecidable(largest) ? [largest] : possible;
 }
@@ -45,7 +45,7 @@ function accepts({ system, plan }: Test, nodeCount: number, options: Test['plan'
   }
 }
 
-/** Returns how many nodes the claims assume are never down, in a cluster of this size. */
+/** Returns the number of nodes that must never go down for the system's claims to apply, in a cluster of this size. */
 export function countSpared(test: Test, nodeCount: number = test.plan.nodes.length): number {
   const claims = claimsOf({ ...test, plan: { ...test.plan, nodes: nodeNames(nodeCount) } });
   return strictestAssumptions(claims).neverDown?.length ?? 0;
@@ -70,8 +70,8 @@ const isPinned = (set: Test['plan']['systemOptions'], { bug }: Pick<Test, 'bug'>
   Object.hasOwn(set, name) || Object.hasOwn(bug?.options ?? {}, name);
 
 /**
- * Draws system options, using only the values in `explored` because options determine what a system claims. Options
- * that a planted bug needs are not drawn, since other values may hide the bug.
+ * Draws system options. Only the values that an option lists in `explored` are drawn, because options determine what a
+ * system claims. Options that a planted bug needs are not drawn, since other values may hide the bug.
  */
 export const drawSystem = (
   set: Test['plan']['systemOptions'],
@@ -92,7 +92,10 @@ export interface Scaling {
   readonly spread: number;
 }
 
-/** Draws the system's timing options that are not pinned. Returns no options if the system rejects every attempt. */
+/**
+ * Draws the system's timing options, except those fixed by the user or a planted bug. Returns no options if the system
+ * rejects every drawn combination.
+ */
 export function drawTimes(
   widest: Test,
   set: Test['plan']['systemOptions'],

@@ -28,7 +28,7 @@ interface Style {
   readonly nemeses?: { readonly [Kind in 'churn' | 'bursts']: ReadonlyMap<string, number> };
   /** The probability that a run with long faults uses each nemesis. Default: the same as for protocols. */
   readonly longFaults?: number;
-  /** In seconds. */
+  /** The upper limit of the pace (the system's longest timeout), in seconds. */
   readonly maxPace: number;
   /** The longest delay of a late message, in seconds. */
   readonly maxLateness: number;
@@ -43,16 +43,16 @@ const consistent: Style = {
 };
 
 /**
- * The style for workloads without quorums, such as gossip. Some of their bugs need several hops. The nodes have a fixed
- * time to converge, which late messages and the backoff after a long fault must not use up. Quorum churn is off: it
- * sends new calls as soon as the last ones complete, which makes tens of thousands of operations if nodes answer
- * locally.
+ * The style for workloads without quorums, such as gossip. Clusters are larger, because some bugs need several hops.
+ * Delays and faults are short, because the nodes have a fixed time to converge, and late messages or a long backoff
+ * could use it up. Quorum churn is off, because it sends new calls as soon as the last ones complete. With nodes that
+ * answer locally, that would make tens of thousands of operations.
  */
 const quorumless: Style = { nodeCounts: [3, 3, 4, 5, 5], churn: 0, bursts: 0.5, maxPace: 2, maxLateness: 0.3 };
 
 /**
- * Many stores need three nodes. A run has time for only a few faults, so it uses few nemeses. Fault bursts favor power
- * loss, which tests both recovery and durability, whereas a kill tests only recovery.
+ * The style for stores. Many stores need at least three nodes. A run has time for only a few faults, so it uses few
+ * nemeses. Fault bursts favor power loss, which tests both recovery and durability, whereas a kill tests only recovery.
  */
 const store: Style = {
   nodeCounts: [3, 3, 3, 3, 3, 3, 3, 3, 3, 5],
@@ -76,7 +76,7 @@ const quorumlessGuarantees: ReadonlySet<string> = new Set(['eventual', 'uniquene
 /** The timeout that is assumed if the system's is unknown, in milliseconds. */
 export const defaultTimeout = 1000;
 
-/** In seconds. */
+/** The lower limit of the pace (the system's longest timeout), in seconds. */
 const minPace = 0.05;
 
 interface Drawing {
@@ -84,15 +84,15 @@ interface Drawing {
   readonly widest: Test;
   readonly style: Style;
   readonly nodeCount: number;
-  /** In seconds. */
+  /** The time unit of the run, in seconds. It is derived from the system's longest timeout. */
   readonly pace: number;
 }
 
 type Faults = Pick<PlanRequest, 'nemesis' | 'faultBursts' | 'quorumChurn' | 'nemesisInterval' | 'timeLimit'>;
 
 /**
- * Returns the request for one seed. See `drawSwarm`. `storeTimeout` is a store's timeout in milliseconds. A node
- * program has its timeout as an option instead.
+ * Returns the request for one seed. See `drawSwarm`. `storeTimeout` is a store's timeout in milliseconds. It is not
+ * used for a node program, whose timeout is one of its options.
  */
 export function drawProgramRun(
   base: PlanRequest,
@@ -195,7 +195,8 @@ function drawNetworkProfile({ widest, style, pace }: Drawing, random: Random): s
   const delay = rounded(1000 * Math.min(1, pace) * logUniform(0.001, 0.02, random));
   const normal = `delay=${rounded(delay / 10)}-${delay}`;
   if (!widest.selections.some(({ nemesis }) => nemesis.name === 'packets') || random.chance(0.15)) return normal;
-  // A late segment delays all later ones on its connection, so even a little loss slows a store down.
+  // Draw loss rarely for a store. A lost TCP segment delays all later segments on its connection, so even a little loss
+  // slows a store down.
   if (style === store)
     return random.chance(0.2) ? `${normal},loss=${rounded(logUniform(0.002, 0.02, random))}` : normal;
   const lateMax = rounded(1000 * Math.min(style.maxLateness, pace * logUniform(0.2, 1, random)));

@@ -26,23 +26,29 @@ const nemesisProbabilities = new Map([
 ]);
 const defaultProbability = 0.45;
 
-/** The parameters in which the searches differ. */
+/** The parameters of quorum churn that differ between the `mixed` and `focused` searches. */
 export interface ChurnTuning {
   /** The probability that a seed gets quorum churn. */
   readonly probability: number;
-  /** Replacements for `nemesisProbabilities`. */
+  /** Overrides entries of `nemesisProbabilities`. */
   readonly nemeses: { readonly [name: string]: number };
-  /** The ratios of the system's times are raised to this power. At 0.65, ten heartbeats per timeout become 4.5. */
+  /**
+   * Compresses the system's timing options: the ratio between any two is raised to this power. At 0.65, ten heartbeats
+   * per timeout become 4.5.
+   */
   readonly exponent: number;
   /** The candidates for `Scaling.spread`. */
   readonly spreads: readonly number[];
-  /** The lower bound of the longest normal frame delay, as a multiple of the pace. */
+  /**
+   * Each run draws a maximum for normal frame delays. This is the lowest maximum that can be drawn, as a multiple of
+   * the system's longest timeout.
+   */
   readonly minDelay: number;
   /** The probability that packet faults include the replay of old messages. */
   readonly replay: number;
-  /** The number of transitions multiplied by the node count. */
+  /** Sets the length of a run: the number of quorum changes is this value divided by the node count. */
   readonly length: number;
-  /** Replacements for the workload options of `drawChurnKeys`. */
+  /** Overrides the workload options that `drawChurnKeys` draws. */
   readonly workload: { readonly [name: string]: number };
 }
 
@@ -58,13 +64,14 @@ export const mixedTuning: ChurnTuning = {
 };
 
 /**
- * Three nodes find the most bugs for their cost. With four, a membership change also changes the size of a majority.
+ * The node counts to draw from. Three nodes find the most bugs for their cost. Runs with membership changes favor four,
+ * where a change also changes the size of a majority.
  */
 const nodeCounts = { fixed: [3, 3, 3, 5], changing: [3, 3, 4, 4, 4, 4, 5], byzantine: [4, 4, 4, 4, 5] };
 
 /**
- * The range of the system's longest timeout, in seconds. The maximum is lower with membership changes, because several
- * quorum changes must fit within their fixed deadline.
+ * The allowed range of the system's longest timeout, in seconds. The maximum is lower with membership changes, because
+ * a membership change has a fixed deadline, and several quorum changes must fit within it.
  */
 const paceLimits = { min: 0.05, maxWithMembership: 1, max: 60 };
 
@@ -108,7 +115,7 @@ export function drawQuorumChurn(
   const times = keepsTimes
     ? {}
     : drawTimes(widest, given.system, { nodeCount, ...drawScale(widest, tuning, random) }, random);
-  /** In seconds. */
+  /** The system's longest timeout in this run, in seconds. */
   const pace =
     base.faultBursts ?? longestTimeout(widest.system.options, { ...widest.plan.systemOptions, ...times }) / 1000;
   const quorumChurn = Math.ceil(tuning.length / nodeCount);
@@ -157,7 +164,7 @@ export function drawChurnNemeses(
   return on.some((one) => able.includes(one)) ? on : [random.pick(able), ...on];
 }
 
-/** Shrinks long times more than short ones. */
+/** Draws how the system's timing options are scaled down. Long times shrink more than short ones. */
 function drawScale({ system }: Test, { exponent, spreads }: ChurnTuning, random: Random): Omit<Scaling, 'nodeCount'> {
   const longest = longestTimeout(system.options, {});
   const pace = Math.min(longest, random.pick([80, 100, 150]));
@@ -169,8 +176,8 @@ export const scaleOperationTimeout = (pace: number, attemptTimeout: number, fact
   rounded(Math.min(3600, Math.max(0.15, 1.5 * pace, attemptTimeout) * factor));
 
 /**
- * Draws the client settings. Most clients stay idle, so that every node has a free client when one is needed. The rate
- * applies only before and after the churn.
+ * Draws the client settings. Most clients stay idle, so that every node has a free client when the nemesis needs to
+ * send it a request. The request rate applies only before and after the quorum churn.
  */
 function drawClients(
   base: PlanRequest,
@@ -178,8 +185,8 @@ function drawClients(
   random: Random,
 ): Pick<PlanRequest, 'rate' | 'concurrency' | 'attemptTimeout' | 'operationTimeout'> {
   const perNode = random.pick([3, 4]);
-  // Each request may cost the system a round trip and a sync. If all clients retry faster than that, it stays
-  // overloaded forever, which no claim covers.
+  // Each request may cost the system a round trip and a disk sync. If the clients together retry faster than the system
+  // can serve them, it stays overloaded forever, and no system claims progress under overload.
   const minAttemptTimeout = 1.5 * perNode * nodeCount * (delay * Math.min(1, pace) + longestSync);
   const drawn = rounded(Math.max(minAttemptTimeout, pace * logUniform(0.13, 5, random)));
   const attemptTimeout = base.attemptTimeout ?? Math.min(drawn, base.operationTimeout ?? Infinity);
@@ -195,9 +202,9 @@ function drawClients(
 export const onlyConverges = (test: Test): boolean => claimsOf(test).every(({ model }) => model === 'eventual');
 
 /**
- * Draws the workload's keys and operation mix. A write makes replicas equal again and so erases the evidence of a bug,
- * whereas a cas that fails on one replica leaves it diverged. Most runs therefore use few writes, and the others retire
- * their keys early.
+ * Draws the workload's keys and operation mix. A write makes diverged replicas equal again, which erases the evidence
+ * of a bug. A cas does not, because it fails on the diverged replica. Most runs therefore use few writes, and the other
+ * runs stop using each key early.
  */
 export function drawChurnKeys(test: Test, random: Random): ReadonlyMap<string, number> {
   // Divergence is only visible for the last write to each key, so use many keys if convergence is the only claim.
@@ -213,8 +220,8 @@ export function drawChurnKeys(test: Test, random: Random): ReadonlyMap<string, n
 }
 
 /**
- * Draws a network profile mild enough for the systems' liveness claims. Echoes, duplicates and late requests require
- * the `packets` nemesis.
+ * Draws a network profile that is mild enough for the systems' liveness claims to apply. Replayed messages, duplicates
+ * and late requests require the `packets` nemesis.
  */
 function drawNetworkProfile(
   nemeses: readonly string[],

@@ -11,8 +11,8 @@ export interface Exploration extends BatchReport {
   /** How often each kind of input reached a node in each role, as in `append > follower`. */
   readonly inputs: { readonly [pair: string]: number };
   /**
-   * Pairs of input and role that never occurred, although the input and the role each occurred in other pairs. Some of
-   * these pairs are impossible. Inputs that no node received are not listed here or in `inputs`.
+   * The pairs of input and role that never occurred, although both the input and the role occurred in other pairs. Some
+   * of these pairs are impossible. An input that no node received appears neither here nor in `inputs`.
    */
   readonly neverMet: readonly string[];
   /** The number of seeds that were run twice to compare their traces. */
@@ -22,8 +22,8 @@ export interface Exploration extends BatchReport {
 }
 
 /**
- * Judges an exploration of `requested` seeds. Only nemeses that some seed used must be confirmed, because a small
- * exploration may not draw them all.
+ * Judges an exploration of `requested` seeds. A nemesis needs a confirmed fault only if some seed used it, because a
+ * small exploration may not draw every nemesis.
  */
 export function judgeExploration(totals: SeedTotals, requested: number): Exploration {
   const { nemeses, failures, provenVariants, compared, doubts } = totals;

@@ -1,6 +1,7 @@
 /**
- * The kinds of run that consecutive seeds of `--search focused` rotate through. Each kind pairs a churn profile with
- * the options that its target bugs need. Independent draws find such a combination up to ten times less often.
+ * The kinds of run that consecutive seeds of `--search focused` rotate through. Each kind targets certain bugs, and
+ * pairs a churn profile with the options that those bugs need. Drawing the profile and the options independently would
+ * produce such a pair up to ten times less often.
  */
 import type { RunPlan, Test } from '../../run/plan/plan.ts';
 
@@ -9,13 +10,16 @@ export interface Turn {
   readonly profile?: RunPlan['churnProfile'];
   readonly nodeCount?: number;
   /**
-   * The probability of each nemesis. Packet faults disturb the scenarios of some profiles, while other profiles need
-   * them.
+   * The probability of each nemesis. It varies because packet faults disrupt the scenarios of some churn profiles,
+   * while other profiles need them.
    */
   readonly nemeses?: { readonly [name: string]: number };
   /** The candidates for the number of keys. With more keys, a diverged value survives longer. */
   readonly keys?: readonly number[];
-  /** Whether to prefer small buffers and logs. Frequent snapshots would hide mistakes in log reconciliation. */
+  /**
+   * Whether to prefer small buffers and logs. This does not suit every run, because small logs cause frequent
+   * snapshots, which hide mistakes in log reconciliation.
+   */
   readonly prefersSmallSizes?: boolean;
   /** Whether packet faults always include the replay of old messages. */
   readonly replays?: boolean;

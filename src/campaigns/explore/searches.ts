@@ -1,6 +1,6 @@
 /**
- * The searches that `--search` selects. Users repeat a search by its seeds, so a released row must keep drawing the same
- * plans (see tests/integration/pinned). To draw something new, add a row.
+ * The searches that `--search` selects. Users repeat a search by its seeds, so a released search must keep drawing the
+ * same plans (see tests/integration/pinned). To draw something new, add a search to the table.
  */
 import type { Workload } from '../../generators/workload.ts';
 
@@ -8,9 +8,12 @@ export interface SearchPolicy {
   readonly hasBursts: boolean;
   /** How quorum churn is drawn: `focused` is in draw-focused.ts, and `mixed` in draw-quorum-churn.ts. */
   readonly churn: 'focused' | 'mixed' | null;
-  /** The probability of bursts that follow broadcasts, for a system that supports them. */
+  /** The probability that a seed gets fault bursts that are triggered by broadcasts, if the system supports them. */
   readonly broadcastBursts: number;
-  /** The probability that a seed exceeds the bound on the clock error, for a system that has one. */
+  /**
+   * The probability that a seed's clock faults exceed the maximum clock error that the system assumes, if it assumes
+   * one.
+   */
   readonly beyondClockBound: number;
 }
 
@@ -30,7 +33,10 @@ const rotation = ['keys', 'operations-per-key'];
 const register = [...rotation, 'read', 'write', 'cas', 'hot-key-fraction'];
 const transactions = ['max-txn-length', 'read-fraction'];
 
-/** The options of the built-in workloads that the searches may draw. An option that is added later keeps its default. */
+/**
+ * The options of the built-in workloads that the searches may draw. Options that are added to a workload later are not
+ * drawn, and keep their defaults.
+ */
 const drawnOptions: ReadonlyMap<string, readonly string[]> = new Map(
   Object.entries({
     register,
@@ -50,6 +56,9 @@ const drawnOptions: ReadonlyMap<string, readonly string[]> = new Map(
   }),
 );
 
-/** Returns the options of a workload that a search may draw. A workload that is not listed offers all of them. */
+/**
+ * Returns the options of a workload that a search may draw. If the workload is not in `drawnOptions`, all its options
+ * may be drawn.
+ */
 export const listDrawnOptions = ({ name, options }: Workload): Workload['options'] =>
   options.filter((option) => drawnOptions.get(name)?.includes(option.name) ?? true);

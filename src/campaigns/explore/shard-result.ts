@@ -28,7 +28,7 @@ export interface ShardResult {
 
 const resultPath = (store: string, record: string): string => join(store, 'parts', `${record}.json`);
 
-/** `record` is the id of the shard's command record. */
+/** Saves a shard's result. `record` is the id of the shard's command record. */
 export const writeShardResult = (store: string, record: string, part: ShardResult): void =>
   writeAtomically(resultPath(store, record), `${JSON.stringify(part)}\n`);
 

@@ -39,7 +39,10 @@ export function expandWidest(request: PlanRequest, expand: (request: PlanRequest
   }
 }
 
-/** Mostly three and five, the common sizes. The other sizes expose mistakes in quorum arithmetic. */
+/**
+ * The node counts to draw from: mostly three and five, the common sizes. The other sizes expose mistakes in quorum
+ * arithmetic.
+ */
 const nodeCounts = [1, 2, 3, 3, 3, 4, 5, 5, 5, 6, maxNodes];
 const timeLimits = [5, 10, 10, 20];
 const concurrencies = ['1n', '2n', '2n', '3n'];
@@ -52,7 +55,8 @@ const concurrencies = ['1n', '2n', '2n', '3n'];
 export function drawSwarm(base: PlanRequest, widest: Test, seed: number, search: Search = defaultSearch): PlanRequest {
   const policy = searches[search];
   const drawn = drawBeyondClockBound(base, widest, seed, policy) ?? drawRequest(base, widest, seed, policy);
-  // A liveness phase that has to be skipped would make the seed inconclusive.
+  // Turn the liveness phase off if the system claims no progress. The phase would be skipped, which makes the seed
+  // inconclusive.
   return claimsProgress(widest) ? drawn : { ...drawn, liveness: false };
 }
 
@@ -61,9 +65,9 @@ const claimsProgress = (test: Test): boolean =>
   claimsOf(test).some((claim) => claim.live(test.plan.nodes, test.plan.nodes).length > 0);
 
 /**
- * Draws a run that exceeds the bound on the clock error. Applies to a fraction of the seeds, and only if some claim
- * needs no such bound and can still give a verdict. Returns null otherwise, and if the user named the variants of the
- * clock nemesis.
+ * For a fraction of the seeds, draws a run whose clock faults exceed the system's assumed maximum clock error. Such a
+ * run needs an enforceable claim that does not assume this bound. Returns null for the other seeds, if there is no such
+ * claim, or if the user named variants of the clock nemesis.
  */
 function drawBeyondClockBound(base: PlanRequest, widest: Test, seed: number, policy: SearchPolicy): PlanRequest | null {
   const clock = widest.selections.find(({ variants }) => variants.some(({ needs }) => needs === 'clock:within-bound'));
@@ -75,7 +79,7 @@ function drawBeyondClockBound(base: PlanRequest, widest: Test, seed: number, pol
   const random = seeded(seed).fork('beyond clock bound');
   if (!hasVerdict || base.nemesis?.includes(`${name}:`) === true || !random.chance(policy.beyondClockBound))
     return null;
-  // Avoid quorum churn, which may end before a long fault starts.
+  // Avoid quorum churn, because such a run may end before the long clock fault starts.
   const drawn = drawRequest(base, widest, seed, policy.churn === null ? policy : searches.bursts);
   const others = drawn.nemesis?.split(',').filter((one) => one !== name) ?? [];
   const beyond = random.shuffle(variants.filter((one) => !clock.variants.includes(one))).slice(0, 2);
@@ -84,18 +88,19 @@ function drawBeyondClockBound(base: PlanRequest, widest: Test, seed: number, pol
 
 function drawRequest(base: PlanRequest, widest: Test, seed: number, policy: SearchPolicy): PlanRequest {
   if (!policy.hasBursts || !allowsFaultBursts(base, widest)) return drawClassic(base, widest, seed);
-  // If a system's crashes interrupt broadcasts, bursts that follow broadcasts hit its short vulnerable periods far more
-  // often.
+  // A system whose crashes interrupt broadcasts is vulnerable only briefly. Fault bursts that are triggered by
+  // broadcasts hit those moments far more often.
   const prefersBursts = canFollowBroadcasts(widest) && seeded(seed).fork('broadcasts').chance(policy.broadcastBursts);
-  // Quorum churn must be able to take any node out of the majority.
+  // Quorum churn must be able to take any node out of the majority, so it is ruled out if the claims assume that some
+  // nodes stay up.
   const mayChurn = policy.churn !== null && !prefersBursts && countSpared(widest) === 0;
   const churn = mayChurn ? (policy.churn === 'focused' ? drawFocusedChurn : drawQuorumChurn)(base, widest, seed) : null;
   return churn ?? drawFaultBursts(base, widest, seed) ?? drawClassic(base, widest, seed);
 }
 
 /**
- * Whether the request allows fault bursts. They choose their own targets, so named variants rule them out, and they
- * derive their timing from the system's timeouts.
+ * Whether the request allows fault bursts. Bursts choose their own targets, so the user must not have named nemesis
+ * variants. Bursts also derive their timing from the system's timeouts, so the system must have one.
  */
 const allowsFaultBursts = ({ nemesis: asked = '' }: PlanRequest, { selections, system }: Test): boolean =>
   !asked.includes(':') &&
@@ -146,8 +151,8 @@ export function drawLongFaultNemeses(
   const probability = candidates.length > 2 ? usualProbability : 0.8;
   const on = candidates.filter(({ name }) => random.fork(name).chance(probability));
   const chosen = on.length > 0 ? on : [random.pick(candidates)];
-  // Do not narrow the variants if some nodes must stay up: a variant selected by name is injected even if it cannot
-  // spare them.
+  // Do not select variants by name if some nodes must stay up. A named variant is injected even if it would take those
+  // nodes down.
   const mayNarrow = countSpared(widest) === 0;
   return chosen
     .flatMap(({ name, able, all }) => {
@@ -159,8 +164,8 @@ export function drawLongFaultNemeses(
 }
 
 /**
- * Draws the nemesis interval in seconds. It is usually normal, but often so short that faults overlap and the cluster
- * never settles.
+ * Draws the nemesis interval in seconds. Most intervals are of normal length, but many are so short that faults overlap
+ * and the cluster never settles.
  */
 function drawInterval(random: Random): number {
   const kind = random.unit();

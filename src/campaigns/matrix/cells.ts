@@ -12,13 +12,16 @@ import { type Test, claimsOf, defaultNodeCount } from '../../run/plan/plan.ts';
 export interface Axes {
   readonly systems: readonly string[];
   /**
-   * Each is a list of settings such as `read=1,write=1`, or `defaults`, or `all` for the sets that `harness list
-   * --claims` shows.
+   * The option sets. Each is a list of settings such as `read=1,write=1`, or `defaults`, or `all` for the sets that
+   * `harness list --claims` shows.
    */
   readonly sets: readonly string[];
-  /** Each is one nemesis such as `partition`, or several for one run such as `partition+kill`. */
+  /** Each entry is one nemesis, such as `partition`, or several nemeses for the same run, such as `partition+kill`. */
   readonly nemeses: readonly string[];
-  /** Set if the user named no nemeses. A system then skips each nemesis that always exceeds its assumptions. */
+  /**
+   * Set if the user named no nemeses. A nemesis is then skipped for a system if its faults always exceed that system's
+   * assumptions.
+   */
   readonly hasDefaultNemeses?: boolean;
   /** If empty, each system uses its default workload. */
   readonly workloads: readonly string[];
@@ -51,9 +54,9 @@ export interface CellPlan {
 }
 
 /**
- * Returns one cell per distinct plan, ordered by system, option set, workload and nemeses. An impossible combination
- * becomes a cell with a reason. Throws the UsageError of any value that is invalid in every cell, since that is a
- * mistake in the arguments.
+ * Returns one cell per distinct plan, ordered by system, option set, workload and nemeses. A combination that cannot
+ * run becomes a cell that states the reason. Throws a UsageError if an axis value is invalid in every cell that uses
+ * it, since that is a mistake in the arguments.
  */
 export function buildCells(plan: CellPlan): readonly Cell[] {
   const { axes, shared, catalogue } = plan;
@@ -145,8 +148,8 @@ function rejectForeignOptions({ system, set }: CellLabels, { axes, catalogue: { 
 }
 
 /**
- * If the user chose no workload and the default one cannot check the system's claims, selects the first workload that
- * can.
+ * Returns the request with a workload that can check the system's claims. If the user chose no workload and the default
+ * cannot check them, selects the first workload that can.
  */
 function withWorkload(request: PlanRequest, { expand, catalogue }: CellPlan) {
   const usual = { request, test: expand(request) };

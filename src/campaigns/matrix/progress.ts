@@ -11,7 +11,7 @@ export interface MatrixPlan {
   readonly asked: MatrixProgress['asked'];
   /** The titles of all cells. */
   readonly cells: readonly string[];
-  /** The indexes of the cells that this machine runs or skips. */
+  /** The indexes of the cells that are assigned to this machine, including those that it skips. */
   readonly own: readonly number[];
   readonly shard: Shard | null;
   /** Explains why a cell has not run, and gives the command that runs it. */
@@ -47,14 +47,20 @@ export class Progress {
     this.#skipped.set(cell, { title: this.#plan.cells[cell] ?? '', reason });
   }
 
-  /** 1 for any violation or finding, otherwise 2 if anything is undecided or missing, or if nothing was run. */
+  /**
+   * The exit code: 1 for any violation or finding; otherwise 2 if a result is undecided or missing, or if nothing was
+   * run; otherwise 0.
+   */
   get exitCode(): number {
     const codes = [...this.#rows.values()].map(({ exitCode }) => exitCode);
     if (codes.includes(1)) return 1;
     return codes.length === 0 || codes.includes(2) || this.#gaps().length > 0 ? 2 : 0;
   }
 
-  /** Returns a gap for each remaining cell and, with `--fail-on-skip`, one for all skipped cells. */
+  /**
+   * Lists the missing results: one for each cell that has yet to run and, with `--fail-on-skip`, one for all skipped
+   * cells together.
+   */
   #gaps(): readonly Gap[] {
     const { asked, cells, whyLeft } = this.#plan;
     const left = this.left.map((cell): Gap => ({ title: cells[cell] ?? '', brief: 'not run', ...whyLeft(cell) }));
@@ -98,8 +104,9 @@ const isUnfinished = (record: CommandRecord): record is MatrixRecord =>
   record.matrix !== undefined && record.matrix.left.length > 0;
 
 /**
- * Returns the newest matrix with remaining cells. `flags` holds the cell-selecting flags that the user typed, which are
- * optional when resuming. Throws a UsageError if there is no such matrix, or if a flag differs from its stored value.
+ * Returns the newest matrix that has cells left to run. `flags` holds the flags that select cells, if the user typed
+ * any; they are optional when resuming. Throws a UsageError if there is no such matrix, or if a flag differs from its
+ * stored value.
  */
 export function findInterrupted(
   records: readonly CommandRecord[],
@@ -129,7 +136,8 @@ const formatFlag = (flag: string, value: unknown): string =>
         .join(' ');
 
 /**
- * Throws a UsageError if the same flags select different cells, because the harness or the configuration has changed.
+ * Throws a UsageError if the stored flags now select different cells. That happens when the harness or the
+ * configuration has changed.
  */
 export function requireSameCells({ matrix, startedAt }: MatrixRecord, cells: readonly string[]): void {
   const [stored, current] = [matrix.cells.map(upgradeTitle), cells.map(upgradeTitle)];

@@ -36,8 +36,8 @@ export const groupShards = (all: readonly StoredShard[]): readonly ShardGroup[] 
 
 function distinct(all: readonly StoredShard[]): readonly StoredShard[] {
   const shards = new Map<number, StoredShard>();
-  // Copies of a results folder share record ids, but one copy may predate a --resume. The copy with the fewest
-  // remaining cells sorts last and wins.
+  // Copies of a results folder share record ids, but one copy may predate a --resume. Sort the copy with the fewest
+  // remaining cells last, so that it replaces the others in the map.
   const copies = all.toReversed().toSorted((one, other) => cellsLeft(other.record) - cellsLeft(one.record));
   for (const one of new Map(copies.map((found) => [found.record.id, found])).values()) {
     const { shard, startedAt } = one.record;
@@ -47,7 +47,7 @@ function distinct(all: readonly StoredShard[]): readonly StoredShard[] {
         `Both ${one.store} and ${other.store} contain shard ${formatShard(shard)}. Omit one of the folders, or rerun its job with the ` +
           'missing shard number.',
       );
-    // A results folder may also hold an earlier attempt with the same seeds.
+    // Keep the newest record of a shard, because a results folder may also hold an earlier attempt with the same seeds.
     if (other === undefined || other.record.startedAt < startedAt) shards.set(shard.index, one);
   }
   return [...shards.values()].toSorted((one, other) => one.record.shard.index - other.record.shard.index);

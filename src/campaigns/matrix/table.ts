@@ -16,7 +16,10 @@ const width = 100;
 /** Returns the command that replays a run, given its path in the results folder. */
 type ReplayCommand = (folder: string) => string;
 
-/** Files that could not be saved are omitted, because they are logged when the error occurs. */
+/**
+ * Formats the result of a matrix. Files that could not be saved are not mentioned, because each such error was logged
+ * when it occurred.
+ */
 export function formatMatrix(
   record: Pick<CommandRecord, 'rows' | 'skipped' | 'gaps' | 'matrix'>,
   replayCommand: ReplayCommand,

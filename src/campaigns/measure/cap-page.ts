@@ -9,7 +9,10 @@ import { markdownTable } from './markdown-table.ts';
 
 const functions = ['read', 'write'] as const;
 
-/** The theorem requires every operation to be served; the measurement requires 99%. */
+/**
+ * The fraction of operations that must be served to count as available. The CAP theorem requires all of them, but the
+ * measurement requires 99%.
+ */
 const minAvailable = 0.99;
 
 /** `command` is the command that regenerates the page. */
@@ -151,7 +154,7 @@ export function formatLoss({ partitioned }: Pick<CapMeasurement, 'partitioned'>)
   const sides = (['majority', 'minority'] as const).filter((side) =>
     servedFractions(partitioned[side]).some((fraction) => fraction !== null && fraction < minAvailable),
   );
-  // Every model except `eventual` is implied by linearizability.
+  // A violation of any model except `eventual` is also a violation of linearizability, which implies those models.
   const isInconsistent = !held.includes('linearizable') && broken.some((model) => model !== 'eventual');
   const losses = [
     ...(isInconsistent ? ['consistency'] : []),

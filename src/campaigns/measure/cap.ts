@@ -30,13 +30,13 @@ export const capConditions = {
   partitionFrom: 1,
   partitionUntil: 8,
   /**
-   * The warmup time. It allows for failover after the partition starts or, in a run without a partition, for opening
-   * sessions and filling caches.
+   * The warmup time. With a partition, it allows for failover. Without one, it allows for opening sessions and filling
+   * caches.
    */
   warmUp: 3,
   /** The number of runs with the partition. */
   seeds: 2,
-  /** In milliseconds. */
+  /** The delay of each link, in milliseconds. */
   linkDelay: 5,
 } as const;
 

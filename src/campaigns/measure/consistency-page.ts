@@ -150,7 +150,10 @@ const formatSeconds = (nanoseconds: number): string =>
 /** The models that count as consistent. */
 const strong: ReadonlySet<string> = new Set(['strict-serializable', 'linearizable', 'sequential']);
 
-/** The theorem requires every operation to be served; the measurement requires 99%. */
+/**
+ * The fraction of operations that must be served to count as available. The CAP theorem requires all of them, but the
+ * measurement requires 99%.
+ */
 const minAvailable = 0.99;
 /** Below this fraction of served operations, a system counts as stopped. */
 const minWorking = 0.5;
@@ -228,7 +231,8 @@ function formatConvergence(available: readonly Measurement[]): readonly string[]
 }
 
 /**
- * A partition causes false suspicions, so a claim that assumes no false suspicion does not apply during a partition.
+ * Ignore claims that assume an accurate failure detector. A partition causes false suspicions, so those claims do not
+ * apply during one.
  */
 const isConsistent = ({ set, models }: Measurement): boolean =>
   set.claims.some(

@@ -23,14 +23,14 @@ import { isFailing } from '../seed-result.ts';
 
 /** The settings shared by all runs. The generated page lists them. */
 export const conditions = {
-  /** Unless the system has a default of its own. */
+  /** The cluster size, unless the system has a default of its own. */
   nodeCount: 5,
   rate: 100,
   /** In seconds. */
   timeLimit: 24,
   /** In seconds. */
   nemesisInterval: 2,
-  /** In seconds, for both a single attempt and the whole operation. */
+  /** The timeout in seconds, for both a single attempt and the whole operation. */
   timeout: 1,
 } as const;
 
@@ -60,7 +60,7 @@ export interface Measurement {
   readonly hasNoReplicas?: true;
   /** One message for each run with a violation or a finding. */
   readonly accusations: readonly string[];
-  /** One message for each situation whose fault was never confirmed. */
+  /** One message for each measured situation in which the fault was never confirmed to take effect. */
   readonly gaps: readonly string[];
 }
 
@@ -126,8 +126,8 @@ async function measureSet(plan: MeasurePlan, system: string, set: OptionSet): Pr
 }
 
 /**
- * The name of the run that uses every nemesis that the simulation supports and the claims allow. It contributes to the
- * model verdicts, but not to availability.
+ * The name of the run that combines all nemeses, as far as the simulation supports them and the claims allow them. This
+ * run contributes to the model verdicts, but not to availability.
  */
 const everything = 'everything';
 
@@ -160,8 +160,8 @@ function runOne(
 }
 
 /**
- * Selects workloads that together can check every checkable model. It skips workloads that the system does not support
- * or that add no model. Workloads that compare replicas are preferred.
+ * Selects a set of workloads that together cover every checkable model. Skips a workload if the system does not support
+ * it, or if it covers no further model. Workloads that compare replicas are preferred.
  */
 export function workloadsFor(
   { systems, workloads }: Catalogue,
@@ -186,7 +186,7 @@ export function workloadsFor(
 
 type Valid = true | false | 'unknown';
 
-/** Drops the runs whose faults exceeded the assumptions of every claim. */
+/** Keeps only the runs whose faults stayed within the assumptions of at least one claim. */
 const withinAssumptions = (runs: readonly FinishedRun[], { claims }: OptionSet): readonly FinishedRun[] =>
   runs.filter(({ report }) => claims.length === 0 || report.models.some((model) => model.judged));
 
@@ -206,7 +206,7 @@ export function combineVerdicts(runs: readonly FinishedRun[]): Verdicts {
   };
 }
 
-/** False takes precedence over unknown, and unknown over true. */
+/** Combines two verdicts. False takes precedence over unknown, and unknown over true. */
 const worse = (one: Valid | undefined, other: Valid): Valid => {
   if (one === false || other === false) return false;
   return one === 'unknown' || other === 'unknown' ? 'unknown' : true;

@@ -9,7 +9,7 @@ import { writeAtomically } from '../../run/results/atomic-write.ts';
 import { type Entry, detections, type BugTarget } from './scoreboard.ts';
 import { shortCode } from './track-record.ts';
 
-/** A scoreboard can be resumed only with the same settings. */
+/** The settings of a scoreboard. It can be resumed only with the same settings. */
 export interface ScoreboardSettings {
   /** The hash of the compiled code (code-hash.ts). */
   readonly code: string;

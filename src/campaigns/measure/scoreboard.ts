@@ -1,8 +1,9 @@
 /**
- * Measures how well the harness finds planted bugs. Every campaign has its own seeds and a real-time limit, and must
- * find its bug. Control runs use the same options, nemeses and seeds without the bug, and must never fail. The score is
- * the median effort to find each bug. Several campaigns are needed because single ones vary widely (Klees et al.,
- * "Evaluating Fuzz Testing", CCS 2018). Results are saved after each step, so an interrupted scoreboard can be resumed.
+ * Measures how well the harness finds planted bugs. A campaign is one search for a bug, with its own seeds and a
+ * real-time limit, and every campaign must find its bug. Control runs use the same options, nemeses and seeds without
+ * the bug, and must never fail. A bug's score is the median effort over several campaigns, because single campaigns
+ * vary widely (Klees et al., "Evaluating Fuzz Testing", CCS 2018). Results are saved after each step, so an interrupted
+ * scoreboard can be resumed.
  */
 import { pluralize } from '../../core/format.ts';
 import { type RunSeed, runSeeds } from '../run-seeds.ts';
@@ -15,7 +16,10 @@ export interface BugTarget {
   readonly bug: string;
   /** Runs the system with the bug. */
   readonly buggy: readonly RunSeed[];
-  /** Runs the system with the bug but with assertions disabled, since third-party stores have none. */
+  /**
+   * Runs the system with the bug, but with its assertions disabled. This shows what the harness would find in a
+   * third-party store, which has no such assertions.
+   */
   readonly blind: readonly RunSeed[];
   /** Runs the system without the bug. Each seed draws the same options as it does with the bug. */
   readonly correct: readonly RunSeed[];
@@ -52,7 +56,7 @@ export interface Entry {
   readonly system: string;
   readonly bug: string;
   readonly campaigns: readonly Campaign[];
-  /** The same campaigns without the assertions of the system. */
+  /** The same campaigns, run with the system's assertions disabled. */
   readonly blind: readonly Campaign[];
   /** The control runs of each campaign. */
   readonly twins: readonly ControlRuns[];
@@ -128,7 +132,10 @@ async function completeCampaign(plan: ScoreboardPlan, target: BugTarget, entry: 
   return { ...entry, ...both, twins: [...entry.twins, control] };
 }
 
-/** Disabling assertions changes the result only if the campaign ended in a finding. */
+/**
+ * Repeats a campaign with assertions disabled. That can change the result only if the campaign ended in a finding, so
+ * any other campaign is returned as it is.
+ */
 const searchWithoutAssertions = async (
   plan: ScoreboardPlan,
   { blind }: BugTarget,

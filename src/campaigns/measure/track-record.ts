@@ -1,7 +1,7 @@
 /**
  * Scores each planted bug, and generates docs/generated/track-record.md from the scores. Each system has its own
- * section with the hash of the measured code. A scoreboard replaces only the sections of its systems, so changing one
- * system does not require hours of measuring all of them.
+ * section with the hash of the measured code. A scoreboard replaces only the sections of the systems that it measured,
+ * so a change to one system does not require hours of measuring all the others.
  */
 import { formatPercentFloor, pluralize } from '../../core/format.ts';
 import { markdownTable } from './markdown-table.ts';
@@ -14,7 +14,10 @@ export interface Score {
   readonly campaigns: number;
   /** The number of campaigns that detected the bug, by kind of detection. */
   readonly kinds: { readonly [kind in Detection]: number };
-  /** The median over all campaigns, with a missed bug counting as infinite. Null if the median is infinite. */
+  /**
+   * The median number of runs that a campaign needed to find the bug. A campaign that missed the bug counts as
+   * infinite. Null if the median is infinite.
+   */
   readonly medianRuns: number | null;
   readonly medianSeconds: number | null;
   /** The results with the system's assertions disabled. */
@@ -98,8 +101,8 @@ export function scoreboardExitCode(
 }
 
 /**
- * Whether the scores may replace a system's section of the track record. They must cover all its planted bugs, use each
- * bug's own nemeses, and have at least the default effort.
+ * Whether the scores may replace a system's section of the track record. The scoreboard must have covered all planted
+ * bugs of the system, used each bug's own nemeses, and run with at least the default effort.
  */
 export const isRepresentative = (
   scores: readonly Score[],

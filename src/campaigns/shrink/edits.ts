@@ -28,8 +28,8 @@ export function removeDisturbances(candidate: Candidate, removed: readonly Scrip
 }
 
 /**
- * Removes calls. A cas that expected a removed call's value is changed to expect the preceding value. Otherwise it
- * would fail, and so would every later cas.
+ * Removes calls. If a cas expected the value written by a removed call, it is changed to expect the value from before
+ * that call. Otherwise that cas would fail, and so would every later one.
  */
 export function removeCalls(candidate: Candidate, calls: readonly CallAction[]): Candidate {
   const gone = new Set<Action>(calls);
@@ -75,8 +75,8 @@ export function cutEnd(candidate: Candidate, at: number): Candidate | null {
 }
 
 /**
- * Removes a period, so that everything after it happens earlier. Faults that start and end within it are removed, and
- * so are its calls.
+ * Removes a period of time, so that everything after it happens earlier. Calls within the period are removed, and so
+ * are faults that start and end within it.
  */
 export function cutTime(candidate: Candidate, from: number, to: number): Candidate {
   const { actions, end, disturbances } = candidate.script;
@@ -98,11 +98,11 @@ export function cutTime(candidate: Candidate, from: number, to: number): Candida
   );
 }
 
-/** Makes everything after `from` happen `length` later, by cutting a period of negative length. */
+/** Delays everything after `from` by `length`. Implemented as cutting a period of negative length. */
 export const insertTime = (candidate: Candidate, from: number, length: number): Candidate =>
   cutTime(candidate, from, from - length);
 
-/** Moves every event to the time that `move` returns. The order in time must not change. */
+/** Moves every event to the time that `move` returns. `move` must preserve the order of events. */
 export function moveTimes(candidate: Candidate, move: (at: number) => Instant): Candidate {
   const { actions, end, disturbances, draws } = candidate.script;
   return withScript(candidate, {
@@ -121,7 +121,10 @@ export function moveTimes(candidate: Candidate, move: (at: number) => Instant): 
 export const healingTimes = ({ actions }: Script): ReadonlyMap<number, Instant> =>
   new Map(actions.flatMap((action) => (action.type === 'heal' ? [[action.id, action.at]] : [])));
 
-/** Moves each draw to the stream and time that `place` returns, or removes it. The order in time must not change. */
+/**
+ * Moves each recorded random draw to the stream and time that `place` returns, or removes the draw if it returns null.
+ * `place` must preserve the order of draws.
+ */
 function mapDraws(
   draws: Script['draws'],
   place: (name: string, at: number) => readonly [name: string, at: number] | null,
@@ -146,7 +149,10 @@ export const filterDraws = (candidate: Candidate, keeps: (name: string, at: numb
 /** Maps the names of nodes and of clients, such as `n1` and `c4`. Null removes a node. */
 type Renaming = <Name extends string>(name: Name) => Name | null;
 
-/** Removes a node. The nodes after it move up, and its clients move to the other nodes. */
+/**
+ * Removes a node. Later nodes are renumbered to close the gap, and the removed node's clients are reassigned to the
+ * other nodes.
+ */
 export function removeNode(candidate: Candidate, index: number): Candidate | null {
   const { nodes } = candidate;
   if (nodes.length < 2) return null;
@@ -154,8 +160,8 @@ export function removeNode(candidate: Candidate, index: number): Candidate | nul
 }
 
 /**
- * Swaps the nodes' roles after `from`: node `i` is replaced by node `order[i]`. Earlier draws are unchanged, so the
- * same node wins the first election.
+ * Permutes the nodes from the time `from` onward: node `i` is replaced by node `order[i]`. Earlier random draws are
+ * unchanged, so the same node wins the first election.
  */
 export function permuteNodes(candidate: Candidate, order: readonly number[], from: number): Candidate {
   const permuted = relabel(candidate, candidate.nodes, (index) => order[index] ?? index);

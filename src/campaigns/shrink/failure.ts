@@ -11,8 +11,8 @@ import type { FindingReport, ModelReport, RunReport } from '../../report/run-rep
 /** Plain data, so that it can be sent to a worker thread. */
 export type Failure =
   /**
-   * A violation of an enforced claim. With `--claim`, a claim is enforced despite a false suspicion. Such a violation
-   * counts as a different failure than a violation of the system's own claims.
+   * A violation of an enforced claim. `hasFalseSuspicion` is set if the claim was enforced despite a false suspicion,
+   * which `--claim` does. That counts as a different failure from a violation of the system's own claims.
    */
   | { readonly kind: 'violation'; readonly model: string; readonly hasFalseSuspicion?: true }
   | { readonly kind: 'divergence' }

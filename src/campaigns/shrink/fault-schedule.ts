@@ -1,4 +1,6 @@
-/** The candidates of shrinking on real nodes, and the ways to make one smaller. */
+/**
+ * Fault schedules, which are the candidates when a run on real nodes is shrunk, and the edits that make them smaller.
+ */
 import { type Duration, inSeconds, instant, nanoseconds, seconds } from '../../core/time.ts';
 import type { RunPlan } from '../../run/plan/plan.ts';
 import type { ScriptedFault } from '../../run/schedule/scripted-scheduler.ts';
@@ -9,12 +11,15 @@ export interface FaultSchedule extends Pick<RunPlan, 'timeLimit' | 'liveness'> {
   readonly faults: readonly ScriptedFault[];
 }
 
-/** Returns a plan that injects these faults into the nodes with the same roles. `file` is their schedule.json. */
+/**
+ * Returns a plan that injects these faults. Each fault targets the nodes that hold the same roles as its original
+ * targets. `file` is the schedule.json that the faults came from.
+ */
 export function withSchedule(plan: RunPlan, { faults, timeLimit, liveness }: FaultSchedule, file: string): RunPlan {
   const { schedule: _schedule, shrunk: _shrunk, ...rest } = plan;
   if (faults.length === 0 && !liveness) return { ...rest, timeLimit, liveness, nemeses: ['none'] };
   // Drop the unused nemeses, because a run must inject a fault from every nemesis in its plan. A run with a liveness
-  // phase keeps them all, because they determine that phase's faults.
+  // phase keeps all its nemeses, because they determine the faults of that phase.
   const used = faults.map(({ nemesis, variant }) =>
     plan.nemeses.includes(`${nemesis}:${variant}`) ? `${nemesis}:${variant}` : nemesis,
   );
@@ -28,9 +33,12 @@ export const withoutFaults = (schedule: FaultSchedule, removed: readonly Scripte
   faults: schedule.faults.filter((fault) => !removed.includes(fault)),
 });
 
-/** How long a run continues after the time of the failure, because timing varies between runs. */
+/**
+ * How long a run continues past the time of the original failure. The margin is needed because timing varies between
+ * runs.
+ */
 const margin = seconds(2);
-/** The longest period without a fault that `shortenIdleTime` leaves, so that clients can write and nodes can recover. */
+/** `shortenIdleTime` cuts each fault-free period to this length, which still lets clients write and nodes recover. */
 const maxIdle = seconds(2);
 
 /** Drops the faults that started after the failure, and ends the main phase shortly after it. */

@@ -1,7 +1,7 @@
 /**
- * Searches the schedules near a script for a failure. A script fixes times and nodes, so different timeouts or a
- * different first leader can make it pass although the bug remains. Nearby schedules have the same faults and calls in
- * the same order, but at different times, and the nodes may swap roles.
+ * Searches for a failure in schedules that are similar to a script. A script fixes times and nodes, so it may pass
+ * after a change of timeouts or of the first leader, although the bug remains. A nearby schedule has the same faults
+ * and calls in the same order, but at different times, and the nodes may swap roles.
  */
 import { type Random, seeded } from '../../core/random.ts';
 import { type Duration, type Instant, instant, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
@@ -39,14 +39,18 @@ const budgets: { readonly [Kind in Test['system']['kind']]: { readonly runs: num
 };
 
 /**
- * The maximum factors by which times are scaled. Programs and stores get a fixed time to converge before the final
- * reads, and their backoff after a much longer fault could exceed it.
+ * The maximum factors by which times are scaled. `beforeFinalReads` applies to node programs and stores whose script
+ * ends with final reads. They get a fixed time to converge, and after a much longer fault their backoff could exceed
+ * that time.
  */
 const maxScales = { any: 32, beforeFinalReads: 2 };
 const minScale = 1 / 8;
 const maxLength = seconds(3_600);
 
-/** A gap this short between two actions probably aims at messages in flight, so it does not depend on timeouts. */
+/**
+ * A gap between two actions is short if it lasts less than this many network latencies. A short gap is probably timed
+ * to hit messages in flight, so it need not scale with the timeouts.
+ */
 const latenciesPerShortGap = 5;
 const defaultLatency = milliseconds(2);
 
@@ -86,7 +90,7 @@ function* nearbySchedules({ plan, system }: Test, script: Script, count: number)
     const jitter = uniform === undefined ? random.pick([0.1, 0.3, 1]) : 0;
     const factorOf = (length: number, isFirst: boolean): number => {
       const factor = (keepsShortGaps && length < shortGap ? 1 : scale) * 2 ** (jitter * (2 * random.unit() - 0.75));
-      // A program or store must not get its first call or fault before it is ready.
+      // Never shorten the first gap for a node program or a store, which must be ready before its first call or fault.
       return isFirst && !isProtocol ? Math.max(1, factor) : factor;
     };
     const moved = moveTimes(swapsNodes ? swapNodes(original, random) : original, scaleGaps(script, factorOf));
@@ -96,14 +100,20 @@ function* nearbySchedules({ plan, system }: Test, script: Script, count: number)
   }
 }
 
-/** Returns factors that are 9% apart. Coarse steps come first, and among them those near 1. */
+/**
+ * Returns the scale factors to try, which lie on a grid with steps of 9%. They are ordered from a coarse grid to a fine
+ * one, and factors near 1 come first.
+ */
 function listScales(max: number): readonly number[] {
   const [from, to] = [8 * Math.log2(minScale), 8 * Math.log2(max)];
   const exponents = Array.from({ length: to - from + 1 }, (_, index) => from + index).filter((one) => one !== 0);
   return exponents.toSorted((one, other) => rank(one) - rank(other)).map((exponent) => 2 ** (exponent / 8));
 }
 
-/** A tie goes to the longer schedule, because a shrunk script has little slack. */
+/**
+ * Ranks a scale factor by its exponent; lower ranks are tried first. A tie goes to the longer schedule, because a
+ * shrunk script has little slack.
+ */
 const rank = (exponent: number): number =>
   Math.abs(exponent - 0.5) * (exponent % 4 === 0 ? 1 : exponent % 2 === 0 ? 3 : 9);
 
@@ -113,8 +123,8 @@ function swapNodes(candidate: Candidate, random: Random): Candidate {
 }
 
 /**
- * Returns a function that moves a time by multiplying each gap between two actions of the main phase by its own factor.
- * Later times only shift, so the cluster keeps its full time to recover.
+ * Returns a function that maps old times to new times. Each gap between two actions of the main phase is multiplied by
+ * its own factor. Times after the main phase are only shifted, so the cluster keeps its full time to recover.
  */
 function scaleGaps(
   { actions, end }: Script,

@@ -35,7 +35,10 @@ export interface Parts<Part> {
 
 export const faults: Parts<InjectAction> = { list: ({ script }) => faultsIn(script), remove: removeFaults };
 
-/** The calls of a liveness phase are not removed one by one, since a few failed calls prove no stall. */
+/**
+ * The calls of the main phase. The calls of a liveness phase are not removed one by one, because a few failed calls
+ * would not prove a stall.
+ */
 export const calls: Parts<CallAction> = {
   list: ({ script }) => callsIn(script).filter(({ at }) => at <= script.end.at),
   remove: removeCalls,
@@ -78,7 +81,10 @@ function* lazily<Item>(items: Iterable<Item>, edit: (item: Item) => Candidate | 
   for (const item of items) yield edit(item);
 }
 
-/** Tries the edits of a list in order. After a success, it lists them again and continues at the same index. */
+/**
+ * Tries each edit that `list` returns, in order. After an edit is accepted, calls `list` for the new candidate and
+ * continues at the same index.
+ */
 async function tryEach(search: Search, list: (best: Candidate) => readonly (() => Candidate | null)[]): Promise<void> {
   for (let [start, left] = [0, list(search.best).length]; left > 0; left--) {
     const index = await search.tryInOrder(lazily(list(search.best).slice(start), (edit) => edit()));
@@ -87,11 +93,14 @@ async function tryEach(search: Search, list: (best: Candidate) => readonly (() =
   }
 }
 
-/** The system's longest timeout, or a guess. */
+/** Returns the system's longest timeout, or one second if it is unknown. */
 export const paceOf = (search: Search): number =>
   search.problem.plan.faultBursts ?? search.problem.timeout ?? seconds(1);
 
-/** Removes what comes after the failure. If that time is unknown, removes ever smaller parts of the end. */
+/**
+ * Removes everything after the failure. If the time of the failure is unknown, removes ever smaller parts from the end
+ * of the run.
+ */
 export async function trimEnd(search: Search): Promise<void> {
   const { best, result } = search;
   if (result.visibleAt !== null) {
@@ -99,7 +108,8 @@ export async function trimEnd(search: Search): Promise<void> {
     return;
   }
   const start = best.script.actions[0]?.at ?? 0;
-  // Try the shortest runs first. They tend to pass, which is cheap, whereas a failing trial waits for a deadline.
+  // Try the shortest runs first. They tend to pass, and a passing trial is cheap, whereas a failing trial has to wait
+  // for a deadline.
   const lengths = [32, 16, 8, 4]
     .map((parts) => (best.script.end.at - start) / parts)
     .filter((one) => one > paceOf(search));
@@ -130,7 +140,10 @@ async function trimStart(search: Search): Promise<void> {
   await search.tryInOrder(candidates());
 }
 
-/** Returns the rotations and reflections of `count` indexes, except the identity. For three, these are all orders. */
+/**
+ * Returns the rotations and reflections of `count` indexes, except the identity. For three indexes, this covers all
+ * permutations.
+ */
 function reorderings(count: number): readonly (readonly number[])[] {
   const rotations = Array.from({ length: count }, (_, by) =>
     Array.from({ length: count }, (__, at) => (at + by) % count),
@@ -138,13 +151,19 @@ function reorderings(count: number): readonly (readonly number[])[] {
   return [...rotations.slice(1), ...(count > 2 ? rotations.map((order) => order.toReversed()) : [])];
 }
 
-/** The periods from one fault to the next. Removing them keeps the later faults close to the state that they need. */
+/**
+ * The periods from the start of one fault to the start of the next. Removing whole periods lets the later faults hit
+ * nearly the same cluster state as before.
+ */
 const periods: Parts<readonly [from: number, to: number]> = {
   list: ({ script }) => faultsIn(script).map(({ at }, index, all) => [at - 1, (all[index + 1] ?? script.end).at - 1]),
   remove: (candidate, parts) => cutTime(candidate, parts[0]?.[0] ?? 0, parts.at(-1)?.[1] ?? 0),
 };
 
-/** Moves the last write of each key before `to` to `from`, where it survives a cut. */
+/**
+ * Preserves the keys' values when the period from `from` to `to` is cut. For each key, the last write before `to` is
+ * moved to `from`.
+ */
 export function keepState(search: Search, from: number, to: number): Candidate {
   const { best, result } = search;
   const all = callsIn(best.script);
@@ -158,7 +177,10 @@ export function keepState(search: Search, from: number, to: number): Candidate {
   ]);
 }
 
-/** A write has the effect of a successful cas, and does not depend on earlier calls. */
+/**
+ * Turns a cas into a write of its new value. The write has the same effect as a successful cas, but does not depend on
+ * earlier calls.
+ */
 const asWrite = (call: CallAction): CallAction =>
   call.f === 'cas' ? { ...call, f: 'write', value: (call.value as readonly Json[])[1] ?? null } : call;
 
@@ -189,7 +211,7 @@ const callsByKey: Parts<string> = {
 
 const maxSimplifiedCalls = 25;
 
-/** Turns each cas into a write, and removes the parts of transactions. */
+/** Tries to turn each cas into a write, and to remove single micro-operations from each transaction. */
 async function simplifyCalls(search: Search): Promise<void> {
   if (calls.list(search.best).length > maxSimplifiedCalls) return;
   await tryEach(search, (best) =>
@@ -202,7 +224,7 @@ async function simplifyCalls(search: Search): Promise<void> {
   );
 }
 
-/** Replaces two faults on the same nodes with one of them that lasts as long as both. */
+/** Tries to merge two faults that affect the same node. One of the two is kept, and is extended to cover both. */
 async function mergeFaults(search: Search): Promise<void> {
   await tryEach(search, (best) => {
     const all = faultsIn(best.script);
@@ -224,13 +246,16 @@ function mergePair(best: Candidate, first: InjectAction, second: InjectAction, k
   });
 }
 
-/** The maximum number of faults and disturbances for which retrying each removal in many variations is affordable. */
+/**
+ * `removeIncidentalCauses` retries each removal in many variations, which is affordable only up to this many faults and
+ * disturbances.
+ */
 const maxIncidentalParts = 12;
 
 /**
- * Removes the faults and disturbances that matter only by accident: because they decide which node has a role, or
- * because they make the other faults last long enough. Each removal is retried with the nodes permuted, and with the
- * last fault lasting longer.
+ * Removes the faults and disturbances that the failure needs only indirectly. They may decide which node gets a role,
+ * or make the other faults last long enough. Each removal is therefore retried with the nodes permuted, and with the
+ * last fault extended.
  */
 export async function removeIncidentalCauses(search: Search): Promise<void> {
   for (let isSmaller = true; isSmaller;) {
@@ -245,7 +270,7 @@ export async function removeIncidentalCauses(search: Search): Promise<void> {
   }
 }
 
-/** The longest variation of a fault, as a multiple of the system's longest timeout. */
+/** The time by which `removeIncidentalCauses` extends the last fault, as a multiple of the system's longest timeout. */
 const longFault = 4;
 
 function* vary(candidates: readonly Candidate[], pace: number): Iterable<Candidate> {
@@ -280,7 +305,7 @@ async function removeNodes(search: Search): Promise<void> {
   }
 }
 
-/** Gives the calls of a client to an earlier client of the same node, and then renumbers the clients. */
+/** Reassigns a client's calls to an earlier client of the same node, and then renumbers the clients. */
 async function mergeClients(search: Search): Promise<void> {
   await tryEach(search, (best) => {
     const clients = [...new Set(callsIn(best.script).map(({ client }) => client))];
@@ -313,7 +338,9 @@ async function separateCalls(search: Search): Promise<void> {
   );
 }
 
-/** Renames the keys to `k1`, `k2` and so on. The final reads cover all keys up to the highest one. */
+/**
+ * Renames the keys to `k1`, `k2` and so on. This shortens the final reads, which cover all keys up to the highest one.
+ */
 async function compactKeys(search: Search): Promise<void> {
   const { best } = search;
   const keys = [...new Set(callsIn(best.script).flatMap(keysOfCall))];
@@ -361,14 +388,15 @@ async function shortenGaps(search: Search, maxGaps: number): Promise<void> {
   }
 }
 
-/** The number of calls that remain in a liveness phase. */
+/** The number of calls that a reduced liveness phase keeps. */
 const livenessCalls = 4;
-/** The liveness phase allows this many timeouts after the recovery time. */
+/** The length of the liveness phase after the recovery time, in operation timeouts. */
 const livenessTimeouts = 10;
 
 /**
- * Removes the liveness phase, or reduces it to a few calls by one client that test one requirement after the recovery
- * time. The phase's other clients and disturbances are removed, so that they cannot make those calls fail.
+ * Tries to remove the liveness phase, or else to reduce it to a few calls by one client. Those calls come after the
+ * recovery time and test a single liveness requirement. The phase's other clients and disturbances are removed, so that
+ * they cannot make those calls fail.
  */
 async function reduceLiveness(search: Search): Promise<void> {
   const { best } = search;
@@ -400,7 +428,7 @@ async function reduceLiveness(search: Search): Promise<void> {
   await search.attempt(withScript(main, { ending: { kind: 'recover' } }), ...single);
 }
 
-/** Large cuts, which pay off even while each trial is long. */
+/** The passes that remove large parts of a run. They are worth running even while each trial is still slow. */
 export const coarsePasses: readonly Pass[] = [
   reduceLiveness,
   trimEnd,
@@ -412,8 +440,8 @@ export const coarsePasses: readonly Pass[] = [
 ];
 
 /**
- * Removes ever smaller chunks, alternating between all kinds of parts. Each success shortens all later trials, so large
- * chunks are removed from every list before any list is searched in detail.
+ * Removes ever smaller chunks, alternating between the kinds of parts, such as faults and calls. Each successful
+ * removal speeds up all later trials, so large chunks of every kind are tried before small chunks of any kind.
  */
 async function removeParts(search: Search): Promise<void> {
   const removeAt = async <Part>(parts: Parts<Part>, chunks: number, maxChunks: number): Promise<void> => {
@@ -450,7 +478,9 @@ export const finalPasses: readonly Pass[] = [
   trimEnd,
 ];
 
-/** Removes single faults and disturbances. Returns true if each remaining one has been shown to be needed. */
+/**
+ * Tries to remove each fault and disturbance on its own. Returns true if the failure was shown to need all that remain.
+ */
 export async function removeSingleCauses(search: Search): Promise<boolean> {
   for (let version = -1; version !== search.version;) {
     version = search.version;

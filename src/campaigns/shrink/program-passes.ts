@@ -32,9 +32,12 @@ import type { Election } from './trial.ts';
 
 /** A leader is noticed up to this long after its election, because the nodes are polled. */
 const detectionTime = milliseconds(200);
-/** The number of calls of the counterexample that are tried as the new start. */
+/** The maximum number of counterexample calls that are tried as the new start of the run. */
 const maxAnchors = 3;
-/** An attempt often fails, so it is made only if it would remove an election or at least this fraction of the run. */
+/**
+ * Cutting the start of a run often loses the failure. A cut is therefore tried only if it removes an election or at
+ * least this fraction of the run.
+ */
 const minSaving = 0.25;
 /**
  * The delay before the first action in each attempt, as a fraction of the program's timeout. Varying it shifts the
@@ -43,8 +46,8 @@ const minSaving = 0.25;
 const waits = [0.1, 0.107, 0.123, 0.139, 0.151, 0.163];
 
 /**
- * Removes everything up to shortly before a call of the counterexample. The winner of the first election takes the role
- * of the node that was leader at that call.
+ * Removes the start of the run, up to shortly before one of the counterexample's calls. The nodes are swapped so that
+ * the winner of the first election replaces the node that was leader at that call.
  */
 export async function startAtEvidence(search: Search): Promise<void> {
   const { best, result } = search;
@@ -66,7 +69,7 @@ export async function startAtEvidence(search: Search): Promise<void> {
         const savesElection = leader !== undefined && (leader !== result.elections[0] || leader.node !== first?.node);
         if (to - from <= (savesElection ? 0 : minSaving * best.script.end.at)) continue;
         const cut = skipTo(search, start, from, to);
-        // Another election may take longer than the recorded one, so most attempts delay the offending call.
+        // Most attempts delay the offending call, because an election may now take longer than it did in the recording.
         const isDelayed = offending !== undefined && attempt % 3 !== 2;
         const rest = isDelayed ? insertTime(cut, offending.at - (to - from) - 1, pace) : cut;
         yield first === null || leader === undefined ? rest : swapNodes(rest, first, leader);
@@ -75,7 +78,10 @@ export async function startAtEvidence(search: Search): Promise<void> {
   await search.tryInOrder(candidates());
 }
 
-/** Returns the times of the latest calls, except those that closely follow another one. */
+/**
+ * Returns the times of the last few counterexample calls, latest first. A call that closely follows the previous one is
+ * skipped.
+ */
 const pickAnchors = (evidence: readonly CallAction[], pace: number): readonly number[] =>
   evidence
     .map(({ at }) => at)
@@ -83,12 +89,15 @@ const pickAnchors = (evidence: readonly CallAction[], pace: number): readonly nu
     .slice(-maxAnchors)
     .toReversed();
 
-/** Runs the cluster undisturbed, and returns its first election. Returns null if the failed run had no leader either. */
+/**
+ * Runs the cluster without faults or calls, and returns its first election. Returns null if the failed run had no
+ * election.
+ */
 async function findFirstElection(search: Search): Promise<Election | null> {
   const { best, result, problem } = search;
   const [recorded] = result.elections;
   if (recorded === undefined) return null;
-  // A store has elected its first leader before the first action.
+  // A store elects its first leader before the first action, so the recorded election still applies.
   if (problem.readyAt !== undefined) return recorded;
   const end = { at: instant(recorded.at + paceOf(search)) };
   const idle = withScript(best, { actions: [], disturbances: [], end, ending: { kind: 'stop' } });
@@ -97,8 +106,9 @@ async function findFirstElection(search: Search): Promise<Election | null> {
 }
 
 /**
- * Removes everything before `to`, and moves the rest back to `from`. The last write of each key moves to `start`, so
- * that it can complete before the faults that are active at `to` are injected again.
+ * Removes everything before `to`, and shifts the rest of the run so that it starts at `from`. Faults that are active at
+ * `to` are injected again at `from`. The last write of each key is moved to `start`, so that it can complete before
+ * those faults.
  */
 function skipTo(search: Search, start: number, from: number, to: number): Candidate {
   const kept = keepState(search, start, to);
@@ -122,7 +132,10 @@ function swapNodes(candidate: Candidate, first: Election, other: Election): Cand
   return permuteNodes(candidate, order, first.at);
 }
 
-/** The message types that are disturbed. The most frequent one comes first, so it is removed last. */
+/**
+ * The message types that have disturbances, most frequent first. Removal starts at the end of the list, so the most
+ * frequent type is removed last.
+ */
 const disturbedTypes: Parts<string> = {
   list: ({ script }) => {
     const types = script.disturbances.map(typeOf);
@@ -138,7 +151,10 @@ const disturbedTypes: Parts<string> = {
 
 const typeOf = (one: Candidate['script']['disturbances'][number]): string => ('type' in one ? one.type : one.kind);
 
-/** Removes all disturbances, or else those of the rare message types together, and then those of each type. */
+/**
+ * Tries to remove all disturbances. If the failure needs some, tries to remove those of all rare message types at once,
+ * and then those of one type at a time.
+ */
 async function removeDisturbedTypes(search: Search): Promise<void> {
   const { list, remove } = disturbedTypes;
   const types = list(search.best);
@@ -147,12 +163,15 @@ async function removeDisturbedTypes(search: Search): Promise<void> {
   if (types.length > 1) await removeEach(search, disturbedTypes, 1);
 }
 
-/** With more disturbances than this, nearly every call is close to one. */
+/**
+ * `keepCallsNearDisturbances` is skipped above this many disturbances, because nearly every call would be close to one.
+ */
 const maxDisturbances = 10;
 
 /**
- * Keeps only the calls of the counterexample and the calls close to a disturbed message, which they may have caused.
- * Several distances are tried, and each is another chance that the right nodes win the later elections.
+ * Keeps only the calls of the counterexample, and the calls close in time to a disturbed message, since they may have
+ * caused that message. Several time windows are tried. Each try is also another chance that the right nodes win the
+ * later elections.
  */
 async function keepCallsNearDisturbances(search: Search): Promise<void> {
   const { best, result } = search;
@@ -165,14 +184,14 @@ async function keepCallsNearDisturbances(search: Search): Promise<void> {
   await search.tryInOrder(removals.map((removed) => calls.remove(best, removed)));
 }
 
-/** Skips the removal of all disturbances, which has already been tried. */
+/** Like `disturbances`, but never removes all of them at once, because that has already been tried. */
 const someDisturbances: typeof disturbances = {
   ...disturbances,
   remove: (candidate, parts) =>
     parts.length === candidate.script.disturbances.length ? null : disturbances.remove(candidate, parts),
 };
 
-/** Runs before the passes that all systems share. For a store, it replaces the coarse ones. */
+/** The passes that run before the passes shared by all systems. For a store, they replace `coarsePasses`. */
 export const programPasses: readonly Pass[] = [
   trimEnd,
   startAtEvidence,

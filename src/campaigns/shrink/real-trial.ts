@@ -1,4 +1,7 @@
-/** Evaluates a run on real nodes for shrinking: its size, the time of its failure, and its value as evidence. */
+/**
+ * Evaluates a run on real nodes for shrinking: its size, the time of its failure, and whether it counts as a
+ * recurrence, a pass or neither.
+ */
 import type { HistoryEvent } from 'knossos-ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
 import { mainPhaseStart, marksOf } from '../../run/results/marks.ts';
@@ -13,8 +16,8 @@ export interface CheckedRun {
 }
 
 /**
- * A run counts as a pass only if it could have shown the failure. Coverage items about the mix of operations are
- * ignored, because short runs often miss them.
+ * Classifies a run as recurred, passed or inconclusive. A run counts as passed only if it could have shown the failure.
+ * Coverage goals about the mix of operations are ignored, because short runs often miss them.
  */
 export function judgeTrial<Run extends CheckedRun>(run: Run, failure: Failure): Trial<Run> {
   const { report } = run;

@@ -36,9 +36,15 @@ export interface ShrunkSchedule<Run> {
   readonly schedule: FaultSchedule;
   /** The first run in which this schedule failed. */
   readonly run: Run;
-  /** Excludes the first run, which was selected because it failed. */
+  /**
+   * How often the failure recurred. The first failing run is not counted, because it was selected for failing and would
+   * bias the rate.
+   */
   readonly recurrence: Recurrence;
-  /** For each fault of the schedule: the number of runs that passed without it, and whether that is significant. */
+  /**
+   * For each fault of the schedule: how many runs passed without that fault, and whether this is statistically
+   * significant.
+   */
   readonly faults: readonly { readonly passesWithout: number; readonly isNeeded: boolean }[];
   /** False if time ran out. */
   readonly isFinished: boolean;
@@ -65,7 +71,10 @@ export async function shrinkSchedule<Run>(
   }
 }
 
-/** Runs ever larger parts of the original schedule, and starts over until one of them fails. */
+/**
+ * Tries to reproduce the failure with ever larger parts of the original schedule. Repeats that sequence until a run
+ * fails.
+ */
 async function reproduce<Run>(
   original: FaultSchedule,
   failedAt: number,
@@ -100,8 +109,8 @@ const isSmaller = (one: FaultSchedule, other: FaultSchedule): boolean =>
   one.timeLimit <= other.timeLimit - minSaving;
 
 /**
- * The maximum number of attempts with a shorter schedule. Unlike removing a fault, shortening proves nothing about
- * causes.
+ * The maximum number of attempts to shorten the schedule in time. It is low because shortening, unlike removing a
+ * fault, reveals nothing about the cause.
  */
 const maxShortenings = 2;
 
@@ -158,8 +167,9 @@ function groupsOf(faults: readonly ScriptedFault[]): readonly (readonly Scripted
 const significanceLevel = 0.02;
 
 /**
- * Whether `passes` passing runs without a fault are unlikely at the measured failure rate. The p-value is the
- * probability that all failures fall in the runs with the fault, assuming that the fault makes no difference.
+ * Whether a fault is needed, given that `passes` runs passed without it and that the schedule fails at the measured
+ * rate with it. The p-value is the probability that all failures would fall in the runs with the fault if the fault
+ * made no difference.
  */
 function isSignificant({ failures, runs }: Recurrence, passes: number): boolean {
   let probability = 1;

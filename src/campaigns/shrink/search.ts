@@ -10,7 +10,7 @@ import type { FailedTrial, RunTrial, TrialRequest, TrialResult } from './trial.t
 export class Trials {
   readonly #runners: readonly RunTrial[];
   readonly #timeUsed: () => number;
-  /** No trial starts once this fraction of the time has been used. */
+  /** A fraction of the shrinker's time limit. No trial starts once this fraction has been used. */
   timeLimit: number = Infinity;
   /**
    * The total steps of all trials. Discarded speculative trials are excluded, so the total is independent of the core
@@ -27,7 +27,7 @@ export class Trials {
     return this.#timeUsed() >= this.timeLimit;
   }
 
-  /** Runs one trial, whatever the time. */
+  /** Runs one trial, even if the time limit has passed. */
   async run(request: TrialRequest): Promise<TrialResult> {
     const result = (await this.#runners[0]?.(request)) ?? { steps: 0, failed: null };
     this.steps += result.steps;
@@ -35,8 +35,8 @@ export class Trials {
   }
 
   /**
-   * Returns the first request, in the order given, whose result is accepted. Later requests run ahead on the other
-   * runners. Returns null if there is none, or if time is up.
+   * Returns the first request, in the order given, whose result is accepted. Later requests run speculatively on the
+   * other runners. Returns null if no result is accepted, or if time is up.
    */
   async findFirst<Request extends TrialRequest>(
     requests: Iterable<Request>,
@@ -66,7 +66,9 @@ export class Trials {
   }
 }
 
-/** Returns runners that cache the trials that did not fail, because different passes often try the same candidate. */
+/**
+ * Wraps runners with a cache of the trials that did not fail, because different passes often try the same candidate.
+ */
 export function withoutRepeats(runners: readonly RunTrial[]): readonly RunTrial[] {
   const passed = new Map<string, TrialResult>();
   return runners.map((runner) => async (request) => {
@@ -77,7 +79,7 @@ export function withoutRepeats(runners: readonly RunTrial[]): readonly RunTrial[
   });
 }
 
-/** What stays the same for all candidates of a search. */
+/** The settings that are shared by all candidates of a search. */
 export interface Problem {
   readonly plan: RunPlan;
   readonly failure: Failure;
@@ -92,7 +94,10 @@ export interface Problem {
   readonly onChange: (search: Search) => void;
 }
 
-/** A trial is aborted if its steps per virtual second exceed this multiple of the best candidate's total steps. */
+/**
+ * Detects message storms. A trial is aborted if one virtual second takes more than this many times the steps of the
+ * best candidate's whole run.
+ */
 const stormFactor = 3;
 const minStormLimit = 50_000;
 
@@ -100,12 +105,12 @@ export class Search {
   readonly problem: Problem;
   /** The last candidate that failed, exactly as it was tried. */
   verified: Candidate;
-  /** The recording of that trial. */
+  /** The recording of the trial in which `verified` failed. */
   result: FailedTrial;
   #steps: number;
   /** Counts the accepted candidates. */
   version = 0;
-  /** The version at which each pass last found nothing to change. */
+  /** For each pass, the `version` at which it last found nothing to change. */
   readonly #exhausted = new Map<unknown, number>();
 
   constructor(
@@ -120,15 +125,17 @@ export class Search {
   }
 
   /**
-   * The candidate to edit. It uses the recorded script, so that the draws stay aligned with the run as edits change it.
+   * The candidate to edit next. It has the script as recorded, not as tried, so that the random draws stay aligned with
+   * the run as edits change it.
    */
   get best(): Candidate {
     return { ...this.verified, script: this.result.script };
   }
 
   /**
-   * Accepts the first candidate that still fails, and returns its index, or -1. A candidate with more unconfirmed
-   * faults than the best one is rejected, because the correct system could not pass its script.
+   * Accepts the first candidate that still fails, and returns its index, or -1. A candidate is rejected if it has more
+   * unconfirmed faults than the best one, because even the correct system could not pass a script whose faults do not
+   * take effect.
    */
   async tryInOrder(
     candidates: Iterable<Candidate | null>,
@@ -186,7 +193,7 @@ export function scriptedPlan(plan: RunPlan, candidate: Candidate): RunPlan {
   return { ...rest, ...candidate, timeLimit: nanoseconds(end.at), liveness: ending.kind === 'liveness' };
 }
 
-/** Like `scriptedPlan`, but the run skips the final reads once it has the stall that is being shrunk. */
+/** Like `scriptedPlan`. If the failure is a stall, the run also skips the final reads once it has stalled. */
 export const candidatePlan = ({ plan, failure }: Pick<Problem, 'plan' | 'failure'>, candidate: Candidate): RunPlan => ({
   ...scriptedPlan(plan, candidate),
   ...(failure.kind === 'stall' ? { stopsEarly: true } : {}),

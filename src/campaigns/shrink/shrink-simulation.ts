@@ -31,7 +31,10 @@ export interface ShrinkOptions {
   readonly from: string | null;
   /** One runner for each trial that may run at the same time. */
   readonly runners: readonly RunTrial[];
-  /** Returns the fraction of the time limit that has been used. At 1, the smallest run so far is the result. */
+  /**
+   * Returns the fraction of the time limit that has been used. When it reaches 1, shrinking stops and returns the
+   * smallest run so far.
+   */
   readonly timeUsed: () => number;
   /** Called for each run that is the smallest so far, with its size and a function that returns its plan. */
   readonly onProgress?: ((size: RunSize, getPlan: () => RunPlan) => void) | undefined;
@@ -45,11 +48,14 @@ const firstPassesOf: { readonly [Kind in Test['system']['kind']]: readonly Pass[
 
 /** A result of this size is small enough to stop looking for other runs. */
 const goal = { faults: 3, operations: 10 };
-/** A run with more faults than this gets the fine passes only if no shorter run is found. */
+/**
+ * If a run has more faults than this, the fine-grained passes are applied to it only if no shorter failing run is
+ * found.
+ */
 const maxFineFaults = 16;
 /**
- * The search for shorter runs has two rounds, before and after the original run is reduced finely. Each ends after a
- * number of simulated steps, or at a fraction of the time limit.
+ * The budgets of the two rounds that search for shorter runs, one before and one after the fine-grained passes on the
+ * original run. A round ends after `steps` simulated steps, or at the fraction `time` of the time limit.
  */
 const searchRounds = [
   { steps: 150_000, time: 0.25 },
@@ -81,8 +87,8 @@ export async function shrinkSimulation(options: ShrinkOptions): Promise<RunPlan 
   const problem: Problem = { plan, failure, timeout, readyAt, allows, trials, onChange };
   const replayed = await startSearch(problem, original.failed);
   const others = new OtherRuns(problem);
-  // The replay of a stall may have too few failed calls to count as one. In that case, look for the stall in another
-  // run.
+  // When a stall is replayed, too few calls may fail for it to count as a stall. In that case, look for the stall in
+  // another run.
   const first = replayed ?? (await others.find(Infinity, searchRounds[1].time));
   if (first === null) return null;
   const before = plan.shrunk?.before ?? measure(replayed?.best ?? { ...plan, script: original.failed.script });
@@ -100,8 +106,8 @@ export async function shrinkSimulation(options: ShrinkOptions): Promise<RunPlan 
 }
 
 /**
- * Restores the final reads if the run needs them to show its original anomaly. Without them, a lost write looks like a
- * stale read.
+ * Restores the final reads if the run needs them to show its original anomaly. For example, without the final reads a
+ * lost write looks like a stale read.
  */
 async function restoreAnomaly(search: Search, anomaly: string | undefined): Promise<void> {
   if (search.result.anomaly === anomaly || search.best.script.ending.kind !== 'stop') return;
@@ -109,7 +115,10 @@ async function restoreAnomaly(search: Search, anomaly: string | undefined): Prom
   await search.tryInOrder([candidate], (failed) => failed.anomaly === anomaly);
 }
 
-/** Replays a recording. Prefers the flat script, because all its calls and faults can be removed. */
+/**
+ * Starts a search by replaying a recording. Prefers `flatScript`, which has as few phases as possible, because all its
+ * calls and faults can be removed.
+ */
 async function startSearch(problem: Problem, { script, flatScript }: FailedTrial): Promise<Search | null> {
   const { plan, failure, trials } = problem;
   const candidates = [...(flatScript === null ? [] : [flatScript]), script].map((one): Candidate => ({
@@ -124,8 +133,8 @@ async function startSearch(problem: Problem, { script, flatScript }: FailedTrial
 }
 
 /**
- * Reduces the original run and, while the result is large, other runs with the same failure. `others` is null for a
- * store, where they would take too long.
+ * Shrinks the original run. While the result is still large, also finds and shrinks other runs with the same failure.
+ * `others` is null for a store, whose runs are too slow for that.
  */
 async function findSmallest(first: Search, others: OtherRuns | null, firstPasses: readonly Pass[]): Promise<Search> {
   const { trials } = first.problem;
@@ -243,7 +252,7 @@ const keepsCluster =
   ({ nodes, script }) =>
     nodes.length === plan.nodes.length && (script.actions[0] ?? script.end).at >= readyAt;
 
-/** Drops the draws that the failure does not need, and returns the final plan. */
+/** Drops the recorded random draws that the failure does not need, and returns the final plan. */
 async function toPlan(
   { problem, best, verified, result }: Search,
   known: Pick<Shrinkage, 'from' | 'before' | 'isComplete'>,
@@ -264,7 +273,7 @@ async function toPlan(
   return describePlan(problem, found?.request.candidate ?? verified, found?.failed ?? result, known, areNeeded);
 }
 
-/** Returns the plan of a candidate as a shrunk run. */
+/** Returns the plan of a candidate, together with the metadata of a shrunk run. */
 function describePlan(
   { plan, failure }: Problem,
   candidate: Candidate,
@@ -302,7 +311,10 @@ function measure({ nodes, script }: Candidate): RunSize {
   };
 }
 
-/** How hard a run is to read. A fault takes more thought than an operation, and most disturbances go away easily. */
+/**
+ * Estimates how hard a run is to understand. A fault weighs more than an operation. Many disturbances weigh little,
+ * because most of them are easy to remove.
+ */
 function cost(candidate: Candidate): number {
   const { faults, disturbances, operations, nodes } = measure(candidate);
   return 3 * faults + 3 * Math.sqrt(disturbances) + operations + nodes;

@@ -20,7 +20,7 @@ export interface TrialRequest {
   /** A plan with a script, or with a seed. */
   readonly plan: RunPlan;
   readonly failure: Failure;
-  /** The number of steps per virtual second at which the trial is given up. */
+  /** The trial is aborted if it exceeds this number of steps per virtual second. */
   readonly stormLimit?: number | undefined;
 }
 
@@ -29,7 +29,7 @@ export interface TrialResult {
   readonly steps: number;
   /** Null if the run did not have the failure. */
   readonly failed: FailedTrial | null;
-  /** Set if the run did not have the failure. */
+  /** The elections of the run. Set only if the run did not have the failure. */
   readonly elections?: readonly Election[];
 }
 
@@ -40,20 +40,26 @@ export interface Election {
 }
 
 export interface FailedTrial {
-  /** The run as it happened. Choices that were not used are gone, and each action has its actual time. */
+  /** The script as the run executed it. Unused choices are removed, and each action has its actual time. */
   readonly script: Script;
-  /** Set for a plan with a seed: the same run with as few phases as its failure needs. */
+  /**
+   * A script of the same run with as few phases as its failure needs. Null unless the plan had a seed instead of a
+   * script.
+   */
   readonly flatScript: Script | null;
   /** The hash of the trace. */
   readonly trace: string;
   /** When the failure was first visible. Null if it can only be seen at the end of the run. */
   readonly visibleAt: number | null;
-  /** The role of each call, in the order of the script. */
+  /** How each call relates to the failure, in the order of the script. */
   readonly calls: readonly CallRole[];
   /** The indexes of the faults that did not take effect, in the order of injection. */
   readonly unconfirmed: readonly number[];
   readonly elections: readonly Election[];
-  /** The roles that the nodes took. Unlike `elections`, they include leaders that were too brief for polling. */
+  /**
+   * The role changes of the nodes. Unlike `elections`, these include leaders that stepped down before polling could see
+   * them.
+   */
   readonly roles: readonly RoleChange[];
   /** The name of the violation, such as `lost write`. */
   readonly anomaly: string | undefined;
@@ -109,7 +115,7 @@ function roleOf(operation: Operation, { updates = [] }: Workload): CallRole {
   return operation.type === 'fail' || refused || !isUpdate ? 'inert' : 'effect';
 }
 
-/** Returns the earliest counterexample or crash, and the time at which it was complete. */
+/** Returns the earliest counterexample or crash, and the time at which the failure became visible. */
 function findEvidence(
   { models, findings }: RunReport,
   failure: Failure,

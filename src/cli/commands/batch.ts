@@ -54,7 +54,7 @@ export async function runBatch(
   } = await runCampaign(command, campaign, pool, signal);
   return {
     ...rest,
-    // Saving a simulated run reruns its seed, which doubles as a determinism check.
+    // Saving a simulated run reruns its seed, so compare the two runs as a determinism check.
     report:
       pool === null || saved?.run == null
         ? report

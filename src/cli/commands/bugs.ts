@@ -109,7 +109,7 @@ export async function bugsCommand(flags: FlagValues, terminal: Terminal): Promis
     try {
       writeScoreboard(path, { schema: 2, settings, entries: now });
     } catch (error) {
-      // A full disk must not abort hours of work. The table is still printed at the end.
+      // Only warn, because a full disk must not abort hours of work. The table is still printed at the end.
       const { message } = machineError(error, inResultsFolder(store)) ?? { message: messageOf(error) };
       terminal.note(`The scoreboard could not be saved: ${message}`);
     }
@@ -138,7 +138,9 @@ export async function bugsCommand(flags: FlagValues, terminal: Terminal): Promis
   );
 }
 
-/** With `fresh`, an unreadable scoreboard is ignored, because it would be replaced anyway. */
+/**
+ * Reads the stored scoreboard. With `fresh`, an unreadable scoreboard is ignored, because it would be replaced anyway.
+ */
 function loadScoreboard(path: string, code: string, fresh: boolean): FoundScoreboard {
   try {
     return readScoreboard(path, code);

@@ -1,4 +1,7 @@
-/** The flags of `check` for a history file. They have their own module because their descriptions load knossos-ts. */
+/**
+ * The flags of `check` for a history file. They have their own module because their help text requires loading
+ * knossos-ts.
+ */
 import { consistencyModels, fileModels, formatNames } from 'knossos-ts';
 import { type Flags, inGroup, toggle, withValue } from '../flag-definitions.ts';
 

@@ -13,7 +13,7 @@ import type { Terminal } from '../terminal.ts';
 /** Prints the result and returns the exit code. A `path` of `-` means standard input. */
 export async function checkHistory(path: string, flags: FlagValues, terminal: Terminal): Promise<number> {
   const pagePath = readString(flags, 'html');
-  // Loading the code of the page takes longer than most checks.
+  // Import the HTML page's code only if a page was requested, because loading it takes longer than most checks.
   const page = pagePath === undefined ? undefined : { path: pagePath, ...(await import('./check-page.ts')) };
   page?.requirePageFile(page.path, path);
   const context = {
@@ -43,7 +43,10 @@ export async function checkHistory(path: string, flags: FlagValues, terminal: Te
   }
 }
 
-/** Names the workload of Maelstrom whose functions occur in a history that fits no model. Reads and transactions fit too many. */
+/**
+ * Suggests a Maelstrom workload for a history that fits no model. The history must contain all of the workload's
+ * functions. Workloads with `read` or `txn` are never suggested, because too many histories would match.
+ */
 async function suggestWorkload(functions: readonly string[], terminal: Terminal): Promise<void> {
   const { maelstromWorkloads } = await import('../catalogue.ts');
   const fitting = Object.values(maelstromWorkloads).find((workload) => {

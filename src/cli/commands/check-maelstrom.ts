@@ -25,7 +25,7 @@ export async function checkMaelstrom(
     const file = await readEdnFile(path === '-' ? process.stdin : path);
     const found = await checkImported(test, workload, file, timeLimit && timeLimit * 1000);
     const command = `${programName()} check ${quote(path)} --workload ${name}${claim === undefined ? '' : ` --claim ${claim}`}`;
-    // The history does not tell how the run was planned.
+    // Omit the fields that describe how the run was set up, because a history file does not record them.
     const { plan: _plan, name: _name, startedAt: _startedAt, versions: _versions, ...known } = found;
     terminal.print(
       flags['json'] === true

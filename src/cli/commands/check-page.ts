@@ -7,7 +7,7 @@ import { UsageError, messageOf } from '../../core/errors.ts';
 import { harnessVersion } from '../program.ts';
 import { requireFile } from '../results/writable.ts';
 
-/** The page keeps its events in memory, so a longer history is cut off. */
+/** The maximum number of events on the page. The page keeps its events in memory, so a longer history is truncated. */
 export const maxPageEvents = 1_000_000;
 
 /** @throws UsageError if the page cannot be written to `output`, or would replace the history at `input`. */
@@ -19,7 +19,7 @@ export function requirePageFile(output: string, input: string): void {
     throw new UsageError(`Cannot write ${output}: it is the history to check. Choose another file with --html.`);
 }
 
-/** Returns the files that the check may read. Comparing them by inode also detects links. */
+/** Returns the stats of the files that the check may read. Callers compare them by inode, which also detects links. */
 function inputFiles(input: string): readonly BigIntStats[] {
   if (input === '-') return [fstatSync(0, { bigint: true })];
   const paths = statSync(input).isDirectory()

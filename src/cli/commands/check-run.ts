@@ -46,7 +46,10 @@ export async function checkRun(path: string, flags: FlagValues, terminal: Termin
   }
 }
 
-/** Only warns on failure, so that a read-only results folder does not affect the verdict. */
+/**
+ * Updates the run's verdict in the results index. An error only causes a warning, so that a read-only results folder
+ * does not affect the verdict.
+ */
 function updateResultsIndex(folder: RunFolder, report: RunReport, note: Terminal['note']): void {
   try {
     updateVerdict(folder, report);

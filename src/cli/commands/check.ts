@@ -9,7 +9,10 @@ import { type FlagValues, defaultResultsFolder, readString } from '../flag-value
 import type { Terminal } from '../terminal.ts';
 import { historyFileFlags, maelstromFlags } from './check-flags.ts';
 
-/** Imports the code for runs lazily, because loading it takes longer than checking most history files. */
+/**
+ * Runs `harness check`. The code for saved runs is imported lazily, because loading it takes longer than checking most
+ * history files.
+ */
 export async function checkCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
   const given = readString(flags, 'path');
   const isLatest = given === undefined || (given === 'latest' && !existsSync(given));
@@ -31,8 +34,8 @@ function isStandaloneHistory(path: string): boolean {
 }
 
 /**
- * Returns the value of `--workload`, or else the name in a folder `WORKLOAD/TIME` that Maelstrom wrote. The flags for
- * other history files turn the detection off.
+ * Returns the value of `--workload`. Without that flag, detects the workload from the path of a Maelstrom results
+ * folder, `WORKLOAD/TIME`. Detection is skipped if a flag for other kinds of history files is given.
  */
 async function findMaelstromWorkload(path: string, flags: FlagValues): Promise<string | undefined> {
   const given = Object.keys(maelstromFlags).find((flag) => flags[flag] !== undefined);
@@ -46,7 +49,8 @@ async function findMaelstromWorkload(path: string, flags: FlagValues): Promise<s
 }
 
 async function detectWorkload(path: string): Promise<string | undefined> {
-  // Other tests of Jepsen have the same layout, and may have the same names, but not these folders.
+  // Other Jepsen tests use the same layout and may use the same workload names, but only Maelstrom writes these
+  // folders.
   if (!['node-logs', 'net-journal'].some((folder) => existsSync(join(path, folder)))) return undefined;
   const name = basename(dirname(realpathSync(path)));
   return Object.hasOwn((await import('../catalogue.ts')).maelstromWorkloads, name) ? name : undefined;

@@ -33,7 +33,8 @@ export async function cleanRuns(flags: FlagValues, { print, note }: Terminal): P
     before: Date.now() - readAge(flags) * 1000,
     includeNewest: flags['include-newest'] === true,
     shown: findLinkedRuns(store),
-    // Compares start times, because a running test does not record its folder.
+    // A running test does not record its folder, so any run that started no earlier than the oldest running test counts
+    // as running.
     isRunning: (run) => run.startedAt >= oldestRunningStart,
   });
   if (!isDryRun && found.length > 0) requireFolder(store, '--store');
@@ -64,7 +65,7 @@ export async function cleanRuns(flags: FlagValues, { print, note }: Terminal): P
 }
 
 /**
- * Returns the run that the index links to for each plan. If several seeds failed, the index links to the first failure
+ * Returns, for each plan, the run that the index page links to. If several seeds failed, that is the first failure
  * rather than the newest run.
  */
 const findLinkedRuns = (store: string): ReadonlySet<string | null> =>

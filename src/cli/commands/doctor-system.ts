@@ -23,7 +23,7 @@ import { type Terminal, interruptible } from '../terminal.ts';
 /** The output of `--json`. */
 export interface Diagnosis {
   readonly system: string;
-  /** `untested` means that no operation succeeded, so that identical runs prove little. */
+  /** `untested` means that no operation succeeded, in which case identical runs prove little. */
   readonly result: 'repeats' | 'differs' | 'unsupported' | 'untested';
   readonly exitCode: 0 | 2;
   readonly headline: string;
@@ -39,7 +39,7 @@ interface RunFacts {
   readonly okOperations: number;
   /** The nemeses with a confirmed fault. */
   readonly faults: readonly string[];
-  /** The headline of the run, which has no effect on the diagnosis. */
+  /** The headline of the run's verdict. The verdict does not affect the diagnosis. */
   readonly verdict: string;
   readonly virtualSeconds: number;
   /** The CPU time of harness, the servers, the clients and their supervisors. */
@@ -88,7 +88,7 @@ async function diagnose(
   };
   note(`Running ${title} twice in simulation, with faults and seed ${request.seed}.`);
   try {
-    // Compiling the supervisor is not part of the cost of a run.
+    // Compile the supervisor now, so that compiling does not count toward the measured cost of a run.
     if (capabilitiesOf({ kind }).isSupervised) requireSupervisor();
     const first = await runTrial(plan, signal);
     if (first.failure !== null) return conclude('unsupported', first.failure, first.facts);

@@ -23,7 +23,7 @@ const exceptOnWindows =
 const describeServers = (): string =>
   findServerLimitation() ?? 'Stores can run in simulation. To try one, add --system NAME.';
 
-/** The probes, in the order in which runs prefer the environments. */
+/** The probe of each environment, in the order in which environments are preferred for a run. */
 const probes: { readonly [environment: string]: Probe } = {
   docker: exceptOnWindows('docker', (progress, signal, pull) => dockerCapabilities({ pull, progress, signal })),
   local: exceptOnWindows('local', localCapabilities),
@@ -31,8 +31,8 @@ const probes: { readonly [environment: string]: Probe } = {
 };
 
 /**
- * Resolves to exit code 0 if the environment given with `--env` is usable or, without `--env`, if any environment with
- * real nodes is. Otherwise resolves to 2.
+ * Resolves to exit code 0 if the environment given with `--env` is usable. Without `--env`, one usable environment with
+ * real nodes is enough. Otherwise resolves to 2.
  */
 export async function doctorCommand(flags: FlagValues, { print, note }: Terminal): Promise<number> {
   const stray = ['workload', 'node-count', 'set', 'seed'].find((flag) => flags[flag] !== undefined);

@@ -59,7 +59,7 @@ import { requireFolder } from '../results/writable.ts';
 /** The maximum number of failed runs that are saved to the results folder. */
 const maxSavedRuns = 3;
 
-/** The default of `--seeds`. A seed of a node program or a store takes seconds. */
+/** The default of `--seeds`. It is lower for node programs and stores, where one seed takes seconds. */
 const defaultSeeds = { protocol: 1000, program: 200, service: 100 };
 
 export async function exploreCommand(given: FlagValues, terminal: Terminal): Promise<number> {
@@ -135,7 +135,7 @@ function describeSeeds(flags: FlagValues, { first, count, shard, budget }: SeedR
   return `${amount}, starting at ${first}${shard === null ? '' : ` (shard ${formatShard(shard)})`}`;
 }
 
-/** Returns the overrides with which printed commands use `--network` and `--fault-pattern` instead of their aliases. */
+/** Returns flag overrides that make printed commands use `--network` and `--fault-pattern` instead of their aliases. */
 const withoutAliases = (flags: FlagValues): FlagValues => ({
   network: readNetwork(flags),
   latency: undefined,
@@ -146,8 +146,8 @@ const withoutAliases = (flags: FlagValues): FlagValues => ({
 });
 
 /**
- * The configuration defaults that apply to `explore`. The others are meant for `test`, and would fix options that each
- * seed should draw at random.
+ * The flags whose configured defaults apply to `explore`. Other configured defaults are meant for `test`. They would
+ * pin options that each seed should draw at random.
  */
 const configurableFlags = ['system', 'workload', 'reporter', 'keep-data'];
 
@@ -160,7 +160,7 @@ async function configureExploration(given: FlagValues): Promise<Configured> {
     );
   const configured = await configure(given, own);
   const { catalogue, flags } = configured;
-  // A store may work only with the configured number of nodes.
+  // For a store, also keep the configured node count, because the store may not work with any other.
   const isStore = catalogue.systems[readString(flags, 'system') ?? '']?.kind === 'service';
   const kept = isStore ? [...configurableFlags, 'node-count'] : configurableFlags;
   const defaults = Object.fromEntries(kept.map((flag) => [flag, flags[flag]]));
@@ -261,8 +261,8 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
 }
 
 /**
- * Returns an `onResult` callback that logs progress. If a seed fails only because a node exited, it also explains why
- * the search continues.
+ * Returns an `onResult` callback that logs progress. If a seed fails only because a node exited, the callback also
+ * explains why the search continues.
  */
 function followSeeds({ terminal, rows }: TestCommand, seeds: Seeds): (result: SeedResult) => void {
   const log = logProgress(terminal.note, rows.progressEvery, seeds.isOutOfTime === undefined ? seeds.count : null);
@@ -286,7 +286,7 @@ const checkDeterminism = (
     result.seed < command.request.seed + determinismSeeds ||
     (isSupervised && (result.seed === seeds.first || isFailing(result))),
   needsHash: (seed) => seed < command.request.seed + determinismSeeds,
-  // The JSON of a failure includes its hash.
+  // A failure needs a trace hash if it is written as JSON, because the JSON includes the hash.
   hashesFailures: command.json || shard !== null,
   describeLimit: (seed) => describeUnrepeatable(planTest({ ...command, request: draw(seed) }, seed), programName()),
 });

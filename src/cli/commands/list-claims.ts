@@ -61,7 +61,10 @@ export function listCap(flags: FlagValues, terminal: Terminal): Promise<number> 
 interface MeasuredPage<Row> {
   /** The flags of `harness list` that generate it. */
   readonly flags: string;
-  /** Without `--output`, this file is updated if it is an earlier version of the page. Otherwise the page is printed. */
+  /**
+   * The default location of the page. Without `--output`, the file is updated if it holds an earlier version of the
+   * page. Otherwise the page is printed.
+   */
   readonly path: string;
   measure(plan: MeasurePlan): Promise<readonly Row[] | null>;
   format(all: readonly Row[], seed: number, command: string): string;

@@ -60,7 +60,10 @@ function filterByName(name: string, { systems, workloads, programWorkloads, neme
   throw unknownName('name', name, known);
 }
 
-/** Claims may depend on the number of nodes. */
+/**
+ * Builds the listing. A system's claims may depend on the number of nodes, so they are listed for its default cluster
+ * size.
+ */
 
 function buildListing({ catalogue: { systems, workloads, nemeses }, reports }: Available): Listing {
   return {

@@ -105,8 +105,8 @@ function readFaults(flags: FlagValues, nodeCount: number, timeLimit: number, not
     note('A single node cannot be partitioned, so no fault is injected.');
     return {};
   }
-  // Cap the interval at half the time limit. Otherwise a run could have no partition, or be partitioned throughout, and
-  // would be inconclusive.
+  // Cap the nemesis interval at half the time limit. With a longer interval, a run could have no partition or be
+  // partitioned throughout, and would be inconclusive.
   const given = readSeconds(flags, 'nemesis-interval');
   const interval = Math.min(given ?? 10, timeLimit / 2);
   if (given !== undefined && interval < given) note(`Using --nemesis-interval ${interval}, half of the time limit.`);
@@ -135,7 +135,10 @@ function readWorkloadOptions(flags: FlagValues, workload: string): readonly stri
   );
 }
 
-/** Returns the strongest model in `--consistency-models` under its `--claim` name, or undefined for the default. */
+/**
+ * Returns the strongest model in `--consistency-models`, named as `--claim` expects. Returns undefined if the default
+ * claim applies.
+ */
 function readClaim(flags: FlagValues): string | undefined {
   const levels = (readString(flags, 'consistency-models') ?? 'strict-serializable').split(',').map(findLevel);
   const strongest = levels.find((level) =>

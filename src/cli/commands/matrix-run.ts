@@ -60,8 +60,8 @@ export function cellTitle(cell: Cell): string {
 }
 
 /**
- * Returns the indexes of the cells that belong to the shard. Impossible cells take no time, so they are distributed
- * separately.
+ * Returns the indexes of the cells that belong to the shard. Cells that cannot run take no time, so they are
+ * distributed separately to keep the shards balanced.
  */
 export function ownCells(cells: readonly Cell[], shard: Shard | null): readonly number[] {
   const indexed = cells.map(({ kind }, index) => ({ kind, index }));
@@ -166,7 +166,7 @@ interface CellRun {
   readonly seeds: number;
   /** Null for real nodes. */
   readonly pool: SeedPool | null;
-  /** Null if a failure is not shrunk. */
+  /** The settings for shrinking a failure, or null if failures are not shrunk. */
   readonly shrinking: { readonly timeLimit: number; readonly progressEvery: number } | null;
   readonly signal: AbortSignal;
 }
@@ -190,8 +190,8 @@ async function runCell({ command, planned, seeds, pool, shrinking, signal }: Cel
     const about = identify(totals.count === 0 ? seed : representativeSeed(report, totals));
     const row = campaignRow({ ...batch, ...about, kept: savedRunRow(run) });
     const isInterrupted = signal.aborted && row.exitCode !== 1;
-    // An interrupted cell is rerun on --resume, so remove its run to avoid a duplicate. Runs on real nodes stay,
-    // because they may show what was hanging.
+    // An interrupted simulated cell is rerun on --resume, so remove its runs to avoid duplicates. Runs on real nodes
+    // are kept, because they may show what was hanging.
     if (isInterrupted && pool !== null) for (const name of batch.folders) removeRun(command.store, { name });
     const found = { kind: 'row', row, details: details.join('\n'), saveError: batch.saveError, isInterrupted } as const;
     if (shrinking === null || pool === null || run === null || report.failing === null) return found;

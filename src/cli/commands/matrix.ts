@@ -79,7 +79,8 @@ export async function matrixCommand(given: FlagValues, terminal: Terminal): Prom
 }
 
 /**
- * Moves the axis flags to the plural keys that the record uses. The singular keys hold the defaults of `harness test`.
+ * Renames the axis flags to the plural keys that the matrix record uses. The singular keys are reserved for the
+ * configured defaults of `harness test`.
  */
 const withPluralAxes = ({ system, workload, nemesis, ...others }: FlagValues): FlagValues => ({
   ...others,
@@ -89,8 +90,8 @@ const withPluralAxes = ({ system, workload, nemesis, ...others }: FlagValues): F
 });
 
 /**
- * Returns the flags that select the same file again on `--resume`. A system loaded from a file cannot be selected by
- * name.
+ * Returns the flags with which `--resume` loads the same system file again. They are needed because a system from a
+ * file cannot be selected by name.
  */
 function fileFlags(source: Source | undefined): FlagValues {
   if (source?.flag === 'system') return { system: undefined, systems: `./${relative('.', source.path)}` };

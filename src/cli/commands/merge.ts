@@ -65,7 +65,7 @@ export async function mergeCommand(flags: FlagValues, terminal: Terminal): Promi
   for (const group of groups) {
     for (const text of describeGaps(group)) terminal.note(text);
     const ids = group.shards.map(({ record }) => record.id);
-    // Replace the record of an earlier merge, which may have had fewer shards.
+    // Remove the record of an earlier merge, which may have had fewer shards. The new record replaces it.
     for (const folder of [recordsFolder(target), readString(flags, 'past-results')])
       if (folder !== undefined) removeRecords(folder, ids);
     codes.push(await judgeShards(group, moved, flags, screen));
@@ -84,7 +84,7 @@ function parseInputs(given: unknown): readonly string[] {
   return stores;
 }
 
-/** Refuses a target inside one of the inputs, which must not be modified. */
+/** Throws if the target folder is inside one of the input folders, because the inputs must not be modified. */
 function requireSeparateTarget(stores: readonly string[], target: string): void {
   if (!existsSync(target)) return;
   const into = realpathSync(target) + sep;
@@ -138,8 +138,8 @@ function explorationWork(store: string, { id, shard }: StoredShard['record']): W
 }
 
 /**
- * Judges the shards of one command together, then prints and saves the result as that command would. `moved` holds the
- * copied run folders, by source folder. Resolves to the exit code.
+ * Judges the shards of one command together, then prints and saves the result as if that command had run on one
+ * machine. `moved` holds the copied run folders, by source folder. Resolves to the exit code.
  */
 async function judgeShards(
   group: ShardGroup,
@@ -238,7 +238,7 @@ async function judgeExplorationShards(
   const kept = deciding === undefined ? null : row;
   const shrunk = locateShrunkRun(store, kept?.shrunk);
   if (json === null) {
-    // A shard's row describes only its first failure.
+    // Only the first failure has a known saved run, because a shard's row describes no others.
     const saved = new Map<number, SavedFailure>();
     if (explored.failing !== null && kept?.folder != null)
       saved.set(explored.failing.seed, { path: `${store}/${kept.folder}`, cause: kept.sentence, shrunk });

@@ -73,7 +73,7 @@ export function drawRequests(
   { bug, request }: PlantedBugRequest,
   chosen: ChosenEnvironment,
 ): Readonly<Record<'buggy' | 'correct', (seed: number) => PlanRequest>> {
-  // The `mixed` search always draws the same plans, so track records of different versions are comparable.
+  // Use the `mixed` search, whose plans never change, so that track records of different versions are comparable.
   const correct = createSwarm(request, chosen, catalogue, 'mixed');
   return { buggy: (seed) => ({ ...correct(seed), bug }), correct };
 }

@@ -1,4 +1,4 @@
-/** Runs the faults of a saved run again on real nodes, for `replay` and `shrink`. */
+/** Reruns a saved run on real nodes with the same faults, for `replay` and `shrink`. */
 import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { UsageError } from '../../core/errors.ts';

@@ -46,7 +46,7 @@ export async function replayOnRealNodes(
   for (const line of describeTargets(schedule)) print(line);
   if (failure !== null) print(`Looking for ${describeFailure(failure)}.`);
   const runs: ReplayedRun[] = [];
-  // A single run prints its whole summary. Otherwise the reports are only saved.
+  // Print the full summary only if there is a single run. With several runs, the reports are only saved.
   const output = { ...terminal, print: count === 1 && !json ? terminal.print : () => {} };
   await interruptible(terminal.note, async (signal) => {
     const chosen = await openEnvironment(saved, flags, terminal, signal);

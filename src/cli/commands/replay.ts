@@ -41,7 +41,10 @@ export async function replayCommand(flags: FlagValues, terminal: Terminal): Prom
   return await replaySimulation(saved, original.plan, flags, terminal);
 }
 
-/** `bug` is the value of `--bug`. If the planted bug is removed, the plan keeps the options that the bug had set. */
+/**
+ * Returns the plan to replay. `bug` is the value of `--bug`. If it removes the planted bug, the plan still keeps the
+ * options that the bug had set.
+ */
 function planReplay(saved: SavedRun, bug: string | undefined): RunPlan {
   const { plan } = saved;
   if (bug === 'none' && plan.bug !== null) return { ...plan, bug: null, shrunk: undefined };
@@ -50,7 +53,7 @@ function planReplay(saved: SavedRun, bug: string | undefined): RunPlan {
   return plan.shrunk === undefined ? plan : { ...plan, shrunk: { ...plan.shrunk, from: findOriginal(saved) } };
 }
 
-/** `before` is the plan as it was saved. */
+/** Replays a simulated run. `before` is the plan as it was saved. */
 async function replaySimulation(
   saved: SavedRun,
   before: RunPlan,
@@ -78,7 +81,7 @@ async function replaySimulation(
     const nearby = mustSearch ? await searchNearby(test, script, grace.cuttingOff, signal) : null;
     const missedFailover = exact.finished.report.coverage.some(({ name, met }) => name === failoverItem && !met);
     const substitute = nearby?.failing ?? (missedFailover ? nearby?.passing : null) ?? null;
-    // A pass does not count if the search was cut short. The run is then saved as an interrupted one.
+    // A pass does not count if the search of nearby schedules was interrupted. The run is then saved as interrupted.
     const isCutShort = mustSearch && signal.aborted && exitCode === 0;
     const shown = isCutShort ? test.plan : signal.aborted ? undefined : substitute?.plan;
     const { plan, recorder, finished } = shown === undefined ? exact : await runPlan(shown);
@@ -103,7 +106,10 @@ interface Replayed {
   readonly finished: FinishedRun;
 }
 
-/** Describes the search of nearby schedules. `shown` is the schedule whose run is reported instead of the script's. */
+/**
+ * Describes the search of nearby schedules. `shown` is the nearby schedule that is reported in place of the script, if
+ * any.
+ */
 function describeSearch(
   { tried, failing, passing }: NearbyResult,
   shown: NearbySchedule | null,
@@ -118,7 +124,10 @@ function describeSearch(
     : `The script itself did not fail, but this nearby schedule did (${changes}). To update the script, copy this run's ${scriptFile}.`;
 }
 
-/** Throws a UsageError instead of replacing a file. A file with the same script is left unchanged. */
+/**
+ * Writes the script to `file`. An existing file with the same script is left unchanged. Throws a UsageError if the file
+ * exists with other contents.
+ */
 function writeScript(file: string, recorded: RunPlan, recorder: ScriptRecorder, report: RunReport): void {
   const { nodes, concurrency } = recorded;
   const { startedAt, versions } = report;
@@ -139,7 +148,7 @@ function writeScript(file: string, recorded: RunPlan, recorder: ScriptRecorder, 
   }
 }
 
-/** Compares the plans and the steps, and ignores how and when they were recorded. */
+/** Whether the file has the same plan and steps as `text`. Metadata on how and when they were recorded is ignored. */
 function hasSameScript(file: string, text: string): boolean {
   try {
     return isDeepStrictEqual(parsePlanAndScript(readFileSync(file, 'utf8')), parsePlanAndScript(text));
@@ -153,7 +162,10 @@ function parsePlanAndScript(content: string): unknown {
   return { plan: { ...plan, shrunk: undefined }, script };
 }
 
-/** `changedBinaries` is null if the binaries were not compared. */
+/**
+ * Describes whether the replay took the same steps as the original run. `changedBinaries` is null if the binaries were
+ * not compared.
+ */
 function compareSteps(
   { plan, report, versions }: SavedRun,
   { plan: { bug }, trace: now }: RunReport,
@@ -176,7 +188,8 @@ function compareSteps(
   const other = isSameVersion ? 'The code has changed since that run' : `That run used harness ${versions.harness}`;
   if (plan.script !== undefined || before === null)
     return `different from the recorded run. ${isSameVersion ? 'The code or the script has changed since then' : other}.`;
-  // The hash covers the text of error replies, so rewording one changes it.
+  // The hashes can differ with equal event counts. For example, the hash covers the text of error replies, so rewording
+  // an error changes it.
   if (before.events === now.events)
     return `the same number of events (${formatCount(now.events)}), but DIFFERENT contents or times. ${other}.`;
   return `DIFFERENT from the original run (${formatCount(before.events)} events, hash ${before.hash}). ${other}.`;

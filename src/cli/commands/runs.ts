@@ -54,7 +54,7 @@ function formatRow(row: RunSummary, change: Change | undefined, store: string): 
   return [
     `  ${[`${briefLine(row)}, ${formatSeeds(row.seeds)}`, ...changed].join('; ')}`,
     ...(row.sentence === null ? [] : [`    ${formatSentence(row)}`]),
-    // The run may have been deleted, or may be on another machine.
+    // Link the report only if it exists. The run may have been deleted, or may be on another machine.
     ...(report === null || row.exitCode === 0 || !existsSync(report) ? [] : [`    report: ${report}`]),
   ].join('\n');
 }

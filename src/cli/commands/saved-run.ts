@@ -18,7 +18,7 @@ import { type Configured, configure, configureForSavedRun } from '../configurati
 import { type FlagValues, defaultResultsFolder, readString } from '../flag-values.ts';
 import { requireFolder } from '../results/writable.ts';
 
-/** A saved run, whose plan points to the current location of the configuration file. */
+/** A saved run. Its plan is updated to point to the current location of the configuration file. */
 export interface SavedRun extends StoredPlan {
   /** The path for messages, without resolving links. It may be the `latest` link, which the next run replaces. */
   readonly path: string;
@@ -65,7 +65,10 @@ export async function openSavedRun(flags: FlagValues): Promise<SavedRun> {
   };
 }
 
-/** Loads the user's file or finds the node program of a saved run. `--config` and `--bin` replace the saved path. */
+/**
+ * Loads the configuration or store file that a saved run used, or finds its node program. `--config` and `--bin`
+ * override the saved path.
+ */
 async function configureAgain({ source }: RunPlan, flags: FlagValues, path: string): Promise<Configured> {
   const { bin, 'bin-arg': args, config } = flags;
   if (source?.flag !== 'bin') {
@@ -82,7 +85,7 @@ async function configureAgain({ source }: RunPlan, flags: FlagValues, path: stri
 }
 
 /**
- * Returns the path of a run or of a script file. `given` is a path or else a name in the results folder, such as
+ * Returns the path of a run or of a script file. `given` is either a path or a name in the results folder, such as
  * `latest`. Throws a UsageError if there is no such run.
  */
 export function locateRun(given: string | undefined, store: string): string {
@@ -109,13 +112,16 @@ export function resolveSimulated({ plan, catalogue, path }: SavedRun): Test {
   return resolveScript(plan, plan.script, catalogue, isScriptFile(path) ? path : join(path, scriptFile));
 }
 
-/** Returns the name of the run if it is in the results folder for new runs, and null otherwise. */
+/** Returns the name of the run if it is in `store`, the folder where new runs are saved. Otherwise returns null. */
 export function nameInStore({ store, name, folder }: SavedRun): string | null {
   const path = join(store, name);
   return existsSync(join(path, 'test.json')) && realpathSync(path) === folder ? name : null;
 }
 
-/** Returns the name of a shrunk run's original run, if the original's page is in the results folder for new runs. */
+/**
+ * Returns the name of the run that a shrunk run was derived from. Returns null unless that run's page is in `store`,
+ * the folder where new runs are saved.
+ */
 export function findOriginal({ store, plan }: SavedRun): string | null {
   const from = plan.shrunk?.from ?? null;
   return from !== null && existsSync(join(store, from, 'index.html')) ? from : null;

@@ -20,7 +20,7 @@ export interface ServedResults {
   readonly running: () => unknown;
 }
 
-/** Accepts any port, because a tunnel may forward from a different one. */
+/** Matches the allowed Host headers. Any port is accepted, because a tunnel may forward from a different port. */
 const localHosts = /^(?:127\.0\.0\.1|localhost)(?::\d+)?$/i;
 
 const commonHeaders = {
@@ -91,7 +91,10 @@ interface StoredFile {
   readonly type: string;
 }
 
-/** The content types other than plain text. HTML is not among them, because logs and node data may contain anything. */
+/**
+ * The content types of files that are not served as plain text. HTML is not among them, because logs and node data may
+ * contain anything.
+ */
 const types: { readonly [ending: string]: string } = {
   png: 'image/png',
   json: 'application/json; charset=utf-8',

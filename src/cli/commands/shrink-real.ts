@@ -25,7 +25,7 @@ import { type FailedRun, nameInStore } from './saved-run.ts';
 import { describeNextSteps } from './shrink-advice.ts';
 import { Trials, estimateOverhead } from './shrink-trials.ts';
 
-/** The default time limit is this many seconds, or the time for this many runs like the original if that is longer. */
+/** The default time limit: `seconds`, or the time that `runs` runs of the original length take, whichever is longer. */
 const defaultLimit = { seconds: 600, runs: 20 };
 
 const interruptionMessage = 'Interrupted: stopping the nodes, then saving the smallest failing run so far.';
@@ -76,7 +76,10 @@ export async function shrinkOnRealNodes(
   return await interruptible(note, work, interruptionMessage);
 }
 
-/** Reads the history in a separate function, so that the history can be garbage collected during the search. */
+/**
+ * Examines the history of the original run. This is a separate function so that the history can be garbage collected
+ * during the search.
+ */
 function examine({ folder, catalogue, report, failure, plan }: FailedRun): { failedAt: number; before: RunSize } {
   const { recording } = readRecording(folder, catalogue, programName(), plan.source ?? undefined);
   const checked = { report, history: recording.events };
@@ -103,7 +106,7 @@ function toShrinkage(original: FailedRun, before: RunSize, shrunk: ShrunkSchedul
     from: nameInStore(original),
     before,
     after: measureRealRun(run),
-    // Shrinking never removes liveness-phase faults one by one, so a run that has any is not known to be minimal.
+    // Shrinking never removes liveness-phase faults one by one, so a run with such faults is not known to be minimal.
     isComplete: isFinished && neededFaults.length === run.report.faults.length,
     neededFaults,
     neededDisturbances: [],
@@ -132,7 +135,7 @@ async function save(original: FailedRun, trial: FinishedRun, shrunk: Shrinkage):
   return await finish(moved, defaultCheckLimits, folder);
 }
 
-/** Lists the measurements behind `neededFaults`. */
+/** Lists the run counts that show why each fault in `neededFaults` is needed. */
 function describeEvidence({ run, recurrence, faults }: ShrunkSchedule<FinishedRun>): readonly string[] {
   const { failures, runs } = recurrence;
   const repeats =

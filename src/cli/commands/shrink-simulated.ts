@@ -52,7 +52,7 @@ export async function shrinkSimulatedRun(
     const limit = formatDuration(seconds(timeLimit));
     terminal.note(`Shrinking ${path} for up to ${limit} (--time-limit): ${describeFailure(failure)}.`);
     await using pool = new SeedPool(plan.environmentReason, availableParallelism());
-    // When a shrunk run is shrunk again, it keeps the original run's size and the link to that run.
+    // If this run is itself a shrunk run, keep its link to the original run, and the original's size.
     const from = plan.shrunk === undefined ? nameInStore(saved) : findOriginal(saved);
     const result = await shrinkRun({ plan, failure, from, catalogue, store, pool, timeLimit, progressEvery }, signal);
     if (result.kind === 'gone')

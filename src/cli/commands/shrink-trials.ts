@@ -27,12 +27,15 @@ export interface TrialSettings {
 
 export class Trials implements Disposable {
   readonly #settings: TrialSettings;
-  /** Inside the results folder, so that nodes write to the same disk as usual, and a run can be moved there. */
+  /**
+   * The temporary folder of the trials. It is inside the results folder, so that nodes write to the usual disk, and a
+   * trial can be saved by moving its folder.
+   */
   readonly #folder: string;
   readonly #deadline: number;
   /** Aborted by an interruption or at the deadline. */
   readonly #signal: AbortSignal;
-  /** The seconds that the last run took in addition to its main phase. */
+  /** The overhead of the last run in seconds: its total time minus its main phase. */
   #overhead: number;
   /** The folder of the smallest failing run so far. */
   #kept: string | null = null;
@@ -47,7 +50,7 @@ export class Trials implements Disposable {
     this.#deadline = performance.now() + timeLimit * 1000;
     this.#signal = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(timeLimit * 1000))]);
     this.#overhead = estimateOverhead(original.report);
-    // A second Ctrl-C exits without unwinding the stack.
+    // Also clean up on exit, because a second Ctrl-C exits without unwinding the stack.
     process.once('exit', this.#removeAll);
   }
 
@@ -56,7 +59,7 @@ export class Trials implements Disposable {
     return this.#count;
   }
 
-  /** The folder of a run is kept only until a smaller run fails. */
+  /** Runs one trial. The folder of a failing run is kept only until a smaller run fails. */
   async run(schedule: FaultSchedule, purpose: Purpose): Promise<Trial<FinishedRun>> {
     const { original, note } = this.#settings;
     const [start, mainPhase] = [performance.now(), inSeconds(schedule.timeLimit)];
@@ -82,7 +85,10 @@ export class Trials implements Disposable {
 
   readonly #removeAll = (): void => remove(this.#folder);
 
-  /** Returns null if the run was aborted. An error also yields null if an earlier trial left a result to save. */
+  /**
+   * Runs a schedule, and returns null if the run was aborted. After an error, also returns null if an earlier trial has
+   * a result to save, and otherwise throws.
+   */
   async #execute(schedule: FaultSchedule): Promise<FinishedRun | null> {
     const { original: saved, chosen, note } = this.#settings;
     // Turn off --stop-early, so that every trial injects all of its faults.

@@ -33,7 +33,10 @@ import {
   planTest,
 } from '../execution/run-test.ts';
 
-/** `moreReports` receive each saved run, after the reports of the configuration. */
+/**
+ * Runs `harness test`. `moreReports` are additional reporters, which run after those of the configuration for each
+ * saved run.
+ */
 export async function testCommand(
   given: FlagValues,
   terminal: Terminal,
@@ -94,8 +97,8 @@ function readScheduleFlags(flags: FlagValues): PlanRequest['schedule'] {
     throw new UsageError('--match-roles applies only to a schedule. Add --schedule FILE, or remove --match-roles.');
   if (file === undefined) return undefined;
   const schedule = readSchedule(file, flags['liveness'] === true);
-  // The liveness phase needs nemeses for its faults. Without --nemesis, they come from the schedule, which is empty
-  // here.
+  // The liveness phase needs nemeses to choose its faults. Without --nemesis they are taken from the schedule, so the
+  // schedule must not be empty.
   if (schedule.faults.length === 0 && flags['nemesis'] === undefined)
     throw new UsageError(`${file} contains only faults of a liveness phase. Remove --liveness to inject them.`);
   return matchesRoles ? { ...schedule, matchesRoles } : schedule;
@@ -157,8 +160,8 @@ export async function unlessAborted<T>(open: () => Promise<T>, signal: AbortSign
 }
 
 /**
- * After a signal, a simulated run with more events than this skips its page and plots. They would delay the exit by
- * more than a second.
+ * After an interruption, a simulated run with more events than this gets no HTML page or plots, because writing them
+ * would delay the exit by more than a second.
  */
 const maxEventsAfterSignal = 50_000;
 
@@ -169,7 +172,7 @@ async function runSingle(command: TestCommand, test: Test, signal: AbortSignal):
   const chosen = { ...command.chosen, environment: grace?.cuttingOff ?? command.chosen.environment };
   try {
     const finished = await runTest({ ...command, chosen }, test, signal, (progress) => {
-      // Redrawing the progress would erase the lines of a live log.
+      // Hide the progress while a live log is printed, because redrawing it would erase log lines.
       if (command.onProgramLine === undefined) view.show(progress);
     });
     view.end();

@@ -36,7 +36,8 @@ export async function calibrateTimeout(
   const { catalogue } = command;
   const system = catalogue.systems[command.request.system];
   const isStore = system?.kind === 'service';
-  // Keep the node count that a store defines, for example through its roles, because it may not work with any other.
+  // Keep the node count that a store defines, for example through its roles, because the store may not work with any
+  // other count.
   const request = isStore
     ? { ...command.request, nodeCount: command.request.nodeCount ?? system.nodeCount }
     : command.request;

@@ -26,7 +26,7 @@ export interface CampaignRowInput {
 
 export interface RemainingSeeds {
   readonly count: number;
-  /** Why they were not run, in full sentences. May be empty. */
+  /** Why these seeds were not run, in full sentences. May be empty. */
   readonly why: string;
   /** The command that runs them. */
   readonly repeat: string;

@@ -71,9 +71,12 @@ export interface ExplorationDetails {
   readonly checksDeterminism: boolean;
   /** Whether to add statistics and full commands. */
   readonly verbose: boolean;
-  /** The console summary of the first failed run, which includes its full command, or of its shrunk run. Empty if there is none. */
+  /**
+   * The console summary of the first failed run, or of its shrunk run if there is one. The summary of a failed run
+   * includes its full command. Empty if there is no summary.
+   */
   readonly summary: string;
-  /** Returns the command line that applies a command, such as `replay`, to a run folder. */
+  /** Formats the command line that runs a subcommand, such as `replay`, on a run folder. */
   readonly runCommand: RunCommandFormat;
   /** The saved runs, by seed. */
   readonly saved: ReadonlyMap<number, SavedFailure>;
@@ -227,7 +230,7 @@ export function formatSaveWarnings({
   ];
 }
 
-/** A seed of a node program takes seconds, so a low rate gets another digit. */
+/** Formats seeds per second. A low rate gets an extra digit, because a seed of a node program takes seconds. */
 export const formatSeedRate = (perSecond: number): string => `${perSecond.toFixed(perSecond < 1 ? 2 : 1)} seeds/s`;
 
 const countSeeds = ({ kinds }: BatchReport): number => Object.values(kinds).reduce((sum, seeds) => sum + seeds, 0);

@@ -1,6 +1,7 @@
 /**
  * Runs a campaign: many consecutive seeds that are judged together. `test --seeds`, `explore` and each cell of `matrix`
- * are campaigns. They differ only in the request of each seed, the verdict, and the runs that they save.
+ * are campaigns. They differ only in how each seed's request is built, how the verdict is reached, and which runs are
+ * saved.
  */
 import { HarnessError, Interruption, UsageError, messageOf } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
@@ -34,8 +35,8 @@ export interface Campaign<Report extends BatchReport> {
   /** Simulation only: returns the command that repeats a seed. Default: the `test` command of its plan. */
   readonly repeat?: (seed: number) => string;
   /**
-   * Called before simulated runs are saved, so that a problem in saving cannot hide the verdict. The callback must name
-   * the first failing seed. By default, that seed is printed with its command.
+   * Receives the verdict before simulated runs are saved, so that an error in saving cannot hide it. The callback must
+   * print the first failing seed. The default prints that seed with its command.
    */
   readonly onVerdict?: (report: Report, seconds: number) => void;
   /** Receives the console summary of the first failed run. Null skips that summary. */
@@ -55,7 +56,7 @@ export interface CampaignResult<Report extends BatchReport> {
 }
 
 export interface SavedRun<Run = FinishedRun> {
-  /** The result that counts for the verdict. */
+  /** The result of the seed's first run, on which the verdict is based. */
   readonly result: SeedResult;
   /** Null if the seed could not be rerun. */
   readonly run: Run | null;
@@ -137,8 +138,8 @@ async function runSimulated(
 }
 
 /**
- * Throws if the rerun does not confirm a seed's failure. That happens if the seed failed only with the shortcuts of
- * explore-seed.ts, which may have caused the failure, or if it exceeded a resource limit only in the first run.
+ * Throws if a failed seed does not fail when it is rerun. There are two possible causes: the shortcuts of
+ * explore-seed.ts caused the failure, or only the first run exceeded a resource limit.
  */
 export function requireSameFailure(result: SeedResult, rerunExitCode: number | undefined): void {
   if (isRunaway(result) && (rerunExitCode ?? 1) !== 1)
@@ -207,7 +208,8 @@ async function runOnRealNodes(
   const runSeed = async (seed: number): Promise<SeedResult> => {
     const test = planTest({ ...command, request: requestFor(seed) }, seed);
     const run = await runTest(command, test, signal).catch((error: unknown) => {
-      // Keep the results of the earlier seeds if, for example, the disk fills up overnight.
+      // Stop instead of throwing, so that the results of earlier seeds are kept if, for example, the disk fills up
+      // overnight.
       if (selected !== null && (error instanceof UsageError || error instanceof MachineError)) {
         terminal.note(`Seed ${seed} and later seeds could not be run. ${error.message}`);
         stop.abort();

@@ -12,7 +12,7 @@ import { isWindows, noNodesOnWindows } from '../program.ts';
 
 export interface ChosenEnvironment {
   readonly environment: Environment;
-  /** Completes the sentence "local, because ...". */
+  /** Why this environment was chosen. Completes the sentence "local, because ...". */
   readonly reason: string;
 }
 

@@ -7,7 +7,7 @@ import type { Environment } from '../../environments/environment.ts';
 import { simulation } from '../../environments/simulation/simulation.ts';
 import type { Test } from '../../run/plan/plan.ts';
 
-/** One in this many seeds is serialized and hashed. */
+/** One in this many seeds runs without the shortcuts: its messages are serialized and its trace is hashed. */
 const samplingInterval = 100;
 
 /** Returns the simulation for a seed. Most seeds of a built-in protocol run without serialization and trace hash. */
@@ -17,8 +17,8 @@ export function seedEnvironment({ plan, system }: Test): Environment {
 }
 
 /**
- * Limits inlining in this process. A simulation has hundreds of equally hot functions, and Node 20 otherwise spends
- * over a third of its first ten CPU seconds on optimizing them. Other versions keep their defaults.
+ * Limits V8's inlining in this process, on Node 20 only. A simulation has hundreds of equally hot functions, and Node
+ * 20 otherwise spends over a third of its first ten CPU seconds on optimizing them.
  */
 export function tuneCompiler(): void {
   if (process.versions.node.startsWith('20.')) setFlagsFromString('--max-inlined-bytecode-size-cumulative=150');

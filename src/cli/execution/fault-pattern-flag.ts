@@ -6,7 +6,10 @@ import { type FlagValues, readString } from '../flag-values.ts';
 
 export interface FaultPatternFlag {
   readonly name: string | undefined;
-  /** The settings as they were typed, under names such as `fault-pattern timeout`, which error messages quote. */
+  /**
+   * The settings as the user typed them. They are keyed by names such as `fault-pattern timeout`, which error messages
+   * quote.
+   */
   readonly settings: FlagValues;
 }
 

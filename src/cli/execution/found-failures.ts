@@ -17,8 +17,8 @@ const maxPrinted = 20;
 const maxSaved = 3;
 
 /**
- * The delay before a protocol's failure is printed. The campaign usually ends within milliseconds of the failure, and
- * prints it as the verdict anyway.
+ * The delay before a failing seed of a protocol is printed. It avoids printing the failure twice: the campaign usually
+ * ends within milliseconds, and prints the failure as its verdict.
  */
 const protocolDelayMs = 2_000;
 
@@ -56,8 +56,8 @@ export class FoundFailures {
   }
 
   /**
-   * Ends the campaign. Saves the plan of each of these seeds if possible, and returns their folders. Removes the
-   * folders of all other seeds.
+   * Called when the campaign ends. Saves the plan of each of `seeds` if possible, and returns their folders. Removes
+   * the folders of all other seeds.
    */
   keep(seeds: readonly number[]): ReadonlyMap<number, RunFolder> {
     clearTimeout(this.#timer);

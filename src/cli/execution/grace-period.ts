@@ -15,15 +15,15 @@ function cpuMs(): number {
 export class GracePeriod implements Disposable {
   readonly #over = new AbortController();
   readonly #timer: NodeJS.Timeout;
-  /** A simulation whose runs reject with an Interruption once the period is over. */
+  /** A simulation whose runs reject with an Interruption once the grace period is over. */
   readonly abandoning: Environment = simulation({ abandon: this.#over.signal });
-  /** A simulation whose runs end once the period is over. They must also be given the signal. */
+  /** A simulation whose runs end early once the grace period is over. The runs must also be given the abort signal. */
   readonly cuttingOff: Environment = simulation({ cutOff: this.#over.signal });
 
   /** The period starts when `signal` is aborted. */
   constructor(signal: AbortSignal, system: Pick<System, 'kind'>) {
-    // Our CPU time excludes supervised processes, so use real time for them. They run one at a time, so real time is an
-    // upper bound on their CPU time.
+    // Measure the period in CPU time, except for supervised systems, whose processes do not count toward our CPU time.
+    // Use real time for those. They run one at a time, so real time is an upper bound on their CPU time.
     const now = capabilitiesOf(system).isSupervised ? () => performance.now() : cpuMs;
     let start = signal.aborted ? now() : null;
     this.#timer = setInterval(() => {

@@ -11,11 +11,14 @@ const distributions: ReadonlyMap<string, (mean: number) => string> = new Map([
   ['exponential', (mean: number) => `exponential=${mean}`],
 ]);
 
-/** In milliseconds. Without any delay, virtual time would stand still while two nodes exchange messages. */
+/**
+ * The minimum latency in milliseconds. Without any delay, virtual time would stand still while two nodes exchange
+ * messages.
+ */
 const minLatency = 0.1;
 const maxLatency = maxDelay / 2;
 
-/** Returns the value of `--network`, with the setting that `--latency` stands for. */
+/** Returns the value of `--network`, with `--latency` translated into the equivalent setting. */
 export function readNetwork(flags: FlagValues): string | undefined {
   const network = readString(flags, 'network');
   const mean = readNumber(flags, 'latency');

@@ -26,8 +26,8 @@ const phases = {
 const redrawInterval = 200;
 
 /**
- * `milliseconds` reads a monotonic clock. `lineInterval` is the time between lines, in milliseconds, if the stream is
- * not a terminal.
+ * Creates the progress display. `milliseconds` reads a monotonic clock. `lineInterval` is the time between lines, in
+ * milliseconds, if the stream is not a terminal.
  */
 export const progressView = (
   stream: NodeJS.WriteStream,

@@ -70,7 +70,7 @@ function readProgramFlag(flags: FlagValues, flag: string): string | undefined {
   throw new UsageError(`--${flag} works only for node programs. Add --bin FILE, or remove --${flag}.`);
 }
 
-/** Returns the argument of `--set` that `--topology` stands for. */
+/** Translates `--topology` into the equivalent argument of `--set`. */
 function readTopology(flags: FlagValues): readonly string[] {
   const name = readProgramFlag(flags, 'topology');
   if (name === undefined) return [];

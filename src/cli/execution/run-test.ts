@@ -45,7 +45,10 @@ export const planTest = (
 export const identifyTest = (test: Test, command: string, nemesis: string = test.plan.nemeses.join(',')): Identity =>
   identifyRun({ ...test.plan, nemesis }, identifyPlan(test), command);
 
-/** Returns the remarks to print before many seeds run: defaults that the planted bug changed, and a missing claim. */
+/**
+ * Returns the notes to print before a campaign starts: which defaults the planted bug changed, and a warning if the
+ * system makes no claim.
+ */
 export const campaignRemarks = (test: Test): readonly string[] => [
   ...describeBugDefaults({ bug: test.plan.bug, bugDefaults: bugDefaults(test) }),
   ...(claimsNothing(test) ? [noClaimReason] : []),

@@ -16,7 +16,7 @@ export type SeedRunner = Pick<SeedWorker, 'run' | 'record' | 'trial' | 'close'>;
 export interface RunnerOptions {
   /** Aborting it rejects the unfinished seeds, and terminates their threads. */
   readonly signal?: AbortSignal;
-  /** Called as soon as a seed has failed, before it is run again. */
+  /** Called as soon as a seed has failed, before the seed is rerun to compare traces. */
   readonly onFailure?: (result: SeedResult) => void;
 }
 
@@ -53,7 +53,7 @@ export class SeedPool implements AsyncDisposable {
       },
       record: (seed) => this.#use(index, signal, (worker) => worker.record(requestFor(seed))),
     });
-    // Each running seed listens to the signal.
+    // Remove the listener limit, because each running seed adds a listener to the signal.
     setMaxListeners(0, signal);
     return Array.from({ length: this.#size }, (_, index) => runTwice(thread(2 * index), thread(2 * index + 1), check));
   }
@@ -63,7 +63,7 @@ export class SeedPool implements AsyncDisposable {
    * it had not failed, and the thread of an unfinished trial is terminated.
    */
   trialRunners(signal: AbortSignal): readonly RunTrial[] {
-    // Each running trial listens to the signal.
+    // Remove the listener limit, because each running trial adds a listener to the signal.
     setMaxListeners(0, signal);
     return Array.from({ length: this.#size }, (_, index) => (request) => this.#runTrial(2 * index, request, signal));
   }

@@ -14,7 +14,7 @@ import { type ShrinkSettings, describeScript, shrinkRun } from './shrink-run.ts'
 export interface FoundFailure extends Pick<ShrinkSettings, 'plan' | 'pool' | 'timeLimit' | 'progressEvery'> {
   /** The name of the failure in messages, such as `seed 7`. */
   readonly name: string;
-  /** The result that counts for the verdict. */
+  /** The result of the seed's first run, on which the verdict is based. */
   readonly result: SeedResult;
   /** The saved run of that seed. */
   readonly run: FinishedRun;

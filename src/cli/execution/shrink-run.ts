@@ -34,7 +34,7 @@ export interface ShrinkSettings extends Pick<RunCommand, 'keepData'> {
 }
 
 export type ShrinkResult =
-  /** The run's reports have not been written yet. */
+  /** Shrinking succeeded. The reports of the shrunk run have not been written yet. */
   | { readonly kind: 'shrunk'; readonly run: FinishedRun }
   /** The shrunk run could not be rerun, because of an interruption or `error`. Its folder contains only the script. */
   | {
@@ -50,10 +50,10 @@ export type ShrinkResult =
    * sentences.
    */
   | { readonly kind: 'unrepeatable'; readonly reason: string }
-  /** The time limit or an interruption came before the original run had been repeated. */
+  /** The time limit or an interruption ended shrinking before the original failure had been reproduced. */
   | { readonly kind: 'unfinished' };
 
-/** An abort ends the search early, and the smallest run so far is saved. */
+/** Shrinks a run. Aborting the signal ends the search early, and the smallest run so far is saved. */
 export async function shrinkRun(settings: ShrinkSettings, signal: AbortSignal): Promise<ShrinkResult> {
   const { catalogue, store, failure } = settings;
   requireShrinkable(failure, settings.plan);
@@ -138,7 +138,8 @@ export interface ShrinkBudget {
 }
 
 /**
- * A trial takes a few milliseconds for a protocol, about a second for a node program, and several seconds for a store.
+ * The time limits by kind of system. A trial takes a few milliseconds for a protocol, about a second for a node
+ * program, and several seconds for a store.
  */
 const budgets: { readonly [Kind in System['kind']]: ShrinkBudget } = {
   protocol: { shrink: 60, explore: 15, matrix: 10, grace: 1.5 },
@@ -180,7 +181,7 @@ async function search(
     if (timeUsed() < 1) return view.show({ size, left: timeLimit * (1 - timeUsed()) });
     if (endedAt === null) view.end();
     endedAt ??= performance.now();
-    // Abandoning a trial does not mislead the search, which ignores the result once its time is up.
+    // It is safe to abandon the running trials, because the search ignores results once its time is up.
     if (performance.now() - endedAt >= (signal.aborted ? abortGraceMs : graceMs)) abandon.abort();
   }, tickMs);
   try {
@@ -200,7 +201,7 @@ async function search(
   } finally {
     clearInterval(timer);
     view.end();
-    // After an error in one trial, the other threads are still busy.
+    // Stop the remaining trials. If one trial threw, the other threads are still busy.
     abandon.abort();
   }
 }

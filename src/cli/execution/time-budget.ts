@@ -4,7 +4,7 @@ import { type Exploration, judgeExploration } from '../../campaigns/explore/expl
 import type { SeedTotals } from '../../campaigns/seed-totals.ts';
 import { type FlagValues, readSeconds, readString } from '../flag-values.ts';
 
-/** The seeds that one machine may use without `--seeds`. They last for months. */
+/** The size of each machine's seed range if `--seeds` is not given. Running that many seeds would take months. */
 export const seedsPerMachine = 1e9;
 
 const maxSeconds = 30 * 86_400;
@@ -26,7 +26,10 @@ export function readTimeBudget(flags: FlagValues): TimeBudget | null {
   return { text: Number(given) === seconds ? `${seconds}s` : given, isUsed: () => performance.now() >= end };
 }
 
-/** Judges the seeds that were run. `gap` explains why some of the time was not used, so that the search cannot pass. */
+/**
+ * Judges the seeds that were run. If part of the time budget was not used, `gap` explains why, and the search cannot
+ * pass.
+ */
 export function judgeWithinBudget(totals: SeedTotals, gap: string | null): Exploration {
   const exploration = judgeExploration(totals, totals.count);
   const { outcome } = exploration;

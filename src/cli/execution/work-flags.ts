@@ -38,13 +38,13 @@ export const selectWorkFlags = (flags: FlagValues): FlagValues =>
     ),
   );
 
-/** Formats a command line from `workFlags` and `overrides`. It omits --liveness, which is the default. */
+/** Formats a command line from `workFlags` and `overrides`. It omits --liveness, because that flag is on by default. */
 export function formatCommand(command: string, workFlags: FlagValues, overrides: FlagValues): string {
   const flags = { ...workFlags, ...overrides, ...(workFlags['liveness'] === true ? { liveness: undefined } : {}) };
   const args = Object.entries(flags).flatMap(([flag, value]) =>
     [value ?? []].flat().map((one) => {
       if (typeof one === 'boolean') return one ? `--${flag}` : `--no-${flag}`;
-      // A separate word that starts with a dash would be read as a flag.
+      // Attach a value that starts with a dash with `=`, because as a separate word it would be read as a flag.
       return `--${flag}${String(one).startsWith('-') ? '=' : ' '}${quote(String(one))}`;
     }),
   );

@@ -56,15 +56,13 @@ export class CommandRows {
     return this.#settings.isQuiet ? 60_000 : 5_000;
   }
 
-  /** Prints part of the detailed output that belongs to the next row. */
+  /** Prints part of the detailed output of the next row. */
   print(text: string): void {
     this.#text.push(text);
     for (const reporter of this.#settings.reporters) reporter.text?.(text);
   }
 
-  /**
-   * Adds a row. Runs that execute concurrently cannot print as they go, so they pass their whole output as `details`.
-   */
+  /** Adds a row. Concurrent runs cannot print while they run, so they pass their whole output as `details`. */
   add(row: RunSummary, details: string = this.#text.join('\n')): void {
     this.#text = [];
     this.#rows.push(row);
@@ -79,7 +77,7 @@ export class CommandRows {
     } catch (error) {
       note(`The record of this command could not be saved: ${messageOf(error)}`);
     }
-    // If the index still cannot be written when the command ends, `end` reports the error.
+    // Ignore errors here. If the index still cannot be written when the command ends, `end` reports the error.
     this.#writeIndex().catch(() => undefined);
   }
 
@@ -107,7 +105,7 @@ export class CommandRows {
     const failed = new Set<ResultFile>();
     let record = whole;
     let lost = -1;
-    // After a failed write, write the other files again so that they list the gap.
+    // If a file cannot be written, write the other files again, so that they report the missing file.
     while (lost < this.#lost.length) {
       lost = this.#lost.length;
       record = withGaps(whole, this.#lost);

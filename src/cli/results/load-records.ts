@@ -21,7 +21,8 @@ export interface RecordSources {
 export const maxRecentRecords = 1_000;
 
 /**
- * Returns the records, oldest first. Reads only the `limit` newest of each folder, since old folders hold thousands.
+ * Returns the records, oldest first. Reads only the newest `limit` records of each folder, because a folder may hold
+ * thousands.
  */
 export function loadRecords({ store, history }: RecordSources, limit: number = Infinity): readonly CommandRecord[] {
   const saved = readRecords(store, limit);
@@ -31,7 +32,7 @@ export function loadRecords({ store, history }: RecordSources, limit: number = I
     [...all.values()].filter(isSynthetic),
     [...all.values()].filter((record) => !isSynthetic(record)),
   ];
-  // Drop a synthetic record if the run's command has since written a real one.
+  // Drop a record that `backfillRecords` created if the run's command has since written its own record.
   const known = collectRunFolders(written);
   const stillNeeded = synthetic.filter(({ rows }) => !known.has(rows[0]?.folder ?? null));
   // If the limit was reached, ignore runs older than the oldest loaded record, because their records may not have been
@@ -52,8 +53,8 @@ const collectRunFolders = (records: readonly CommandRecord[]): ReadonlySet<strin
   );
 
 /**
- * The time limit for creating records, in milliseconds. A large report takes several milliseconds to read; the next
- * command handles any remaining runs.
+ * The time limit for creating missing records, in milliseconds. Each needs the run's report, which can take several
+ * milliseconds to read. The next command handles any remaining runs.
  */
 const backfillBudgetMs = 2_000;
 
@@ -75,8 +76,8 @@ const isSynthetic = ({ id, rows: [row] }: CommandRecord): boolean =>
   typeof row?.folder === 'string' && id === syntheticId(row.folder);
 
 /**
- * Returns null if the run has not ended or its report cannot be read. Also returns null for a shrunk version of a run
- * in this folder, so that the failure is not listed twice.
+ * Creates a record from a run's report. Returns null if the run has not ended or its report cannot be read. Also
+ * returns null for a shrunk run whose original is in this folder, so that the failure is not listed twice.
  */
 function createRecord(store: string, { name, startedAt }: StoredRun): CommandRecord | null {
   try {

@@ -71,7 +71,8 @@ interface Choice {
 }
 
 /**
- * Parses `--reporter`. File reporters run in addition to the default log reporter, whereas a log reporter replaces it.
+ * Parses `--reporter`. A reporter that writes a file is added to the default log reporter. A reporter that writes to
+ * the log replaces the default.
  */
 function chooseReporters(given: string | undefined, json: boolean, host: Host): readonly Choice[] {
   const chosen = given === undefined ? [] : given.split(',').map((word) => parseReporter(word.trim()));

@@ -77,7 +77,7 @@ export class StatusFile implements Disposable {
     try {
       writeAtomically(this.#path, JSON.stringify({ ...this.#owner, test }));
     } catch {
-      // The only consequence is that the test is missing from the list of running tests.
+      // Ignore the error. The test is then merely missing from the list of running tests.
     }
   }
 
@@ -85,7 +85,7 @@ export class StatusFile implements Disposable {
     if (this.#owner === null) return;
     try {
       rmSync(this.#path, { force: true });
-      // This fails if another test still has a file in the folder.
+      // Remove the folder too. This fails harmlessly if another test still has a file in it.
       rmdirSync(dirname(this.#path));
     } catch {
       // Readers ignore a leftover file once its process has exited.
@@ -94,7 +94,8 @@ export class StatusFile implements Disposable {
 }
 
 /**
- * A process on another machine or in a container cannot be looked up. It counts as running until its file is this old.
+ * A test on another machine or in a container has a process that cannot be looked up. Such a test counts as running
+ * until its status file is this old.
  */
 const staleAfterMs = 10_000;
 

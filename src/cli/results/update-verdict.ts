@@ -24,14 +24,17 @@ export function updateVerdict({ path, name }: Pick<RunFolder, 'path' | 'name'>, 
   writeIndexPage({ store });
 }
 
-/** Adds a shrunk run to the row of its original. Only warns on failure, because the run itself is saved. */
+/**
+ * Adds a shrunk run to the row of the original run. An error only causes a warning, because the shrunk run itself is
+ * already saved.
+ */
 export function linkShrunkRun(store: string, { report, folder }: FinishedRun, note: (text: string) => void): void {
   if (folder === null) return;
   const from = report.shrunk?.from ?? undefined;
   const isOriginal = (row: RunSummary): boolean =>
     from !== undefined && [row.folder, row.shrunk?.folder].includes(from);
   try {
-    // Creates the record of the original run if it has none.
+    // Loading the records creates one for the original run if it has none.
     loadRecords({ store });
     replaceShrunk(store, isOriginal, summarizeShrunkRun(report, folder.name));
     writeIndexPage({ store });
@@ -57,11 +60,12 @@ function updateRecord(record: CommandRecord, rechecked: RunSummary): CommandReco
 export function applyVerdict(row: RunSummary, rechecked: RunSummary): RunSummary {
   const { count, failed } = row.seeds;
   const { plan, repeat, startedAt, seconds } = row;
-  // The shrunk run explains the row only while the original run fails.
+  // Keep the shrunk run in the row only if the original run still fails.
   const shrunk = rechecked.exitCode === 1 ? row.shrunk : undefined;
   if (count === 1) return { ...rechecked, plan, repeat, startedAt, seconds, shrunk };
   const [failedBefore, failsNow] = [row.exitCode === 1 ? 1 : 0, rechecked.exitCode === 1 ? 1 : 0];
-  // A row can be inconclusive overall even though each of its seeds passed.
+  // If the saved run failed neither before nor now, keep the row unless the verdict got worse. A row can be
+  // inconclusive overall even though each of its seeds passed.
   if (failedBefore + failsNow === 0 && rechecked.exitCode <= row.exitCode) return row;
   const failing = failed - failedBefore + failsNow;
   const seeds = { ...row.seeds, failed: failing };
@@ -80,7 +84,7 @@ export function applyVerdict(row: RunSummary, rechecked: RunSummary): RunSummary
       shrunk,
       failures: Math.max(failing, rechecked.failures),
     };
-  // Other seeds failed, but only their number is known.
+  // The saved run no longer fails, but other seeds did. Only their number is known.
   const rest = `${failing} of ${count} seeds failed. The saved run did not fail when it was rechecked.`;
   return {
     ...row,

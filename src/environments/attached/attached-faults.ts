@@ -95,7 +95,7 @@ export class AttachedFaults implements Faults {
   async #settle(fault: Fault): Promise<Result<string>> {
     const nodes = [...new Set(affectedNodes(fault))].map((name) => this.#nodes.get(name) as AttachedNode);
     await Promise.all(nodes.map((node) => node.settle()));
-    // Cuts that involve a restarted node may have to be reapplied.
+    // Settle all nodes after a kill, because partition rules that involve a restarted node may have to be reapplied.
     if (fault.kind === 'kill') await Promise.all([...this.#nodes.values()].map((node) => node.settle()));
     return combineResults(
       nodes.map(({ name, processResult, linkResult }) => {

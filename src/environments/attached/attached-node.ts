@@ -1,7 +1,7 @@
 /**
  * One node of a running cluster. Its desired state follows from the active faults, as in real-node.ts, but the fault
- * script applies the changes. Changes are serialized and always pass through the running state, so a script never has
- * to kill a paused node.
+ * script applies the changes. Changes happen one at a time, and a paused node is always resumed first, so the script
+ * never has to kill a paused node.
  */
 import { HarnessError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -24,7 +24,9 @@ export interface AttachedNodeOptions {
 }
 
 const killTimeoutMs = 4_000;
-/** The timeout for a restart. It must be shorter than a fault's deadline minus the timeout of a script call. */
+/**
+ * The timeout for a restart. This timeout plus the timeout of a script call must be less than the deadline of a fault.
+ */
 const restartTimeoutMs = 4_000;
 
 export class AttachedNode {
@@ -33,7 +35,10 @@ export class AttachedNode {
   readonly #options: AttachedNodeOptions;
   #state: NodeState = 'running';
   #restarts = 0;
-  /** The cuts that the script has applied, each with the restart counts of both nodes at that time. */
+  /**
+   * The peers that the script has cut this node off from. Each maps to the restart counts of both nodes at the time of
+   * the cut.
+   */
   readonly #cuts = new Map<AttachedNode, string>();
   #processResult: Result<string> = success('is running');
   #linkResult: Result<string> = success('is not cut off');
@@ -83,7 +88,7 @@ export class AttachedNode {
         if (wanted === 'stopped') seen = await this.#pause();
         return seen;
       });
-    // The script may be unable to reach the network of a node that is down.
+    // Do not change the links of a node that is down, because the script may be unable to reach its network.
     if (this.#state !== 'down' && !this.#isCutAsWanted()) this.#linkResult = await toResult(() => this.#cut());
   }
 
@@ -94,8 +99,8 @@ export class AttachedNode {
     try {
       this.#state = 'down';
       const output = await script.inject('kill', address.text, []);
-      // Check that the connection was closed. The port alone is not conclusive, because a process manager may already
-      // have restarted the node.
+      // Confirm the kill by waiting for our connection to the node to close. Probing the port alone is not conclusive,
+      // because a process manager may already have restarted the node.
       const isGone =
         (await withTimeout(killTimeoutMs, Promise.resolve(closed))) ?? !(await acceptsConnections(address));
       if (isGone) return output;
@@ -131,8 +136,9 @@ export class AttachedNode {
   }
 
   /**
-   * Reports whether the applied cuts are up to date. A cut must be reapplied after either node restarts, because a
-   * restarted container has a new network. Cuts for a node that is down are applied when it starts.
+   * Reports whether the links that the script has cut match the active partitions. A cut must be reapplied after either
+   * node restarts, because a restarted container has a new network. Cuts for a node that is down are applied when it
+   * starts.
    */
   #isCutAsWanted(): boolean {
     const wanted = this.#options.wantedCuts();

@@ -23,7 +23,7 @@ export interface CallResult {
   readonly ok: boolean;
   /** The script's complete output, joined into one line. */
   readonly output: string;
-  /** Completes the sentence "faults.sh begin kill 10.0.0.1:8080 ...". */
+  /** How the call ended. Completes the sentence "faults.sh begin kill 10.0.0.1:8080 ...". */
   readonly how: string;
 }
 
@@ -82,8 +82,8 @@ export class FaultScript {
       killGroup(child.pid);
     };
     const timers = [setTimeout(() => giveUp(`timed out after ${callTimeoutMs / 1000} s`), callTimeoutMs)];
-    // A background program has inherited the script's output. Waiting longer would not help, and closing the output
-    // would kill that program at its next write.
+    // The error for a script whose background program has inherited its output. Waiting longer would not help, and
+    // closing the output would kill that program at its next write.
     const held = 'started a program that keeps its output open. Redirect it: >/dev/null 2>&1 </dev/null &';
     child.once('exit', () => timers.push(setTimeout(() => giveUp(held), outputTimeoutMs)));
     const { exitCode, signal, all, shortMessage } = await child;
@@ -108,8 +108,8 @@ function killGroup(pid: number | undefined): void {
 }
 
 /**
- * Injects and heals faults through the fault script. Each injected fault is registered with a janitor, which heals
- * it if the harness dies.
+ * Injects and heals faults through the fault script. Each injected fault is registered with a janitor process, which
+ * heals the fault if the harness dies.
  */
 export class ScriptedFaults {
   readonly #script: FaultScript;
@@ -143,7 +143,7 @@ export class ScriptedFaults {
     return output;
   }
 
-  /** Stops the janitor, which first retries any fault that could not be healed. */
+  /** Stops the janitor. Before it exits, the janitor tries again to heal any remaining fault. */
   async close(): Promise<void> {
     await this.#janitor.close();
   }

@@ -18,9 +18,9 @@ export interface ContainerOptions extends Omit<ExitedContainer, 'container'> {
   readonly folder: string;
   /** Returns the node's container, which is created before the first incarnation. */
   container(): Docker.Container;
-  /** Prepares an incarnation for its start. Resolves to the text to write to its standard input. */
+  /** Prepares for the start of an incarnation. Resolves to the text to write to the container's standard input. */
   prepare(incarnation: number): Promise<string>;
-  /** Aborts when the cluster is closed. Connections to a hung engine would otherwise stay open forever. */
+  /** Aborts when the cluster is closed. Without this signal, connections to a hung engine would stay open forever. */
   readonly closed: AbortSignal;
 }
 
@@ -52,8 +52,8 @@ class ContainerIncarnation implements Incarnation {
     this.#options = options;
     const running = this.#run(incarnation);
     this.started = running.catch(() => null);
-    // Use the end of the output to detect that the process has ended. The engine reports the exit only after its
-    // cleanup.
+    // Treat the end of the output as the end of the process, because the engine reports the exit only after it has
+    // cleaned up the container.
     this.ended = running.then(
       ({ streams }) => streams.ended,
       () => null,
@@ -65,7 +65,8 @@ class ContainerIncarnation implements Incarnation {
         code: null,
         how: `could not be started: ${formatError(error)}`,
         isEnvironmentFailure: true,
-        // The container or its network sidecar was removed externally.
+        // If the container or its network sidecar no longer exists, it was removed externally, which counts as an
+        // interruption.
         ...((await stillExists({ ...this.#options, container: this.#container })) ? {} : { isInterruption: true }),
       }),
     );
@@ -99,7 +100,10 @@ class ContainerIncarnation implements Incarnation {
     return await this.#change(within, 'running', () => this.#container.unpause());
   }
 
-  /** Retries until the state is reached, because a busy kernel is sometimes "unable to freeze" a container. */
+  /**
+   * Repeats `request` until the container is in the `wanted` state. One request may not suffice, because a busy kernel
+   * is sometimes "unable to freeze" a container.
+   */
   async #change(within: number, wanted: NodeState, request: () => Promise<unknown>): Promise<true | null> {
     let refusal: unknown = null;
     const changed = await poll(within, async () => {
@@ -183,8 +187,9 @@ const causeDelayMs = 1_000;
 const eventsTimeoutMs = 2_000;
 
 /**
- * Determines why a container exited with `code`. The code alone does not reveal an external stop: a program that is
- * asked to stop may exit with any code, often 0, and only the engine records the stop request.
+ * Determines why a container exited with `code`. The code alone does not show whether the container was stopped
+ * externally, because a program that is asked to stop may exit with any code, often 0. Only the engine records the stop
+ * request.
  */
 export async function classifyExit(code: number, ended: ExitedContainer): Promise<Exit> {
   const exited: Exit = { code, how: `exited with code ${code}` };
@@ -207,8 +212,8 @@ export async function classifyExit(code: number, ended: ExitedContainer): Promis
       how: `${exited.how} and its container, its network sidecar or the engine is gone`,
       isEnvironmentFailure: true,
     };
-  // A server exits cleanly only when asked to. Either its process was signaled directly, or it was stopped through
-  // Podman, which does not report stop requests.
+  // A server exits with code 0 only when it is asked to stop. Either its process was signaled directly, or the
+  // container was stopped through Podman, which does not report stop requests.
   if (code === 0 && !ended.isBuiltIn)
     return { code, how: `${exited.how}, probably because it was stopped externally`, isEnvironmentFailure: true };
   return signal === null ? exited : exitBySignal(signal, code);
@@ -233,7 +238,10 @@ const inspectState = (container: Docker.Container): Promise<State | null> =>
 const checkOutOfMemory = async (container: Docker.Container): Promise<true | null> =>
   (await inspectState(container))?.OOMKilled === true ? true : null;
 
-/** Exceeding a configured limit is the system's fault. Running out of the machine's memory is not. */
+/**
+ * Classifies an out-of-memory kill. It counts against the system if the node exceeded its configured limit, but not if
+ * the machine ran out of memory.
+ */
 function outOfMemoryExit(code: number, limit: number | null): Exit {
   if (limit === null) return { code, how: 'was killed because its host ran out of memory', isEnvironmentFailure: true };
   const how = `was killed because it used more memory than --node-memory allows (${limit / 2 ** 20} MiB)`;
@@ -246,8 +254,8 @@ async function findExternalSignal(
   { StartedAt, FinishedAt }: State,
 ): Promise<string | null> {
   try {
-    // Use the engine's timestamps, because its clock may differ from ours. Extend the range, because the engine records
-    // a signal only after sending it.
+    // Query by the engine's own timestamps, because its clock may differ from ours. Extend the time range, because the
+    // engine records a signal only after sending it.
     const [since, until] = [Date.parse(StartedAt) / 1_000, (Date.parse(FinishedAt) + causeDelayMs) / 1_000];
     const filters = { container: [container.id], event: ['kill'] };
     const events = (await docker.getEvents({ since, until, filters })) as unknown as Readable;
@@ -283,7 +291,8 @@ const normalizeSignal = (text: string): string => {
 };
 
 /**
- * Decodes an exit code above 128 into the signal that killed the program or a shell's child. Otherwise returns null.
+ * Returns the signal that an exit code above 128 stands for: the signal killed the program, or a child of a shell.
+ * Returns null for other codes.
  */
 const decodeSignal = (code: number): string | null =>
   code > 128 && code - 129 < signals.length ? normalizeSignal(String(code - 128)) : null;

@@ -5,7 +5,7 @@ import { HarnessError } from '../../core/errors.ts';
 import { emptyBody } from './engine-client.ts';
 
 export interface ContainerStreams {
-  /** Ending this stream closes the container's standard input. So does the death of this process. */
+  /** The container's standard input. It is closed when this stream is ended or when this process dies. */
   readonly stdin: NodeJS.WritableStream;
   readonly stdout: NodeJS.ReadableStream;
   readonly stderr: NodeJS.ReadableStream;
@@ -89,7 +89,7 @@ export const confinement = (capabilities: readonly string[]): Confinement => ({
   CapAdd: [...capabilities],
   SecurityOpt: ['no-new-privileges'],
   ReadonlyRootfs: true,
-  // Enough for a server with one thread per client, but low enough to stop a fork bomb.
+  // The limit is high enough for a server with one thread per client, but low enough to stop a fork bomb.
   PidsLimit: 4_096,
   Tmpfs: { '/tmp': 'rw,noexec,nosuid,size=64m', '/run': 'rw,noexec,nosuid,size=8m' },
   // The harness writes the output to the run's folder, so the engine need not store it.

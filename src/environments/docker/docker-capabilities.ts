@@ -117,15 +117,15 @@ function engineCaveats(facts: EngineFacts): readonly string[] {
 }
 
 /**
- * Describes how clients will connect to containers. Container addresses are reachable on Linux, but not if the engine
- * runs in a virtual machine.
+ * Describes how clients will connect to containers. The containers' IP addresses are reachable on Linux, but not if the
+ * engine runs in a virtual machine.
  */
 async function describeReach(trial: Trial, facts: EngineFacts): Promise<string> {
   const address = await trial.address();
   const reached =
     address !== null && address !== '' && (await abortable(canConnect(address), AbortSignal.timeout(5_000)));
   if (reached) return 'Clients connect directly to the IP addresses of the containers.';
-  // Mirrors the choice in docker-cluster.ts.
+  // docker-cluster.ts uses the same rule to choose between published ports and tunnels.
   const isPublished = facts.desktop && !facts.remote;
   const route = isPublished ? 'use ports published on loopback' : 'tunnel through the engine';
   return `Container IP addresses are not reachable from this machine, so clients ${route}.`;

@@ -33,8 +33,8 @@ import { TunnelListener } from './sidecar/tunnel-listener.ts';
 /** The timeout for inspecting a container. */
 const inspectTimeoutMs = 2_000;
 /**
- * The interval between the starts of two sidecar programs. They are staggered because each start takes 250 ms of CPU
- * time while clients are already running.
+ * The interval between the starts of two sidecar programs. The starts are staggered because each takes 250 ms of CPU
+ * time, and clients are already running by then.
  */
 const sidecarStartIntervalMs = 500;
 
@@ -62,8 +62,8 @@ export class ContainerPlatform implements NodePlatform {
   /** Resolves when all pending resource creation has finished. */
   #prepared: Promise<unknown> = Promise.resolve();
   /**
-   * Limits how many sidecars start concurrently. Setting up their networks dominates the startup time, so the limit
-   * lets the first nodes serve and elect a leader while the rest are still being created.
+   * Limits how many sidecars start concurrently. Setting up their networks takes most of the startup time. With the
+   * limit, the first nodes can serve and elect a leader while the rest are still being created.
    */
   readonly #starts: LimitFunction;
   readonly #failures: string[] = [];
@@ -74,7 +74,7 @@ export class ContainerPlatform implements NodePlatform {
     this.#parts = parts;
     this.#starts = pLimit(parts.engine.facts.cpus + 1);
     this.#deployment = deployment;
-    // Every incarnation of every node temporarily adds two listeners.
+    // Lift the limit on listeners, because every incarnation of every node temporarily adds two to this signal.
     setMaxListeners(0, this.#closed.signal);
     this.#launch = createLaunch({
       deployment,
@@ -89,7 +89,7 @@ export class ContainerPlatform implements NodePlatform {
     this.janitor.register(this.run, { kind: 'containers', run: this.run, location: parts.engine.location });
     this.janitor.register(this.folder, { kind: 'path', path: this.folder });
     this.cleanupSteps = [
-      // This comes first, so that no more sidecars start while the data is collected.
+      // Set the flag first, so that no more sidecars start while the nodes' data is saved.
       () => (this.#closing = true),
       () => (deployment.directory === null ? null : this.#saveData(deployment.directory)),
       () => this.#disconnect(),
@@ -128,7 +128,8 @@ export class ContainerPlatform implements NodePlatform {
   }
 
   /**
-   * Replaces the node's container. A container's command is immutable, but a service may need another one on restart.
+   * Replaces the node's container. A service may need a different command on restart, and the command of an existing
+   * container cannot be changed.
    */
   async #replaceContainer(node: NodeId, incarnation: number, sidecar: Sidecar): Promise<void> {
     await this.#containers.get(node)?.remove({ force: true, v: true });
@@ -163,7 +164,8 @@ export class ContainerPlatform implements NodePlatform {
   }
 
   /**
-   * Starts the sidecar programs one at a time. If a fault needs a program earlier, that program is started on demand.
+   * Starts the sidecar programs one at a time. If a fault needs a sidecar before its turn, that sidecar's program is
+   * started on demand.
    */
   async #startSidecarPrograms(): Promise<void> {
     for (const sidecar of this.#sidecars.values()) {
@@ -178,8 +180,8 @@ export class ContainerPlatform implements NodePlatform {
     const { docker, facts } = this.#parts.engine;
     await this.#launch.prepare(signal);
     const isPublished = this.#parts.reach === undefined ? this.#isDesktop : this.#parts.reach === 'published';
-    // Podman writes no firewall rules for internal networks. If Docker runs on the same host and blocks all other
-    // forwarding, Podman's containers could then not reach each other.
+    // Do not use an internal network with Podman, which writes no firewall rules for such networks. If Docker runs on
+    // the same host and blocks all other forwarding, Podman's containers would be unable to reach each other.
     const internal = facts.product !== 'Podman' && !isPublished;
     const network = await createNetwork(docker, { name: `harness-${this.run}`, labels: this.#labels, internal });
     this.#network = network;

@@ -22,7 +22,10 @@ import { sidecarEntrypoint, Sidecar } from './sidecar/sidecar.ts';
 export interface DockerOptions extends Omit<ImageOptions, 'program'> {
   readonly limits?: Partial<NodeLimits>;
   readonly reach?: Reach;
-  /** Whether to detect the packet faults that the kernel supports, which takes a second. If unset, none are offered. */
+  /**
+   * Whether to detect which packet faults the kernel supports. Detection takes a second. If unset, no packet faults are
+   * offered.
+   */
   readonly tryPackets?: boolean;
 }
 
@@ -76,8 +79,8 @@ export async function openDocker(engine: Engine, nodeProgram: URL, options: Dock
 }
 
 /**
- * Adds advice to permission errors. Many entry points call chown and drop privileges when run as root, which fails
- * without Linux capabilities.
+ * Adds advice to permission errors. When run as root, the entry points of many images call chown and drop privileges.
+ * That fails in a container without Linux capabilities.
  */
 function withPermissionAdvice(error: unknown): unknown {
   const isDenied = /not permitted|permission denied|read-only file system/i;

@@ -15,7 +15,7 @@ export function clientFor({ endpoint, tls }: EngineLocation): Docker {
   if (socketPath !== undefined) return open({ socketPath, host: undefined });
   const { protocol, hostname: host, port, username } = new URL(endpoint);
   if (protocol === 'ssh:') {
-    // dockerode handles ssh addresses in a way that triggers a deprecation warning, which users cannot act on.
+    // Suppress the deprecation warning that dockerode triggers for ssh addresses, because users cannot act on it.
     process.noDeprecation = true;
     return open({ protocol: 'ssh', host, port, username, sshOptions: { agent: process.env['SSH_AUTH_SOCK'] } });
   }
@@ -26,7 +26,8 @@ function open(options: object): Docker {
   try {
     return new Docker(options);
   } catch (error) {
-    // dockerode reads the three files in DOCKER_CERT_PATH regardless of the options.
+    // The constructor can fail because dockerode reads the three certificate files in DOCKER_CERT_PATH regardless of
+    // the options.
     throw new NoEngine(`DOCKER_CERT_PATH is not a folder of certificates: ${messageOf(error)}`, certificateAdvice);
   }
 }
@@ -49,7 +50,9 @@ function readCertificate(path: string): Buffer | undefined {
   }
 }
 
-/** Generous, because starting a container takes many seconds on a busy machine. */
+/**
+ * The default timeout for a request. It is generous because starting a container takes many seconds on a busy machine.
+ */
 const defaultTimeoutMs = 60_000;
 
 interface EngineRequest {
@@ -67,9 +70,9 @@ interface Modem {
 }
 
 /**
- * Patches the client so that its requests reject after `limit` milliseconds without a response, and returns it. An
- * unresponsive engine could otherwise keep a run from ending. The client's own timeout is unsuitable: it measures
- * inactivity, and would also abort requests that are legitimately idle.
+ * Patches the client so that its requests reject after `limit` milliseconds without a response, and returns the client.
+ * An unresponsive engine could otherwise keep a run from ending. dockerode's own timeout is unsuitable: it measures
+ * inactivity, so it would also abort requests that are legitimately idle.
  */
 export function withRequestTimeout(docker: Docker, endpoint: string, limit: number = defaultTimeoutMs): Docker {
   const modem = docker.modem as Modem;
@@ -92,10 +95,16 @@ export function withRequestTimeout(docker: Docker, endpoint: string, limit: numb
   return docker;
 }
 
-/** Pass this as `file` to send no body. Unlike an upload, such a request has the normal timeout. */
+/**
+ * Pass this as the `file` of a request to send no body. The request keeps the normal timeout, although requests with a
+ * `file` are otherwise treated as uploads.
+ */
 export const emptyBody: Buffer = Buffer.alloc(0);
 
-/** Callers set their own timeout for requests with an abort signal and for uploads (builds and imports). */
+/**
+ * Reports whether the caller sets the request's timeout itself. That is the case for requests with an abort signal and
+ * for uploads (builds and imports).
+ */
 const hasOwnTimeout = ({ abortSignal, file }: EngineRequest): boolean =>
   abortSignal !== undefined || (file !== undefined && file !== emptyBody);
 

@@ -14,11 +14,11 @@ import { UsageError } from '../../core/errors.ts';
 export interface EngineLocation {
   /** The address in the format of DOCKER_HOST, including the port for TCP. */
   readonly endpoint: string;
-  /** Null if the connection is unencrypted, or secured by other means such as SSH. */
+  /** The TLS settings. Null if the connection is unencrypted, or secured by other means such as SSH. */
   readonly tls: Tls | null;
   /** Completes the sentence "This engine was chosen because ...". */
   readonly because: string;
-  /** What to do if the engine does not respond. Empty if that depends on the error. */
+  /** Advice for the user if the engine does not respond. Empty if the advice depends on the error. */
   readonly advice: string;
   /** True if the `docker` command would not find this socket without `-H`. */
   readonly isUnknownToDocker?: true;
@@ -32,13 +32,13 @@ export interface Tls {
 }
 
 export interface EngineFailure {
-  /** A clause without a final period. */
+  /** Why the engine cannot be used, as a clause without a final period. */
   readonly reason: string;
-  /** One or more sentences. */
+  /** What the user should do, in one or more sentences. */
   readonly advice: string;
 }
 
-/** Thrown if no engine can be used for a known reason. */
+/** Thrown if no engine can be used and the reason is known. */
 export class NoEngine extends UsageError implements EngineFailure {
   readonly reason: string;
   readonly advice: string;
@@ -72,7 +72,7 @@ export async function findEngineLocations(
   const all = knownSockets(variables);
   const present = await Promise.all(all.map((socket) => pathExists(socket.replace(/^\w+:\/\//, ''))));
   const found = all.filter((_, index) => present[index]);
-  // If no socket exists, return the default one for the error message.
+  // If no socket exists, return the default socket, so that the error message can name it.
   return (found.length === 0 ? all.slice(0, 1) : found).map((endpoint) => ({
     endpoint,
     tls: null,
@@ -103,7 +103,7 @@ function contextLocation(folder: string, name: string, isCurrent: boolean, given
 }
 
 interface TlsSettings extends Tls {
-  /** If false, TLS is only used if the address requires it. */
+  /** Whether TLS was requested. If false, TLS is used only if the address requires it. */
   readonly isWanted: boolean;
 }
 
@@ -174,8 +174,8 @@ const exists = (path: string): Promise<boolean> =>
 export type Variables = { readonly [name: string]: string | undefined };
 
 /**
- * A named engine of the Docker CLI. It is stored in a folder named after the SHA-256 of the context's name; see
- * cli/context/store in docker/cli.
+ * A context of the Docker CLI, which is a named engine. Each context is stored in a folder named after the SHA-256 of
+ * its name; see cli/context/store in docker/cli.
  */
 export interface DockerContext {
   /** The engine's address, in the format of DOCKER_HOST. */

@@ -31,7 +31,7 @@ export interface EngineFacts {
   readonly system: string;
   /** The operating system of the containers. The harness's images require `linux`. */
   readonly os: string;
-  /** In the notation of `process.arch`: x64, arm64. */
+  /** The engine's CPU architecture, in the notation of `process.arch`: x64, arm64. */
   readonly architecture: string;
   readonly kernel: string;
   readonly cgroup: 1 | 2;
@@ -41,7 +41,7 @@ export interface EngineFacts {
   /** Whether the engine is reached over a network, and so presumably runs on another host. */
   readonly remote: boolean;
   readonly cpus: number;
-  /** In bytes. */
+  /** The engine's memory, in bytes. */
   readonly memory: number;
 }
 
@@ -59,7 +59,10 @@ export interface EngineProbeOptions {
 
 /** The API version of Docker Engine 20.10. Older engines are end-of-life and untested. */
 const minApiVersion = '1.41';
-/** The timeout for the version and info requests. Podman queries the package manager for them, which takes seconds. */
+/**
+ * The timeout for the version and info requests. It is long because Podman queries the package manager to answer them,
+ * which takes seconds.
+ */
 const factsTimeoutMs = 60_000;
 
 /** Tries each location in turn until an engine responds. Failures are returned, not thrown. */
@@ -91,8 +94,8 @@ async function connect(
 ): Promise<Omit<Engine, 'location'>> {
   const { endpoint } = location;
   const docker = withRequestTimeout(clientFor(location), endpoint, requestTimeout);
-  // dockerode accepts an abort signal here, although its types omit it. Without one, a hung engine would keep the
-  // process alive.
+  // The cast is needed because dockerode accepts an abort signal here, although its types omit the option. Without a
+  // signal, a hung engine would keep the process alive.
   const api = docker as unknown as AbortableApi;
   const pingSignal = AbortSignal.timeout(timeout);
   await abortable(api.ping({ abortSignal: pingSignal }), pingSignal);
@@ -183,8 +186,8 @@ const tooOld = (endpoint: string, { Version, ApiVersion }: EngineVersion): NoEng
 const maxPings = 30;
 
 /**
- * Waits for an engine that may be restarting, so that a restart fails only the run that it interrupted. Retries every
- * `pause` milliseconds, and rejects with a MachineError if the engine does not come back.
+ * Waits until the engine responds, because it may be restarting. A restart then fails only the run that it interrupted.
+ * Retries every `pause` milliseconds, and rejects with a MachineError if the engine does not come back.
  */
 export async function awaitEngine(
   { docker, location }: { readonly docker: Pick<Engine['docker'], 'ping'>; readonly location: Engine['location'] },

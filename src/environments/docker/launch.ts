@@ -11,18 +11,18 @@ import type { Sidecar } from './sidecar/sidecar.ts';
 import { serviceImage } from './images/service-image.ts';
 import type { DockerParts } from './parts.ts';
 
-/** The mount point of the volume in both containers of a node. */
+/** The mount point of a node's volume, both in the node's container and in its sidecar. */
 export const volume = '/data';
 export const clockFile: string = `${volume}/clock`;
 /** The folder where built-in nodes keep their record log. */
 export const recordsFolder: string = `${volume}/records`;
 
-/** These ports are below the ephemeral range, so they are still free after a restart. */
+/** The ports of built-in nodes. They are below the ephemeral range, so they are still free after a restart. */
 const ownPorts = { peers: [7000], clients: 7001 } as const;
 
 export interface Launch {
   portsOf(node: NodeId): ServicePorts;
-  /** The cluster membership. Only services have it. */
+  /** Tracks the cluster's members. Set only for services. */
   readonly members?: ServiceMembers;
   /** The ports that link faults affect. Null means all ports, because a service's nodes may use any of them. */
   readonly linkPorts: readonly number[] | null;
@@ -40,7 +40,10 @@ export interface Launch {
     readonly Env: string[];
     readonly User?: string;
   };
-  /** Writes the files that an incarnation needs to the volume. Resolves to the text to write to its standard input. */
+  /**
+   * Writes the files that an incarnation needs to the node's volume. Resolves to the text to write to the incarnation's
+   * standard input.
+   */
   provide(node: NodeId, incarnation: number, sidecar: Sidecar): Promise<string>;
 }
 
@@ -99,15 +102,16 @@ function serviceLaunch({ deployment, parts, addressOf }: LaunchContext, system: 
   return {
     portsOf: (node) => portsOf(system, node),
     linkPorts: null,
-    // The engine initializes a new volume with the files, owner and mode of the image's /data, so the sidecar needs
-    // extra capabilities to write to it. The volume option NoCopy would avoid that, but would hide the image's files in
-    // /data.
+    // The sidecar needs extra capabilities to write to the volume, because the engine initializes a new volume with the
+    // files, owner and mode of the image's /data. The volume option NoCopy would avoid that, but would hide the image's
+    // files in /data.
     sidecarCapabilities: ['NET_ADMIN', 'DAC_OVERRIDE', 'FOWNER'],
     members: { roster, all: () => nodes.map((name) => ({ name, client: clientOf(name), peer: peerOf(name) })) },
     prepare: async (signal) => {
       const { engine, pull, progress } = parts;
       const { packages = [] } = system;
-      // Resolve each image once, so that a slow registry delays the run only once and all nodes get the same fallback.
+      // Resolve each distinct image only once. A slow registry then delays the run only once, and all nodes get the
+      // same fallback image.
       for (const image of new Set(nodes.map((node) => launchNode(node).image))) {
         const name = await serviceImage(engine, { image, packages }, { pull, progress, signal });
         for (const node of nodes) if (launchNode(node).image === image) images.set(node, name);

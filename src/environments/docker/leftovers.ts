@@ -38,7 +38,7 @@ const prefix = 'harness.owner.';
 /** The label that holds the run's name. Resources without it are never removed. */
 const runLabel = 'harness.run';
 
-/** Returns this process as an owner. */
+/** Returns the `Owner` record that identifies this process. */
 export const currentOwner = (): Owner => ({ process: ownIdentity(), scope: pidScope(), host: hostname() });
 
 export const runLabels = (run: string, { process: { pid, startedAt }, scope, host }: Owner): Labels => ({
@@ -62,7 +62,7 @@ export function parseOwner(labels: Labels): Owner | null {
   return { process: { pid, startedAt }, scope: { machine, boot, namespace }, host: of('host') };
 }
 
-/** The process that checks whether an owner is alive. */
+/** The viewpoint of the process that checks whether an owner is alive. */
 export interface Observer {
   readonly scope: PidScope;
   /**
@@ -79,7 +79,8 @@ export interface Observer {
 export function checkOwner(owner: Owner | null, { scope: here, remote }: Observer): Liveness {
   if (owner === null) return 'unknown';
   const scope = compareScopes(owner.scope, here);
-  // Containers survive a reboot, but processes do not.
+  // The machine has rebooted, so the owner is dead although its containers survived. With a remote engine, the owner
+  // may instead be running on a clone of this machine.
   if (scope === 'rebooted') return remote ? 'unknown' : 'dead';
   return scope === 'same' ? checkLiveness(owner.process) : 'unknown';
 }
@@ -114,7 +115,8 @@ export async function findRuns({ docker, facts }: Engine): Promise<readonly RunR
 export function groupResources(run: string, found: readonly Resource[], here: Observer): RunResources {
   const owners = found.map(({ labels }) => parseOwner(labels));
   const fates = owners.map((owner) => checkOwner(owner, here));
-  // If the owners differ or one is missing, the most conservative result applies to the whole run.
+  // A run's resources may have different owners, or lack one. Take the most cautious result for the whole run: it
+  // counts as dead only if every owner is dead.
   const fate = (['alive', 'unknown', 'dead'] as const).find((each) => fates.includes(each)) ?? 'unknown';
   const named = (kind: Resource['kind']): readonly string[] =>
     found.filter((each) => each.kind === kind).map(({ name }) => name);
@@ -163,8 +165,8 @@ export async function removeRun(
 }
 
 /**
- * Removes the containers first, then the networks and volumes. Podman would allow removing a network earlier, but could
- * then not remove the interfaces and firewall rules of its containers.
+ * Removes the containers first, then the networks and volumes. Podman allows removing a network before its containers,
+ * but then fails to remove their interfaces and firewall rules.
  */
 async function removeAll(docker: Docker, found: readonly Resource[]): Promise<readonly string[]> {
   const failures: string[] = [];
@@ -201,7 +203,7 @@ export interface CleanupResult {
   readonly folders: readonly string[];
 }
 
-/** Removes the resources of dead owners, and nothing else. It is cheap if there are none. */
+/** Removes the resources whose owner is dead, and nothing else. The call is cheap if there are no such resources. */
 export async function reapDeadRuns(engine: Engine): Promise<CleanupResult> {
   const folders = reapFolders();
   const runs = await findRuns(engine);
@@ -223,8 +225,8 @@ const ownerSchema = v.object({
 });
 
 /**
- * Creates a temporary folder that records its owner, so that a later start can remove it if both the harness and its
- * janitor are killed.
+ * Creates a temporary folder that records its owner. If both the harness and its janitor are killed, the next start of
+ * the harness can then remove the folder.
  */
 export function temporaryFolder(
   kind: 'docker' | 'debian',
@@ -273,5 +275,5 @@ function listFolder(parent: string): readonly string[] {
 /** Reports whether /proc is mounted inside the folder. A killed debootstrap may leave /proc and /sys mounted. */
 const isMounted = (folder: string): boolean => existsSync(join(systemFolder(folder), 'proc', 'self'));
 
-/** Returns the subfolder, next to the owner file, in which debootstrap builds its system. */
+/** Returns the subfolder in which debootstrap builds the Debian system. It sits next to the owner file. */
 export const systemFolder = (folder: string): string => join(folder, 'system');

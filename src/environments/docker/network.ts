@@ -61,8 +61,8 @@ async function engineRanges(docker: Docker): Promise<readonly AddressRange[]> {
 }
 
 /**
- * Reports whether the address belongs to this machine. It tries to bind a socket, because a bridge without containers
- * is not listed among the network interfaces.
+ * Reports whether the address belongs to this machine, by trying to bind a socket to it. Listing the network interfaces
+ * would not work, because the list omits a bridge that has no containers.
  */
 export function isOwnAddress(address: string): Promise<boolean> {
   return new Promise((resolve) => {

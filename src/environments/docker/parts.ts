@@ -11,7 +11,7 @@ export interface DockerParts {
   /** The path of the compiled node program inside the image. */
   readonly program: string;
   readonly limits: NodeLimits;
-  /** Defaults to the first method that works. */
+  /** How clients connect to the nodes. Defaults to the first method that works. */
   readonly reach?: Reach | undefined;
   /** Called with one line per slow step. */
   readonly progress: (line: string) => void;
@@ -30,7 +30,7 @@ export type Reach = 'addresses' | 'published' | 'tunnels';
 
 /** The resource limits of one node. Null means no limit. */
 export interface NodeLimits {
-  /** In bytes. */
+  /** The memory limit, in bytes. */
   readonly memory: number | null;
   readonly cpus: number | null;
 }

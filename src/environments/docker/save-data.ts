@@ -16,8 +16,8 @@ interface Container {
 const timeoutMs = 120_000;
 
 /**
- * Copies the folder `path` of each container. Copies as much as possible, then rejects if the data of any node could
- * not be copied.
+ * Copies the folder `path` out of each container. If the copy fails for a node, copies the other nodes' data before
+ * rejecting.
  */
 export async function saveData(
   containers: ReadonlyMap<NodeId, Container>,
@@ -46,9 +46,12 @@ async function saveNodeData(container: Container, path: string, folder: string):
   await pipeline(archive, entries, { signal: AbortSignal.timeout(timeoutMs) });
 }
 
-/** Saves only regular files, because a link would point to the host's files. */
+/**
+ * Saves one entry of the archive if it is a regular file. Links are skipped, because they would point to the host's
+ * files.
+ */
 async function saveEntry({ name, type, mode = 0 }: Header, content: Readable, folder: string): Promise<void> {
-  // Every name starts with the name of the archived folder.
+  // Drop the first part of the path, which is always the name of the archived folder.
   const path = join(folder, ...name.split('/').slice(1));
   if (type !== 'file' || !path.startsWith(folder + sep)) return await finished(content.resume());
   mkdirSync(dirname(path), { recursive: true });

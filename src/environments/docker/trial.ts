@@ -1,7 +1,7 @@
 /**
  * A throwaway node and its network sidecar, on which `harness doctor` tries faults. As in a run, the sidecar owns the
- * network namespace and the node only joins it. Both are labeled like a run, so the next start removes them if the
- * harness is killed. Their programs are source strings that the image's Node evaluates.
+ * network namespace and the node only joins it. Both containers carry the labels of a run, so if the harness is killed,
+ * its next start removes them. Their programs are JavaScript strings, which the image's Node.js evaluates.
  */
 import type Docker from 'dockerode';
 import { PassThrough } from 'node:stream';
@@ -18,7 +18,7 @@ export interface CommandResult {
 }
 
 export interface Clocks {
-  /** Both clocks are in milliseconds. */
+  /** The node's wall clock. This and the monotonic clock are in milliseconds. */
   readonly wall: number;
   readonly monotonic: number;
 }
@@ -86,7 +86,8 @@ export class Trial implements AsyncDisposable {
     for (let attempt = 0; attempt < 12; attempt++) {
       const response = await this.request();
       if (typeof response === 'object') return true;
-      // A refusal returns immediately, so back off before retrying. A timeout needs no further delay.
+      // A refused connection fails immediately, so back off before retrying. After a timeout, no further delay is
+      // needed.
       if (response === 'refused') await this.execute([nodeProgram, '-e', 'setTimeout(() => {}, 100)']);
     }
     return false;

@@ -12,7 +12,10 @@ import type { JanitorMessage, Resource } from './janitor.ts';
 
 type Of<Kind extends Resource['kind']> = Extract<Resource, { kind: Kind }>;
 
-/** The timeout for one call of a fault script, and for waiting on a call that the harness left running. */
+/**
+ * The timeout for one call of a fault script. It also limits the wait for a call that the harness started and left
+ * running.
+ */
 const scriptTimeoutMs = 60_000;
 
 ignoreTerminationSignals();
@@ -44,7 +47,10 @@ async function kill({ process: identity }: Of<'process'>): Promise<void> {
   }
 }
 
-/** The files of a cgroup cannot be deleted, and rmdir succeeds only once the kernel has released its last process. */
+/**
+ * Removes a cgroup with rmdir, because its files cannot be deleted. rmdir succeeds only once the kernel has released
+ * the cgroup's last process.
+ */
 async function removeCgroup({ path }: Of<'cgroup'>): Promise<void> {
   for (let round = 0; round < 200 && existsSync(path); round++) {
     try {
@@ -61,7 +67,8 @@ async function removeContainers({ run, location }: Of<'containers'>): Promise<vo
   const { removeRun } = await import('../docker/leftovers.ts');
   const engine = await probeEngine({ locations: [location] });
   if (!engine.available) return;
-  // Resources that the engine was still creating when the harness died appear a little later.
+  // Repeat the removal, because resources that the engine was still creating when the harness died appear a little
+  // later.
   for (let round = 0; round < 4; round++) {
     await removeRun(engine.docker, run).catch(() => null);
     await sleep(500);

@@ -10,9 +10,15 @@ export type Resource =
   /** A file or folder. */
   | { readonly kind: 'path'; readonly path: string }
   | { readonly kind: 'cgroup'; readonly path: string }
-  /** The containers, networks and volumes of a run. Names the engine, because a new search might find another. */
+  /**
+   * The containers, networks and volumes of a run. `location` identifies the engine, because the janitor might find a
+   * different engine if it searched for one.
+   */
   | { readonly kind: 'containers'; readonly run: string; readonly location: EngineLocation }
-  /** A fault that `script` heals when called with `args`. `pid` is the call that injects it, which may still run. */
+  /**
+   * An active fault, which is healed by calling `script` with `args`. `pid` is the process of the script call that
+   * injects the fault, which may still be running.
+   */
   | { readonly kind: 'fault'; readonly script: string; readonly args: readonly string[]; readonly pid: number | null };
 
 /** Registers a resource under a name, or unregisters it if `resource` is null. */
@@ -69,7 +75,7 @@ export class Janitor {
 
   #spawn(): ReturnType<typeof spawn> {
     const child = spawn();
-    // Writes to a process that has just died may fail. The messages are resent to its successor.
+    // Ignore write errors, which occur if the janitor has just died. The messages are resent to the restarted janitor.
     child.stdin.on('error', () => {});
     void child.then(() => {
       if (this.#closing || this.#spawned >= maxRespawns) return;

@@ -29,7 +29,7 @@ export interface DiskParts {
   >;
   readonly nodes: ReadonlyMap<NodeId, Pick<RealNode, 'isAlive' | 'settle'>>;
   readonly control: Pick<Control, 'inspect'>;
-  /** How long to wait for a node to serve again. After that, the node is restarted and the wait is repeated once. */
+  /** How long to wait for a node to serve again. On timeout, the node is restarted and gets the same time once more. */
   readonly recoveryMs?: number;
 }
 
@@ -38,7 +38,7 @@ const retryIntervalMs = 200;
 
 export class DiskFaults implements FaultHandler {
   readonly #parts: DiskParts;
-  /** The nodes that had a full disk and have not served since. A node is `down` while it is being restarted. */
+  /** The nodes that have not served since their disk was full. A node's value is `down` while it is being restarted. */
   readonly #affected = new Map<NodeId, 'up' | 'down'>();
 
   constructor(parts: DiskParts) {
@@ -105,7 +105,10 @@ export class DiskFaults implements FaultHandler {
     return text;
   }
 
-  /** Gets a node serving again. Some stores exit when their disk is full, and others hang until they are restarted. */
+  /**
+   * Makes a node serve again after its disk was full. This may need a restart: some stores exit when their disk is
+   * full, and others hang.
+   */
   async #recover(node: NodeId): Promise<string> {
     if (await this.#serves(node)) return 'is serving';
     await this.#restart(node);

@@ -1,6 +1,7 @@
 /**
- * A cgroup for a node's processes, in which the kernel limits their write rate to a device. A process that syncs a file
- * then waits for each write. The cgroup is a folder under /sys, and can be removed once it has no processes.
+ * A cgroup for a node's processes, through which the kernel limits their rate of writes to a device. Under the limit, a
+ * process that syncs a file must wait for each write. The cgroup is a folder under /sys, and can be removed once it has
+ * no processes.
  */
 import { existsSync, mkdirSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,8 +1,8 @@
 /**
  * A proxy on the link from one node to another. It forwards complete frames, or drops them while the link is cut. Each
- * ordered pair of nodes has its own proxy, so cutting n1 -> n2 does not affect n2 -> n1. Pings are treated like frames
- * but not counted. A cut link therefore goes silent and its sender keeps reconnecting, as in a real network failure.
- * A slow link delays its frames and keeps their order.
+ * ordered pair of nodes has its own proxy, so cutting n1 -> n2 does not affect n2 -> n1. Pings are forwarded and
+ * dropped like frames, but are left out of the frame counts. Because pings are dropped too, a cut link goes silent and
+ * its sender keeps reconnecting, as in a real network failure. A slow link delays its frames and keeps their order.
  */
 import type { Server, Socket } from 'node:net';
 import { connect, createServer } from 'node:net';
@@ -14,7 +14,7 @@ import { DelayLine } from './delay-line.ts';
 export interface LinkAddress {
   /** The link's name, such as `n1>n2`. */
   readonly name: string;
-  /** Paths of Unix sockets. */
+  /** The Unix socket on which the proxy listens. `target` is the Unix socket to which it forwards. */
   readonly listen: string;
   readonly target: string;
 }
@@ -98,7 +98,7 @@ export class LinkProxy {
     outbound.on('data', (chunk: Buffer) => {
       if (!inbound.writableNeedDrain) inbound.write(chunk);
     });
-    // Forwarded frames are still delivered if their sender dies.
+    // If the sender dies, deliver the frames that are still delayed before closing the connection to the receiver.
     inbound.on('close', () => this.#delayed.add(0, 0, () => outbound.end()));
     outbound.on('close', () => {
       if (this.#newest === outbound) this.#newest = null;

@@ -64,7 +64,7 @@ export class Links implements LinkObserver {
     within: number,
   ): Promise<ProbeFate | null> {
     const [from, to] = link;
-    // If either node is unavailable, the proxy injects the probe itself.
+    // `send` is null if either node is unavailable. The proxy then injects the probe itself.
     if (send === null)
       await this.#request({ kind: 'inject', link: linkName(link), frame: encodeFrame(from, to, probeBody(nonce)) });
     else await send();

@@ -75,7 +75,9 @@ function clockSupport(): FaultSupport {
   return supported('clock', 'only for stores that work with libfaketime; use --env docker or sim for built-in systems');
 }
 
-/** Checks the disk faults for stores. Built-in systems have disk faults only in the simulation. */
+/**
+ * Checks which disk faults this machine supports for stores. Built-in systems have disk faults only in the simulation.
+ */
 function diskSupport(): readonly FaultSupport[] {
   const reason = whyNoNamespaces() ?? whyNoDiskFaults();
   if (reason !== null)
@@ -135,7 +137,10 @@ async function tryChild(): Promise<readonly FaultSupport[]> {
   }
 }
 
-/** Reports whether the stream goes silent. Output from before the pause may still arrive at first. */
+/**
+ * Reports whether the stream goes silent. It checks several times, because output from before the pause may still
+ * arrive at first.
+ */
 async function fallsSilent(stream: NodeJS.ReadableStream): Promise<boolean> {
   for (let attempt = 0; attempt < 5; attempt++) {
     const hasOutput = await once(stream, 'data', { signal: AbortSignal.timeout(silenceMs) }).then(

@@ -49,7 +49,10 @@ export abstract class LocalPlatform implements NodePlatform {
   abstract createLauncher(node: NodeId, folder: string): ProcessLauncher;
   protected abstract closeLinks(): unknown;
 
-  /** Reports a deleted socket folder. Without that folder, nodes cannot reconnect and would appear to fail. */
+  /**
+   * Reports a failure if the socket folder has been deleted. Without that folder, nodes cannot reconnect and would
+   * appear to be at fault.
+   */
   failures(): readonly string[] {
     if (!this.#isClosing && !existsSync(this.folder)) this.#isDeleted = true;
     return this.#isDeleted ? [deletedFolder(this.folder).message] : [];
@@ -94,13 +97,14 @@ function createOwnerFile(folder: string): OwnerFile {
 }
 
 /**
- * Creates a folder for Unix sockets inside `temporary`. Socket paths are limited in length, so it throws if the path
- * would be too long for any node.
+ * Creates a folder for Unix sockets inside `temporary`. Throws if the socket path of any node would exceed the length
+ * limit for such paths.
  */
 export function socketFolder(nodes: readonly NodeId[], temporary: string = tmpdir()): string {
   const parent = resolve(temporary);
   const longest = Math.max(...nodes.map((node) => node.length));
-  // The longest name is either `node-node` or `node.clients`. Check it before creating anything.
+  // Check the longest socket path before creating anything. The longest socket name has the form `node-node` or
+  // `node.clients`.
   checkedSocketPath(
     join(parent, `${folderPrefix}XXXXXX`, 'n'.repeat(Math.max(2 * longest + 1, longest + '.clients'.length))),
   );

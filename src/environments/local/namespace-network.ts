@@ -19,7 +19,10 @@ import type { DialResult } from '../real/tcp-probes.ts';
 import { withTimeout } from '../real/timeouts.ts';
 import type { NamespaceAnswer, NamespaceRequest } from './namespace-program.ts';
 
-/** A shell command that fails if a required tool is missing or the kernel refuses it. */
+/**
+ * A shell command that tests for namespace support. It fails if a required tool is missing or the kernel refuses an
+ * operation.
+ */
 const trial =
   'ip link add name harness0 type veth peer name harness1 && nsenter --version && ' +
   '{ iptables-nft -S || iptables-legacy -S || iptables -S; }';
@@ -42,7 +45,9 @@ function checkPrerequisites(): string | null {
 
 const shapingReasons = new Map<string, string | null>();
 
-/** Like `whyNoNamespaces`, for the traffic control that slows down the links of a store. */
+/**
+ * Explains why the links of a store cannot be delayed or rate-limited with traffic control. Returns null if they can.
+ */
 export function whyNoShaping(type: 'delay' | 'rate'): string | null {
   const reason = type === 'delay' ? whyNoShaping('rate') : whyNoNamespaces();
   if (reason !== null) return reason;
@@ -107,7 +112,7 @@ export class NamespaceNetwork {
   }
 }
 
-/** Generous, because a busy machine starts programs slowly. */
+/** This timeout is generous because a busy machine starts programs slowly. */
 const timeoutMs = 15_000;
 
 /** Controls a local network namespace through the process that owns it. */
@@ -139,8 +144,8 @@ export class Namespace implements LinkEnd, Shaper {
   async open(): Promise<void> {
     await this.#request({ kind: 'open' });
     if (!this.#hasMounts) return;
-    // Use a private /dev/shm, so that files left there by a killed program (as libfaketime does) disappear with the
-    // namespace.
+    // Use a private /dev/shm, so that files that a killed program leaves there, such as libfaketime's, disappear with
+    // the namespace.
     const [program = '', ...args] = this.inside(['mount', '-t', 'tmpfs', '-o', 'mode=1777', 'harness', '/dev/shm']);
     await runTool(program, args);
   }
@@ -181,7 +186,7 @@ export class Namespace implements LinkEnd, Shaper {
     return ['nsenter', `--net=/proc/${this.pid}/ns/net`, ...mounts, '--', ...command];
   }
 
-  /** Stops the owning process. The namespace disappears once its node has exited too. */
+  /** Stops the process that owns the namespace. The namespace disappears once the node has exited too. */
   async close(): Promise<void> {
     this.#process.stdin.end();
     if ((await withTimeout(timeoutMs, this.#process)) === null) this.#process.kill('SIGKILL');

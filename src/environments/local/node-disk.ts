@@ -1,7 +1,7 @@
 /**
  * A dedicated disk for a node's data: a loop-mounted file system that only the node can see. A simulated power failure
- * discards all unflushed writes, as on real hardware. Unless a sync forces it, the journal is committed only once a
- * minute. The kernel removes the mount when its namespace disappears.
+ * discards all unflushed writes, as on real hardware. The file system commits its journal only once a minute, unless a
+ * sync forces a commit. The kernel removes the mount when the node's namespace disappears.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
@@ -14,20 +14,23 @@ import { withTimeout } from '../real/timeouts.ts';
 import type { IoGroup } from './io-group.ts';
 import type { Namespace } from './namespace-network.ts';
 
-/** The image is sparse, so it takes only as much space as its content. */
+/** The size of the disk image. The file is sparse, so it takes only as much space as its content. */
 const size = '4G';
 /** `-m 0` reserves no blocks for root, who could otherwise still write to a full disk. */
 const make = 'truncate -s "$2" "$1" && mkfs.ext4 -q -F -m 0 -E lazy_itable_init=1 "$1"';
 const mount = 'mount -o loop,commit=60 "$1" "$2"';
-/** EXT4_IOC_SHUTDOWN with the flag that flushes nothing, not even the journal. */
+/**
+ * Simulates a power failure by calling the ioctl EXT4_IOC_SHUTDOWN with the flag that flushes nothing, not even the
+ * journal.
+ */
 const cut = `perl -e 'my $how = pack("L", 2); open(F, "<", $ARGV[0]) and ioctl(F, 0x8004587d, $how) or die "$!\\n"' "$2"`;
 
 /** This file is written but never flushed. If it survives a power failure, the fault did not work. */
 const markerFile = '.unflushed';
 
 /**
- * Fills the disk by allocating ever smaller chunks, which does not grow the image file. The mountpoint check is
- * essential: without the mount, the folder is on the host's disk, which must never be filled.
+ * Fills the disk by allocating ever smaller chunks. Allocating does not grow the image file. The mountpoint check is
+ * essential: if the disk is not mounted, the folder is on the host's disk, which must never be filled.
  */
 const fill = `mountpoint -q "$1" || exit 1
 rm -f "$1/.probe"
@@ -70,7 +73,7 @@ function tryDisk(): string | null {
   } catch (error) {
     return messageOf(error);
   } finally {
-    // The mount disappeared with its namespace.
+    // No unmount is needed, because the mount disappeared with its namespace.
     if (folder !== null) rmSync(folder, { recursive: true, force: true });
   }
 }
@@ -127,7 +130,10 @@ export class NodeDisk {
     await this.#run(fill, this.#directory);
   }
 
-  /** Checks that a write fails for lack of space, and returns that error message. Rejects otherwise. */
+  /**
+   * Checks that a write fails for lack of space, and returns the write's error message. Rejects if the write does not
+   * fail in that way.
+   */
   async requireFull(): Promise<string> {
     const error = await this.#run(write, this.#directory).then(() => null, messageOf);
     const why = /No space left on device/.exec(error ?? '')?.[0];
@@ -136,7 +142,8 @@ export class NodeDisk {
   }
 
   /**
-   * Reports whether the filler file still exists. The disk may have some space anyway if the node has deleted files.
+   * Reports whether the file that fills the disk still exists. Even if it does, the disk may have some space, because
+   * the node may have deleted files.
    */
   isFilled(): boolean {
     return existsSync(join(this.content, '.filler'));
@@ -156,8 +163,8 @@ export class NodeDisk {
   }
 
   /**
-   * Returns the milliseconds that it takes to write and sync `count` blocks under the node's limit. Stops waiting after
-   * `syncTimeoutMs`, because the node's own writes may be queued ahead.
+   * Measures how many milliseconds it takes to write and sync `count` blocks under the node's write limit. Gives up
+   * after `syncTimeoutMs`, because these writes may be queued behind the node's own.
    */
   async timeSyncs(count: number): Promise<number> {
     const command = ['dd', 'if=/dev/zero', `of=${this.#directory}/.probe`, 'bs=512', `count=${count}`, 'oflag=dsync'];
@@ -168,8 +175,8 @@ export class NodeDisk {
   }
 
   /**
-   * Copies the files from the disk to the host folder that the mount hides, which outlives the disk. The node must be
-   * down.
+   * Copies the files from the disk to the host folder underneath its mount point, so that they outlive the disk. The
+   * node must be down.
    */
   save(): void {
     if (existsSync(this.content) && this.#isAttached()) copyData(this.content, this.#directory, ['.filler', '.probe']);

@@ -1,8 +1,8 @@
 /**
- * Records which harness process owns which other processes. Every cluster writes a file that lists its harness process
- * and all processes that it started. The next start of the harness kills and removes the leftovers of dead owners, and
- * nothing else. It skips the files of a running harness, and files from another machine, boot or PID namespace, where
- * the PIDs mean something else.
+ * Records which processes each harness process owns. Every cluster writes an owner file, which lists its harness
+ * process and all processes that it started. When the harness next starts, it kills the processes and removes the
+ * folders of dead owners, and nothing else. It skips the owner files of a running harness. It also skips files from
+ * another machine, boot or PID namespace, because their PIDs refer to different processes.
  */
 import { randomUUID } from 'node:crypto';
 import { lstatSync, mkdirSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -51,8 +51,8 @@ export class OwnerFile {
   readonly #processes = new Map<number, ProcessIdentity>();
 
   /**
-   * Records this process as the owner of `folder`. Throws if the `owners` folder belongs to another user, and throws a
-   * MachineError if it is not writable.
+   * Records this process as the owner of `folder`. Throws if the `owners` folder belongs to another user. Throws a
+   * MachineError if `owners` is not writable.
    */
   constructor(folder: string, owners: string = ownersFolder()) {
     this.path = join(owners, `${process.pid}-${randomUUID()}.json`);
@@ -91,7 +91,7 @@ export class OwnerFile {
 
   #write(): void {
     const ownership: Ownership = { ...this.#ownership, processes: [...this.#processes.values()] };
-    // The temporary folder may have been cleaned up meanwhile.
+    // Recreate the folder, because the system's temporary folder may have been cleaned up in the meantime.
     mkdirSync(dirname(this.path), { recursive: true, mode: 0o700 });
     writeFileSync(`${this.path}.next`, JSON.stringify(ownership), { mode: 0o600 });
     renameSync(`${this.path}.next`, this.path);
@@ -104,7 +104,7 @@ export interface Reaped {
   readonly folders: readonly string[];
 }
 
-/** Kills the processes and removes the folders of dead owners. It is cheap if there are none. */
+/** Kills the processes and removes the folders whose owner is dead. The call is cheap if there are none. */
 export function reapDeadOwners(owners: string = ownersFolder(), scope: PidScope = pidScope()): Reaped {
   let processes = 0;
   const folders: string[] = [];
@@ -123,7 +123,8 @@ export function reapDeadOwners(owners: string = ownersFolder(), scope: PidScope 
 }
 
 /**
- * Lists the owner files. Ignores a folder owned by another user, who could otherwise choose what is killed and removed.
+ * Lists the owner files. Returns none if the folder belongs to another user, because that user could otherwise choose
+ * which processes are killed and which folders are removed.
  */
 function listOwnerFiles(owners: string): string[] {
   try {

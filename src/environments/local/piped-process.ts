@@ -9,7 +9,10 @@ import {
   maxOutputBytes,
 } from '../program-process.ts';
 
-/** How long to wait for the rest of the output after an exit. A process that has left the group can keep a pipe open. */
+/**
+ * How long to wait for the rest of the output after an exit. The wait needs a limit, because a child that has left the
+ * process group can keep a pipe open.
+ */
 const drainTimeoutMs = 500;
 
 export class PipedProcess implements ProgramProcess {
@@ -23,7 +26,7 @@ export class PipedProcess implements ProgramProcess {
   #hasExited = false;
   #rate = { sinceMs: 0, length: 0 };
 
-  /** `onOutput` is called when the next `step` has something to return. */
+  /** `onOutput` is called when there is output for the next call of `step` to return. */
   constructor({ path, args, directory }: ProgramLaunch, onOutput: () => void) {
     this.#onOutput = onOutput;
     const child = spawn(path, args, { cwd: directory, detached: true });
@@ -48,7 +51,7 @@ export class PipedProcess implements ProgramProcess {
     });
   }
 
-  /** Undefined if the program could not be started. */
+  /** The program's PID. Undefined if the program could not be started. */
   get pid(): number | undefined {
     return this.#child.pid;
   }
@@ -104,7 +107,7 @@ export class PipedProcess implements ProgramProcess {
   }
 
   #signal(signal: NodeJS.Signals): void {
-    // After the exit, the pid may have been reused by another process.
+    // Send no signal after the exit, because another process may have reused the pid.
     if (this.pid === undefined || this.#hasExited) return;
     try {
       process.kill(-this.pid, signal);

@@ -25,7 +25,10 @@ export interface ProcessLaunch {
   readonly environment?: { readonly [name: string]: string };
   /** The data folder. It is empty for the first incarnation and kept for later ones. */
   readonly directory: string;
-  /** A file that the harness provides and the node needs to start. If it is missing, the system is not at fault. */
+  /**
+   * The path of a file that the node needs in order to start. The harness provides the file, so the system is not at
+   * fault if it is missing.
+   */
   readonly needs?: string;
 }
 
@@ -97,8 +100,9 @@ export class ProcessLauncher implements NodeLauncher {
   }
 
   /**
-   * Opens the node's log, or returns the error that prevents a start. Only the first incarnation creates the data
-   * folder. If the folder is deleted later, restarting without its data would make a correct system violate its claim.
+   * Opens the node's log, or returns the error that prevents the node from starting. The data folder is created only
+   * for the first incarnation. A missing folder is an error after that, because restarting without its data would make
+   * a correct system violate its claim.
    */
   #openLog(incarnation: number, { directory, needs }: ProcessLaunch): number | Error {
     const { folder, location } = this.#options;
@@ -119,7 +123,10 @@ const notStarted = (why: unknown): Exit => ({
   isEnvironmentFailure: true,
 });
 
-/** Diagnoses a node's failed write by writing a larger probe file. Returns null if the probe succeeds. */
+/**
+ * Finds out why a node's write failed, by writing a larger test file to its folder. Returns the error, or null if the
+ * test write succeeds.
+ */
 function diskProblem(directory: string, location: ErrorLocation): Error | null {
   if (!existsSync(directory)) return deletedFolder(directory);
   const probe = join(directory, 'probe');

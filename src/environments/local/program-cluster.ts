@@ -18,7 +18,7 @@ export function deployPrograms(deployment: Deployment, signal: AbortSignal): Pro
   return SimulatedCluster.deploy(deployment, { kind: 'real', launcher: new PipedLauncher() }, signal);
 }
 
-/** Also kills the descendants that have left the program's process group. */
+/** A `PipedProcess` that, when stopped, also kills the descendants that have left the program's process group. */
 class ProcessTree extends PipedProcess {
   readonly identity = this.pid === undefined ? null : identify(this.pid);
 

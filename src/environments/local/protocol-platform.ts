@@ -67,7 +67,10 @@ export class ProtocolPlatform extends LocalPlatform {
     return new Map([['packets', new PacketFaults({ sidecars, nodes, isCut, port: null })]]);
   }
 
-  /** Links are Unix sockets, so the address of a node is its name, and ports are ignored. */
+  /**
+   * Creates the shaper for a node's outgoing links. The links are Unix sockets, so a node's name serves as its address,
+   * and ports are ignored.
+   */
   #createShaper(from: NodeId): Shaper {
     return {
       address: from,
@@ -97,7 +100,10 @@ export class ProtocolPlatform extends LocalPlatform {
   }
 }
 
-/** Each link needs a listener and two connections in the harness, and each client may connect to every node. */
+/**
+ * Returns the number of file descriptors that the harness needs. Each link takes a listener and two connections, and
+ * each client may connect to every node.
+ */
 function requiredOpenFiles({ nodes, clients = 0 }: Deployment): number {
   const links = nodes.length * (nodes.length - 1);
   return 3 * links + (clients + 2) * nodes.length + spareFiles;

@@ -1,6 +1,6 @@
 /**
- * Runs an existing service as local processes. They listen on free ports of this machine or, if the run's faults
- * require it, each in its own network namespace.
+ * Runs an existing service as local processes. Normally they listen on free ports of this machine. If the run's faults
+ * require it, each node gets its own network namespace instead.
  */
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
@@ -33,7 +33,7 @@ const loopback = '127.0.0.1';
 export class ServicePlatform extends LocalPlatform {
   readonly links: NodePlatform['links'];
   readonly #system: ServiceSystem;
-  /** Null if the run injects no network faults, disk faults or clock faults. */
+  /** The nodes' network namespaces. Null if the run injects no network, disk or clock faults. */
   readonly #network: NamespaceNetwork | null;
   /** The nodes' dedicated disks. A disk is added when its node's launcher is created. */
   readonly #disks = new Map<NodeId, NodeDisk>();
@@ -202,7 +202,7 @@ const unconnected: NodePlatform['links'] = {
 
 function writeDurably(path: string, text: string): void {
   mkdirSync(dirname(path), { recursive: true });
-  // Flush the file, because the node needs it to start after a power failure.
+  // Flush the file, so that it survives a power failure. The node cannot restart without it.
   writeFileSync(path, text, { flush: true });
 }
 

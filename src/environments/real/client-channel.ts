@@ -1,7 +1,7 @@
 /**
- * A connection from one client to one node. It distinguishes attempts that were never sent, because connecting failed,
- * from attempts that may have arrived, because the connection broke after they were written. The former fail
- * definitely; the latter have an unknown outcome.
+ * A connection from one client to one node. It distinguishes two kinds of failed attempts. If connecting failed, the
+ * attempt was never sent and has definitely failed. If the connection broke after the attempt was written, the attempt
+ * may have arrived and its outcome is unknown.
  */
 import type { Socket } from 'node:net';
 import { connect } from 'node:net';

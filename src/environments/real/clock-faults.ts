@@ -1,8 +1,8 @@
 /**
  * Wall clock faults on real nodes. An offset is written to a file, which libfaketime reads inside the node's process. A
- * fault is confirmed by comparing the node's clock with the machine's clock, which faults never change. The offset must
- * be consistent with the fault and impossible without it. If the node is down or paused, the harness measures a helper
- * process that uses the same file.
+ * fault is confirmed by comparing the node's clock with the machine's clock, which faults never change. The measured
+ * offset must match the fault, and must be impossible without the fault. If the node is down or paused, the harness
+ * measures the clock of a helper process that uses the same file.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { formatElapsed } from '../../core/time-format.ts';
@@ -29,7 +29,10 @@ export interface ClockParts {
   readonly control: Pick<RealParts['control'], 'wallClock'>;
   /** The origin of the times that nodes report, in milliseconds since 1970. */
   readonly epoch: number;
-  /** Requires a running node to report its own clock. Set this if its program might bypass libfaketime. */
+  /**
+   * If set, a running node must report its clock itself, and a helper process may not be measured in its place. Set
+   * this if the node's program might bypass libfaketime.
+   */
   readonly mustRespond?: boolean;
   /** How long to wait for a clock to show the expected time. */
   readonly timeoutMs?: number;
@@ -44,7 +47,10 @@ interface Sample extends Span {
 /** A reading reported by the node itself. `wall` is in milliseconds since 1970. */
 type NodeSample = Span & { readonly wall: number };
 
-/** Derives an alternative clock model from the current one, for comparison with the observed offset. */
+/**
+ * Turns the current clock model into an alternative model, such as one in which healing failed. The observed offset is
+ * compared with both.
+ */
 type Expectation = (present: ClockModel) => ClockModel;
 
 const defaultTimeoutMs = 8_000;
@@ -52,7 +58,10 @@ const defaultTimeoutMs = 8_000;
 const minMeasureMs = 250;
 /** After a strobe is healed, the clock must show its normal offset in this many samples. */
 const steadySamples = 10;
-/** The interval between those samples as a fraction of the strobe's period, chosen so that they are out of phase. */
+/**
+ * The interval between the samples that confirm a healed strobe, as a fraction of the strobe's period. The value keeps
+ * the samples out of phase with the strobe.
+ */
 const sampleSpacing = 0.37;
 
 export class ClockFaults implements FaultHandler {
@@ -92,8 +101,8 @@ export class ClockFaults implements FaultHandler {
       const when = await this.#ask(node, id, null);
       this.#models.set(node, this.#model(node).withHealed(id, when));
       if (skew.type === 'strobe') return await this.#confirmSteady(node, skew.by, skew.period / 1e6, before);
-      // Model what the clock would show if healing had failed. A drift would continue from now; other skews would
-      // continue from their start.
+      // Model what the clock would show if healing had failed. In that model, a drift continues from now, and any other
+      // skew continues from the time of its injection.
       const onward = skew.type === 'drift' ? when : since;
       const unended: Expectation = (present) => (onward === null ? present : present.withInjected(id, skew, onward));
       if (skew.type === 'drift') return await this.#confirmRate(node, unended);
@@ -163,7 +172,8 @@ export class ClockFaults implements FaultHandler {
       last = await this.#sample(node);
       const side = this.#classify(last, this.#model(node), by);
       if (side === 'home') home++;
-      // A single outlier may be caused by another fault that is being injected.
+      // One sample at the strobe's other offset is tolerated, because another fault may be in the middle of being
+      // injected.
       if (side === 'away') away++;
       if (home >= steadySamples || away > 1) return true;
       await sleep(period * sampleSpacing);
@@ -176,7 +186,8 @@ export class ClockFaults implements FaultHandler {
   }
 
   /**
-   * Determines which of the strobe's two offsets a sample shows. Null if other faults make both or neither possible.
+   * Determines which of the strobe's two offsets a sample shows: `home` is the normal offset, and `away` is shifted by
+   * `by`. Returns null if the sample fits both or neither, which other faults can cause.
    */
   #classify(sample: Sample, still: ClockModel, by: number): 'home' | 'away' | null {
     const [home, away] = [sample.ahead, sample.ahead - by / 1e6].map((ahead) => still.allows(ahead, sample));
@@ -205,7 +216,8 @@ export class ClockFaults implements FaultHandler {
     if (own === null) return { ahead: await clock.ahead(), from, to: performance.now() };
     const machine = await clock.clock();
     const at = (from + performance.now()) / 2;
-    // The two clocks were read at different times, so compare each with the harness's monotonic clock.
+    // The node's clock and the machine's clock were read at different times, so compare each with the harness's
+    // monotonic clock.
     return { ahead: own.wall - (own.from + own.to) / 2 - (machine - at), from: own.from, to: own.to };
   }
 
@@ -227,7 +239,10 @@ export class ClockFaults implements FaultHandler {
     return seen === 'down' ? null : seen;
   }
 
-  /** Reads the clock several times and uses the fastest response, whose time is known most precisely. */
+  /**
+   * Reads the clock several times and keeps the sample with the fastest response, because the time of that reading is
+   * known most precisely.
+   */
   async #fastestSample(node: NodeId): Promise<NodeSample> {
     let best: NodeSample = { wall: 0, from: Number.NEGATIVE_INFINITY, to: 0 };
     for (let look = 0; look < 3; look++) {
@@ -239,7 +254,7 @@ export class ClockFaults implements FaultHandler {
     return best;
   }
 
-  /** Applies the skew and returns the interval in which it took effect. */
+  /** Applies the skew, and returns the time interval within which it took effect. */
   async #ask(node: NodeId, id: FaultId, skew: ClockSkew | null): Promise<Span> {
     const from = performance.now();
     await this.#lookUp(node).skew(id, skew);

@@ -1,6 +1,6 @@
 /**
- * Computes the expected offset of a node's wall clock from the faults that were requested. The model is independent of
- * the code that applies the offset, so that it catches bugs in that code.
+ * Computes the expected offset of a node's wall clock from the faults that were requested. The model shares no logic
+ * with the code that applies the offset, so it can catch bugs in that code.
  */
 import type { ClockSkew, FaultId } from '../faults.ts';
 
@@ -30,7 +30,7 @@ const maxStepDelayMs = 100;
  */
 export class ClockModel {
   readonly #active: readonly Active[];
-  /** The accumulated offset of drifts that have ended. */
+  /** The total offset that healed drifts have left on the clock. */
   readonly #gained: Range;
 
   constructor(active: readonly Active[] = [], gained: Range = [0, 0]) {
@@ -62,8 +62,8 @@ export class ClockModel {
   }
 
   /**
-   * Uses an observed offset to reduce the uncertainty about when drifts started and ended. Has no effect while a fault
-   * is moving the clock.
+   * Narrows the range of the offset that healed drifts have left, using an observed offset. The range exists because
+   * the start and end of a drift are not known exactly. Has no effect while a fault is moving the clock.
    */
   narrowed(ahead: number): ClockModel {
     let steady = 0;
@@ -75,7 +75,10 @@ export class ClockModel {
     return min > max ? this : new ClockModel(this.#active, [min, max]);
   }
 
-  /** Returns the possible offsets during the interval. There are several while the clock is being stepped. */
+  /**
+   * Returns the offsets that the clock may have shown during the interval `seen`. There are several if the clock was
+   * being stepped.
+   */
   possibleOffsets(seen: Span): readonly Range[] {
     let places: readonly Range[] = [this.#gained];
     for (const active of this.#active)

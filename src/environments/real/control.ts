@@ -52,7 +52,10 @@ export class Control {
     }
   }
 
-  /** Returns the sums of the message counters in the inspections so far. Undefined for a service, which has none. */
+  /**
+   * Returns the message counters from the inspections so far, summed over all nodes and incarnations. Undefined for a
+   * service, which has no such counters.
+   */
   messages(): MessageCounters | undefined {
     const all = [...this.#messages.values()];
     const sum = (name: keyof MessageCounters): number => all.reduce((total, one) => total + one[name], 0);
@@ -87,7 +90,7 @@ export class Control {
     await this.#request(node, { type: 'harness/set-members', ...lists }, changeTimeoutMs);
   }
 
-  /** Resolves to undefined if the node abstains. */
+  /** Reads the node's local value of the key. Resolves to undefined if the node declines to report a value. */
   async peek(node: NodeId, key: string): Promise<Json | undefined> {
     const { value, abstains } = await this.#request(node, { type: 'harness/peek', key });
     return abstains === true ? undefined : (value ?? null);

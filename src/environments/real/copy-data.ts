@@ -2,8 +2,8 @@ import { copyFileSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 /**
- * Copies a node's regular files from a temporary folder or disk to the run's folder, except for the `skipped` names at
- * the top. Creates no empty folders.
+ * Copies a node's regular files from a temporary folder or disk to the run's folder. Top-level entries that are named
+ * in `skipped` are left out. Creates no empty folders.
  */
 export function copyData(from: string, to: string, skipped: readonly string[] = []): void {
   for (const entry of readdirSync(from, { withFileTypes: true })) {

@@ -1,8 +1,8 @@
 /**
- * Decides whether a node's exit counts against the system under test. Only exceptions, exit codes and crashes of the
- * node's own program do. Any other signal is external: it came from a service manager, a terminal, a user or the
- * kernel's out-of-memory killer. Kills by the harness never get here, because it stops tracking a node before killing
- * it.
+ * Decides whether a node's exit counts against the system under test. An exit counts only if the node's own program
+ * caused it, through an exception, an exit code or a crash signal. Any other signal is external: it came from a service
+ * manager, a terminal, a user or the kernel's out-of-memory killer. Kills by the harness never reach this code, because
+ * the harness stops tracking a node before killing it.
  */
 import type { NodeId } from '../../core/ids.ts';
 import { exitCodes } from './node/exit-codes.ts';
@@ -12,7 +12,7 @@ export interface Exit {
   readonly code: number | null;
   /** Completes the sentence "n2 ...": `exited with code 70`. */
   readonly how: string;
-  /** Set if `how` already states the cause, so that there is no need to search the node's log for one. */
+  /** Set if `how` already states the cause of the exit, so that the node's log need not be searched for a cause. */
   readonly isExplained?: true;
   /** The environment failed, or the cause of the exit is unknown. The exit does not count against the system. */
   readonly isEnvironmentFailure?: boolean;
@@ -20,7 +20,7 @@ export interface Exit {
   readonly isInterruption?: boolean;
 }
 
-/** Signals that a program causes by its own errors; see signal(7). */
+/** Signals that result from a program's own errors; see signal(7). */
 const crashes: ReadonlySet<string> = new Set([
   'SIGABRT',
   'SIGBUS',

@@ -16,7 +16,7 @@ const driftEvery = 10;
 
 interface Active {
   readonly skew: ClockSkew;
-  /** Milliseconds on the machine's monotonic clock. */
+  /** When the skew started, in milliseconds on the machine's monotonic clock. */
   readonly since: number;
 }
 
@@ -24,7 +24,7 @@ export class ClockFile {
   readonly #path: string;
   readonly #now: () => number;
   readonly #active = new Map<FaultId, Active>();
-  /** The accumulated offset of drifts that have ended, in milliseconds. */
+  /** The total offset that healed drifts have left on the clock, in milliseconds. */
   #gained = 0;
   #timer: NodeJS.Timeout | undefined;
 
@@ -95,8 +95,9 @@ export function findFaketime(): string | null {
 }
 
 /**
- * Returns the environment variables that load libfaketime into a program. With NO_CACHE, the file is read on every
- * clock access, so a step takes effect immediately. The monotonic clock is left alone, because timers would jump too.
+ * Returns the environment variables that load libfaketime into a program. With NO_CACHE, the clock file is read on
+ * every clock access, so a step takes effect immediately. The monotonic clock is not faked, because a step would then
+ * make timers jump too.
  */
 export const clockVariables = (library: string, file: string): { readonly [name: string]: string } => ({
   LD_PRELOAD: library,
@@ -113,7 +114,8 @@ export const clockVariables = (library: string, file: string): { readonly [name:
 export function measureClockOffset(library: string, path: string): Promise<number> {
   return new Promise((resolve, reject) => {
     const env = { ...process.env, ...clockVariables(library, path) };
-    // Both processes share the machine's monotonic clock, which shows when the child read its wall clock.
+    // Subtract the time that passes until the child reads its wall clock. That time is measured on the machine's
+    // monotonic clock, which both processes share.
     const script =
       'const [wall, monotonic] = process.argv.slice(1).map(Number);' +
       'process.stdout.write(String(Date.now() - wall - (Number(process.hrtime.bigint()) / 1e6 - monotonic)))';

@@ -11,12 +11,15 @@ const chain = 'HARNESS';
 /** `--wait` waits for other programs that are changing rules. */
 const restore = ['--noflush', '--wait'];
 
-/** A kernel may support only one variant. The legacy one needs more privileges than NET_ADMIN. */
+/**
+ * The variants of iptables to try, because a kernel may support only one of them. `iptables-legacy` needs more
+ * privileges than NET_ADMIN.
+ */
 const flavours = ['iptables-nft', 'iptables-legacy', 'iptables'] as const;
 
 interface Cut {
   readonly source: string;
-  /** Null matches all ports. */
+  /** The destination port. Null matches all ports. */
   readonly port: number | null;
 }
 

@@ -1,9 +1,10 @@
 /**
  * Links between nodes that each have their own network stack: containers, or processes in network namespaces. A link is
- * cut by firewall rules in the receiver's network sidecar, whose counters show the dropped packets. The probe is a
- * connection from the sender's sidecar, which shares the sender's address. A built-in node is probed on its peer port,
- * where the kernel accepts the connection for a paused node and refuses it for a dead one. A service is probed on a port
- * of its sidecar, because it may not listen on its peer port, and its accept queue may fill up while it is paused.
+ * cut by firewall rules in the receiver's network sidecar, and the rules' counters show the dropped packets. A probe is
+ * a connection attempt from the sender's sidecar, which shares the sender's address. A built-in node is probed on its
+ * peer port: the kernel accepts the connection if the node is paused, and refuses it if the node is dead. A service is
+ * probed on a port of its sidecar instead, because the service may not listen on its peer port, and its accept queue
+ * may fill up while it is paused.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Link } from '../faults.ts';
@@ -28,9 +29,9 @@ export class FirewalledLinks implements LinkObserver {
   readonly #ports: readonly number[] | null;
 
   /**
-   * `ports` are the destination ports to block, or null for all packets. Built-in nodes send only over connections that
-   * they opened, so the port identifies the direction. Services may open any connection from either side, so all ports
-   * must be blocked.
+   * `ports` are the destination ports to block, or null to block all packets. A built-in node sends only over
+   * connections that it opened, so blocking the receiver's port cuts just one direction. A service may open a
+   * connection from either side, so all of its ports must be blocked.
    */
   constructor(sidecars: ReadonlyMap<NodeId, LinkEnd>, ports: readonly number[] | null) {
     this.#sidecars = sidecars;

@@ -1,8 +1,8 @@
 /**
  * Confirms partitions with probes. A probe is a frame that one node sends to another over their normal link. An
  * observer on the link reports whether the probe passed, and the receiver reports which probes arrived, so a cut is
- * confirmed from both sides. Open links serve as a control. If either node is down or paused, the observer sends the
- * probe itself.
+ * confirmed from both sides. Links that stay open are probed too, to show that probing works. If either node is down or
+ * paused, the observer sends the probe itself.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Result, Link } from '../faults.ts';
@@ -10,7 +10,7 @@ import { confirmHealed, confirmCut } from '../link-evidence.ts';
 import type { Control } from './control.ts';
 import { poll } from './timeouts.ts';
 
-/** `cut` means that the fault dropped the probe, and `lost` that the receiver did not accept it. */
+/** `cut` means that the fault dropped the probe. `lost` means that the receiver did not accept the probe. */
 export type ProbeFate = 'cut' | 'lost' | 'forwarded';
 
 export interface ProbedLinks {
@@ -26,9 +26,9 @@ export interface ProbedLinks {
 /** Observes probes on the links. */
 export interface LinkObserver {
   /**
-   * Sends a probe over the link and returns its fate, or null if nothing was observed within `within` milliseconds.
-   * `send` makes the node send the probe. If `send` is null, a node is unavailable and the observer must send the probe
-   * itself.
+   * Sends a probe over the link and returns what happened to it, or null if nothing was observed within `within`
+   * milliseconds. `send` makes the sending node send the probe. If `send` is null, one of the nodes is unavailable, and
+   * the observer must send the probe itself.
    */
   watch(link: Link, nonce: number, send: (() => Promise<unknown>) | null, within: number): Promise<ProbeFate | null>;
 }
@@ -46,8 +46,8 @@ const defaultTiming: ProbeTiming = { timeoutMs: 4_000, probeMs: 200, observation
 
 type Cut = 'dropped' | 'through' | 'unseen';
 /**
- * `silent` means that the link should deliver probes but does not. `unhealthy` means that one of its nodes is
- * unavailable.
+ * The result of probing a link. `silent` means that the link should deliver probes but does not. `unhealthy` means that
+ * its sender or receiver is unavailable.
  */
 type Delivery = 'delivered' | 'silent' | 'unhealthy' | 'cut';
 
@@ -75,8 +75,8 @@ export class LinkChecker {
   }
 
   /**
-   * Confirms healing. Links between healthy nodes must deliver. On the other links, the observer must confirm that
-   * probes are no longer dropped.
+   * Confirms that a partition has healed. Links between healthy nodes must deliver probes. On the other links, the
+   * observer must confirm that probes are no longer dropped.
    */
   async checkHealed(links: readonly Link[]): Promise<Result<string>> {
     const seen = await Promise.all(

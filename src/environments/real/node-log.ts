@@ -17,8 +17,8 @@ const logPath = (folder: string): string => join(folder, 'node.log');
 
 /**
  * Appends the last error and the tail of the node's log to `sentence`, which must not end with a period. The first line
- * of the result stands on its own, because most reports show only that line. If `isExplained` is set, the sentence
- * already states the cause and the last error is omitted.
+ * of the result makes sense by itself, because most reports show only that line. Set `isExplained` if the sentence
+ * already states the cause; the last error is then omitted.
  */
 export function withLog(sentence: string, folder: string, isExplained = false): string {
   try {
@@ -51,7 +51,7 @@ export function readCrash(folder: string): string | null {
 
 const readTail = (folder: string): string => readEnd(folder, (size) => size - tailBytes).toString('utf8');
 
-/** Reads the log from the offset that `start` computes from its size. */
+/** Reads the end of the log. `start` receives the size of the file, and returns the offset to read from. */
 function readEnd(folder: string, start: (size: number) => number): Buffer {
   const file = openSync(logPath(folder), 'r');
   try {
@@ -92,7 +92,8 @@ export function appendToLog(folder: string, text: string | Buffer): void {
   try {
     appendFileSync(logPath(folder), text);
   } catch {
-    // The folder may have been deleted or the disk may be full. A log should not fail the run.
+    // Ignore the error: the folder may have been deleted or the disk may be full, and a failure to log should not fail
+    // the run.
   }
 }
 
@@ -101,8 +102,8 @@ const errorPattern = /(?:error|exception)\b|\b(?:panic(?:ked)?|fatal|abort(?:ed|
 const isError = (line: string): boolean => errorPattern.test(line);
 
 /**
- * Lines to skip: those written by the harness (time and node name), blank lines, and the version that Node.js prints
- * after a crash.
+ * Matches the log lines to skip: lines written by the harness, which start with a time and a node name, blank lines,
+ * and the version that Node.js prints after a crash.
  */
 const noise = /^ *-?\d+\.\d{6} \S+ |^\s*$|^Node\.js v\d/;
 

@@ -38,8 +38,8 @@ export interface PacketParts {
   readonly nodes: ReadonlyMap<NodeId, { readonly isHealthy: boolean }>;
   readonly isCut: (link: Link) => boolean;
   /**
-   * The peer port of built-in nodes, which responds to probes. Null for services, which may use any port. In that case
-   * all traffic between the nodes is shaped, and the receiver's sidecar responds to probes.
+   * The peer port on which built-in nodes respond to probes. Null for services, which may use any port. If null, all
+   * traffic between the nodes is shaped, and the receiver's sidecar responds to probes.
    */
   readonly port: number | null;
   /** Overrides how long the links may take to show the expected effect. */
@@ -50,7 +50,10 @@ type DelayOrRate = Extract<PacketInterference, { type: 'delay' | 'rate' }>;
 
 /** This timeout is long because no link can be measured while other faults cut all links or stop all nodes. */
 const injectTimeoutMs = 16_000;
-/** Healing takes two checks, one before and one after the fault is removed, so each gets half of the time. */
+/**
+ * The timeout for each of the two checks during healing, one before and one after the fault is removed. Each check gets
+ * half of the time that healing may take.
+ */
 const healTimeoutMs = 9_000;
 const retryIntervalMs = 200;
 const probeTimeoutMs = 3_000;
@@ -60,11 +63,13 @@ const slackMs = 250;
 /** Probes are sized to take this long on a rate-limited link. */
 const probeDurationMs = 400;
 /**
- * The minimum duration of a probe, as a fraction of the expected duration. It allows for an initial burst that is not
- * delayed.
+ * A probe must take at least this fraction of its expected duration. The margin allows for an initial burst of bytes
+ * that is not delayed.
  */
 const minFraction = 0.5;
-/** On a healed link, a probe must take less than this fraction of its minimum duration under the fault. */
+/**
+ * On a healed link, a probe must take less than this fraction of the minimum time that it would take under the fault.
+ */
 const healedFraction = 0.7;
 /** The number of consecutive probes that must be slow. A single probe may be slow by chance. */
 const requiredProbes = 2;
@@ -131,8 +136,8 @@ export class PacketFaults implements FaultHandler {
   }
 
   /**
-   * Confirms the state of every link that can be probed, and fails if there is none. If `healed` is set, the links must
-   * have recovered from that fault.
+   * Probes the links and confirms that they behave as expected. Skips links that cannot be probed, and fails if no link
+   * can be. If `healed` is set, the links must no longer show the effect of that fault.
    */
   async #confirm(
     links: readonly Link[],
@@ -204,7 +209,8 @@ export class PacketFaults implements FaultHandler {
         evidence += `, while the link carried ${carried.bytes} bytes in ${formatMs(carried.within)}`;
       if (took !== null && took < minMs) return `${evidence} (expected at least ${formatMs(minMs)})`;
       const isLate = took === null || took > maxMs;
-      // If the link is also delayed, its throughput cannot confirm the fault.
+      // Accept a late probe if the link's throughput matches its rate limit. This does not apply if the link also has a
+      // delay, because the throughput cannot confirm a delay.
       const isRateLimited = healed === null && delay === null && matchesRate(rate, carried);
       if (isLate && !isRateLimited) return `${evidence} (expected at most ${formatMs(maxMs)})`;
     }
@@ -213,8 +219,8 @@ export class PacketFaults implements FaultHandler {
 }
 
 /**
- * Reports whether the total throughput of a link matches its rate limit. The nodes use the link too, so their traffic
- * may delay a probe, or displace it if the queue is full.
+ * Reports whether the total throughput of a link matches its rate limit. A probe's timing alone may not show the limit:
+ * the nodes' own traffic can delay the probe, or displace it if the queue is full.
  */
 const matchesRate = (rate: number | null, carried: Traffic | null): boolean => {
   if (rate === null || carried === null) return false;
@@ -237,7 +243,8 @@ function combineEffects(host: string, port: number | null, effects: readonly Del
   const rates = effects.flatMap((each) => (each.type === 'rate' ? [each.bytesPerSecond] : []));
   const delays = effects.filter((each) => each.type === 'delay');
   const sum = (of: 'delay' | 'jitter'): number => delays.reduce((total, each) => total + each[of] / 1e6, 0);
-  // The fault defines a delay between `delay` and `delay + jitter`. The kernel expects a mean and a deviation.
+  // Convert the delay range. The fault defines it as `delay` to `delay + jitter`, but the kernel expects a mean and a
+  // deviation.
   const jitter = sum('jitter') / 2;
   return {
     host,

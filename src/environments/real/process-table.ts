@@ -1,7 +1,8 @@
 /**
  * Reads the operating system's process table, from /proc on Linux and through `ps` elsewhere. A process is identified
  * by its pid and its start time, because pids are reused. If the lookup fails, the process's state is unknown. The
- * harness kills only processes that are known to be alive, and cleans up only after those known to be dead.
+ * harness kills only processes that are known to be alive, and cleans up only after processes that are known to be
+ * dead.
  */
 import { spawnSync } from 'node:child_process';
 import { readFileSync, readdirSync, readlinkSync } from 'node:fs';
@@ -9,7 +10,7 @@ import { hostname } from 'node:os';
 
 export interface ProcessIdentity {
   readonly pid: number;
-  /** An opaque value that distinguishes processes with the same pid. */
+  /** The start time of the process, as an opaque value. It distinguishes processes that had the same pid. */
   readonly startedAt: string;
 }
 
@@ -22,11 +23,17 @@ export interface PidScope {
 
 export type Liveness = 'alive' | 'dead' | 'unknown';
 
-/** Placeholder for a start time, boot id or pid namespace that could not be read. It never matches, not even itself. */
+/**
+ * Placeholder for a start time, boot id or pid namespace that could not be read. Comparisons treat it as different from
+ * every value, including itself.
+ */
 const unknown = 'unknown';
 
 const isLinux = process.platform === 'linux';
-/** A /proc that was mounted for another pid namespace shows other processes under our pids. */
+/**
+ * Use /proc only if it belongs to our pid namespace. If it was mounted for another namespace, its pids refer to other
+ * processes.
+ */
 const hasProc = isLinux && linkTarget('/proc/self') === String(process.pid);
 
 /** Returns the identity of a process, or null if it does not exist or is a zombie. */
@@ -36,7 +43,10 @@ export function identify(pid: number): ProcessIdentity | null {
   return 'ZX'.includes(stat.state) ? null : { pid, startedAt: stat.startedAt };
 }
 
-/** Only ESRCH shows that a process is gone. /proc may hide other users' processes, and `ps` may fail. */
+/**
+ * Returns false only if signaling the pid fails with ESRCH. No other evidence proves that a process is gone: /proc may
+ * hide other users' processes, and `ps` may fail.
+ */
 function mayExist(pid: number): boolean {
   try {
     return pid > 0 && process.kill(pid, 0);
@@ -63,7 +73,8 @@ export const isDead = (identity: ProcessIdentity): boolean => checkLiveness(iden
 
 /**
  * Returns all descendants of a process, including those in other process groups. Returns none for a process that has
- * exited or failed to spawn. The latter has pid 0, which would otherwise be the ancestor of every process.
+ * exited or failed to spawn. A process that failed to spawn has pid 0, and every process would otherwise count as its
+ * descendant.
  */
 export function findDescendants({ pid, startedAt }: ProcessIdentity): readonly ProcessIdentity[] {
   if (pid <= 1 || !isAlive({ pid, startedAt })) return [];
@@ -106,8 +117,8 @@ export function stoppedThreads(pid: number): number {
 }
 
 /**
- * Sends SIGKILL to the process and, if it is a group leader, to its group. Returns false unless it was known to be
- * alive.
+ * Sends SIGKILL to the process and, if it is a group leader, to its group. Returns false unless the process was known
+ * to be alive.
  */
 export function killProcess(identity: ProcessIdentity): boolean {
   if (!isAlive(identity)) return false;
@@ -132,18 +143,19 @@ export function pidScope(): PidScope {
       namespace: linkTarget('/proc/self/ns/pid') ?? unknown,
     };
   return {
-    // Version 0.1.0 recorded kern.boottime, and start times in the local time zone. The platform suffix makes that
-    // version and this one treat each other's runs as runs of another machine, so neither mistakes them for dead runs.
+    // Version 0.1.0 identified processes differently: by kern.boottime, and by start times in the local time zone. The
+    // platform suffix makes each version treat the other's runs as belonging to another machine, so that neither
+    // mistakes them for dead runs.
     machine: `${machine} (${process.platform})`,
-    // Unlike kern.boottime, this does not change when the clock is corrected.
+    // Unlike kern.boottime, the boot session's UUID does not change when the clock is corrected.
     boot: runQuery('sysctl', ['-n', 'kern.bootsessionuuid']) || unknown,
     namespace: 'only',
   };
 }
 
 /**
- * Returns `same` if pids from the scope `there` are valid in the scope `here`, and `rebooted` if they are from another
- * boot of this machine.
+ * Compares two pid scopes. Returns `same` if pids from `there` are valid in `here`, and `rebooted` if `there` is
+ * another boot of this machine.
  */
 export function compareScopes(there: PidScope, here: PidScope): 'same' | 'rebooted' | 'unknown' {
   if (there.machine !== here.machine || there.boot === unknown || here.boot === unknown) return 'unknown';
@@ -152,8 +164,8 @@ export function compareScopes(there: PidScope, here: PidScope): 'same' | 'reboot
 }
 
 /**
- * Returns the id from the first file that has one (see machine-id(5)). In container images and on machines that have
- * not booted yet, the file is missing, is empty or contains `uninitialized`.
+ * Returns the machine id from the first of the files that contains one (see machine-id(5)). In container images and on
+ * machines that have not booted yet, the file is missing, is empty or contains `uninitialized`.
  */
 export const machineId = (files: readonly string[]): string | null =>
   files.map((file) => firstLine(file)?.trim() ?? '').find((id) => /^[0-9a-f]{32}$/i.test(id)) ?? null;
@@ -161,7 +173,7 @@ export const machineId = (files: readonly string[]): string | null =>
 interface Stat {
   readonly state: string;
   readonly startedAt: string;
-  /** Only available from /proc. */
+  /** The parent's pid. It is available only if the table is read from /proc. */
   readonly parent: number;
 }
 
@@ -183,9 +195,13 @@ function readPs(pid: number): Stat | null {
   return state && startedAt ? { state, startedAt, parent: 0 } : null;
 }
 
-/** Uses `spawnSync`, because loading a process library would take a janitor longer than the rest of its work. */
+/**
+ * Runs a program and returns its output, or null if it fails. Uses `spawnSync`, because the janitor would spend more
+ * time loading a process library than doing its work.
+ */
 function runQuery(program: string, args: readonly string[]): string | null {
-  // `ps` must print the same start time for every caller. Under cron, sysctl is not on the PATH.
+  // Fix the locale and time zone, so that `ps` prints the same start time for every caller. Extend the PATH, because
+  // under cron it does not include sysctl.
   const env = { ...process.env, PATH: `${process.env['PATH'] ?? '/usr/bin'}:/bin:/usr/sbin`, LC_ALL: 'C', TZ: 'UTC0' };
   const { status, stdout } = spawnSync(program, args, { encoding: 'utf8', env, timeout: 10_000 });
   return status === 0 ? stdout.trim() : null;

@@ -4,12 +4,16 @@
  * nodes all read `no_proxy`.
  */
 
-/** If `variables` configure a proxy, adds the hosts to its exceptions. Returns a function that removes them again. */
+/**
+ * If `variables` configure a proxy, adds the hosts to `no_proxy` and its variants. Returns a function that removes the
+ * hosts again.
+ */
 export function bypassProxy(hosts: readonly string[], variables: NodeJS.ProcessEnv): () => void {
   const hasProxy = Object.keys(variables).some((name) => /^(?:https?|all|grpc)_proxy$/i.test(name));
   if (!hasProxy) return () => {};
   const listed = variables['no_proxy'] ?? variables['NO_PROXY'] ?? '';
-  // gRPC ignores `no_proxy` and `NO_PROXY` if `no_grpc_proxy` is set. `*` is only understood as the whole value.
+  // If `no_grpc_proxy` is set, update it too, because gRPC then ignores `no_proxy` and `NO_PROXY`. Leave a value of `*`
+  // unchanged, because the wildcard works only as the whole value.
   const names = ['no_proxy', 'NO_PROXY', ...(variables['no_grpc_proxy'] ? ['no_grpc_proxy'] : [])].filter(
     (name) => (variables[name] ??= listed) !== '*',
   );

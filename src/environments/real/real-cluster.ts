@@ -31,7 +31,7 @@ export interface NodePlatform {
   readonly title: string;
   /** The start of the run in milliseconds since 1970. */
   readonly epoch: number;
-  /** The parent of the nodes' folders if the deployment has no directory. */
+  /** The folder that holds the nodes' folders if the deployment specifies no directory. */
   readonly folder: string;
   readonly links: RealParts['links'];
   addressOf(node: NodeId): Address;
@@ -43,7 +43,7 @@ export interface NodePlatform {
   extraHandlers?(parts: CommonParts): ReadonlyMap<FaultKind, FaultHandler>;
   /** Tracks the cluster's members. Only set for services. */
   readonly members?: ServiceMembers | undefined;
-  /** Only set if the nodes' disks can lose power. */
+  /** Cuts and restores the power of the nodes' disks. Set only if the disks support that. */
   readonly power?: RealParts['power'];
   /** Called before any node is started. */
   prepare(signal: AbortSignal): Promise<void>;
@@ -68,18 +68,18 @@ export class RealCluster implements Cluster {
   readonly world: RealWorld;
   readonly faults: RealFaults;
   readonly #platform: NodePlatform;
-  /** Null for protocol systems. */
+  /** The system under test, if it is a service. Null for protocol systems. */
   readonly #service: ServiceSystem | null;
   readonly #control: Control;
-  /** Null for protocol systems, which use `Membership` instead. */
+  /** Handles the membership faults of a service. Null for protocol systems, which use `Membership` instead. */
   readonly #members: ServiceMembership | null;
   readonly #nodes: ReadonlyMap<NodeId, RealNode>;
   readonly #findings: Finding[] = [];
   readonly #failures: string[] = [];
   readonly #suspicions: SuspicionWatch | null;
   /**
-   * Nodes whose exit was already reported as a finding or an environment failure. Such an exit must not also fail
-   * `start`.
+   * Nodes whose exit has already been reported as a finding or an environment failure. `start` must not also reject
+   * because of such an exit.
    */
   readonly #reported = new Set<NodeId>();
   /**
@@ -257,7 +257,8 @@ export class RealCluster implements Cluster {
   }
 
   /**
-   * Checks whether a silent node was paused externally. If so, reports an environment failure rather than a finding.
+   * Checks whether an unresponsive node was paused from outside the harness. If so, reports an environment failure
+   * rather than a finding.
    */
   async #detectExternalPause(name: NodeId): Promise<void> {
     const node = this.#nodes.get(name);
@@ -322,7 +323,8 @@ export async function startCluster<C extends RealCluster>(make: () => C, signal:
   } catch (error) {
     const left = await cluster[Symbol.asyncDispose]().then(() => null, messageOf);
     if (signal.aborted) throw signal.reason;
-    // A cleanup failure is often just a consequence, and must not hide why the cluster did not start.
+    // Append a cleanup failure to the original error instead of replacing it. The failure is often just a consequence,
+    // and must not hide why the cluster did not start.
     if (left !== null && error instanceof HarnessError)
       throw new HarnessError(`${clauseOf(error)}. ${left}`, { cause: error });
     throw error;

@@ -28,9 +28,9 @@ export const basicFaultKinds: readonly FaultKind[] = ['partition', 'kill', 'paus
 /** The deadline for injecting or healing a fault. The slowest case is starting a node on a busy machine. */
 const timeoutMs = 20_000;
 
-/** Implemented by faults that take nodes down or can cause them to exit. */
+/** Implemented by fault handlers whose faults take nodes down or can cause them to exit. */
 interface Downtime {
-  /** Reports whether the node must be down now. If absent, only kills take nodes down. */
+  /** Reports whether a fault requires the node to be down now. If this method is absent, only kills take nodes down. */
   isDown?(node: NodeId): boolean;
   /** Reports whether a fault explains an exit of the node, so that it does not count against the store. */
   mayExit?(node: NodeId): boolean;
@@ -44,7 +44,10 @@ export interface FaultHandler extends Downtime {
   heal(id: FaultId, fault: Fault): Promise<Result<string>>;
 }
 
-/** Handles membership faults. They enforce their own deadlines, because other faults may block them for a while. */
+/**
+ * Handles membership faults. The handler enforces its own deadlines, because other faults may block a membership change
+ * for a while.
+ */
 export interface MembershipFaults extends Downtime {
   inject(fault: MembershipFault, done: Done<string>): void;
   heal(fault: MembershipFault, done: Done<string>): void;
@@ -64,10 +67,10 @@ export interface RealParts {
   readonly membership: (faults: Faults) => MembershipFaults;
   /** Called whenever an inspection of the node fails. */
   readonly onSilent?: (node: NodeId) => void;
-  /** Cuts and restores the power of the disks of nodes that are down. */
+  /** Cuts and restores the power to the nodes' disks. The nodes must be down. */
   readonly power?: {
     lose(nodes: readonly NodeId[]): Promise<void>;
-    /** Resolves to an error message if a disk kept unflushed writes, and to null otherwise. */
+    /** Restores the power. Resolves to an error message if a disk has kept unflushed writes, and to null otherwise. */
     regain(nodes: readonly NodeId[]): Promise<string | null>;
   };
   readonly extraHandlers?: ReadonlyMap<FaultKind, FaultHandler>;
@@ -160,7 +163,8 @@ export class RealFaults implements Faults {
   }
 
   /**
-   * Checks that the fault is still in effect, then heals it. If it ended early, the run tested less than it appears to.
+   * Checks that the fault is still in effect, then heals it. The check matters because a fault that ended early makes
+   * the run test less than it appears to.
    */
   async #checkAndHeal(id: FaultId, fault: Fault): Promise<Result<string>> {
     const lasted = await this.#checkActive(id, fault).catch((error: unknown): Result<string> =>

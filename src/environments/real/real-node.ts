@@ -16,9 +16,9 @@ export type NodeState = 'running' | 'stopped' | 'down';
 
 /** Starts a node as a local process or as a container. */
 export interface NodeLauncher {
-  /** Completes the sentence "n2 ..." if the node is not running. */
+  /** Describes a node that is not running, by completing the sentence "n2 ...". */
   readonly absence: string;
-  /** Starts the incarnation with this number. If the start fails, the incarnation exits. */
+  /** Starts the incarnation with this number. A failed start is reported as an exit of the incarnation. */
   launch(incarnation: number): Incarnation;
 }
 
@@ -31,15 +31,21 @@ export interface Incarnation {
   readonly started?: Promise<unknown>;
   /** Resolves when the incarnation has exited for any reason. Never rejects. */
   readonly exited: Promise<Exit>;
-  /** Resolves when the program is known to have ended, if that can be known before `exited`. Never rejects. */
+  /**
+   * Resolves as soon as the program is known to have ended. Present only if the launcher can know this before `exited`
+   * resolves. Never rejects.
+   */
   readonly ended?: Promise<unknown>;
   /** Kills the node without waiting for its exit. */
   kill(): void;
   /** Reports whether the process or container is completely gone after the exit. */
   isGone(): boolean | Promise<boolean>;
-  /** Completes the sentence "n2 ..." after the node was killed. */
+  /** Describes the node after it was killed, by completing the sentence "n2 ...". */
   readonly killed: string;
-  /** `stop` and `resume` return null if their effect was not observed within `within` milliseconds. */
+  /**
+   * `stop` pauses the node, and `resume` continues it. Both return null if their effect was not observed within
+   * `within` milliseconds.
+   */
   stop(within: number): Promise<string | null>;
   resume(within: number): Promise<true | null>;
   /** The observed state, which may differ from the desired one. */
@@ -58,8 +64,9 @@ export interface RealNodeOptions {
   /** Returns the desired state under the active faults. */
   wanted(): NodeState;
   /**
-   * Resolves to true if the node responds, and rejects if it does not respond yet. Resolves to false if the check was
-   * skipped, because a healthy node may be unable to serve while its peers are down.
+   * Checks whether the node responds. Resolves to true if it does, and rejects if it does not respond yet. Resolves to
+   * false if the check was skipped. Skipping is needed because a healthy node may be unable to serve while its peers
+   * are down.
    */
   responds(incarnation: number): Promise<boolean>;
   /** Called when the node exits unexpectedly. */
@@ -83,7 +90,7 @@ export class RealNode {
   readonly #options: RealNodeOptions;
   readonly #timeoutsMs: NodeTimeouts;
   #current: Incarnation | null = null;
-  /** An incarnation that was killed but may still exist. The next one must not start until it is gone. */
+  /** An incarnation that was killed but may still exist. The next incarnation must not start until this one is gone. */
   #dying: Incarnation | null = null;
   #incarnations = 0;
   #state: 'absent' | 'changing' | 'running' | 'stopped' = 'absent';
@@ -164,7 +171,7 @@ export class RealNode {
     const incarnation = this.#options.launcher.launch(++this.#incarnations);
     const [{ service, onEnded }, number] = [this.#options, this.#incarnations];
     void Promise.race([incarnation.exited, incarnation.ended ?? incarnation.exited]).then(() => onEnded?.(number));
-    // Log this first, before the program can write anything.
+    // Log the start now, before the program can write anything to the log.
     if (service !== undefined)
       this.#log(formatExternalStart(this.#incarnations, service, new Date().toISOString()), upRoleText);
     this.#role = upRoleText;
@@ -198,13 +205,16 @@ export class RealNode {
     if (outcome === null) {
       failed = `it did not respond within ${this.#timeoutsMs.start / 1000} s (${why})`;
       await this.#reportPause(incarnation);
-      // Kill it, so that no half-started node is left behind.
+      // Kill the unresponsive process, so that no half-started node is left behind.
       await this.#kill();
     }
     throw new HarnessError(withLog(`${this.name} did not start: ${failed}`, this.#options.folder));
   }
 
-  /** Reports a starting node that was paused externally. The harness itself only pauses nodes that have responded. */
+  /**
+   * Reports it if the starting node is paused. Such a pause must be external, because the harness pauses only nodes
+   * that have responded.
+   */
   async #reportPause(incarnation: Incarnation): Promise<void> {
     const seen = await withTimeout(
       this.#timeoutsMs.change,
@@ -220,7 +230,7 @@ export class RealNode {
     if (this.#current !== incarnation) return;
     this.#current = null;
     this.#state = 'absent';
-    // The exit is unexpected, because `#kill` clears the incarnation before killing it.
+    // Only an unexpected exit gets here, because `#kill` clears the current incarnation before killing it.
     this.#failed = `it ${how}`;
     const text = withLog(`${this.name} ${how}`, this.#options.folder, isExplained);
     this.#log(this.#closed ? teardownText : how, downRoleText);

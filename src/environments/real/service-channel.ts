@@ -1,7 +1,7 @@
 /**
  * A connection from one client to one node of a service. If the connection cannot be opened, the request was definitely
- * not sent; any later failure leaves its outcome unknown. Control requests are handled here, because a service has no
- * host that could handle them.
+ * not sent. After any later failure, the request's outcome is unknown. This class also handles control requests,
+ * because a service has no protocol host to handle them.
  */
 import { setImmediate } from 'node:timers/promises';
 import { type UsageError, isUsageError, messageOf } from '../../core/errors.ts';
@@ -24,7 +24,9 @@ import type { Address } from './node/address.ts';
 import type { Channel, ChannelEnds } from './real-world.ts';
 import { withTimeout } from './timeouts.ts';
 
-/** Timeout for connecting, in milliseconds, unless the client has to wait for a failover. */
+/**
+ * The minimum timeout for connecting, in milliseconds. A store whose `failoverWithin` is longer gets that time instead.
+ */
 const minConnectTimeout = 1_000;
 /** A control request opens a new connection if an earlier request has been pending for this many milliseconds. */
 const responseTimeout = 1_000;
@@ -33,11 +35,14 @@ export const serviceChannels =
   (
     system: ServiceSystem,
     addressOf: (node: NodeId) => Address,
-    /** Called for each connection, because addresses are only known once the nodes' networks exist. */
+    /**
+     * Returns the context for a new connection. Called for each connection, because addresses are known only once the
+     * nodes' networks exist.
+     */
     place: () => Omit<ConnectionContext, 'node'>,
     /** Called when the system's client throws an error that the user must fix. */
     onUsageError: (error: UsageError) => void = () => {},
-    /** The nodes that may respond in place of the requested one. */
+    /** The nodes that may respond to a request that was sent to another node. */
     nodes: readonly NodeId[] = [],
   ) =>
   (ends: ChannelEnds): Channel =>
@@ -50,11 +55,11 @@ interface ServiceEnds extends ChannelEnds {
 
 class ServiceChannel implements Channel {
   readonly #system: ServiceSystem;
-  /** Resolves a node's address lazily, because it is only known after the node has started. */
+  /** Returns a node's address. The lookup is lazy, because the address is known only after the node has started. */
   readonly #address: (node: NodeId) => Address;
   readonly #place: () => ConnectionContext;
   readonly #ends: ServiceEnds;
-  /** If null, the next request opens a connection. */
+  /** The current connection. If null, the next request opens a new one. */
   #connection: Promise<ServiceConnection> | null = null;
   /** The start times of the unanswered requests on the connection. */
   #pending = new Set<{ readonly since: number }>();
@@ -112,9 +117,9 @@ class ServiceChannel implements Channel {
   }
 
   /**
-   * Returns the current connection. Opens a new one if it has failed or if a request has been pending for longer than
-   * `allowed`. A client runs one operation at a time, so any pending response is late and could be mistaken for the
-   * response to the next operation.
+   * Returns the current connection. Opens a new connection if the current one has failed, or if a request has been
+   * pending on it for longer than `allowed`. A client runs one operation at a time, so a pending request belongs to an
+   * earlier operation, and its late response could be mistaken for the response to the next operation.
    */
   #usable(allowed: number): Promise<ServiceConnection> {
     const [oldest] = this.#pending;
@@ -140,7 +145,7 @@ class ServiceChannel implements Channel {
     const dialled = this.#system.connect(host, port, this.#place());
     const connection = await withTimeout(connectTimeout, dialled);
     if (connection !== null) return connection;
-    // Close a connection that opens too late.
+    // If the connection still opens after the timeout, close it.
     dialled.then(
       (late) => late.close(),
       (error: unknown) => isUsageError(error) && this.#ends.onUsageError(error),
@@ -148,7 +153,7 @@ class ServiceChannel implements Channel {
     throw new Error(`connecting timed out after ${connectTimeout} ms`);
   }
 
-  /** Adds the name of the responding node if the client reports it. */
+  /** Adds the name of the responding node to the response, if the store's client reports that name. */
   #withResponder(answer: ResponseBody, connection: ServiceConnection, { type }: RequestBody): ResponseBody {
     const named = this.#system.answeredBy?.(connection, type);
     if (named === undefined) return answer;

@@ -1,7 +1,7 @@
 /**
  * Removes a service node from its cluster and adds it back, the way an operator replaces a machine. The other nodes are
- * asked to remove it, its program is stopped, and it rejoins with an empty data folder. A change is confirmed by the
- * members that another node reports. Only one change runs at a time.
+ * asked to remove the node, its program is stopped, and it rejoins with an empty data folder. A change is confirmed
+ * when another node reports the new members. Only one change runs at a time.
  */
 import { posix } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -31,11 +31,14 @@ export interface ServiceMembershipParts {
 /** The current membership fault, from its injection until the node has rejoined. */
 interface Change {
   readonly fault: MembershipFault;
-  /** While `leaving`, the node keeps running, because the others may not have removed it yet. */
+  /** In the stage `leaving`, the node keeps running, because the other nodes may not have removed it yet. */
   stage: 'leaving' | 'out' | 'joining';
 }
 
-/** Other faults may prevent a quorum for a while. The fault scheduler waits slightly longer than this. */
+/**
+ * The default deadline for a change. It is long because other faults may prevent a quorum for a while. The fault
+ * scheduler's own timeout is slightly longer.
+ */
 const defaultTimeoutMs = 20_000;
 /** Milliseconds between two attempts. */
 const retryEvery = 200;
@@ -59,7 +62,10 @@ export class ServiceMembership implements MembershipFaults {
     return this.#change?.stage === 'out' && this.#change.fault.node === node;
   }
 
-  /** A node may exit when it learns that it was removed, or while it cannot rejoin. */
+  /**
+   * Reports whether a membership fault explains an exit of the node. A node may exit when it learns that it was
+   * removed, or while it cannot rejoin.
+   */
   mayExit(node: NodeId): boolean {
     return this.#change?.fault.node === node;
   }
@@ -75,7 +81,10 @@ export class ServiceMembership implements MembershipFaults {
     );
   }
 
-  /** If the node does not rejoin in time, reports an error but keeps trying, because the cluster may need the node. */
+  /**
+   * Adds the node back. If it does not rejoin in time, reports an error but keeps trying, because the cluster may need
+   * the node.
+   */
   heal(fault: MembershipFault, done: Done<string>): void {
     const change = this.#change;
     if (change?.fault !== fault) return done(success('nothing was changed'));
@@ -142,7 +151,10 @@ export class ServiceMembership implements MembershipFaults {
     });
   }
 
-  /** Marks the node as down first, because a node that exited unexpectedly cannot be restarted otherwise. */
+  /**
+   * Restarts the node. It is marked as down first, because a node that exited unexpectedly cannot be restarted
+   * otherwise.
+   */
   async #restart(change: Change): Promise<void> {
     change.stage = 'out';
     await this.#settle(change.fault.node);
@@ -168,12 +180,14 @@ export class ServiceMembership implements MembershipFaults {
 }
 
 /**
- * Tracks the initial members and the data folder of each service node. Both change when a node is removed and added
- * back.
+ * Tracks the member list and the data folder with which each service node starts. Both change when a node is removed
+ * and added back.
  */
 export class Roster {
   readonly #nodes: readonly NodeId[];
-  /** The nodes that rejoined without their data, and how many times each did. */
+  /**
+   * For each node that has rejoined without its data: the members that it joined, and how many times it has rejoined.
+   */
   readonly #joined = new Map<NodeId, { readonly members: readonly NodeId[]; readonly times: number }>();
   /** The nodes whose data folder has not been created yet. */
   readonly #fresh: Set<NodeId>;
@@ -184,7 +198,8 @@ export class Roster {
   }
 
   /**
-   * `folder` is the node's data folder. A rejoined node gets a subfolder, so that its old data remains for inspection.
+   * Returns the members and the data folder with which the node starts. `folder` is the node's original data folder. A
+   * node that has rejoined gets a subfolder of `folder`, so that its old data remains for inspection.
    */
   placement(self: NodeId, folder: string): Pick<LaunchContext, 'self' | 'nodes' | 'joins' | 'directory'> {
     const joined = this.#joined.get(self);

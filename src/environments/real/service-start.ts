@@ -13,7 +13,7 @@ import type { StoreVersion, World } from '../environment.ts';
 import type { Control } from './control.ts';
 import { requireTcp } from './service-channel.ts';
 
-/** A busy node may miss the deadline of a single request. */
+/** The version is requested up to this many times, because a busy node may miss the deadline of a single request. */
 const versionAttempts = 3;
 
 const minSetUpTimeoutMs = 30_000;
@@ -36,7 +36,7 @@ export function locateNodes(nodes: readonly ServiceNode[], addressOf: (node: Nod
 export interface ServiceStart {
   readonly system: ServiceSystem;
   readonly nodes: readonly NodeId[];
-  /** The nodes to start one after the other, before all others. */
+  /** The nodes that start first, one at a time, before all other nodes. */
   readonly first: readonly string[];
   readonly control: Pick<Control, 'setUp' | 'inspect'>;
   readonly world: Pick<World, 'now' | 'after'>;
@@ -87,7 +87,8 @@ async function awaitStatus(start: ServiceStart, node: NodeId, signal: AbortSigna
 }
 
 /**
- * Queries every node, because a cluster may run mixed versions. A failure produces a warning and does not end the run.
+ * Queries the store's version. Every node is asked, because a cluster may run mixed versions. A failed query produces a
+ * warning and does not end the run.
  */
 export async function queryVersion(
   system: ServiceSystem,
@@ -122,7 +123,8 @@ export function explainStartFailure(error: unknown, address: Address, { name, pa
       `${name} is not installed here${missing}. On Debian, run: apt-get install ${packages.join(' ')}. Or use --env docker to run it in containers.`,
       { cause: error },
     );
-  // Omit the advice if the store is built in or a script did not find a program. The log shows the cause.
+  // Omit the advice if the store is built in, or if a script did not find a program (exit code 127). In those cases the
+  // log shows the cause.
   if (packages !== undefined || error.message.includes('code 127'))
     return new UsageError(error.message, { cause: error });
   const place = address.kind === 'tcp' ? `${address.host}:${address.port}` : address.path;

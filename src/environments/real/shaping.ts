@@ -17,15 +17,20 @@ export interface ShapingRule {
 }
 
 export interface PushResult {
-  /** The round-trip time in milliseconds, or null if the push timed out. */
+  /** The probe's round-trip time in milliseconds, or null if the probe timed out. */
   readonly took: number | null;
-  /** All traffic to that node during the push. Null if the link is not shaped, or if its shaping changed meanwhile. */
+  /**
+   * All traffic to the target node while the probe was in progress. Null if the link is not shaped, or if its shaping
+   * changed in the meantime.
+   */
   readonly carried: Traffic | null;
 }
 
 export interface Traffic {
   readonly bytes: number;
-  /** Milliseconds between the two readings of the counter. This is longer than the push itself. */
+  /**
+   * Milliseconds between the two readings of the kernel's byte counter. This interval is longer than the probe itself.
+   */
   readonly within: number;
 }
 
@@ -58,7 +63,7 @@ async function reshape(rules: readonly ShapingRule[]): Promise<void> {
   for (const [index, { host, port, rate, delay }] of rules.entries()) {
     const minor = classMinor(index);
     lines.push(`class add dev ${device} parent 1: classid 1:${minor} htb rate ${8 * (rate ?? unlimitedRate)}bit`);
-    // With an unbounded queue, a rate-limited link would delay packets by minutes.
+    // Limit the queue. If it were unbounded, a rate-limited link would delay packets by minutes.
     const queue =
       delay === null
         ? `bfifo limit ${Math.max(minQueueBytes, Math.round((rate ?? unlimitedRate) * maxQueueSeconds))}`
@@ -74,7 +79,7 @@ async function reshape(rules: readonly ShapingRule[]): Promise<void> {
 interface CounterReading {
   readonly bytes: number;
   readonly at: number;
-  /** The rules at the time of the reading. Changing them resets the counters. */
+  /** The shaping rules at the time of the reading. Changing the rules resets the counters. */
   readonly rules: readonly ShapingRule[];
 }
 
@@ -88,7 +93,7 @@ async function readCounter(host: string): Promise<CounterReading | null> {
   return sent === undefined ? null : { bytes: Number(sent), at: performance.now(), rules };
 }
 
-/** Times a probe, and measures the traffic on its link meanwhile. */
+/** Times a probe, and measures the total traffic on its link while the probe is in progress. */
 export async function pushOver(request: Push): Promise<PushResult> {
   const before = await readCounter(request.host);
   const took = await push(request);

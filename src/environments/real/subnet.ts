@@ -1,7 +1,7 @@
 /**
- * Finds an unused subnet for a run's network. A container engine only rejects subnets that overlap its own networks.
- * The host's routes are checked too, because reusing a routed subnet (of a VPN or a virtual machine, say) would make it
- * unreachable from the host.
+ * Finds an unused subnet for a run's network. A container engine rejects only subnets that overlap its own networks, so
+ * the host's routes are checked too. Reusing a routed subnet, such as that of a VPN or a virtual machine, would cut the
+ * host off from that subnet.
  */
 import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
@@ -30,8 +30,8 @@ export const formatAddress = (address: number): string =>
   [24, 16, 8, 0].map((shift) => Math.floor(address / 2 ** shift) % 256).join('.');
 
 /**
- * Yields every free subnet of 256 addresses. `where`, from 0 to 1, is the starting point within each pool. A random
- * value makes it unlikely that concurrent runs choose the same subnet.
+ * Yields every free subnet of 256 addresses. `where` is a fraction from 0 to 1 that sets the starting point within each
+ * pool. Pass a random value, so that concurrent runs are unlikely to choose the same subnet.
  */
 export function* freeSubnets(taken: readonly AddressRange[], where: number): Generator<AddressRange> {
   const candidates = pools.flatMap((pool) => {

@@ -1,7 +1,8 @@
 /**
- * Detects false suspicions among real nodes. A node logs each suspicion before it acts on it, so a kill cannot lose the
- * suspicion. A suspicion is correct only if the suspected incarnation was seen to end before the suspicion was logged.
- * An incarnation counts as alive while it is starting, and after SIGKILL until it is seen to end.
+ * Detects false suspicions among real nodes. A suspicion means that one node presumes an incarnation of another dead. A
+ * node logs each suspicion before acting on it, so the record survives a kill. A suspicion is correct only if the
+ * harness saw the incarnation end before the suspicion was logged. An incarnation counts as alive while it is starting,
+ * and after SIGKILL until the harness sees it end.
  */
 import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -12,33 +13,33 @@ import { LogFollower } from './node-log.ts';
 
 export interface WatchedCluster {
   now(): Instant;
-  /** See `RealNode.incarnation`. */
+  /** Returns the number of the node's running incarnation, or null. See `RealNode.incarnation`. */
   incarnationOf(node: NodeId): number | null;
 }
 
 export class SuspicionWatch {
   readonly #cluster: WatchedCluster;
   readonly #logs: ReadonlyMap<NodeId, LogFollower>;
-  /** When each incarnation was seen to end, keyed like `n1 2`. */
+  /** When each incarnation was seen to end. A key is a node and an incarnation number, as in `n1 2`. */
   readonly #ends = new Map<string, Instant>();
   readonly #false: Suspicion[] = [];
   #failure: string | null = null;
 
-  /** `folders` has the folder of each node's log. */
+  /** `folders` maps each node to the folder that holds its log. */
   constructor(folders: ReadonlyMap<NodeId, string>, cluster: WatchedCluster) {
     this.#cluster = cluster;
     this.#logs = new Map([...folders].map(([node, folder]) => [node, new LogFollower(folder)]));
   }
 
-  /** Explains why suspicions may have been missed. Null if none was. */
+  /** Explains why suspicions may have been missed. Null if no suspicion was missed. */
   get failure(): string | null {
     return this.#failure;
   }
 
   /** Must be called as soon as an incarnation is known to have ended. */
   ended(node: NodeId, life: number): void {
-    // Read the logs before recording the end. Suspicions that are already logged may precede it, whatever their
-    // timestamps show.
+    // Read the logs before recording the end. A suspicion that is already in a log may have preceded the end, whatever
+    // its timestamp says.
     this.#readLogs();
     this.#ends.set(`${node} ${life}`, this.#cluster.now());
   }

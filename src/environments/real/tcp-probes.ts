@@ -38,9 +38,9 @@ const ping = 'ping\n';
 const answerBytes = 'pong\n'.length;
 
 /**
- * Sends `bytes` bytes that end with a ping. Returns the milliseconds from the first byte to the pong, or null if none
- * arrives. The padding consists of empty lines, which nodes ignore. Padding with pings would not work, because a node
- * drops pongs when its output buffer is full.
+ * Sends `bytes` bytes of padding that end with a ping. Returns the milliseconds from the first byte to the pong, or
+ * null if no pong arrives. The padding consists of empty lines, which nodes ignore. Padding with pings would not work,
+ * because a node drops pongs when its output buffer is full.
  */
 export function push({ bytes, within, ...target }: Push | UnixPush): Promise<number | null> {
   return new Promise((resolve) => {
@@ -68,8 +68,9 @@ export function push({ bytes, within, ...target }: Push | UnixPush): Promise<num
 }
 
 /**
- * Starts a server that responds to `push` as a built-in node does. It stands in for services, which do not speak that
- * protocol. Resolves to the server's port, which is any free one. The server runs until the process exits.
+ * Starts a server that answers the probes of `push` with a pong, as a built-in node does. Services do not answer these
+ * probes, so this server answers in their place. It listens on any free port until the process exits. Resolves to that
+ * port.
  */
 export function answerPushes(host: string): Promise<number> {
   return new Promise((resolve, reject) => {

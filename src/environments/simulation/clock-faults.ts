@@ -18,7 +18,10 @@ type Strobe = Extract<ClockSkew, { type: 'strobe' | 'rewind' }>;
 const verifyDelay = milliseconds(10);
 /** The time over which drift is measured. */
 const measureTime = milliseconds(250);
-/** A measurement is repeated if the node restarts or another fault changes the rate during it. */
+/**
+ * The maximum number of attempts to measure a drift. A measurement is repeated if the node restarts or another fault
+ * changes the rate while it is in progress.
+ */
 const maxMeasurements = 20;
 
 interface ActiveStrobe {
@@ -42,10 +45,10 @@ interface Reading {
 
 export class ClockFaults implements FaultHandler<ClockFault> {
   readonly #parts: SimulatedParts;
-  /** The rates of each node's active drifts. Overlapping drifts multiply. */
+  /** The rates of each node's active drifts. If drifts overlap, their rates are multiplied. */
   readonly #drifts = new Map<NodeId, Map<FaultId, number>>();
   readonly #strobes = new Map<string, ActiveStrobe>();
-  /** The sum of each node's bumps, which the check of a strobe must ignore. */
+  /** The total offset that bumps have added to each node's clock. It is subtracted when a strobe is checked. */
   readonly #bumps = new Map<NodeId, number>();
 
   constructor(parts: SimulatedParts) {
@@ -90,7 +93,7 @@ export class ClockFaults implements FaultHandler<ClockFault> {
     });
   }
 
-  /** Steps the clock repeatedly, and confirms it by reading the clock in the middle of three periods. */
+  /** Steps the clock repeatedly. Confirms the strobe by reading the clock in the middle of each of three periods. */
   #strobe(id: FaultId, node: NodeId, { type, by, period }: Strobe, done: Done<string>): void {
     const { timeline } = this.#parts;
     const clocks = this.#clocks(node);
@@ -210,7 +213,10 @@ function validateSkew(skew: ClockSkew): string | null {
 
 const negate = (by: Duration): Duration => nanoseconds(0 - by);
 
-/** Compares with a tolerance of a tenth of the step, to allow for drift from other faults. */
+/**
+ * Compares two offsets with a tolerance of a tenth of `scale`, the size of the clock step. The tolerance allows for
+ * drift from other faults.
+ */
 const isAbout = (found: number, wanted: number, scale: number = wanted): boolean =>
   Math.abs(found - wanted) <= Math.abs(scale) / 10;
 

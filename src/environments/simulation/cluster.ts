@@ -75,7 +75,10 @@ export class SimulatedCluster implements Cluster {
   readonly faults: SimulatedFaults;
   readonly sequencer: Sequencer | undefined;
   readonly #loop: RealTime | (VirtualLoop & { readonly storm: StormDetector });
-  /** Undefined unless the system is a protocol. The supervisor limits programs and servers. */
+  /**
+   * Detects endless steps. Undefined unless the system is a protocol, because the supervisor enforces the limits for
+   * programs and servers.
+   */
   readonly #runaways: RunawayDetector | undefined;
   /** Whether a finding has ended the run. */
   #isAborted = false;
@@ -161,8 +164,8 @@ export class SimulatedCluster implements Cluster {
     this.#servers = servers;
     this.#nodes = new Map(nodes.map((self) => [self, this.#createNode(self, deployment, random, watchers)]));
     this.world = servers?.world ?? world;
-    // Membership requests are never delayed. A late request could revert a newer change, and the system would not be to
-    // blame.
+    // Exempt membership requests from client delays. A late request could revert a newer change, and the system would
+    // not be to blame.
     const operators: World = { ...this.world, connect: (client, receiver) => clients.connect(client, receiver, true) };
     this.faults = new SimulatedFaults(
       {
@@ -256,9 +259,9 @@ export class SimulatedCluster implements Cluster {
   async #runUntil(isDone: () => boolean): Promise<void> {
     const loop = this.#loop;
     if (loop instanceof RealTime) return await loop.runUntil(isDone);
-    // Programs and stores yield after every event. A step of a spinning program can take seconds, and signals are
-    // handled only between steps. The control requests of a store are promises, which must settle before the next
-    // event.
+    // With programs and stores, the loop yields after every event, for two reasons. A step of a spinning program can
+    // take seconds, and signals are handled only between steps. Also, the control requests of a store are promises,
+    // which must settle before the next event.
     const yieldEvery = (this.#programs ?? this.#servers) === undefined ? loop.yieldEvery : 1;
     const runEvents = (): void => {
       for (let events = 0; events < yieldEvery && !isDone(); events++) {
@@ -366,7 +369,10 @@ export class SimulatedCluster implements Cluster {
       this.#falseSuspicions.push({ node, suspect, life, at: this.#timeline.now(), wasAlive });
   }
 
-  /** Programs and services send to clients in the same way as to nodes, so the recipient may be a client. */
+  /**
+   * Sends a frame to a node or a client. The recipient may be a client because node programs and Maelstrom's services
+   * address clients in the same way as nodes.
+   */
   #send(from: NodeId, to: NodeId, frame: Encoded): void {
     if (this.#programs !== undefined && isClient(to)) this.#clients.answer(from, to as string as ClientId, frame, true);
     else this.#network.send(from, to, frame);
@@ -408,7 +414,8 @@ function explainRefusedStart(error: unknown, refusals: readonly Refusal[]): unkn
 }
 
 /**
- * Creates no detector if the loop yields after every event, as in async tests: watching each event would be too slow.
+ * Creates the detector of endless steps. Creates none if the loop yields after every event, as in async tests, because
+ * watching each event would be too slow.
  */
 const createRunawayDetector = (
   { system, nodes }: Deployment,
@@ -441,7 +448,10 @@ interface NetworkParts {
   readonly receive: (to: NodeId, frame: Encoded, transit: Transit | undefined) => void;
 }
 
-/** Returns undefined for a script, which lists the interrupted messages among its disturbances. */
+/**
+ * Creates the mechanism by which a crash drops or delays a node's messages in flight. Returns undefined when a script
+ * is played, because the script already lists those messages among its disturbances.
+ */
 function createInterruptions(
   { system, choices }: Deployment,
   { timeline, random, profile }: Pick<NetworkParts, 'timeline' | 'random' | 'profile'>,
@@ -483,7 +493,7 @@ function createNetwork({ timeline, random, profile, hooks, receive }: NetworkPar
   return { network, echoWatchers: echoes instanceof Echoes && profile.echoShare > 0 ? [echoes] : [] };
 }
 
-/** Applies the defaults, and ensures that slow frames are never faster than normal ones. */
+/** Fills in the defaults of the network profile, and ensures that slow frames are never faster than normal ones. */
 function resolveProfile(deployment: Deployment): NetworkProfile {
   const punctual = { lateShare: 0, latest: milliseconds(0), echoShare: 0, echoWithin: milliseconds(0) };
   const defaults = deployment.system.kind === 'protocol' ? defaultProfile : reliableProfile;

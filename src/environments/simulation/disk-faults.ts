@@ -1,7 +1,7 @@
 /**
- * Disk faults. Most of them affect the node's next write, so they wait for a write, up to a timeout. A failed write
- * crashes the node, but the host does not count the crash as a finding. When the fault is healed, the node restarts
- * from the contents of its disk. Only a full disk affects more than one write.
+ * Disk faults. Most of them affect the node's next write, so injecting them waits for a write, up to a timeout. A
+ * failed write crashes the node, but the host does not count the crash as a finding. When the fault is healed, the node
+ * restarts from the contents of its disk. Only a full disk affects more than one write.
  */
 import { formatElapsed } from '../../core/time-format.ts';
 import { pluralize } from '../../core/format.ts';
@@ -116,7 +116,8 @@ export class DiskFaults implements FaultHandler<DiskFault> {
   #slow(name: NodeId, sync: Duration, done: Done<string>): Cancel {
     const node = getNode(this.#parts, name);
     let before: number | null = null;
-    // A sync's duration is fixed when it starts, so this baseline sync is not slowed.
+    // Time a baseline sync. The fault that is injected next does not slow it down, because a sync's duration is fixed
+    // when the sync starts.
     this.#time(node, (took) => (before = took));
     const cancel = node.disk.slow(sync);
     this.#timeUntil(
@@ -188,9 +189,9 @@ const probeTimeout = seconds(1);
 type Space = 'free' | 'none';
 
 /**
- * Full disks. Until the fault is healed, every write fails and leaves nothing on disk, so earlier records stay intact.
- * A failed write crashes the node. It is restarted a second later, as a process supervisor would do, recovers from its
- * records, and crashes again at its next write.
+ * Injects full disks. Until the fault is healed, every write fails and leaves nothing on disk, so earlier records stay
+ * intact. A failed write crashes the node. The node is restarted a second later, as a process supervisor would do. It
+ * then recovers from its records, and crashes again at its next write.
  */
 class FullDisks {
   readonly #parts: SimulatedParts;
@@ -201,7 +202,7 @@ class FullDisks {
     this.#nodes = nodes;
   }
 
-  /** Fills the disk. Calls `onFailure` with the node's reaction after every failed write. */
+  /** Fills the disk. After every failed write, calls `onFailure` with a description of how the node reacted. */
   fill(id: FaultId, name: NodeId, node: SimulatedNode, onFailure: (result: Result<string>) => void): Cancel {
     let full = true;
     const cancel = node.disk.fillUp(new Error(noSpaceError), () => {
@@ -209,7 +210,8 @@ class FullDisks {
         return onFailure({ ok: false, error: `${name} kept running after a failed write (${noSpaceError})` });
       this.#nodes.keepDown(id, name);
       const startAgain = (): void => this.#nodes.release(id, [name], () => {});
-      // A paused node may only notice its failed write after the fault has been healed.
+      // The disk may no longer be full, because a paused node may notice its failed write only after the fault has been
+      // healed. In that case, restart the node without waiting.
       if (full) this.#parts.timeline.after(restartAfter, () => full && startAgain());
       else startAgain();
       onFailure({ ok: true, value: `${name} crashed after a failed write (${noSpaceError})` });

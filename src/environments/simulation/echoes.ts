@@ -30,12 +30,15 @@ interface FrameKind {
   readonly sender: NodeId | undefined;
   readonly name: string;
   readonly shape: number;
-  /** Null if only one frame of this kind has arrived, because that frame is already saved as the first. */
+  /**
+   * The latest frame of this kind. Null if only one such frame has arrived, because that frame is already saved as the
+   * first.
+   */
   latest: SavedFrame | null;
 }
 
 interface Memory {
-  /** `start`, or the node's role since its last change of role or term. */
+  /** The node's situation: `start` after it has started, and its role once its role or term has changed. */
   readonly situation: string;
   /** The kinds of frames received in this situation, in order of first arrival. */
   readonly kinds: FrameKind[];
@@ -47,20 +50,26 @@ interface Memory {
 
 /** Maximum number of saved frames per node. */
 const maxSaved = 100;
-/** The probability of an echo after an ordinary step, relative to the probability on entering a situation. */
+/**
+ * Scales the probability of an echo after an ordinary step, relative to the probability after a start or a change of
+ * role or term.
+ */
 const strayFactor = 0.1;
 
-/** Delivers a frame again that first arrived at `arrivedAt`. */
+/** Redelivers a frame. `arrivedAt` is the time of its first arrival. */
 type Echo = (to: NodeId, frame: Encoded, arrivedAt: Instant) => void;
 
-/** Draws echoes from the seed. */
+/** Replays old frames (echoes), choosing them at random from the run's seed. */
 export class Echoes implements StepWatcher {
   readonly #timeline: Timeline;
   readonly #random: Random;
   readonly #profile: Pick<NetworkProfile, 'delay' | 'echoShare' | 'echoWithin'>;
   readonly #receive: Echo;
   readonly #memories = new Map<NodeId, Memory>();
-  /** The frame being delivered. Null during an echo, so that echoes do not cause further echoes indefinitely. */
+  /**
+   * The frame that is being delivered. It stays null while an echo is delivered, so that echoes do not cause further
+   * echoes indefinitely.
+   */
   #arriving: Encoded | null = null;
 
   constructor(
@@ -91,7 +100,8 @@ export class Echoes implements StepWatcher {
     const memory = this.#memories.get(node);
     if (memory === undefined) return;
     if (this.#arriving !== null) this.#save(step, this.#arriving, memory);
-    // Timers and client requests also cause echoes, so that a partitioned node may believe it is still connected.
+    // Timers and client requests can cause echoes too. A partitioned node thus still receives frames, and may believe
+    // that it is connected.
     if (this.#arriving !== null || involvedNodes(step).length === 1) this.#echoRandomFrame(node, memory);
     if (before.role !== after.role || before.term !== after.term) this.#enter(node, after.role);
   }
@@ -133,7 +143,7 @@ export class Echoes implements StepWatcher {
     return this.#timeline.now() - at <= this.#profile.echoWithin;
   }
 
-  /** Replays a frame with a short delay, so that it beats most real responses, which need a round trip. */
+  /** Replays a frame with a short delay. The echo then arrives before most real responses, which need a round trip. */
   #echo(node: NodeId, saved: SavedFrame): void {
     if (!this.#isReplayable(saved)) return;
     const delay = nanoseconds(Math.floor((this.#random.unit() * this.#profile.delay[1]) / 2));
@@ -142,8 +152,8 @@ export class Echoes implements StepWatcher {
 }
 
 /**
- * Delivers the echoes of a script. Each one repeats the frame of its link and type that arrived closest to the scripted
- * time, so an echo is always a frame that was really sent in this run.
+ * Delivers the echoes that a script lists. For each echo, it replays the frame with the given link and type whose
+ * arrival was closest to the scripted time. An echo is therefore always a frame that was really sent in this run.
  */
 export class ScriptedEchoes {
   readonly #timeline: Timeline;

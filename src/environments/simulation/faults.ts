@@ -1,6 +1,6 @@
 /**
- * Dispatches the simulation's faults by kind. Each fault is confirmed by observation rather than by its own
- * bookkeeping: by lost probes, an unanswered request, or a comparison with the control clock.
+ * Dispatches the simulation's faults by kind. A fault is confirmed by observing its effect, not by checking the
+ * injector's own state. The evidence is lost probes, an unanswered request, or a comparison with the control clock.
  */
 import type { Inspection } from '../../core/inspection.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -31,7 +31,9 @@ export const simulatedFaultKinds: ReadonlySet<FaultKind> = new Set([
   'membership',
 ]);
 
-/** A node's disk counts as idle if another node's last write is more than this much later than its own. */
+/**
+ * A node's disk counts as idle if its last write is more than this much older than the last write of some other node.
+ */
 const maxWriteLag = milliseconds(500);
 
 export class SimulatedFaults implements Faults {
@@ -104,7 +106,8 @@ export class SimulatedFaults implements Faults {
 
   peek(node: NodeId, key: string, done: Done<Json | undefined>): void {
     if (this.#parts.servers !== undefined) return this.#parts.servers.peek(node, key, done);
-    // Null is also the value of a key that was never written, so a node that is down needs a separate check.
+    // Wrap the value in an object, so that null can mean that the node is down. A bare null is also the value of a key
+    // that was never written.
     const held = (it: SimulatedNode): { readonly value: Json | undefined } | null =>
       it.inspect() === null ? null : { value: it.peek(key) };
     this.#nodes.query(node, held, (result) => done(result.ok ? { ok: true, value: result.value.value } : result), true);
@@ -122,7 +125,10 @@ export class SimulatedFaults implements Faults {
     return (seen) => void this.#parts.timeline.after(nanoseconds(0), () => done(seen), false);
   }
 
-  /** Returns the handler for the kind of the fault. TypeScript cannot infer the match for a union. */
+  /**
+   * Returns the handler for the fault's kind. The return type is widened, because TypeScript cannot infer that a
+   * handler matches its member of the `Fault` union.
+   */
   #handlerFor(fault: Fault): FaultHandler<Fault> {
     return this.#handlers[fault.kind];
   }

@@ -1,7 +1,7 @@
 /**
- * Counts the inputs of nodes by kind and role, for example `append > follower` or `timer election > candidate`. A pair
- * that no seed reaches is an untested part of the protocol. Meng et al., "Greybox Fuzzing of Distributed Systems", CCS
- * 2023, use such pairs as feedback. Counting does not affect the simulation.
+ * Counts the inputs of nodes by pairs of input kind and role, for example `append > follower` or `timer election >
+ * candidate`. A pair that occurs with no seed marks an untested part of the protocol. Meng et al., "Greybox Fuzzing of
+ * Distributed Systems", CCS 2023, use such pairs as feedback. Counting does not affect the simulation.
  */
 import type { NodeStep, StepWatcher } from './node-step.ts';
 

@@ -18,7 +18,7 @@ export class InputWaiter implements StepWatcher {
   readonly #seen = new Set<string>();
   #awaited: Awaited | null = null;
 
-  /** Waits for a kind of input, chosen uniformly from those seen so far. Cancels the previous call. */
+  /** Waits for a kind of input, chosen uniformly from the kinds seen so far. Cancels any previous wait. */
   await(random: Random, done: Awaited['done']): void {
     if (this.#seen.size > 0)
       this.#awaited = { input: random.pick([...this.#seen]), skips: random.pick([0, 0, 1, 3]), done };

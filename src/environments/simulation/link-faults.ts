@@ -13,7 +13,8 @@ import { endedEarly, type FaultHandler, type SimulatedParts } from './parts.ts';
 type Partition = Extract<Fault, { kind: 'partition' }>;
 
 /**
- * Links also lose frames without faults. Returns enough probes that the chance of losing them all is one in a billion.
+ * Returns the number of probes to send per link. Links also lose frames without faults, so the number is chosen to make
+ * the chance of losing all probes one in a billion.
  */
 const probesPerLink = (loss: number): number =>
   loss === 0 ? minProbes : Math.min(maxProbes, Math.max(minProbes, Math.ceil(Math.log(1e-9) / Math.log(loss))));
@@ -57,8 +58,8 @@ export class LinkFaults implements FaultHandler<Partition> {
   }
 
   /**
-   * Reports whether no active fault affects the link. Cuts are taken from the requested partitions, because the
-   * network's own state is what is being checked.
+   * Reports whether no active fault affects the link. Cuts are looked up in the requested partitions and not in the
+   * network, because the check must verify the network's state.
    */
   #shouldDeliver([from, to]: Link): boolean {
     if (this.#parts.network.hasFault(from, to)) return false;
@@ -68,7 +69,8 @@ export class LinkFaults implements FaultHandler<Partition> {
 
   #confirmCut(cut: readonly Link[], done: Done<string>): void {
     const { network, nodes, quickChecks = false } = this.#parts;
-    // A quick check is too short for probes to arrive, so it covers only the cut links. Delivery is checked on healing.
+    // A quick check ends before probes can arrive, so it skips the open links and covers only the cut links. Delivery
+    // is checked when the partition is healed.
     const isClosed = (from: NodeId, to: NodeId): boolean => quickChecks || !this.#shouldDeliver([from, to]);
     const mayDeliver = openLinks([...nodes.keys()], isClosed);
     const before = cut.map(([from, to]) => network.dropped(from, to));

@@ -51,7 +51,8 @@ export class LinkProbes {
   }
 
   /**
-   * Counts the probes on the given links. Ignores links that were cut in the meantime, whose probes are meaningless.
+   * Counts the outcomes of the probes on the given links. Ignores links that were cut in the meantime, because their
+   * results are meaningless.
    */
   counts(links: readonly Link[] = this.#links): ProbeCounts {
     const { network } = this.#parts;

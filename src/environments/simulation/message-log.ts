@@ -1,4 +1,4 @@
-/** Reports each copy of a message once, as soon as its fate is known. */
+/** Reports each copy of a message once, as soon as it has been handled or dropped. */
 import type { MessageObserver, Transit } from './runtime/message-observer.ts';
 import { decodeFrame } from '../../protocol/wire.ts';
 import type { ObservedMessage } from '../environment.ts';
@@ -9,8 +9,8 @@ type Envelope = Pick<ObservedMessage, 'from' | 'to' | 'frame' | 'sentAt'>;
 const minRemembered = 100_000;
 
 /**
- * Limits the reports at the end of a run. A storm leaves millions of messages in flight, which would take a minute to
- * report.
+ * The maximum number of messages in flight that are reported at the end of a run. A message storm leaves millions,
+ * which would take a minute to report.
  */
 const maxPendingReports = 100_000;
 
@@ -20,7 +20,10 @@ export class MessageLog implements MessageObserver {
   /** The messages for which no copy has been handled or dropped yet. */
   readonly #pending = new Set<Envelope>();
   readonly #stalled = new WeakSet<Envelope>();
-  /** When each handled frame was sent, in two generations. The older one is discarded when the newer one is full. */
+  /**
+   * The send time of each handled frame. The times are kept in two maps to bound memory: when `newer` is full, it
+   * replaces `older`.
+   */
   #sentAt = { newer: new Map<string, number>(), older: new Map<string, number>() };
 
   constructor(now: () => number, report: (message: ObservedMessage) => void) {

@@ -14,7 +14,9 @@ import { endedEarly, type FaultHandler, getNode, type SimulatedParts } from './p
 type NodeFault = Extract<Fault, { kind: 'kill' | 'pause' }>;
 
 const normalTiming = { startDelay: milliseconds(30), timeout: milliseconds(100) };
-/** A running node responds immediately in the simulation, so a very short timeout suffices. */
+/**
+ * The timing of a quick check. A running node responds immediately in the simulation, so a very short timeout suffices.
+ */
 const quickTiming = { startDelay: microseconds(100), timeout: microseconds(200) };
 const maxAttempts = 5;
 
@@ -41,7 +43,7 @@ export class NodeFaults implements FaultHandler<NodeFault> {
   readonly #timing: typeof normalTiming;
   readonly #down = new FaultsByNode();
   readonly #paused = new FaultsByNode();
-  /** Counts down, so that it never collides with the nonce of a link probe. */
+  /** The nonce of the latest probe. It counts down, so that it never collides with the nonce of a link probe. */
   #nonce = 0;
 
   constructor(parts: SimulatedParts) {
@@ -83,8 +85,8 @@ export class NodeFaults implements FaultHandler<NodeFault> {
   }
 
   /**
-   * Returns the evidence for `confirmResponding`. That check sends no request to a server, which may still be
-   * recovering.
+   * Returns the evidence text for `confirmResponding`. The text omits "responding" for a server, because a server may
+   * still be recovering and so gets no request.
    */
   #describeRunning(action: string): string {
     return this.#parts.servers === undefined ? `${action} and responding` : action;
@@ -113,7 +115,7 @@ export class NodeFaults implements FaultHandler<NodeFault> {
 
   /**
    * Reads a value from a node. Fails if the node is down, or stays paused until the timeout. Set `isPassive` for
-   * queries by the control node, which are not part of a script.
+   * queries by the control node, which scripts do not record.
    */
   query<T>(id: NodeId, read: (node: SimulatedNode) => T | null, done: Done<T>, isPassive = false): void {
     let responded = false;
@@ -146,7 +148,10 @@ export class NodeFaults implements FaultHandler<NodeFault> {
     });
   }
 
-  /** Confirms that all nodes without another fault respond. Retries, because a node may be about to start. */
+  /**
+   * Confirms that the nodes respond, except for nodes that another fault affects. Retries, because a node may be about
+   * to start.
+   */
   confirmResponding(ids: readonly NodeId[], words: string, done: Done<string>, left: number = maxAttempts): void {
     const free = (id: NodeId): boolean => !this.#down.has(id) && !this.#paused.has(id);
     const expected = ids.filter(free);

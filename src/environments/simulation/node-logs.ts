@@ -25,7 +25,7 @@ export class NodeLogs {
     this.#buffers.set(node, buffer.length < bufferLength ? buffer : this.#write(node, buffer));
   }
 
-  /** Writes a line of a store's clients. They rarely print, so it is not buffered. */
+  /** Writes a line of output from a store's clients. The line is not buffered, because clients rarely print. */
   addClientLine(line: string): void {
     ignoreErrors(() => appendFileSync(join(this.#directory, 'client.log'), `${line}\n`));
   }
@@ -51,6 +51,6 @@ function ignoreErrors(write: () => void): void {
   try {
     write();
   } catch {
-    // The history is written to the same disk, so its writer reports the error.
+    // The error does not go unnoticed: the history is written to the same disk, and its writer reports errors.
   }
 }

@@ -29,8 +29,8 @@ export const withWatchers = <D extends ProtocolTypes>(
     const node = context.self;
     const names = new InputNames();
     const machine = protocol.start(now, context, records, effects);
-    // Inspect after every step, as the host does when it logs roles, so that an `inspect` that throws crashes the node
-    // in the same step with and without logging. Copy the result, because a machine may reuse the object.
+    // Inspect the machine after every step, as the host does when it logs roles. If `inspect` throws, the node then
+    // crashes in the same step whether or not logging is on. Copy the result, because a machine may reuse the object.
     let state = { ...machine.inspect() };
     for (const watcher of watchers) watcher.onStart?.(node);
     return {
@@ -48,8 +48,8 @@ export const withWatchers = <D extends ProtocolTypes>(
 });
 
 /**
- * Builds and caches the names of inputs. Watchers use the names as map keys, and each new string would have to be
- * hashed.
+ * Builds and caches the names of inputs. Caching is faster because watchers use the names as map keys, and a newly
+ * built string would have to be hashed again.
  */
 class InputNames {
   readonly #names = new Map<string, Map<string, string>>();
@@ -80,8 +80,8 @@ export function involvedNodes({ node, input }: NodeStep): readonly NodeId[] {
 }
 
 /**
- * Returns the shape of a message: one bit per field, which is 0 if the field is false, null or an empty array. This
- * distinguishes a rejected vote from a granted one, for example.
+ * Returns the shape of a message as a bit mask with one bit per field. A bit is 0 if its field is false, null or an
+ * empty array. The shape distinguishes a rejected vote from a granted one, for example.
  */
 export function messageShape({ input }: NodeStep): number {
   const inner = unscoped(input);

@@ -27,12 +27,13 @@ interface Detector {
 
 interface Active {
   readonly cancel: () => void;
-  /** For `hold`: the probes that were sent while it was active. */
+  /** For a `hold` fault, the probes that were sent while the fault was active. Null for other faults. */
   readonly during: LinkProbes | null;
 }
 
 /**
- * The maximum number of attempts to confirm a fault. Nothing can be observed while other faults cut all of its links.
+ * The maximum number of attempts to confirm a fault. Retries are needed because the fault cannot be observed while
+ * other faults cut all of its links.
  */
 const maxAttempts = 35;
 const retryDelay = milliseconds(500);
@@ -53,7 +54,8 @@ export class PacketFaults implements FaultHandler<PacketFault> {
     const open = this.#open(links);
     const detector = createDetector(effect, network.profile, Math.max(1, open.length));
     const before = new LinkProbes(this.#parts, open, detector.plan);
-    // A frame's delay is fixed when it is sent, so the fault does not affect the baseline probes.
+    // Inject the fault once the baseline probes have been sent. It cannot affect them, because a frame's delay is fixed
+    // when the frame is sent.
     timeline.after(sendDuration(detector.plan), () => {
       this.#apply(id, links, effect, null);
       this.#confirmEffect({ id, links, effect, before }, maxAttempts, done);
@@ -90,8 +92,8 @@ export class PacketFaults implements FaultHandler<PacketFault> {
   }
 
   /**
-   * Injects a delay or hold with a quick check: most probes must still be in flight when normal frames would have
-   * arrived.
+   * Injects a delay or a hold, and confirms it with a quick check: most probes must still be in flight at the time when
+   * normal frames would have arrived.
    */
   #injectQuickly(id: FaultId, links: readonly Link[], effect: SimulatedInterference, done: Done<string>): void {
     const { network, timeline } = this.#parts;
@@ -152,7 +154,10 @@ export class PacketFaults implements FaultHandler<PacketFault> {
   }
 }
 
-/** Confirms that held probes arrived on the links that no other fault holds. A few may have been lost. */
+/**
+ * Confirms that the held probes have arrived after healing, on the links that no other fault holds. Tolerates the loss
+ * of a few probes.
+ */
 function confirmReleased(held: LinkProbes | null, free: readonly Link[], text: string): Result<string> {
   if (held === null) return { ok: true, value: text };
   const { sent, lost } = held.counts(free);
@@ -186,7 +191,10 @@ function createFilter(only: MessageFilter | undefined, link: Link): LinkFault['c
 
 const minProbes = 40;
 const atOnce = nanoseconds(0);
-/** A confirmation sends two series of probes, and must end before the nemesis gives up on it. */
+/**
+ * The maximum time for sending one series of probes. A confirmation sends two series, and must end before the nemesis
+ * times out.
+ */
 const maxSendDuration = seconds(12);
 
 function createDetector(effect: SimulatedInterference, normal: SimulatedProfile, links: number): Detector {
@@ -222,12 +230,14 @@ function reorderDetector(
   if (spacing < within) {
     const overtaken = share * (1 - spacing / within) * (1 - share / 2);
     const detector = fractionDetector('overtaken', [slowShare, overtaken], spacing, links);
-    // With a constant delay, probes need a gap to have an order at all, and each link needs several of them.
+    // If the normal delay is constant, the spacing is 0. Use a small gap instead, because simultaneous probes have no
+    // order, and send several probes on each link.
     if (spacing === 0)
       return { ...detector, plan: { perLink: Math.max(minProbes, detector.plan.perLink), spacing: microseconds(1) } };
     if (sendDuration(detector.plan) <= maxSendDuration) return detector;
   }
-  // The normal delays vary so much that the widely spaced probes are rarely reordered. Detect the added delay instead.
+  // The normal delays vary so much that probes must be spaced far apart, and the fault then rarely reorders them.
+  // Detect the added delay instead.
   const late = share * (spacing < within ? 1 - spacing / (2 * within) : within / (2 * spacing));
   return fractionDetector('late', [slowShare, late], atOnce, links);
 }
@@ -242,8 +252,9 @@ const outcomeText = {
 } as const satisfies { readonly [count in keyof ProbeCounts]?: string };
 
 /**
- * Detects a fault by the fraction of affected probes. Sends enough probes that the expected fractions with and without
- * the fault are nine standard deviations apart, and places the threshold between them.
+ * Detects a fault by the fraction of probes that it affects. The number of probes is chosen so that the expected
+ * fractions with and without the fault are nine standard deviations apart. The threshold lies between the two
+ * fractions.
  */
 function fractionDetector(
   what: keyof typeof outcomeText,

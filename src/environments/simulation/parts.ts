@@ -34,7 +34,7 @@ export function getNode({ nodes }: SimulatedParts, id: NodeId): SimulatedNode {
   return node;
 }
 
-/** Returns the error for a fault whose effect was gone before it was healed, or null if the fault lasted. */
+/** Returns an error if the fault's effect was gone before the fault was healed. Returns null if the effect lasted. */
 export const endedEarly = (lasted: Result<string>): Result<string> | null =>
   lasted.ok ? null : { ok: false, error: `the fault ended early: ${lasted.error}` };
 

@@ -3,7 +3,10 @@ import { type RoleChange, isLeading } from '../../core/inspection.ts';
 import type { Instant } from '../../core/time.ts';
 import type { NodeStep, StepWatcher } from './node-step.ts';
 
-/** Records the roles of the nodes. Unlike polling, it also sees a leader whose term lasts only a few milliseconds. */
+/**
+ * Records every role change of the nodes. Unlike polling, this also catches a leader whose term lasts only a few
+ * milliseconds.
+ */
 export class RoleLog implements StepWatcher {
   readonly changes: RoleChange[] = [];
   readonly #current = new Map<NodeId, RoleChange>();

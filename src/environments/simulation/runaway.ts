@@ -1,8 +1,9 @@
 /**
- * Detects a protocol that loops or allocates without end, before it hangs or kills the process. The limits use the
- * thread's CPU time and the memory that survives a garbage collection, never real time. They grow with the run, because
- * a step of a large run may rightly take long, for example to recover from a long log. A lack of memory is
- * no finding unless it is clear that a step does not end, because the protocol may just have a large state.
+ * Detects a protocol that loops or allocates without end, before it hangs or kills the process. The limits apply to the
+ * thread's CPU time and to the memory that survives a garbage collection, never to real time. They grow as the run goes
+ * on, because a step of a large run may legitimately take long, for example to recover from a long log. Running out of
+ * memory counts against the protocol only if a step is clearly endless, because the protocol may just have a large
+ * state.
  */
 import { readFileSync } from 'node:fs';
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
@@ -16,40 +17,51 @@ import { findSystemPosition, mapStackToSources } from '../source-positions.ts';
 import type { Finding } from '../environment.ts';
 import { ownWatchdog, tickMs } from './watchdog.ts';
 
-/** A step may use this much CPU time, plus as much as the run has used before it. A typical step takes microseconds. */
+/**
+ * The base CPU time limit of one step. The CPU time that the run used before the step is added to the limit. A typical
+ * step takes microseconds.
+ */
 export const defaultStepLimitMs = 3_000;
 
 /**
- * A window of virtual time may use `factor` times the step limit in CPU time. This catches storms of ever slower steps.
+ * Limits the CPU time for simulating `length` of virtual time to `factor` times the step limit. This catches message
+ * storms whose steps get ever slower.
  */
 const window = { length: milliseconds(100), factor: 5, minTicks: 20 };
 
 /**
- * The allowed memory growth per step. Steps in the current virtual second get a lower allowance, because a message
- * storm could otherwise fill the heap before it reaches the storm limit.
+ * The allowed memory growth per step. Steps in the current virtual second get a lower allowance than earlier steps,
+ * because a message storm could otherwise fill the heap before it reaches the storm limit.
  */
 const maxBytesPerStep = { earlier: 4096, current: 1024 };
 
 const megabyte = 2 ** 20;
 
-/** The limits on CPU time grow by their own size for this many new bytes, because building a large table takes time. */
+/**
+ * Each time this many bytes are allocated, the CPU time limit grows by one step limit, because building a large table
+ * takes time.
+ */
 const bytesPerStepLimit = 128 * megabyte;
 
 /**
- * A step counts as endless once it has allocated `bytes`, or has grown one array to `arrayBytes`. V8 would abort the
- * process the next time that this array grows, whatever its heap limit. A smaller allocation may be a large table.
+ * A step counts as endless once it has allocated `bytes`, or has grown a single array to `arrayBytes`. If such an array
+ * grew again, V8 would abort the process, whatever the heap limit. Smaller allocations are allowed, because they may be
+ * a legitimate large table.
  */
 const endless = { bytes: 2000 * megabyte, arrayBytes: 680 * megabyte };
 
 const memoryAdvice =
   'If the protocol needs that much, raise the heap limit with NODE_OPTIONS=--max-old-space-size=MEGABYTES, or use fewer nodes.';
 
-/** A step that has lasted for more than one tick. */
+/** A step that has lasted for more than one tick of the watchdog. */
 interface LongStep {
   readonly count: number;
   readonly startMs: number;
   ticks: number;
-  /** The live bytes that it added to V8's space for large objects, and how often in a row they rose as an array does. */
+  /**
+   * `bytes` is the live memory that the step has added to V8's large object space. `jumps` counts how many times in a
+   * row that memory grew by about half, as a growing array does.
+   */
   large: { readonly bytes: number; readonly jumps: number };
 }
 
@@ -62,12 +74,12 @@ export class RunawayDetector {
   readonly #heapLimit = getHeapStatistics().heap_size_limit;
   /** The memory in use after the first task, which starts the nodes. */
   #startBytes: number | null = null;
-  /** The heap and its large objects at the start of the current task. */
+  /** The sizes of the heap and of its large object space at the start of the current task. */
   #before = { heap: 0, large: 0 };
-  /** Garbage is not collected again until this much memory is in use. */
+  /** The next forced garbage collection waits until this much memory is in use. */
   #collectAt = 0;
   #step: LongStep | null = null;
-  /** The current virtual second, and the number of steps before it was first seen. */
+  /** The current second of virtual time, and the total number of steps at the time that second was first observed. */
   #second = { at: 0, events: 0 };
   #window = { at: 0, startMs: this.#startMs, bytes: usedBytes(), ticks: 0 };
 
@@ -82,7 +94,10 @@ export class RunawayDetector {
     return this.#watchdog.hasTicked;
   }
 
-  /** Runs some events. After a finding, the state of the nodes is undefined, so no more events may run. */
+  /**
+   * Runs `task`, which processes some events, and returns a finding if a limit is exceeded. After a finding, the state
+   * of the nodes is undefined, so no more events may run.
+   */
   run(task: () => void): Finding | null {
     this.#before = { heap: heapBytes(), large: largeBytes() };
     const finding = this.#watchdog.run(task, () => this.#checkStep());
@@ -108,8 +123,9 @@ export class RunawayDetector {
   }
 
   /**
-   * Returns the size of an array that cannot safely grow again, or null. V8 enlarges an array by half each time, which
-   * tells it from many large objects and from one that is allocated at once.
+   * Detects an array that cannot safely grow again, and returns its size, or null if there is none. V8 enlarges an
+   * array by half each time. That growth pattern distinguishes it from many separate large objects, and from a single
+   * large allocation.
    */
   #findHugeArray(step: LongStep): number | null {
     const maxBytes = Math.min(endless.arrayBytes, this.#heapLimit / 3);
@@ -163,7 +179,8 @@ export class RunawayDetector {
     if (at - this.#window.at >= window.length) this.#window = { at, startMs: now, bytes: usedBytes(), ticks: 0 };
     const { startMs, bytes } = this.#window;
     const limitMs = this.#limitMs(window.factor, startMs, usedBytes() - bytes);
-    // Requiring several ticks distinguishes many slow steps from one long check by the harness.
+    // Require the window to span several ticks, so that one long check by the harness is not mistaken for many slow
+    // steps.
     if (++this.#window.ticks < window.minTicks || now - startMs < limitMs) return null;
     return this.#runFinding(
       'runaway',
@@ -212,8 +229,8 @@ function collectGarbage(): void {
 }
 
 /**
- * Returns this thread's CPU time, or else that of the whole process. The fallback overestimates, but the error is
- * bounded because a step must also last for many ticks.
+ * Returns this thread's CPU time or, if that is unavailable, the CPU time of the whole process. The fallback
+ * overestimates, but the error is bounded, because a step must also last for many ticks before it counts as endless.
  */
 function threadCpuMs(): number {
   const { threadCpuUsage } = process as { readonly threadCpuUsage?: () => NodeJS.CpuUsage };
@@ -226,7 +243,8 @@ function threadCpuMs(): number {
 function readLinuxCpuMs(): number | null {
   try {
     const stat = readFileSync('/proc/thread-self/stat', 'utf8');
-    // The user and the system time, in hundredths of a second, are fields 14 and 15. Field 2 may contain spaces.
+    // Fields 14 and 15 are the user and system time, in hundredths of a second. Field 2, the command name, may contain
+    // spaces.
     const [user, system] = stat
       .slice(stat.lastIndexOf(')') + 2)
       .split(' ')

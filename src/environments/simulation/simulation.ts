@@ -19,7 +19,10 @@ export interface SimulationOptions {
   readonly yieldEvery?: number;
   /** The run is aborted as a message storm after this many steps within one second of virtual time. */
   readonly stormLimit?: number;
-  /** A step of a protocol counts as endless after this much CPU time, plus as much as the run has used before it. */
+  /**
+   * The base CPU time limit of one step of a protocol. The CPU time that the run used before the step is added to the
+   * limit. A step that exceeds the total counts as endless.
+   */
   readonly stepLimitMs?: number;
   /** Called before every step of every node, with the data that goes into the trace hash. */
   readonly observe?: StepObserver;

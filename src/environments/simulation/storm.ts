@@ -8,8 +8,8 @@ import { seconds } from '../../core/time.ts';
 import type { Finding } from '../environment.ts';
 
 /**
- * This is a hundred times the number of steps that a busy seven-node cluster takes in one virtual second. Reaching it
- * takes a few seconds of real time.
+ * The default limit on steps per virtual second. It is a hundred times what a busy seven-node cluster takes. Reaching
+ * it takes a few seconds of real time.
  */
 export const defaultStormLimit = 1_000_000;
 

@@ -1,6 +1,7 @@
 /**
- * Detects triggers without any knowledge of the protocol. It learns which steps are rare by counting them during the
- * run (compare Meng et al., "Greybox Fuzzing of Distributed Systems", CCS 2023).
+ * Detects triggers, the steps after which a fault is likely to expose a bug, without any knowledge of the protocol. The
+ * detector learns which steps are rare by counting them during the run (compare Meng et al., "Greybox Fuzzing of
+ * Distributed Systems", CCS 2023).
  */
 import type { NodeId } from '../../core/ids.ts';
 import { isLeading } from '../../core/inspection.ts';
@@ -14,14 +15,17 @@ import { type NodeStep, type StepWatcher, messageShape, involvedNodes } from './
 interface StepKind {
   count: number;
   /**
-   * Non-null if this run has selected the kind as a trigger, in which case most of its steps fire one. Some bugs need
-   * faults at several steps of the same kind.
+   * A random number if this run has selected the kind as a trigger, and otherwise null. Most steps of a selected kind
+   * fire a trigger, because some bugs need faults at several steps of the same kind.
    */
   readonly draw: number | null;
 }
 
 interface Changes {
-  /** One base-3 digit per field: unchanged, changed or decreased. */
+  /**
+   * Encodes how the step changed the node's inspected fields, with one base-3 digit per field: unchanged, changed or
+   * decreased.
+   */
   readonly code: number;
   readonly hasDecreased: boolean;
   readonly hasNewList: boolean;
@@ -32,14 +36,16 @@ interface Listener {
   readonly done: (trigger: Trigger) => void;
 }
 
-/** A kind that makes up more than this fraction of all steps is routine. */
+/** A kind of step counts as routine if it makes up more than this fraction of all steps. */
 const routine = 0.01;
 
 export class TriggerDetector implements StepWatcher {
   readonly #random: Random;
   /** Keyed by role, then input name, then shape and changes. Nesting avoids building a string for each step. */
   readonly #kinds = new Map<string, Map<string, Map<number, StepKind>>>();
-  /** For each node, the input of its last step and the type of the last message that it has sent since. */
+  /**
+   * For each node, the input of its last step, and the type of the last message that the node has sent since that step.
+   */
   readonly #latest = new Map<NodeId, { readonly input: string; sent: string | null }>();
   #steps = 0;
   #listener: Listener | null = null;
@@ -98,7 +104,8 @@ export class TriggerDetector implements StepWatcher {
   }
 
   /**
-   * Counts the step under its kind. New kinds with more significant changes are more likely to be selected as triggers.
+   * Increments the count for the step's kind. When a kind is first seen, it may be selected as a trigger. Selection is
+   * more likely if the step made more significant changes.
    */
   #record(step: NodeStep, { code, hasDecreased }: Changes, favoured: number): StepKind {
     const { before, after, name } = step;

@@ -1,7 +1,7 @@
 /**
- * The watchdog's thread (see `watchdog.ts`). It sets the tick flag, which the watched thread clears between events.
- * While the flag stays set, the watchdog runs the watched thread's check through the inspector, and terminates the task
- * if the check requests it.
+ * The watchdog's thread (see `watchdog.ts`). At each tick it sets a flag, which the watched thread clears between
+ * events. If the flag stays set, the watchdog uses the inspector to run a check in the watched thread, and terminates
+ * the current task if the check requests that.
  */
 import { Session } from 'node:inspector';
 import { workerData } from 'node:worker_threads';
@@ -31,7 +31,7 @@ async function attach(session: Session): Promise<Send> {
     });
 }
 
-/** Waits for the next tick. Returns whether a task is running and has not cleared the previous tick. */
+/** Waits for the next tick. Returns true if a task is running and has not cleared the flag since the previous tick. */
 async function isStuckAfterTick(): Promise<boolean> {
   await new Promise((resume) => setTimeout(resume, tickMs));
   return Atomics.exchange(flags.tick, 0, 1) === 1 && Atomics.load(flags.busy, 0) === 1;
@@ -39,7 +39,7 @@ async function isStuckAfterTick(): Promise<boolean> {
 
 async function examine(): Promise<void> {
   const session = new Session();
-  // A pending reply of the inspector does not keep this thread alive.
+  // Keep this thread alive with a timer, because waiting for the inspector's reply does not.
   const keepAlive = setInterval(() => {}, 60_000);
   const send = await attach(session);
   do {

@@ -27,7 +27,7 @@ const createFlag = (): Int32Array => new Int32Array(new SharedArrayBuffer(4));
 
 class Watchdog {
   readonly #flags = { tick: createFlag(), busy: createFlag() };
-  /** The inspector can reach only global names. */
+  /** The name of the global variable that holds this watchdog's hooks. The inspector can reach only global names. */
   readonly #name = `harness watchdog ${randomUUID()}`;
   readonly #hooks = { run: (): void => {}, check: (): boolean => false };
   /** Null if Node was built without the inspector. */
@@ -40,7 +40,7 @@ class Watchdog {
     this.#session.connect();
     const workerData: WatchdogSettings = { flags: this.#flags, tickMs, threadId, check: this.#call('check') };
     const program = compiledPath(new URL('./watchdog-thread.js', import.meta.url));
-    // Without the thread, tasks still run, but cannot be ended.
+    // Ignore errors of the watchdog thread. Without it, tasks still run, but cannot be terminated.
     new Worker(program, { workerData, execArgv: [], env: {} }).on('error', () => {}).unref();
   }
 
@@ -50,9 +50,9 @@ class Watchdog {
   }
 
   /**
-   * Runs a task. If it takes longer than a tick, `check` is called at every tick, on top of the task's stack. If
-   * `check` returns a verdict, the task is terminated without running its `catch` and `finally` blocks, and the verdict
-   * is returned.
+   * Runs a task. If the task takes longer than a tick, it is interrupted at every tick to call `check`, with the task's
+   * frames still on the stack. If `check` returns a verdict, the task is terminated without running its `catch` and
+   * `finally` blocks, and the verdict is returned.
    */
   run<Verdict>(task: () => void, check: () => Verdict | null): Verdict | null {
     const state: { hasStarted: boolean; verdict: Verdict | null; errors: unknown[] } = {
@@ -70,17 +70,19 @@ class Watchdog {
         state.errors.push(error);
       }
       hooks.check = () => false;
-      // A termination is pending. Spin until it arrives, so that it does not hit other code.
+      // A termination has been requested but has not arrived yet. Spin until it does, so that it does not terminate
+      // unrelated code.
       if (state.verdict !== null) for (const end = performance.now() + maxTerminationMs; performance.now() < end;);
     };
     Atomics.store(this.#flags.tick, 0, 0);
     Atomics.store(this.#flags.busy, 0, 1);
-    // Run the task through the inspector, because a termination unwinds the stack only up to the nearest such
-    // evaluation.
+    // Run the task inside an inspector evaluation. A termination unwinds the stack only up to the nearest such
+    // evaluation, so it then ends just the task.
     this.#session?.post('Runtime.evaluate', { expression: this.#call('run') });
     Atomics.store(this.#flags.busy, 0, 0);
     [hooks.run, hooks.check] = [() => {}, () => false];
-    // Run the task directly if the inspector could not. It does not see the globals of a test runner's sandbox.
+    // Run the task directly if the inspector could not start it. That happens in a test runner's sandbox, whose globals
+    // the inspector cannot see.
     if (!state.hasStarted) task();
     if (state.errors.length > 0) throw state.errors[0];
     return state.verdict;

@@ -1,4 +1,6 @@
-/** Measures the CPU time of supervised programs. They do not descend from harness, so `process.cpuUsage` omits them. */
+/**
+ * Measures the CPU time of supervised programs. They are not descendants of harness, so `process.cpuUsage` omits them.
+ */
 import { readFileSync, readdirSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { launcherPid } from './supervised-process.ts';
@@ -19,14 +21,14 @@ function readStat(pid: string): readonly string[] {
 }
 
 /**
- * Returns the CPU seconds used so far by this process, and by the supervisors and programs that this thread has stopped.
- * Call it between runs.
+ * Returns the CPU seconds used so far by this process, plus those of the supervisors and programs that this thread has
+ * run and stopped. Call it between runs.
  */
 export async function totalCpuSeconds(): Promise<number> {
   const launcher = launcherPid();
   if (launcher === null) return ownCpuSeconds();
-  // Wait until the launcher has reaped its supervisors, because only then does it count their CPU time. A supervisor is
-  // reaped shortly after it closes its channel.
+  // Wait until the launcher has reaped its supervisors, because their CPU time is added to the launcher's only then. A
+  // supervisor is reaped shortly after it closes its channel.
   const isChild = (name: string): boolean => /^\d+$/.test(name) && readStat(name)[field.parent] === String(launcher);
   for (let poll = 0; poll < maxPolls && readdirSync('/proc').some(isChild); poll++) await setTimeout(pollMs);
   const stat = readStat(String(launcher));

@@ -1,4 +1,7 @@
-/** The environment variables of a supervised program, chosen so that a seed repeats from another shell and folder. */
+/**
+ * The environment variables of a supervised program. They are chosen so that a seed produces the same run from any
+ * shell and folder.
+ */
 import { isAbsolute } from 'node:path';
 import type { ProgramLaunch } from '../program-process.ts';
 
@@ -6,7 +9,10 @@ import type { ProgramLaunch } from '../program-process.ts';
 const generalVariables = 'HOME|LD_LIBRARY_PATH|NIX_LD(?:_LIBRARY_PATH)?|DOTNET_ROOT';
 const versionManagerVariables = '(?:ASDF|MISE)_(?:DATA_DIR|[A-Z]+_VERSION)';
 
-/** The variables that tell a runtime or its version manager where its files are, by the name of its program. */
+/**
+ * The variables that tell a language runtime or its version manager where its files are, keyed by the name of the
+ * runtime's program.
+ */
 export const runtimeVariables: ReadonlyMap<string, string> = new Map([
   ['ruby', 'GEM_(?:HOME|PATH)|RUBY(?:LIB|OPT)|BUNDLE_(?:GEMFILE|PATH)|RBENV_(?:ROOT|VERSION)'],
   ['python', 'PYTHON(?:HOME|PATH|UNBUFFERED|USERBASE)|VIRTUAL_ENV|CONDA_PREFIX|PYENV_(?:ROOT|VERSION)'],
@@ -31,8 +37,8 @@ const pathUnitBytes = 2048;
 const totalUnitBytes = 8192;
 
 /**
- * Returns the variables as `NAME=value`. They are padded to a fixed size together with the arguments, because the size
- * determines the addresses on the stack, which some runtimes mix into their random seeds.
+ * Returns the variables as `NAME=value`. Padding is added so that the variables and the arguments together have a fixed
+ * size. That size determines the addresses on the stack, which some runtimes mix into their random seeds.
  */
 export function supervisedEnvironment(
   { path, args, variables: added, runtimes = [...runtimeVariables.keys()] }: ProgramLaunch,
@@ -54,8 +60,9 @@ export function supervisedEnvironment(
 }
 
 /**
- * Pads PATH to a fixed length with a nonexistent last folder, because PATH often differs between shells and runtimes
- * copy it to the heap. Relative folders are dropped, because the program has a different working directory.
+ * Pads PATH to a fixed length by appending a nonexistent folder. PATH often differs between shells, and runtimes copy
+ * it to the heap, so its length would affect the run. Relative folders are dropped, because the program has a different
+ * working directory.
  */
 function padSearchPath(path: string): string {
   const kept = [...path.split(':').filter((folder) => isAbsolute(folder)), '/nonexistent'].join(':');

@@ -1,4 +1,4 @@
-/** Runs a program on virtual time, under the supervisor in `supervisor/`. */
+/** Runs a program on virtual time, under the supervisor in `native/`. */
 import { constants } from 'node:os';
 import { StringDecoder } from 'node:string_decoder';
 import { getSystemErrorName } from 'node:util';
@@ -31,10 +31,11 @@ interface Seeds {
 
 interface Limits {
   /**
-   * The maximum CPU time of a thread between two system calls. The whole program may use twice as much between waits.
+   * The maximum CPU time that a thread may use between two system calls. The program as a whole may use twice as much
+   * before all its threads must wait.
    */
   readonly cpuLimitMs: number;
-  /** The resident memory of each process. */
+  /** The limit on the resident memory of each process. */
   readonly memoryLimitMib: number;
 }
 
@@ -77,7 +78,7 @@ export interface SupervisorStep {
   readonly events: readonly ResponseEvent[];
   /** The time on the monotonic clock at which the next step is due, or null if only an event can wake the program. */
   readonly next: Instant | null;
-  /** Null while the program is running. */
+  /** How the program ended. Null while it is running. */
   readonly end: ProgramEnd | null;
 }
 
@@ -85,7 +86,7 @@ export interface SupervisorStep {
 export class Supervisor {
   readonly #onRefusal: ProgramLaunch['onRefusal'];
   #channel: Channel | null;
-  /** The events that start the program, until the first step has sent them. */
+  /** The events that start the program. Null once the first step has sent them. */
   #startEvents: readonly RequestEvent[] | null;
   #end: ProgramEnd | null = null;
 

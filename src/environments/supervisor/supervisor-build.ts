@@ -19,7 +19,10 @@ import { isAbsolute, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { UnsupportedError } from '../../core/errors.ts';
 
-/** The C sources. They are not copied to `dist`, so the compiled module finds them in `src` too. */
+/**
+ * The folder of the C sources. They are not copied to `dist`, so the path points into `src` even when this module runs
+ * from `dist`.
+ */
 const sourceFolder = fileURLToPath(new URL('./native', import.meta.url)).replace(
   /\/dist(\/src\/environments\/supervisor\/native)$/,
   '$1',

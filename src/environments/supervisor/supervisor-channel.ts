@@ -1,9 +1,9 @@
-/** The synchronous connection to a supervisor. `supervisor/channel.c` describes the wire format. */
+/** The synchronous connection to a supervisor. `native/channel.c` describes the wire format. */
 import { spawnSync } from 'node:child_process';
 import { closeSync, constants, openSync, readSync, writeSync } from 'node:fs';
 import { unavailable } from './supervisor-build.ts';
 
-/** The kinds of events, numbered as `EventKind` in `supervisor/supervisor.h`. */
+/** The kinds of events, numbered as `EventKind` in `native/supervisor.h`. */
 export const eventKinds = {
   data: 0,
   argument: 1,
@@ -43,7 +43,7 @@ export interface RequestEvent extends SupervisorEvent {
 }
 
 export interface ResponseEvent extends SupervisorEvent {
-  /** Valid until the next exchange on any channel. */
+  /** The event's payload. It is valid only until the next exchange on any channel. */
   readonly bytes: Buffer;
 }
 
@@ -66,7 +66,10 @@ const eventHeaderBytes = 12;
 /** A shared buffer for every message that fits in it, which avoids an allocation per step. */
 const scratch = Buffer.allocUnsafeSlow(2 ** 16);
 
-/** Two blocking pipes. The process at the other end exits when they are closed, also if this thread is terminated. */
+/**
+ * A connection that consists of two blocking pipes. The process at the other end exits when the pipes are closed, which
+ * also happens if this thread is terminated.
+ */
 export class Channel {
   readonly #requests: number;
   readonly #responses: number;
@@ -156,11 +159,11 @@ function decode(message: Buffer): Response {
 }
 
 /**
- * A process that forks supervisors and reaps them. Node reaps its own children only in the event loop, which does not
- * run during a simulation, and forking Node is slow.
+ * A process that forks supervisors and reaps them. Node does not do this itself, for two reasons: forking Node is slow,
+ * and Node reaps its children only in the event loop, which does not run during a simulation.
  */
 export class Launcher {
-  /** The reason why runs may not repeat on this machine, or null. */
+  /** The reason why runs may not be deterministic on this machine, or null. */
   readonly limitation: string | null;
   readonly pid: number;
   readonly #channel: Channel;

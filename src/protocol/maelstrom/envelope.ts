@@ -22,7 +22,10 @@ export const formatJson = (value: unknown): string => unmarkNumbers(JSON.stringi
 const isObject = (value: unknown): value is JsonObject =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** Parses a line of output. If it is not a message, returns a sentence that continues after the node's name. */
+/**
+ * Parses a line of a program's output. If the line is not a valid message, returns an error text to put after the
+ * node's name, such as `sent a message whose "body" is missing or not an object`.
+ */
 export function parseLine(line: string): Envelope | string {
   let parsed: unknown;
   try {
@@ -57,9 +60,9 @@ export const formatLine = (id: number, { src, dest, body }: Envelope): string =>
   `${formatJson({ id, src, dest, body })}\n`;
 
 /**
- * Converts a message from `sender` to a network body, with the type first as the network expects. The network uses the
- * real sender, so a different `src` is stored in the body. Programs set one when they forward a request under the
- * client's name.
+ * Converts a message from `sender` to a network body, with `type` as the first field, as the network expects. The
+ * network always uses the real sender, so a `src` that differs from it is stored in the body. That happens when a
+ * program forwards a request under the client's name.
  */
 export function toNetwork({ src, body }: Envelope, sender: string): RequestBody {
   const { type } = body;

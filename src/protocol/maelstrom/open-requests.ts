@@ -20,7 +20,10 @@ export class OpenRequests {
     return this.#hasAnswer;
   }
 
-  /** Records a request, unless a later request from the same client has overtaken it, for example at a paused node. */
+  /**
+   * Records a request, unless a later request from the same client is already recorded. Requests can be reordered, for
+   * example at a paused node.
+   */
   open(client: string, request: RequestBody): void {
     const id = request['msg_id'] as number;
     if (id < (this.#latestIds.get(client) ?? 0)) return;
@@ -30,7 +33,7 @@ export class OpenRequests {
 
   /**
    * Handles a message to a client. Returns whether it answers the client's request; other messages are ignored, as in
-   * Maelstrom. For a malformed reply, returns a sentence that continues after the node's name.
+   * Maelstrom. For a malformed reply, returns an error text to put after the node's name.
    */
   answer(client: string, reply: JsonObject): boolean | string {
     const request = this.#requests.get(client);
@@ -52,8 +55,8 @@ export function findReplyMistake(request: RequestBody, { type, in_reply_to: id }
   const expected = `${request.type}_ok`;
   if (typeof id !== 'number' && type === expected)
     return `sent ${expected} without a number in "in_reply_to"; copy the request's "msg_id" into the body of the reply`;
-  // A client numbers its requests from 1. An id below the current one is valid, because that request may have timed
-  // out.
+  // A client numbers its requests from 1. A reply to an earlier id is no mistake: it may be a late reply to a request
+  // that timed out.
   if (typeof id === 'number' && type === expected && (id < 1 || id > (request['msg_id'] as number)))
     return `answered ${request.type} with an "in_reply_to" that is not the request's "msg_id"`;
   if (id !== request['msg_id'] || type === expected || type === 'error') return null;

@@ -75,7 +75,7 @@ class ProgramClient implements ClientMachine {
 
   #interpret(call: Call, reply: ResponseBody): Outcome {
     if (reply.type !== 'error') return { type: 'ok', value: this.#api.result(call, reply) };
-    // Go's library omits the code 0, which is a timeout.
+    // A missing code means 0 (timeout), because Maelstrom's Go library omits the field when it is 0.
     const code = typeof reply['code'] === 'number' ? reply['code'] : 0;
     const kind = classifyCode(code);
     const value = kind === 'observation' ? this.#api.observation?.(call, code) : undefined;

@@ -106,12 +106,13 @@ class LinearizableStore implements Store {
 const visibleVersions = 32;
 
 /**
- * Runs each request on a random version between the last one that its sender observed and the latest. A request that
- * would modify that version runs on the latest version instead.
+ * A sequentially consistent store. Each request runs on a random version of the store, between the last version that
+ * its sender observed and the latest. If the request would modify the chosen version, it runs on the latest version
+ * instead.
  */
 class SequentialStore implements Store {
   readonly #random: Random;
-  /** The writes to each key that a visible version may contain, oldest first. */
+  /** The writes to each key, oldest first. Only writes that a request can still observe are kept. */
   readonly #writes = new Map<string, { readonly version: number; readonly value: Json }[]>();
   readonly #observed = new Map<string, number>();
   #latest = 0;
@@ -154,8 +155,9 @@ interface Replica {
 const emptyReplica = (): Replica => ({ clock: 0, writes: new Map(), unmerged: new Map() });
 
 /**
- * Runs each request on one of two replicas, after merging a random replica into a random one. Maelstrom discards the
- * result of that merge; this store keeps it, so that it is eventually consistent as documented.
+ * A last-write-wins store with two replicas. Each request first merges a random replica into a random replica, and then
+ * runs on one of the two. Maelstrom discards the result of that merge; this store keeps it, so that it is eventually
+ * consistent as documented.
  */
 class LastWriteWinsStore implements Store {
   readonly #random: Random;

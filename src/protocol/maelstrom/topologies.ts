@@ -4,7 +4,7 @@ import type { NodeId } from '../../core/ids.ts';
 export const topologyNames = ['grid', 'line', 'total', 'tree', 'tree2', 'tree3', 'tree4'] as const;
 export type TopologyName = (typeof topologyNames)[number];
 
-/** Returns the indices of a node's neighbors. Indices beyond the cluster are allowed. */
+/** Returns the indices of a node's neighbors. The result may include indices outside the cluster. */
 type Neighbours = (index: number, count: number) => readonly number[];
 
 /** A tree that is filled level by level. */

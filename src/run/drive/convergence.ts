@@ -30,7 +30,7 @@ export interface ConvergenceCheckOptions extends Pick<PollOptions, 'kept'> {
   readonly faults: Pick<Faults, 'peek'>;
   /** Appends a mark to the history and returns its time. */
   readonly mark: (mark: Mark) => Instant;
-  /** Whether every fault has healed, so that the claims apply. */
+  /** Whether the claims about agreement are enforced. That requires every fault to have healed. */
   readonly mustAgree: boolean;
   /** Called when all nodes agree. */
   readonly done: () => void;
@@ -62,7 +62,10 @@ export class ConvergenceCheck {
     return `${Number(inSeconds(within).toPrecision(3))} s after the last operation, the nodes still differ: ${difference}.`;
   }
 
-  /** Explains that some keys could not be compared because every node abstained. Null if there are none. */
+  /**
+   * Returns a message that some keys could not be compared because every node abstained for them. Null if there are no
+   * such keys.
+   */
   get abstention(): string | null {
     const keys = this.#poller.unowned();
     if (keys.length === 0) return null;
@@ -92,13 +95,13 @@ export interface PollOptions {
   readonly world: Pick<World, 'after'>;
   readonly faults: Pick<Faults, 'peek'>;
   /**
-   * The keys that must exist at the end. Polling continues while one of them is absent, because it may be in transit.
-   * Default: none.
+   * The keys that must exist at the end. Polling continues while one of them is absent, because its value may still be
+   * in transit between nodes. Default: none.
    */
   readonly kept?: readonly string[];
   /**
-   * If set, a key for which every node abstains counts as unknown, and polling continues. By default it counts as
-   * absent.
+   * If set, a key for which every node abstains counts as unknown, and polling continues. By default such a key counts
+   * as absent.
    */
   readonly needsOwner?: boolean;
   /** Whether to increase the pause after every round. */
@@ -107,7 +110,7 @@ export interface PollOptions {
   readonly until: Instant;
   /** Appends a mark to the history and returns its time. */
   readonly mark: (mark: Mark) => Instant;
-  /** Called when all nodes agree twice in a row. That may never happen, so the caller needs a deadline. */
+  /** Called when all nodes agree in two consecutive rounds. That may never happen, so the caller needs a deadline. */
   readonly done: () => void;
 }
 

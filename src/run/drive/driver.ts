@@ -53,7 +53,7 @@ export interface DriveOptions {
   readonly test: Test;
   readonly cluster: Cluster;
   readonly journal: Journal;
-  /** The same object as in the cluster's deployment. */
+  /** The source of the simulation's random choices. Must be the same object that the cluster was deployed with. */
   readonly choices?: Choices | undefined;
   readonly recorder?: ScriptRecorder | undefined;
   /** Aborting heals the faults and ends the run early. */
@@ -112,11 +112,11 @@ class Driver {
   #ticks = 0;
   #interrupted = false;
   #mustRecover = false;
-  /** The claimed time for reaching `System.atRest`. Null until it applies. */
+  /** The claimed time within which `System.atRest` must hold. Null until that claim applies. */
   #settlesWithin: Duration | null = null;
   #hasStalled = false;
   #final: FinalPhase | null = null;
-  /** Timers must be canceled, or they keep a real process alive. */
+  /** Cancels the time-limit timer. A pending timer would keep a real process alive. */
   #cancelLimit: Cancel = () => {};
   #cancelTick: Cancel = () => {};
   #convergence: ConvergenceCheck | null = null;
@@ -168,7 +168,7 @@ class Driver {
    * Writes the last findings and the end mark. Call it after the cluster has stopped, when all node exits are known.
    */
   close(): void {
-    // A simulation may have been cut off before its next tick.
+    // An interrupted simulation may stop before its next tick, so check for an interruption here too.
     if (this.#phase !== 'end') this.#interrupted ||= this.#events.reportInterruption(this.#signal);
     this.#events.report();
     for (const warning of this.#terms.warnings) this.#mark({ mark: 'warning', warning });
@@ -344,7 +344,8 @@ class Driver {
   }
 
   #main(): void {
-    // Check the targets only if the cluster is ready. Until then, it may not have reported all of its groups.
+    // Validate the groups that faults target only if the cluster is ready. Until then, it may not have reported all of
+    // its groups.
     if (this.#watch.ready().ready)
       checkGroupTargets(
         this.#test.selections.flatMap(({ variants }) => variants),
@@ -409,7 +410,7 @@ class Driver {
   }
 
   #startFinalReads(): void {
-    // The final reads of a stalled cluster take long, and would add nothing to a shrunk run.
+    // Skip the final reads if a scripted run has stalled. They would take long and add nothing to a shrunk run.
     if (this.#hasStalled && this.#player !== null && this.#test.plan.stopsEarly === true) return this.#end();
     const [test, cluster, world, operations] = [this.#test, this.#cluster, this.#world, this.#operations];
     const requirement = serviceRequirement(test, cluster, this.#injector);
@@ -437,7 +438,7 @@ class Driver {
   #stopFinal(late: boolean): void {
     const violation = late ? (this.#final?.describeViolation() ?? null) : null;
     if (violation !== null) return this.#fail('liveness', violation);
-    // A timeout during retries needs no note, because the coverage check reports the reads that never succeeded.
+    // If only retries were left at the timeout, add no note: the coverage check reports the reads that never succeeded.
     if (late && this.#final?.isRetrying !== true)
       this.#mark({ mark: 'note', text: 'The final reads did not finish in time.' });
     this.#deadline = plus(this.#world.now(), finalLimit);
@@ -470,8 +471,8 @@ class Driver {
 }
 
 /**
- * Limits the recorded false suspicions. The first one decides the verdict, and the others only help to explain a
- * failure.
+ * The maximum number of false suspicions to record. The first one decides the verdict, and the others only help to
+ * explain a failure.
  */
 const maxFalseSuspicions = 10_000;
 
@@ -500,7 +501,7 @@ class EventRecorder {
     return aborted;
   }
 
-  /** Records the refusals, findings, false suspicions and environment failures since the last call. */
+  /** Records the refused system calls, findings, false suspicions and environment failures since the last call. */
   report(): void {
     const refusals = (this.#cluster.refusals?.() ?? []).slice(this.#refusals);
     for (const refusal of refusals) this.#mark({ mark: 'refusal', ...refusal });

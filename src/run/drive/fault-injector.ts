@@ -88,7 +88,10 @@ export class FaultInjector {
     return this.#active.size === 0 && this.#unhealed.length === 0;
   }
 
-  /** Like `isHealed`, but ignores membership faults: the system may have failed to add a node back. */
+  /**
+   * Like `isHealed`, but ignores membership faults. If one of those stays unhealed, the system itself may have failed
+   * to add the node back.
+   */
   get isHealedExceptMembership(): boolean {
     return this.#active.size === 0 && this.#unhealed.every((kind) => kind === 'membership');
   }
@@ -113,7 +116,10 @@ export class FaultInjector {
     this.#step({ kind: 'order', ...order });
   }
 
-  /** Heals all faults. Calls `done` once every heal has been confirmed or has timed out. A later call replaces `done`. */
+  /**
+   * Heals all faults. Calls `done` once every heal has been confirmed or has timed out. If `stop` is called again
+   * before that, only the newer `done` is called.
+   */
   stop(done: () => void): void {
     if (this.#isDone) return done();
     this.#done = done;
@@ -198,22 +204,22 @@ const schedulePlan = (test: Test, nodes: readonly NodeId[]): SchedulePlan => ({
 });
 
 /**
- * Quiet periods are needed only with several periodic nemeses. Short faults leave their own gaps, and the faults of a
- * schedule or a script have fixed times.
+ * Whether the schedule must insert fault-free periods. They are needed only with several periodic nemeses. Short faults
+ * leave their own gaps, and the faults of a schedule or a script have fixed times.
  */
 const needsQuietPeriods = (test: Test): boolean =>
   faultNemesisNames(test).length > 1 && (test.plan.faultBursts ?? test.plan.schedule ?? test.plan.script) === undefined;
 
 /**
  * The length of the fault-free period at the end of the main phase, as a multiple of `pace`. It gives operations a
- * chance to succeed. The fault bursts of a store already wait for that after each burst.
+ * chance to succeed. A store needs less, because its scheduler already waits for a success after each fault burst.
  */
 const quietFactors = { store: 1, other: 4 };
 
 function shortFaultOptions({ plan, system, workload, selections }: Test): ShortFaultOptions | undefined {
   const { faultBursts: pace, quorumChurn: transitions, timeLimit, workloadOptions } = plan;
   if (pace === undefined) return undefined;
-  // With quorum churn, the fault-free period is at the start instead.
+  // With quorum churn, the fault-free period comes at the start of the main phase instead of at its end.
   const churn = {
     preset: plan.churnProfile,
     functions: workload.functions(workloadOptions),

@@ -27,7 +27,10 @@ export interface FinalPhaseOptions {
 }
 
 const retryPause = seconds(1);
-/** Every key is read, and a long run has many keys. Each key beyond `baseKeys` extends the time limit. */
+/**
+ * The final phase reads every key, and a long run has many. Each key beyond `baseKeys` extends the time limit by
+ * `timePerKey`.
+ */
 const [baseKeys, timePerKey] = [1_000, milliseconds(20)];
 
 export class FinalPhase {

@@ -7,7 +7,8 @@ import type { Mark } from '../results/marks.ts';
 export class GroupWatch {
   readonly #mark: (mark: Mark) => void;
   /**
-   * For each node, the last response that named its groups. A node stays in its groups while it is down or starting.
+   * For each node, the last inspection that named its groups. A node that is down or starting still counts as a member
+   * of those groups.
    */
   readonly #inspections = new Map<NodeId, Inspection>();
   readonly #silent = new Set<NodeId>();
@@ -31,7 +32,9 @@ export class GroupWatch {
     this.#mark({ mark: 'groups', node, groups });
   }
 
-  /** Whether these nodes include a majority and a responding leader of every group. */
+  /**
+   * Whether, for every group, these nodes include a majority of its members and a leader that responds to inspections.
+   */
   areLedWithin(nodes: readonly NodeId[]): boolean {
     return [...this.#groups.values()].every((members) => {
       const present = [...members].filter(([node]) => nodes.includes(node));

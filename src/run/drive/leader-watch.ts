@@ -32,16 +32,19 @@ export class LeaderWatch {
   readonly #inFlight = new Set<NodeId>();
   readonly #inspections = new Map<NodeId, Inspection>();
   readonly #totals = new CounterTotals();
-  /** The last response of each node. Without terms, a deposed leader may keep claiming leadership for a long time. */
+  /**
+   * The last response of each node, used to recognize a new claim to leadership. In a system without terms, a deposed
+   * leader may keep claiming leadership for a long time.
+   */
   readonly #previous = new Map<NodeId, Inspection>();
   /** The latest leader of each group. The key is undefined in a cluster without groups. */
   readonly #leaders = new Map<string | undefined, Leader>();
   #round = 0;
 
   /**
-   * Calls `onLeader` for each leader with a higher term than any before, or, without terms, whenever another node
-   * becomes leader. Calls `onInspected` after every inspection, with null for a failed one. Each replication group
-   * has its own leaders and terms.
+   * Calls `onLeader` for each leader whose term is higher than any before. In a system without terms, calls it whenever
+   * another node becomes leader. Calls `onInspected` after every inspection, with null if the inspection failed. Each
+   * replication group has its own leaders and terms.
    */
   constructor(
     nodes: readonly NodeId[],
@@ -115,7 +118,10 @@ export class LeaderWatch {
     return unsettled === null ? { ready: true } : { ready: false, why: unsettled.summary, unsettled };
   }
 
-  /** Whether several nodes lead, and none names a group. Before the first fault, that suggests undeclared shards. */
+  /**
+   * Whether several nodes claim to be leader without naming a replication group. Before the first fault, that suggests
+   * that the cluster has shards but does not report them.
+   */
   get hasUngroupedLeaders(): boolean {
     return [...this.#inspections.values()].filter((one) => one.groups === undefined && isLeading(one)).length > 1;
   }
@@ -204,8 +210,8 @@ export interface MajorityWatchOptions {
 }
 
 /**
- * Allow one timeout for the operations that were in flight when the leader took over, and one for the operations that
- * follow.
+ * The number of operation timeouts that clients get to find a new leader: one for the operations that were in flight
+ * when it took over, and one for the operations that follow.
  */
 const timeoutsToFindLeader = 2;
 
@@ -217,7 +223,8 @@ const timeoutsToFindLeader = 2;
 export class MajorityWatch {
   readonly #options: MajorityWatchOptions;
   /**
-   * For each node that leads a majority: the start of the period, and the faults that have been active throughout it.
+   * For each node that currently leads a connected majority: since when, and which faults have been active for that
+   * whole time.
    */
   readonly #periods = new Map<NodeId, { readonly since: Instant; readonly faults: readonly number[] }>();
 

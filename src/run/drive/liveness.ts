@@ -51,11 +51,14 @@ interface Requirement {
   lastError: string;
 }
 
-/** Far above the IDs of scheduled faults, which start at 1. */
+/** The ID of the first fault of the liveness phase. It is far above the IDs of scheduled faults, which start at 1. */
 const firstFaultId = 1_000_001;
 const prepareLimit = seconds(60);
 const quiet = milliseconds(1500);
-/** The fault-free period after the phase. It is shorter if the timeout of `--fault-pattern` indicates that the system is fast. */
+/**
+ * The length of the fault-free period after the liveness phase. It is shorter for a fast system, as indicated by the
+ * `timeout` of `--fault-pattern`.
+ */
 const quietTime = ({ faultBursts }: RunPlan): Duration => Math.min(quiet, 2 * (faultBursts ?? quiet)) as Duration;
 
 /** The recovery time to assume if none is claimed. */
@@ -63,10 +66,14 @@ const defaultRecovery = seconds(30);
 /** The number of operations that may time out at a client before one succeeds. */
 const maxTimeouts = 12;
 
-/** The number of calls that must fail for a finding. Any system may fail fewer, for example because of a conflict. */
+/**
+ * The minimum number of failed calls for a finding. Even a correct system may fail a few, for example because of a
+ * conflict.
+ */
 const minTries = 3;
 /**
- * The phase is extended until the unmet requirements have had this many failures, up to `maxPeriods` times its limit.
+ * The phase is extended until the unmet requirements have had this many failed calls. It lasts at most `maxPeriods`
+ * times its normal limit.
  */
 const conclusiveFailures = 10;
 const maxPeriods = 5;
@@ -102,7 +109,8 @@ export class Liveness {
       options.mark({ mark: 'note', text: 'The liveness phase was skipped because no claim guarantees progress.' });
       return null;
     }
-    // Clients stay with one node only if they divide evenly among the nodes. Otherwise any healthy node may serve.
+    // Clients keep their home node only if they divide evenly among the nodes. In that case every healthy node must
+    // serve. Otherwise a success on any healthy node (null) is enough.
     const servers = concurrency % options.nodes.length === 0 ? healthy.nodes : [null];
     return new Liveness(options, {
       healthy: healthy.nodes,
@@ -130,8 +138,8 @@ export class Liveness {
 
   /**
    * Disables the nodes outside the healthy set, and heals all other faults. Normally the nodes are disabled first, so
-   * that the cluster gets no chance to recover. The order is reversed if the overlap could exceed the claims'
-   * assumptions: undoing a membership change needs a majority, and a claim may limit how many nodes are down.
+   * that the cluster gets no chance to recover. Healing comes first if the old and new faults together could exceed the
+   * claims' assumptions: undoing a membership change needs a majority, and a claim may limit how many nodes are down.
    */
   start(): void {
     const { injector, test } = this.#options;
@@ -150,7 +158,8 @@ export class Liveness {
   ended({ home, call, invokedAt, outcome }: EndedOperation): void {
     if (this.#settledAt === null || invokedAt < this.#settledAt || !this.#healthy.includes(home)) return;
     if (call.f === 'txn' && !committedWrite(call, outcome)) return;
-    // In a script, ignore calls that fail within the recovery time, because a script makes only a few calls.
+    // In a script, ignore failed calls that were invoked before the recovery time had passed. A script makes only a few
+    // calls, so these could all fail in a correct system.
     const isTooEarly =
       this.#options.test.plan.script !== undefined && invokedAt < this.#settledAt + recoveryTime(this.#recovery);
     for (const requirement of this.#requirements) {
@@ -169,8 +178,8 @@ export class Liveness {
   }
 
   /**
-   * Polls the state of the phase. `stuck` means that the earlier faults did not heal in time. A lack of progress is
-   * written to the journal before `done` is returned.
+   * Polls the state of the phase. `stuck` means that the earlier faults did not heal in time. If the system made no
+   * progress, that is written to the journal before this returns `done`.
    */
   state(interrupted: boolean): 'running' | 'done' | 'stuck' {
     const late = this.#options.world.now() >= this.#deadline;
@@ -235,8 +244,8 @@ export class Liveness {
   }
 
   /**
-   * Records a finding for guaranteed operations that were tried and never succeeded, and a note for any that were
-   * tried too rarely.
+   * Reports the guaranteed operations that never succeeded: as a finding if they were tried often enough, and otherwise
+   * as a note.
    */
   #reportMissing(): void {
     const { mark, test, world } = this.#options;
@@ -313,9 +322,9 @@ export interface Candidates {
 const faultKinds = ['kill', 'pause', 'partition'] as const;
 
 /**
- * Picks the nodes that stay healthy. Usually this is the smallest set for which a claim guarantees progress, because it
- * leaves no spare node. Sometimes it is a larger set, for which more functions may be guaranteed. Picks all nodes if
- * the run has no suitable faults. Returns null if no claim guarantees progress.
+ * Picks the nodes that stay healthy. Usually this is the smallest set for which a claim guarantees progress, because
+ * the system then depends on every one of them. Sometimes it is a larger set, for which more functions may be
+ * guaranteed. Picks all nodes if the run has no suitable faults. Returns null if no claim guarantees progress.
  */
 export function pickHealthySet(candidates: Candidates, random: Random): HealthySet | null {
   const { claims, functions, nodes, kinds, byzantine = [] } = candidates;

@@ -1,7 +1,7 @@
 /**
- * Decides whether the main phase of a simulation goes on without faults after its time limit. The faults may have left
- * too little time for an operation type to succeed, or a disk fault may still need a write. The run would then be
- * inconclusive, and virtual time is cheap.
+ * Decides whether to extend the main phase of a simulation past its time limit, without further faults. The faults may
+ * have left too little time for an operation type to succeed, or a disk fault may still be waiting for a write. Without
+ * an extension the run would be inconclusive, and virtual time is cheap.
  */
 import { type HistoryEvent, operationsIn } from 'knossos-ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
@@ -27,8 +27,8 @@ export class MainExtension {
 
   /**
    * Returns whether the main phase continues, and stops the faults if so. Must be called on every tick after the time
-   * limit, until it returns false. The extension for operations lasts at most another time limit; a disk fault has its
-   * own timeout.
+   * limit, until it returns false. Waiting for operations to succeed at most doubles the time limit; waiting for a disk
+   * fault has its own timeout.
    */
   continues(now: number, events: readonly HistoryEvent[]): boolean {
     if (!mayExtend(this.#test)) return false;
@@ -42,8 +42,8 @@ export class MainExtension {
 }
 
 /**
- * Schedules are not extended, because their times are fixed. Neither are protocols with short faults, which leave
- * enough time and must run fast.
+ * Whether the main phase may be extended. Runs with a schedule are not, because their times are fixed. Neither are
+ * protocol runs with short faults: those leave operations enough time, and must be fast.
  */
 const mayExtend = (test: Test): boolean =>
   test.plan.environment === 'sim' &&
@@ -52,13 +52,14 @@ const mayExtend = (test: Test): boolean =>
   (test.plan.faultBursts === undefined || capabilitiesOf(test.system).isSupervised);
 
 /**
- * Whether coverage needs more operations. Ignores functions that were never called, because they may belong to the
- * final phase.
+ * Whether the coverage check needs more operations. Ignores functions that were never called, because the workload may
+ * call them only in the final phase.
  */
 function needsOperations({ workload, plan }: Test, events: readonly HistoryEvent[]): boolean {
   const operations = operationsIn(events);
   const faults = faultLog(marksOf(events));
-  // Do not extend if no write succeeded during quorum churn: a write in the extension would be mistaken for one.
+  // Do not extend if no write succeeded during quorum churn. A write in the extension would wrongly count as a write
+  // during churn.
   if (plan.quorumChurn !== undefined && !wroteDuringChurn({ operations, faults }, Infinity).met) return false;
   const called = new Set(operations.map(({ f }) => f));
   return checkOperationCoverage({

@@ -28,7 +28,7 @@ export interface OperationsOptions {
   readonly client: (context: ClientContext) => ClientMachine;
   /** The part of the context that all clients share. */
   readonly shared: Omit<ClientContext, 'process' | 'home'>;
-  /** A client counts as hung once its operation has been overdue for more than this many sweeps. */
+  /** A client counts as hung once its operation has been overdue for more than this many calls of `sweep`. */
   readonly maxLateSweeps: number;
   readonly append: (entry: JournalEntry) => void;
   readonly finding: (text: string) => void;
@@ -53,8 +53,8 @@ interface OpenOperation {
 }
 
 /**
- * Ten sweeps take one second. Sweeps are counted instead of elapsed time, because a stall of the harness also delays
- * the client's own timer.
+ * The number of sweeps after which an overdue client counts as hung; ten take one second. The limit is in sweeps, not
+ * in elapsed time, because a stall of the harness also delays the client's own timer.
  */
 const maxLateSweeps = 10;
 
@@ -144,7 +144,7 @@ export class Operations {
     this.#options.interpreter.step(this.#options.world.now(), { kind: 'pauseClients', until }, this.#effects);
   }
 
-  /** Has a client of `home` issue a write or a read now. See `ScheduleEffects`. */
+  /** Makes a client whose home node is `home` issue a write or a read now. See `ScheduleEffects`. */
   sendRequest(home: NodeId, purpose: 'write' | 'read', key?: string): void {
     const accepts = (call: Call): boolean =>
       isReadOnly(call) === (purpose === 'read') && (key === undefined || key === call.key);

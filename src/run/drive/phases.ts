@@ -16,7 +16,7 @@ export interface Progress {
 }
 
 export const tick: Duration = milliseconds(100);
-/** Setup polls faster, because the user is waiting for it. */
+/** The tick interval during setup. It is shorter than in other phases, because the user is waiting. */
 const setupTick = milliseconds(20);
 
 export const tickInterval = (phase: Phase): Duration => (phase === 'setup' ? setupTick : tick);
@@ -31,7 +31,10 @@ export const minRecoveryLimit: Duration = milliseconds(500);
 export const quiesceLimit: Duration = seconds(15);
 export const finalLimit: Duration = seconds(30);
 
-/** A typical run takes about 100 steps per quorum change for every three nodes, including operations. */
+/**
+ * The step budget of a run with quorum churn. For comparison, a typical run takes about 100 steps per quorum change for
+ * every three nodes, including operations.
+ */
 const steps = { base: 100_000, perTransition: 1000, perOperation: 50 };
 
 /**

@@ -16,7 +16,9 @@ export type Recovery =
   | { readonly kind: 'guaranteed'; readonly within: Duration }
   | { readonly kind: 'none'; readonly why: string };
 
-/** The longest client delay that leaves an attempt most of its timeout, as a fraction of that timeout. */
+/**
+ * The longest tolerated client delay, as a fraction of the attempt timeout. It leaves an attempt most of its timeout.
+ */
 const maxClientDelayFraction = 0.025;
 
 /** Explains how the network prevents progress by dropping or delaying too many messages, or returns null. */
@@ -44,8 +46,8 @@ export function recoveryGuarantee(test: Test): Recovery {
 }
 
 /**
- * The time within which the cluster must recover after all faults have healed. Missing it is a finding. Null if no time
- * is guaranteed, and outside of simulation, because a real machine may simply be slow.
+ * The time within which the cluster must recover after all faults have healed. Taking longer is a finding. Null if no
+ * time is guaranteed. Also null outside the simulation, because a real machine may simply be slow.
  */
 export function recoversWithin(test: Test, cluster: Pick<Cluster, 'trace'>): Duration | null {
   const recovery = recoveryGuarantee(test);
@@ -73,8 +75,8 @@ export function settlesWithin(test: Test, cluster: Pick<Cluster, 'trace'>): Dura
 export type ServiceRequirement = 'healed' | 'members' | null;
 
 /**
- * The longest claimed recovery time that is enforced while a membership fault is unhealed. It is half of the time that
- * the harness spends retrying a request to add a node back.
+ * While a membership fault is unhealed, a claimed recovery time is enforced only if it is at most this long. This is
+ * half of the time for which the harness retries a request to add a node back.
  */
 const maxMembershipRecovery = seconds(10);
 
@@ -94,8 +96,8 @@ const minWait = seconds(30);
 /** The minimum wait for agreement. It allows for several rounds of polling. */
 const minAgreementWait = seconds(2);
 /**
- * The maximum wait for convergence. Eventual consistency sets no bound, but a run must end, so a slow system states its
- * convergence time in its claims. If that time exceeds this limit, remaining divergence is not a violation.
+ * The maximum wait for convergence. Eventual consistency sets no bound, but a run must end. A slow system can claim a
+ * convergence time. If that time exceeds this limit, remaining divergence is not a violation.
  */
 export const maxWait: Duration = seconds(300);
 

@@ -11,7 +11,7 @@ export interface PlayerTargets {
   /** Asks the generator for calls. */
   readonly poll: () => void;
   readonly order: (order: FaultOrder) => void;
-  /** Called before every action. The first one starts the main phase, even if the cluster is not ready. */
+  /** Called before every action. The first call starts the main phase, even if the cluster is not ready. */
   readonly startMain: () => void;
   readonly endMain: () => void;
 }
@@ -23,7 +23,10 @@ export class ScriptPlayer implements Generator {
   readonly #entries: readonly Entry[];
   readonly #sequencer: Sequencer;
   readonly #targets: PlayerTargets;
-  /** The calls that are due, by client, with their positions in the script. `next` is the first that is not invoked. */
+  /**
+   * The calls that are due, by client, with their positions in the script. `next` is the index of the first call that
+   * has not been invoked yet.
+   */
   readonly #due = new Map<number, { calls: { readonly index: number; readonly call: CallAction }[]; next: number }>();
   readonly #end: Position;
   #stopped = false;

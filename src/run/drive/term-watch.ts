@@ -24,7 +24,7 @@ export const groupAdvice = 'If each shard has its own leader, return its name as
 
 /** The state of one node in one group. */
 interface Replica {
-  /** The state in the latest unbroken series of equal responses. */
+  /** The term and role that the node currently reports, and since when it has reported them without interruption. */
   current: { readonly term: number; readonly leads: boolean; readonly since: Instant; isStable: boolean } | null;
   stableTerm: number;
   /** Whether the node has restarted since it reported `stableTerm`. */
@@ -73,7 +73,7 @@ export class TermWatch {
   inspected(now: Instant, node: NodeId, inspection: Inspection | null): void {
     if (this.#faults.size === 0) this.#faultFreeUntil = now;
     const state = this.#nodes.get(node);
-    // A simulated store returns the same response until its next poll.
+    // Skip a response that was already seen. A simulated store returns the same cached object until it is next polled.
     if (state === undefined || state.last === inspection) return;
     state.last = inspection;
     const { replicas } = state;
@@ -88,7 +88,8 @@ export class TermWatch {
       else if (!current.isStable && term > 0 && (leads || now - current.since >= minFollowerTime)) {
         current.isStable = true;
         if (leads) this.#addLeader(current.since, node, name, term);
-        // Tolerate a lower term on a protocol's follower, because some protocols do not persist it.
+        // Ignore a lower term on a follower of a protocol system, because some protocols do not persist a follower's
+        // term.
         if (leads || this.#isStore || term >= replica.stableTerm)
           this.#setTerm(current.since, node, name, term, replica);
       }

@@ -1,4 +1,4 @@
-/** Checks a history that Maelstrom recorded, with the analysis of a run. */
+/** Checks a history that Maelstrom recorded, using the same analysis as for the harness's own runs. */
 import type { EdnFile } from 'knossos-ts';
 import { capitalize } from '../../core/format.ts';
 import type { ProgramWorkload } from '../../generators/workload.ts';

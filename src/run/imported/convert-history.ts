@@ -1,6 +1,6 @@
 /**
- * Converts a history that Maelstrom recorded into the events and marks of a run. Each completion is turned back into the
- * node's reply, so that the workload checks and interprets it as in a run.
+ * Converts a history that Maelstrom recorded into the events and marks of a run. Each completion event is converted
+ * back into the node's reply, so that the workload can validate and interpret that reply as it would in a live run.
  */
 import { type EdnEvent, HistoryError, type HistoryEvent, type Value, minQuietPeriod } from 'knossos-ts';
 import { noKey } from '../../core/ids.ts';
@@ -37,8 +37,8 @@ export function convertHistory(
 }
 
 /**
- * Returns the first invocation of the final phase. Some workloads do not flag it as `final?`, but it always follows a
- * pause.
+ * Returns the first invocation of the final phase. Some workloads do not flag it as `final?`; it is then recognized by
+ * the pause that always precedes it.
  */
 function findFinalPhase(entries: readonly Entry[]): Entry | undefined {
   const ofClients = entries.filter(({ process }) => process !== 'nemesis');
@@ -61,8 +61,8 @@ class ConvertedHistory {
   /** The processes that ended with an indeterminate operation. */
   readonly #ended = new Set<number>();
   /**
-   * Maps each process that got a malformed reply to its new number. Maelstrom kept such a process running, but here its
-   * operation is indeterminate, so it must be replaced.
+   * Maps each process that got a malformed reply to a new process number. Maelstrom kept using such a process, but here
+   * its operation is indeterminate, and a process cannot continue after an indeterminate operation.
    */
   readonly #renamed = new Map<number, number>();
   #nextProcess = 1_000_000;
@@ -138,7 +138,7 @@ class ConvertedHistory {
 const malformed = ({ line }: Entry, problem: string): HistoryError =>
   new HistoryError(`Line ${line}: ${problem}`, { line });
 
-/** The codes of the errors, by the keywords that Maelstrom records in their place. */
+/** Maps the error keywords in a Maelstrom history to their numeric codes. */
 const codesByName: ReadonlyMap<Json | undefined, number> = new Map([
   [':timeout', codes.timeout],
   [':node-not-found', codes.nodeNotFound],
@@ -166,7 +166,10 @@ function toEntry({ fields: written, ...frame }: EdnEvent): Entry {
   return { ...frame, f: typeof f === 'string' ? f.replace(/^:/, '') : brief(f), value, fields };
 }
 
-/** knossos-ts quotes the string keys of a map to tell them from keywords. In JSON they were the same. */
+/**
+ * Converts an EDN value to JSON. knossos-ts quotes a map's string keys to distinguish them from keywords. The quotes
+ * are removed, because the original JSON made no such distinction.
+ */
 function toJson(value: Value): Json {
   if (typeof value === 'bigint') return markNumber(String(value));
   if (typeof value !== 'object' || value === null) return value;

@@ -67,7 +67,10 @@ export function nemesisMarks<Event extends NemesisEvent>(
 
 type Description = Pick<MarkOf<'begin'>, 'fault' | 'targets' | 'nodes'>;
 
-/** The result of a partition is `[:isolated {node #{nodes that it does not hear}}]`, and otherwise a map of nodes. */
+/**
+ * Describes a fault from the result of its nemesis action. For a partition, the result is `[:isolated {node #{nodes
+ * that it does not hear}}]`. For other faults, it is a map keyed by node.
+ */
 function describeFault(kind: Kind, result: Json): Description {
   const entries = entriesOf(kind === 'partition' && Array.isArray(result) ? (result[1] as Json) : result);
   const nodes = entries.map(([node]) => node);

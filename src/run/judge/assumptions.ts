@@ -14,7 +14,7 @@ import { describeOffset } from './clock-error.ts';
 import { describeSuspicion } from './false-suspicions.ts';
 import type { LoggedFault } from './fault-log.ts';
 
-/** The events of a run that assumptions are about. */
+/** The facts about a run that are compared with a claim's assumptions. */
 export interface RunConditions {
   readonly nodes: readonly NodeId[];
   readonly faults: readonly LoggedFault[];
@@ -70,8 +70,9 @@ export function findExceededAssumption(claim: Claim, conditions: RunConditions):
 }
 
 /**
- * Separates out the excused findings: those on progress or agreement that violate only claims whose assumptions were
- * exceeded. Other findings, such as crashes, depend on no assumption. `functions` are the workload's functions.
+ * Separates excused findings from the rest. A finding about progress or agreement is excused if the run exceeded the
+ * assumptions of every claim that it violates. Other findings, such as crashes, depend on no assumption. `functions`
+ * are the workload's functions.
  */
 export function excuseFindings(
   recorded: readonly FindingReport[],
@@ -90,7 +91,8 @@ export function excuseFindings(
     const healthy = findHealthyNodes(conditions, at);
     const countLive = (some: readonly Claim[]): number =>
       functions.filter((f) => some.some((claim) => claim.live(healthy, conditions.nodes).includes(f))).length;
-    // The stalled function may be guaranteed only by a claim whose assumptions were exceeded.
+    // Excuse the stall if some function is guaranteed only by a claim that is not enforced. That function may be the
+    // one that stalled.
     return countLive(enforced) < countLive(claims);
   };
   return { findings: recorded.filter((one) => !isExcused(one)), excused: recorded.filter(isExcused) };

@@ -60,7 +60,7 @@ export const describeOffset = ({ node, by }: ClockOffset): string =>
 function findOffsets({ offsets, skews }: Omit<ClockHistory, 'error'>, { from, to }: Interval): readonly ClockOffset[] {
   return Array.from(offsets, ([node, initial]) => {
     const own = skews.filter(({ nodes }) => nodes.includes(node));
-    // An offset is largest just before or just after a fault starts or ends.
+    // Check the instants just before and after each fault starts or ends, because the offset peaks at one of them.
     const edges = own.flatMap(({ possible }) => [possible.from - 1, possible.from, possible.to, possible.to + 1]);
     const candidates = [from, to, ...edges.filter((at) => from < at && at < to)].flatMap((at) => {
       const effects = own.map((one) => possibleEffects(one, at));
@@ -71,8 +71,8 @@ function findOffsets({ offsets, skews }: Omit<ClockHistory, 'error'>, { from, to
 }
 
 /**
- * Returns the bounds on how much a skew contributes to the clock offset at time `at`. Only drift leaves an offset after
- * healing.
+ * Returns the extreme values that a skew may contribute to the clock offset at time `at`. After healing, only drift
+ * leaves an offset.
  */
 function possibleEffects({ skew, possible, certain }: TimedSkew, at: number): readonly number[] {
   const elapsed = ({ from, to }: Interval): number => Math.max(0, Math.min(at, to) - from);

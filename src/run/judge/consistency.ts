@@ -134,7 +134,10 @@ function toLinearizabilityResult({ verdict, keys, summary }: Analysis): ModelRes
   return { valid: verdict.valid, summary: describeKeys(counts) ?? fallback, keys: counts, counterexamples };
 }
 
-/** Returns null for a single key, and if some keys are undecided. The checker's own summary names those keys. */
+/**
+ * Summarizes the results per key. Returns null if there is only one key, or if some keys are undecided; the checker's
+ * own summary then names those keys.
+ */
 function describeKeys({ proven, violated, undecided: open }: ModelReport['keys']): string | null {
   const total = proven + violated;
   if (total < 2 || open > 0) return null;

@@ -17,18 +17,24 @@ import { joinNames } from '../explain/incidents/circumstances.ts';
 import { recoveryTime } from './outage-coverage.ts';
 
 export interface CoverageInput extends FaultCoverageInput {
-  /** The history, which has the errors of `operations`. */
+  /** The history. It provides the errors of `operations`. */
   readonly events: readonly HistoryEvent[];
   readonly clients: Pick<RunPlan, 'nodes' | 'concurrency'>;
   /** The nodes that clients connect to. Default: all nodes. */
   readonly servers?: readonly string[];
   /** The functions that the workload generates. */
   readonly functions: readonly string[];
-  /** Whether the workload checks a property of its own. If so, that check decides whether the results tested enough. */
+  /**
+   * Whether the workload checks a property of its own. If so, that check decides whether the operations' results were
+   * sufficient to test it.
+   */
   readonly hasProperty?: boolean;
   /** See `Workload.mayFailOften`. */
   readonly mayFailOften?: boolean;
-  /** Set if Maelstrom recorded the history, which shows neither its deadlines nor the node of an operation. */
+  /**
+   * Set if Maelstrom recorded the history. Such a history shows neither missed deadlines nor which node served an
+   * operation.
+   */
   readonly imported?: { readonly hasFinalPhase: boolean } | undefined;
   /** Whether the history has its end mark. */
   readonly ended: boolean;
@@ -47,7 +53,10 @@ export interface CoverageInput extends FaultCoverageInput {
  */
 const minOkFraction = 0.5;
 
-/** If calls may fail often, this many successes of all functions together replace `minOkFraction`. */
+/**
+ * For workloads with `mayFailOften`, the minimum number of successes, summed over all functions. It applies instead of
+ * `minOkFraction`.
+ */
 const minOkCount = 20;
 
 type OperationsInput = Pick<
@@ -63,7 +72,7 @@ type OperationsInput = Pick<
   | 'isStore'
 >;
 
-/** Checks that each function succeeded often enough, and with results that test something. */
+/** Checks that each function succeeded often enough, and that its results were not trivial. */
 export function checkOperationCoverage(input: OperationsInput): readonly CoverageItem[] {
   const { functions } = input;
   const tallyFor = tallyOperations(input);
@@ -91,7 +100,10 @@ export function checkCoverage(input: CoverageInput): readonly CoverageItem[] {
   ];
 }
 
-/** Requires that a Byzantine node misbehaved, according to the summed counters. Empty if all nodes are honest. */
+/**
+ * Requires that a Byzantine node misbehaved, according to the nodes' summed counters. Returns no coverage items if all
+ * nodes are honest.
+ */
 export function checkByzantineCoverage(
   byzantine: readonly string[],
   { withheld = 0, altered = 0, contradicted = 0 }: { readonly [name: string]: number } = {},
@@ -104,7 +116,10 @@ export function checkByzantineCoverage(
   return [{ name: 'Byzantine behavior', met, text }];
 }
 
-/** Requires the results without which a consistency model would hold trivially. */
+/**
+ * Requires nontrivial results, such as reads that observe writes. Without them, a consistency model would hold
+ * vacuously.
+ */
 function checkResults(input: OperationsInput, tallyFor: (f: string) => FunctionTally): readonly CoverageItem[] {
   const { functions, operations } = input;
   return [
@@ -141,7 +156,7 @@ function succeededOutsideFaults(
 ): CoverageItem {
   const { outside, okOutside: ok, ok: total } = tally;
   const name = `${f} ok`;
-  // An echo needs no other node, so only a fault excuses a missing reply.
+  // A node answers an echo by itself, so in a run without faults, every echo must succeed.
   const required = f === 'echo' && faults.length === 0 ? outside : minOkFraction * outside;
   if (ok > 0 && (hasEnough || ok >= required))
     return { name, met: true, text: `${f} succeeded ${times(ok)} while no fault was active.` };
@@ -247,7 +262,9 @@ function readsOtherWrite(operation: Operation): boolean {
   return effectsOf(operation).elementsRead.some(({ key, value }) => value !== null && !own.has(pairId(key, value)));
 }
 
-/** Requires a transaction that read a write of another one. Otherwise, the weak isolation levels hold trivially. */
+/**
+ * Requires a transaction that read another transaction's write. Otherwise, the weak isolation levels hold trivially.
+ */
 function readsFoundValues(operations: readonly Operation[]): CoverageItem {
   const name = 'reads observed writes';
   if (operations.some(readsOtherWrite))
@@ -285,7 +302,8 @@ function countObservedWrites(operations: readonly Operation[]): number {
   let observed = 0;
   for (const operation of operations) {
     const effects = effectsOf(operation);
-    // The value that a cas found does not show that reads work, and null may be the initial value.
+    // Skip register updates. The value that a cas found does not show that reads work, and null may be the initial
+    // value.
     if (effects.target === 'register') continue;
     const isObserved = effects.elementsRead.some(
       ({ key, value }) =>
@@ -302,7 +320,10 @@ function incrementsObserved({ aboveZero: grown }: FunctionTally): CoverageItem {
   return { name, met: false, text: 'No read saw an increment. Run longer, or use fewer keys.' };
 }
 
-/** Also requires a refused acquire. Otherwise, no two clients ever contended for a lock. */
+/**
+ * Requires that locks were acquired and released, and that some acquire was refused. Without a refusal, no two clients
+ * ever contended for a lock.
+ */
 function locksChanged(acquire: FunctionTally, release: FunctionTally): CoverageItem {
   const name = 'locks changed owners';
   const [acquired, refused, released] = [acquire.accepted, acquire.ok - acquire.accepted, release.accepted];
@@ -338,8 +359,8 @@ export interface FunctionTally {
 }
 
 /**
- * Whether a store's client threw `Refused` for a reason other than a failed connection. Redirects have a different
- * code.
+ * Whether a store's client threw `Refused` for a reason other than a failed connection. `Refused` is recorded with the
+ * error code `abort`. Redirects have a different code, so they do not count.
  */
 const threwRefused = (completion: HistoryEvent | undefined): boolean =>
   completion?.error?.code === codes.abort && !/fetch failed|ECONNREFUSED/.test(completion.error.text);
@@ -386,8 +407,9 @@ function tallyOperations({ operations, events, faults, finalFrom }: OperationsIn
 type Clients = Pick<RunPlan, 'nodes' | 'concurrency'>;
 
 /**
- * Whether a retry is guaranteed to have the same home node. After an indeterminate outcome, a client moves to another
- * node unless the clients are spread evenly over the nodes. Plain reads are never indeterminate.
+ * Whether a retry of `f` is guaranteed to have the same home node. After an indeterminate outcome, a client moves to
+ * another node, unless the clients divide evenly among the nodes. Plain reads are never indeterminate, so they never
+ * move a client.
  */
 const isPinned = ({ nodes, concurrency }: Clients, f: string): boolean =>
   concurrency % nodes.length === 0 || ['read', 'elements', 'count'].includes(f);
@@ -406,8 +428,8 @@ export function finalReadId(
 type FinalReadsInput = Pick<CoverageInput, 'operations' | 'finalFrom' | 'clients' | 'servers' | 'mayFailOften'>;
 
 /**
- * Counts the planned final reads, and those that succeeded in some attempt. `nodes` lists the nodes on which the others
- * kept failing.
+ * Counts the planned final reads, and how many of them eventually succeeded. `nodes` lists the nodes on which the
+ * remaining reads kept failing.
  */
 function tallyFinalReads({ operations, finalFrom, clients, servers = clients.nodes }: FinalReadsInput): {
   readonly planned: number;
@@ -433,8 +455,9 @@ function tallyFinalReads({ operations, finalFrom, clients, servers = clients.nod
 }
 
 /**
- * Returns a starved final read: it failed although its node had been serving other reads for `recoveryTime`, and no
- * node served its key in that time. Being a follower cannot explain this, because a follower refuses all reads.
+ * Returns a starved final read, if there is one. A failed read is starved if, for `recoveryTime`, its node has been
+ * serving other reads while no node has served its key. The node cannot simply be a follower, because a follower
+ * refuses all reads.
  */
 function findStarvedRead({ operations, finalFrom, clients }: FinalReadsInput): Operation | undefined {
   const servingSince = new Map<string, number>();
@@ -452,7 +475,10 @@ function findStarvedRead({ operations, finalFrom, clients }: FinalReadsInput): O
   });
 }
 
-/** Requires every planned final read to succeed. If calls may fail often, one node that serves its reads is enough. */
+/**
+ * Requires every planned final read to succeed. For workloads with `mayFailOften`, it is enough that one node serves
+ * its final reads.
+ */
 function finalReadsServed(input: FinalReadsInput): CoverageItem {
   const name = 'served after healing';
   const { planned, ok, nodes } = tallyFinalReads(input);
@@ -479,8 +505,8 @@ export function finalReadRemarks(input: FinalReadsInput): readonly string[] {
 }
 
 /**
- * Returns a remark if no operation succeeded in some replication group. This requires that every operation can be
- * attributed to a group, which is impossible behind a router.
+ * Returns a remark if no operation succeeded in some replication group. There is no remark unless every operation can
+ * be attributed to a group, which is impossible behind a router.
  */
 export function idleGroupRemarks(
   { operations, marks }: Pick<CoverageInput, 'operations' | 'marks'>,

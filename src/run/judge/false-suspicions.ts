@@ -21,7 +21,7 @@ export const findFalseSuspicions = (
     })
     .toSorted((one, other) => one.at - other.at);
 
-/** Whether the fault can keep messages from `suspect` from reaching `node` in time. */
+/** Whether the fault can block or delay messages from `suspect` to `node`. */
 function silences(fault: Fault, { node, suspect }: Pick<FalseSuspicion, 'node' | 'suspect'>): boolean {
   if (fault.kind === 'partition' || fault.kind === 'packets')
     return (fault.kind === 'partition' ? fault.cut : fault.links).some(([from, to]) => from === suspect && to === node);
@@ -30,8 +30,8 @@ function silences(fault: Fault, { node, suspect }: Pick<FalseSuspicion, 'node' |
 }
 
 /**
- * Returns the false suspicion to show with a failure: the first in its window, or else the last before it. Suspicions by
- * the nodes that are involved in the failure take precedence.
+ * Returns the false suspicion to show with a failure: the first one in the failure's window, or else the last one
+ * before that window. Suspicions by the nodes that are involved in the failure take precedence.
  */
 export function findSuspicionBefore(
   window: Interval,

@@ -23,7 +23,10 @@ export interface FaultCoverageInput {
   readonly schedule?: PlannedSchedule | undefined;
   /** The variants that wait for a store to report its leader, such as `kill:primary`. Defaults to none. */
   readonly primaryTargets?: readonly string[];
-  /** The variants that name a role, a node or a group, such as `kill:n2`. Each needs a fault. Defaults to none. */
+  /**
+   * The variants that name a role, a node or a group, such as `kill:n2`. Each must be injected at least once. Defaults
+   * to none.
+   */
   readonly namedTargets?: readonly string[];
   /** Whether the system is a store, so that advice can name the fields of its definition. Default: false. */
   readonly isStore?: boolean;
@@ -67,7 +70,8 @@ function faultsInjected({ nemeses, faults, marks, schedule, primaryTargets = [] 
   const missing = nemeses.filter(
     (nemesis) => !faults.some(({ begin, proof }) => begin.nemesis === nemesis && proof.held),
   );
-  // A variant may wait forever for a leader while other variants of the same nemesis are injected.
+  // Check the variants that target the primary separately. They may wait forever for a leader, while other variants of
+  // the same nemesis are injected.
   const hadLeader = marks.some(({ mark }) => mark.mark === 'leader');
   const waiting = primaryTargets.find(
     (target) =>
@@ -82,7 +86,8 @@ function faultsInjected({ nemeses, faults, marks, schedule, primaryTargets = [] 
     const advice = `${waiting} waits until a node reports that it is the leader. Check that the nodes report their role, or run longer.`;
     return { name, met: false, text: `${text} ${advice}` };
   }
-  // Other items already explain failed faults and skipped scheduled faults.
+  // Give no advice if the faults were attempted but failed, or belong to a schedule. Other coverage items explain those
+  // cases.
   const isTried = missing.every((nemesis) => faults.some(({ begin }) => begin.nemesis === nemesis));
   const advice = isTried || schedule !== undefined ? '' : ' Run longer, or lower --nemesis-interval.';
   return { name, met: false, text: `${text}${advice}` };
@@ -125,9 +130,9 @@ function faultsHealed({ faults }: FaultCoverageInput): CoverageItem {
 }
 
 /**
- * A correct store may be unavailable during faults that are short or leave no majority. But if a majority had a leader
- * for long enough and still no operation succeeded, the clients probably never reached that leader, so failover was not
- * tested.
+ * Checks that clients were served during faults. A correct store may be unavailable during faults that are short or
+ * leave no majority. But if a majority had a leader for long enough and still no operation succeeded, the clients
+ * probably never reached that leader, so failover was not tested.
  */
 function servedDuringFaults(input: FaultCoverageInput): CoverageItem {
   const name = 'served during faults';
@@ -162,8 +167,8 @@ function isServed({ operations, faults }: FaultCoverageInput): boolean {
 }
 
 /**
- * Returns the periods in which a connected majority had a leader, operations completed, and none succeeded. `length` is
- * in nanoseconds.
+ * Returns the periods in which a connected majority had a leader, but none of the operations that completed was
+ * successful. `length` is in nanoseconds.
  */
 const missedLeaders = ({
   marks,
@@ -177,7 +182,7 @@ const missedLeaders = ({
       : [];
   });
 
-/** Returns a remark if faults were injected, but none reached some replication group. */
+/** Returns a remark if faults were injected, but some replication group was not affected by any of them. */
 export function unreachedRemarks({ faults, marks }: FaultCoverageInput, nodes: readonly string[]): readonly string[] {
   const missed = new GroupHistory(marks)
     .report(nodes, faults)
@@ -197,9 +202,9 @@ const minFaultLength = 1e9;
 const detectionDelay = 2e9;
 
 /**
- * Returns a remark if failover went untested: faults hit the leader for long enough, but no other node took over. Returns
- * null otherwise, and for systems that do not report a leader. Each replication group is considered separately.
- * `shortFaults` is set for a run on real nodes whose pattern is not `long`.
+ * Returns a remark if failover went untested: faults hit the leader for long enough, but no other node took over.
+ * Returns null otherwise, and for systems that do not report a leader. Each replication group is considered separately.
+ * `shortFaults` is set if the run is on real nodes and its fault pattern is not `long`.
  */
 export function failoverRemark(
   faults: readonly LoggedFault[],

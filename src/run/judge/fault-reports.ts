@@ -148,7 +148,7 @@ export class OperationIndex {
   readonly #neverEnded: readonly Operation[];
   /** The duration of the longest completed operation, in nanoseconds. */
   readonly #longest: number;
-  /** Maps a history index to the completion time of the first successful write after it. */
+  /** Maps a history index to the completion time of the first successful write after that index. */
   readonly #written: ReadonlyMap<number, number>;
 
   /**
@@ -168,7 +168,7 @@ export class OperationIndex {
       const last = findFirstIndex(sorted.length, (index) => (sorted[index] as number) >= returned) - 1;
       if (last >= 0) written[last] = Math.min(written[last] as number, completedAt);
     }
-    // A write after one position is also a write after every earlier position.
+    // Propagate the times backward, because a write after one position is also after every earlier position.
     for (let index = written.length - 2; index >= 0; index--)
       written[index] = Math.min(written[index] as number, written[index + 1] as number);
     this.#operations = operations;

@@ -10,7 +10,10 @@ export interface CrashIdentity {
   readonly finding: string;
   /** The position in the system's source, such as `systems/raft/node.ts:120:7`. Null if unknown. */
   readonly location: string | null;
-  /** The first line of the finding, without its node and location, and with `N` for each number but an exit code. */
+  /**
+   * The first line of the finding, without its node and location. Every number except an exit code is replaced with
+   * `N`.
+   */
   readonly message: string;
 }
 
@@ -31,8 +34,8 @@ export function identifyCrash({ kind, node, text }: Pick<FindingReport, 'kind' |
 }
 
 /**
- * Two crashes are the same if their locations or their messages match. Source edits move the location, and values
- * change the message.
+ * Two crashes are the same if their locations or their messages match. One match is enough, because editing the source
+ * moves the location, and different values change the message.
  */
 export const isSameCrash = (one: CrashIdentity, other: CrashIdentity): boolean =>
   one.finding === other.finding &&

@@ -23,7 +23,10 @@ export class GroupHistory {
     );
   }
 
-  /** Returns the groups that the node last named. A starting node may name none for a while. */
+  /**
+   * Returns the groups that the node had last reported by time `at`. Empty reports are ignored, because a starting node
+   * may name no group for a while.
+   */
   groupsOf(node: string, at: number): readonly string[] {
     const last = this.#changes.findLast((one) => one.node === node && one.at <= at && one.groups.length > 0);
     return last?.groups.map(({ name }) => name) ?? [];
@@ -75,7 +78,7 @@ export class GroupHistory {
         }
         const wasSilent = silent.delete(node);
         if (groups !== undefined) reported.set(node, change);
-        // The history has no entry for a node that returns in the same role.
+        // Reuse the node's last reported entry. The history gets no new entry if a node restarts in the same role.
         const last = reported.get(node);
         return last === change || (wasSilent && last?.role === role) ? [{ ...last, at }] : [];
       });

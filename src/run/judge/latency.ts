@@ -7,7 +7,7 @@ import { mainPhaseStart, marksOf } from '../results/marks.ts';
 export interface Latency {
   readonly median: Duration;
   readonly p99: Duration;
-  /** The fraction of the calls that succeeded. The others have no latency. */
+  /** The fraction of the calls that succeeded. Latency is measured only for those calls. */
   readonly okFraction: number;
 }
 

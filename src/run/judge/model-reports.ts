@@ -43,7 +43,7 @@ export async function modelReports(input: ModelInput): Promise<ModelReport[]> {
   const conditions = { nodes: test.plan.nodes, faults, falseSuspicions, clockError: input.clockError };
   const { workload } = test;
   const claims = claimsOf(test).filter((claim) => applies(claim, test));
-  // Like `all` in knossos-ts, the unclaimed models leave out regularity.
+  // Do not check `regular` unless it is claimed. `all` in knossos-ts leaves it out too.
   const unclaimed = limits.onlyClaims === true ? [] : workload.decides.filter(({ model }) => model !== 'regular');
   const shown = [...claims, ...unclaimed].map(({ model }) => model);
   const own = workload.property?.name;
@@ -119,8 +119,8 @@ const uncoveredBy = (claim: Claim, { workload, plan }: Test): readonly string[] 
   workload.functions(plan.workloadOptions).filter((f) => !claim.operations.includes(f));
 
 /**
- * Divergent replicas do not violate a claim that allows more time to converge than the harness waits. Returns the
- * explanation in that case, and null otherwise.
+ * Returns an explanation if the replicas still differ but the claim allows more time to converge than the harness
+ * waited. Such divergence is no violation. Returns null otherwise.
  */
 function whyStoppedWaiting(claim: Claim, { valid }: ModelResult, events: readonly HistoryEvent[]): string | null {
   if (claim.model !== 'eventual' || valid !== false) return null;

@@ -22,7 +22,8 @@ export function operationErrors(
     if (known === undefined) groups.set(`${type} ${pattern}`, { type, text, count: 1 });
     else {
       known.count++;
-      // Show the pattern, because a specific address would suggest that only one node failed.
+      // If the texts differ, show the version with placeholders. A specific address would suggest that only one node
+      // failed.
       if (known.text !== text) known.text = pattern;
     }
   }

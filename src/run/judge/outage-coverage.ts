@@ -1,6 +1,7 @@
 /**
- * Requires that the cluster kept serving throughout the main phase. The other requirements count successes, so a system
- * that stops after a few seconds could meet them all. Any node may serve a call, because followers may refuse.
+ * Requires that the cluster kept serving throughout the main phase. The other coverage checks only count successes, so
+ * a system that stops after a few seconds could pass them all. A success on any node counts, because followers may
+ * refuse calls.
  */
 import { type Operation, effectsOf } from 'knossos-ts';
 import { formatElapsed } from '../../core/time-format.ts';
@@ -15,13 +16,13 @@ export interface OutageInput {
   readonly faults: readonly LoggedFault[];
   /** The main phase, in nanoseconds. */
   readonly main: Span;
-  /** Set if the faults always left a working majority, in which case they excuse no outage. */
+  /** Whether the faults always left a working majority. If so, they do not excuse an outage. */
   readonly keepsMajority: boolean;
   /** The time that the system may take to fail over, in nanoseconds. 0 if it is unknown. */
   readonly failover: number;
 }
 
-/** A period in which either all reads or all other calls failed. */
+/** A period in which all reads failed, or in which all calls other than reads failed. */
 interface Outage extends Span {
   readonly failed: readonly Operation[];
 }
@@ -32,10 +33,13 @@ interface Outage extends Span {
  */
 const minFailures = 20;
 
-/** Clients that wait for their timeouts make few calls, so `minCalls` slow failures also count as an outage. */
+/**
+ * Clients that hang until their timeouts make too few calls to reach `minFailures`. So `minCalls` failures that each
+ * took at least `minLatency` also count as an outage.
+ */
 const hanging = { minCalls: 3, minLatency: seconds(1) };
 
-/** Allows for a few elections with Maelstrom's timeouts of 2 to 4 s. */
+/** The time that a cluster gets to recover. It allows for a few elections with Maelstrom's timeouts of 2 to 4 s. */
 export const recoveryTime: Duration = seconds(10);
 
 export function checkOutages(input: OutageInput): CoverageItem {
@@ -59,8 +63,8 @@ export function checkOutages(input: OutageInput): CoverageItem {
 }
 
 /**
- * Whether the calls of an outage hung. `length` must exceed every latency, because a call that a fault has blocked
- * keeps its client waiting after healing.
+ * Whether the calls of an outage hung. The outage's `length` must exceed the longest latency, because a call that a
+ * fault has blocked may keep its client waiting even after the fault has healed.
  */
 function hasHung({ failed }: Outage, length: number): boolean {
   const latencies = failed.map(({ invokedAt, completedAt }) => completedAt - invokedAt);
@@ -69,8 +73,8 @@ function hasHung({ failed }: Outage, length: number): boolean {
 }
 
 /**
- * Returns the longest tolerated outage. In a short run, the limit is lower for an outage that never ended, because
- * nothing shows that the cluster could recover.
+ * Returns the longest tolerated length of an outage. In a short run, the limit is lower if the outage lasted until the
+ * end of the main phase, because nothing then shows that the cluster could recover.
  */
 function maxLength(outage: Outage, { main, keepsMajority, failover }: OutageInput): number {
   const total = main.to - main.from;

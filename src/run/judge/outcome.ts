@@ -25,19 +25,26 @@ export interface OutcomeInput {
   readonly unclaimed?: readonly string[];
   /** Whether the system has no claim at all with these options, and `--claim` is not set. */
   readonly claimsNothing?: boolean;
-  /** Whether the run followed a script. A script may test only that nothing crashes, without a successful operation. */
+  /**
+   * Whether the run followed a script. A script needs no successful operation if it only tests that nothing crashes.
+   */
   readonly isScript?: boolean;
   /** Whether any operation succeeded. If not, no claim was checked, and the coverage items give the reason. */
   readonly hasResults?: boolean;
-  /** The calls that the simulation had refused before a failure, which therefore does not count. */
+  /**
+   * The system calls that the simulation refused before a failure. Such a failure does not count against the system.
+   */
   readonly refusedCalls?: readonly string[] | undefined;
 }
 
-/** The first reason of a run whose options claim nothing. Batches recognize such runs by it. */
+/**
+ * The first entry in `reasons` if the system claims nothing with the run's options. Batches recognize such runs by this
+ * text.
+ */
 export const noClaimReason =
   'The system claims nothing with these options, so no consistency model is enforced. Add --claim MODEL to enforce one.';
 
-/** The name of the coverage item that a run misses if it was stopped for lack of memory. */
+/** The name of the coverage item that is unmet if the run was stopped for lack of memory. */
 export const memoryItem = 'enough memory';
 
 export function judge({
@@ -69,7 +76,8 @@ export function judge({
     const headline = `${subject} ${summarizeFindings(groups)}.`;
     return { kind: 'finding', exitCode: 1, headline, reasons: [...findingTexts, ...unmet, ...notes] };
   }
-  // A batch tolerates some inconclusive seeds, but names every undecided one.
+  // Report this as undecided, not as inconclusive. A batch tolerates some inconclusive seeds, but names every undecided
+  // seed.
   if (coverage.some(({ name }) => name === memoryItem)) {
     const headline = `Undecided: ${subject} needed more memory than the simulation has.`;
     return { kind: 'unknown', exitCode: 2, headline, reasons: unmet };
@@ -110,7 +118,7 @@ export function judge({
   return { kind: 'valid', exitCode: 0, headline, reasons: [reason, ...notes] };
 }
 
-/** Returns the outcome of a run in which no claim is enforced, because it exceeded their assumptions. */
+/** Returns the outcome of a run that exceeded the assumptions of all claims, so that none is enforced. */
 function exceededOutcome(subject: string, models: readonly ModelReport[], remarks: readonly string[]): RunOutcome {
   const excused = models.filter(({ exceeded }) => exceeded !== undefined);
   const broken = excused.filter(({ valid }) => valid === false);
@@ -153,14 +161,14 @@ const findingVerbs: ReadonlyMap<string, string> = new Map([
   ['divergence', 'ended with diverged replicas'],
 ]);
 
-/** Returns a predicate such as `crashed 12 times with the same error and stalled`. */
+/** Returns a verb phrase such as `crashed 12 times with the same error and stalled`. */
 function summarizeFindings(groups: readonly Repeats[]): string {
   const kinds = new Set(groups.map(([{ kind }]) => kind));
   return Array.from(kinds, (kind) => {
     const verb = findingVerbs.get(kind) ?? `failed (${kind})`;
     const own = groups.filter(([first]) => first.kind === kind);
     const times = own.flat().length;
-    // One stall may miss several deadlines.
+    // Give no count for a stall, because one stall may miss several deadlines.
     if (times === 1 || kind === 'liveness') return verb;
     const errors = own.length === 1 ? 'the same error' : `${formatCount(own.length)} different errors`;
     return `${verb} ${pluralize(times, 'time')} with ${errors}`;

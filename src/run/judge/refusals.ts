@@ -1,6 +1,6 @@
 /**
- * Excuses failures that occur after the simulation has refused a system call that works on Linux. A failure that was
- * complete before the first refusal still counts.
+ * Excuses failures that occur after the simulation has refused a system call that works on Linux. A failure still
+ * counts if all of its evidence precedes the first refusal.
  */
 import type { Operation } from 'knossos-ts';
 import { formatElapsed } from '../../core/time-format.ts';
@@ -11,7 +11,9 @@ import { firstLine } from './findings.ts';
 
 const reasonStart = 'The failure may be due to the simulation';
 
-/** Returns the first reason of a run whose failures were excused. */
+/**
+ * Returns the leading entry of `reasons` for a run whose failures were excused because of these refused system calls.
+ */
 export const refusalReason = (calls: readonly string[]): string =>
   `${reasonStart}, which does not support ${calls.join(' or ')}. Test on real time with --env local.`;
 
@@ -53,7 +55,7 @@ export function excuseAfterRefusals(
   };
 }
 
-/** Only a counterexample or a cycle shows when a violation was complete. */
+/** Whether the model was already violated before `time`. Only a counterexample or a cycle can show that. */
 function isViolatedBefore({ counterexamples, refutation }: ModelReport, time: number): boolean {
   const proofs = [
     ...counterexamples,

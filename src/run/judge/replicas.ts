@@ -34,7 +34,9 @@ interface Replicas {
   readonly found: ModelResult;
   /** The last value that each node reported for the divergent key. Empty if the replicas agree. */
   readonly divergent: readonly Peek[];
-  /** If the replicas agree: the number of keys with several copies, or null if every node holds every key. */
+  /**
+   * Set if the replicas agree: the number of keys that more than one node holds, or null if every node holds every key.
+   */
   readonly comparedKeys?: number | null;
 }
 
@@ -151,7 +153,7 @@ function refuteAbsence([key]: readonly string[], peeks: readonly Peek[]): Conver
   return { valid: false, sentence, peeks: peeks.filter((peek) => peek.key === key) };
 }
 
-/** Returns each node's last value for the key of the first entry in `about`. */
+/** Returns each node's last value for one key. The first entry of `about` determines the key. */
 const lastPeeks = (peeks: readonly Peek[], about: readonly Peek[]): readonly Peek[] => [
   ...new Map(peeks.filter(({ key }) => key === about[0]?.key).map((peek) => [peek.replica, peek])).values(),
 ];
@@ -173,7 +175,7 @@ function describeConvergence({ keys, nodes, after, lost }: ConvergenceReport): s
   return `${pluralize(nodes, 'node')} converged on ${pluralize(keys, 'key')} within ${time} of healing${losses}`;
 }
 
-/** Counts the keys that more than one node holds. Returns null if no node abstained. */
+/** Counts the keys that more than one node holds. Returns null if every node holds every key. */
 function countCompared(finals: readonly MarkOf<'peek'>['values'][], keys: number): number | null {
   const held = finals.flatMap((values) => Object.keys(values));
   if (held.length === finals.length * keys) return null;

@@ -99,12 +99,13 @@ export async function analyze(
   const { replicas, ...eventual } = checkEventual(test, operations, marks, { isComplete, finalFrom });
   const judgedFrom = isComplete ? finite(finalFrom) : null;
   const { property, ...figures } = checkProperty(test.workload, operations, judgedFrom, end?.fellBehind === true);
-  // A script that stops after its last call gives the replicas no time to converge.
+  // Drop the convergence result if the script stops after its last call, because the replicas had no time to converge.
   const checked = (await modelReports({ test, events, ...conditions, limits, property, ...eventual })).filter(
     ({ model }) => model !== 'eventual' || plan.script?.ending.kind !== 'stop',
   );
   const { findings: recorded, excused } = extractFindings(test, marks, conditions);
-  // A finding may end the run, and with it the calls in progress.
+  // Check availability only if there is no other finding. A finding may end the run early and abort the calls in
+  // progress.
   const failed = isComplete && recorded.length === 0 ? checkAvailability(operations, plan.availability) : recorded;
   const { models, findings, refusedCalls, notes: refusals } = excuseAfterRefusals(marks, checked, failed);
   const injected = { nemeses: faultNemesisNames(test), operations, faults, marks, schedule: plan.schedule };
@@ -164,10 +165,11 @@ function checkEventual(
 ): { readonly replicas: ReturnType<typeof checkConvergence> } & ReturnType<typeof checkSettlement> {
   const { workload } = test;
   const onlyCompare = !hasTraceableReads(keyType(workload) ?? '');
-  // If the cluster missed a deadline without violating a claim, an absent key may still be in transit.
+  // Do not enforce `keepsKeys` if the cluster missed a deadline without violating a claim. A missing key may then still
+  // be in transit.
   const options = { isComplete, onlyCompare, keepsKeys: keepsKeys(test) && missedDeadlines(marks).length === 0 };
   const replicas = checkConvergence(operations, marks, honestNodes(test), options);
-  // If no node held a value, as when all abstain, their agreement shows nothing.
+  // Agreement proves nothing if no node held a value, for example because all nodes abstained.
   const isVacuous =
     onlyCompare &&
     (replicas?.found.valid === true || (test.system.kind === 'service' && replicas?.report.keys === 0)) &&
@@ -189,8 +191,8 @@ function findCoverage(
   const { operations, faults, marks } = injected;
   const ended = end !== undefined;
   const interrupted = end?.interrupted === true;
-  // Skip coverage if a finding ended the run early, because the finding explains the gaps. A program's run ends at its
-  // first finding, and any run ends at an endless loop.
+  // Skip the coverage checks if a finding ended the run early, because the finding explains the missing coverage. A
+  // node program's run ends at its first finding, and any run ends at an endless loop.
   if (capabilitiesOf(system).endsAtFinding && marks.some(({ mark }) => mark.mark === 'finding' && mark.node !== ''))
     return [];
   if (marks.some(({ mark }) => mark.mark === 'finding' && mark.kind === 'runaway')) return [];
@@ -220,7 +222,8 @@ function findCoverage(
     churnEnd: plan.quorumChurn === undefined ? undefined : (mainPhase(marks)?.to ?? Infinity),
   });
   const main = imported === undefined ? mainPhase(marks) : null;
-  // Protocols are exempt: they may need all their nodes, and the liveness phase checks their claimed availability.
+  // Quorum churn leaves a working majority, so it excuses no outage. Protocol systems are exempt: they may need all
+  // their nodes, and the liveness phase checks their claimed availability.
   const keepsMajority = plan.quorumChurn !== undefined && system.kind !== 'protocol';
   const failover = system.failoverWithin ?? 0;
   const outages = main === null ? [] : [checkOutages({ operations, faults, main, keepsMajority, failover })];
@@ -251,8 +254,8 @@ const measureDurations = ({ setup, events }: Recording, checkStart: number): Run
 });
 
 /**
- * Returns the result of shrinking only if the trace hash matches. The causes that it established hold only for the same
- * steps.
+ * Returns the stored result of shrinking, unless this run has a different trace hash. The causes that shrinking found
+ * are valid only for exactly the same steps.
  */
 const findShrinkage = ({ shrunk }: RunPlan, hash: string | undefined): RunPlan['shrunk'] =>
   shrunk?.trace === undefined || shrunk.trace === hash ? shrunk : undefined;
@@ -324,7 +327,7 @@ function collectNotes({ test, torn }: Recording, injected: FaultCoverageInput, f
   const timing = pattern === 'long' ? undefined : { pattern, pace: realPace(test) };
   const failover = system.hasFixedLeader === true ? null : failoverRemark(faults, marks, plan.nodes, timing);
   const missing = findMissingVariants(plan, faults).filter((name) => !namedTargets(test).includes(name));
-  // Inferred from the history, because a user's protocol may be leaderless without declaring it.
+  // Infer this from the history, because a user's protocol may be leaderless without declaring it.
   const isLeaderless = system.kind === 'protocol' && faults.length > 0 && countLeaderChanges(marks) === null;
   const early = marks.find(({ mark }) => mark.mark === 'phase' && mark.violated === true);
   return [
@@ -350,7 +353,7 @@ function collectNotes({ test, torn }: Recording, injected: FaultCoverageInput, f
       ? []
       : [`Checked against --claim ${plan.claim} instead of the claims of ${systemTitle(system)}.`]),
     ...(system.remarks?.(optionsWithByzantine(test), plan.nodes) ?? []),
-    // A workload's remarks assume that its own generator made the calls.
+    // Omit the workload's remarks for a script. They assume that the workload's own generator made the calls.
     ...(plan.script === undefined
       ? (workload.remarks?.(operations, plan.workloadOptions, finalFrom) ?? [])
       : scriptRemarks(test, missedDeadlines(marks))),
@@ -403,7 +406,10 @@ const isEnd = (mark: MarkEvent['mark']): boolean => mark.mark === 'phase' && mar
 
 const systemTitle = ({ name, title }: Test['system']): string => title ?? capitalize(name);
 
-/** Returns what the outcome needs to know about the test. `hasReplicas` means that the nodes' final values were read. */
+/**
+ * Returns the facts about the test that are needed to decide the outcome. `hasReplicas` means that the nodes' final
+ * values were read.
+ */
 function describeTest(
   test: Test,
   operations: readonly Operation[],
@@ -470,8 +476,8 @@ function describeCluster(
 }
 
 /**
- * Returns the remarks on exceeded assumptions: the excused findings or, with `--claim`, the false suspicion that it
- * ignores.
+ * Returns remarks on exceeded assumptions. Normally they list the excused findings. `--claim` ignores the system's
+ * assumptions, so with that flag they describe a false suspicion instead, if there was one.
  */
 function assumptionNotes(
   { plan, system }: Test,

@@ -1,6 +1,6 @@
 /**
- * The coverage check of a script. A script is small on purpose, so the usual requirements do not apply. It only has to
- * be performed, and to test its bug under the conditions in which it failed.
+ * The coverage check of a script. A script is small on purpose, so the usual requirements do not apply. Its actions
+ * only have to be performed, under the same conditions as in the recorded failure.
  */
 import type { Operation } from 'knossos-ts';
 import { pluralize } from '../../core/format.ts';
@@ -12,7 +12,7 @@ import { findTimingChanges, hasFailedBefore, neededFailovers } from '../script/r
 import { type Script, callsIn, faultsIn } from '../script/script.ts';
 import type { LoggedFault } from './fault-log.ts';
 
-/** The name of the coverage item that a replay misses if it lacks the failover of the recorded run. */
+/** The name of the coverage item that is unmet if the recorded run had a failover and the replay does not. */
 export const failoverItem = 'failover repeated';
 
 export function checkScriptCoverage(
@@ -24,7 +24,8 @@ export function checkScriptCoverage(
   const name = 'script performed';
   const unmet = (text: string): readonly CoverageItem[] => [{ name, met: false, text }];
   if (end === undefined || end.interrupted === true) return unmet('The run ended before the script did. Run it again.');
-  // A liveness phase ends at the first success, so its later calls are optional.
+  // Count only the calls of the main phase. A liveness phase ends at the first success, so its later calls may never be
+  // made.
   const calls = callsIn(script).filter(({ at }) => at <= script.end.at).length;
   if (operations.length < calls)
     return unmet(`Only ${operations.length} of the script's ${pluralize(calls, 'call')} could be made.`);
@@ -39,7 +40,7 @@ export function checkScriptCoverage(
   return [{ name, met: true, text: `The script was performed: ${performed}.` }];
 }
 
-/** Returns the reason why a run without a failure does not show that the bug of its script was fixed. */
+/** For a script that no longer fails, explains why the run does not prove that the bug was fixed. */
 export function checkFixCoverage(
   script: Script,
   plan: Test['plan'],
@@ -60,7 +61,7 @@ export function checkFixCoverage(
   return [{ name: failoverItem, met: false, text }];
 }
 
-/** Missed deadlines do not make a script inconclusive, so they are shown as remarks. */
+/** Returns a script's missed deadlines as remarks. Unlike in other runs, they do not make the run inconclusive. */
 export function scriptRemarks(test: Test, missedDeadlines: readonly string[]): readonly string[] {
   const recovery = recoveryGuarantee(test);
   if (missedDeadlines.length === 0 || recovery.kind === 'guaranteed') return missedDeadlines;

@@ -82,8 +82,8 @@ const isTransactionModel = (model: AnyTransactionModel): model is TransactionMod
   (transactionModels as readonly AnyTransactionModel[]).includes(model);
 
 /**
- * Returns the weakest level of knossos-ts that implies the model. Adya's repeatable read differs from serializability
- * only in reads by predicate, which no workload makes.
+ * Returns the weakest knossos-ts isolation level that implies the model. Adya's repeatable read differs from
+ * serializability only in predicate reads, which no workload makes.
  */
 function levelFor(model: AnyTransactionModel): IsolationLevel {
   if (model === 'repeatable-read') return 'serializable';

@@ -1,7 +1,6 @@
 /**
  * Checks each key while the run is in progress, so that the run can stop at the first violation. This is sound because
- * later events cannot make an impossible history possible. Expensive checks time out here and are left to the final
- * analysis.
+ * later events cannot undo a violation. Expensive checks time out here and are left to the final analysis.
  */
 import { HistoryError, type HistoryEvent, checkSync } from 'knossos-ts';
 import { type Duration, type Instant, seconds, since } from '../../core/time.ts';

@@ -6,7 +6,10 @@ import { type Test, simulationSeed, systemOptionsOf } from './plan.ts';
 
 type Subject = Pick<Test, 'system' | 'plan'>;
 
-/** Each node draws its own rank, so the choice tends to stay the same when shrinking removes a node. */
+/**
+ * Chooses the Byzantine nodes. Each node's rank is drawn from its own random stream, so the choice tends to stay the
+ * same when shrinking removes a node.
+ */
 export function byzantineNodes({ system, plan }: Subject): readonly NodeId[] {
   const count = system.countByzantine?.(systemOptionsOf(plan), plan.nodes) ?? 0;
   if (count === 0) return [];
@@ -20,7 +23,9 @@ export function honestNodes(test: Subject): readonly NodeId[] {
   return test.plan.nodes.filter((node) => !byzantine.includes(node));
 }
 
-/** The system's options with the list of Byzantine nodes. Clients and claims get the options without it. */
+/**
+ * The system's options, including the list of Byzantine nodes. Clients and claims get the options without that list.
+ */
 export function optionsWithByzantine(test: Subject): SystemOptions {
   const byzantine = byzantineNodes(test);
   return { ...systemOptionsOf(test.plan), ...(byzantine.length === 0 ? {} : { byzantine }) };

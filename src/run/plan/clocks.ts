@@ -1,12 +1,12 @@
-/** The wall clocks at the start of a run, for a system that relies on a bound on their error. */
+/** The initial offsets of the wall clocks, for a system that relies on a bound on the clock error. */
 import { seeded } from '../../core/random.ts';
 import { nanoseconds } from '../../core/time.ts';
 import type { BoundedClocks } from '../../nemesis/nemesis.ts';
 import { type Test, ownClaims, systemOptionsOf } from './plan.ts';
 
 /**
- * The largest initial offset, as a fraction of the bound. The remainder leaves room for a clock step in either
- * direction.
+ * The largest initial offset, as a fraction of the bound on the clock error. The remainder leaves room for a clock step
+ * in either direction.
  */
 const maxInitialFraction = 0.9;
 
@@ -17,7 +17,7 @@ export function boundedClocks({ system, plan }: Pick<Test, 'system' | 'plan'>): 
   if (bound === Infinity) return undefined;
   const scripted = plan.script?.disturbances.filter((one) => one.kind === 'clock-offset');
   const offsetOf = (node: string): number => {
-    // Real nodes share the clock of one machine.
+    // Real nodes share one machine's clock, so they have no initial offset.
     if (plan.environment !== 'sim' || system.kind !== 'protocol') return 0;
     if (scripted !== undefined) return scripted.find((one) => one.node === node)?.by ?? 0;
     const unit = seeded(plan.seed).fork(`clock offset ${node}`).unit();

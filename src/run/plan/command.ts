@@ -1,6 +1,7 @@
 /**
  * Builds the command that repeats a run: its seed, its environment, and every option that differs from the defaults.
- * It spells out the defaults that a planted bug changes, so that the command without `--bug` is the control run.
+ * Defaults that a planted bug changes are included explicitly, so that removing `--bug` from the command gives the
+ * control run.
  */
 import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
@@ -22,8 +23,8 @@ export function repeatCommand(test: Test, program: string, resultsFolder?: strin
 }
 
 /**
- * Returns what all runs of a plan have in common. The flags that a planted bug implies are left out, so that a matrix
- * cell remains one plan with or without the bug.
+ * Returns the identity that all runs of a plan share. It omits the flags that a planted bug implies, so that a matrix
+ * cell has the same identity with or without the bug.
  */
 export function identifyPlan(test: Test): PlanIdentity {
   const implied = bugDefaults(test);
@@ -55,7 +56,7 @@ function planFlags(test: Test): readonly string[] {
     addIfChanged('--node-count', String(plan.nodes.length), String(defaultNodeCount(system)), bug?.nodeCount);
   addIfChanged('--concurrency', formatConcurrency(plan.concurrency, plan.nodes.length), defaults.concurrency);
   addIfChanged('--rate', String(plan.rate), String(defaults.rate));
-  // With a schedule the default depends on the file, so always include the time limit.
+  // With a schedule, the default time limit depends on the schedule file, so always include the flag.
   addIfChanged('--time-limit', String(inSeconds(plan.timeLimit)), plan.schedule ? '' : String(defaults.timeLimit));
   const interval = String(inSeconds(plan.nemesisInterval));
   addIfChanged('--nemesis-interval', interval, String(defaults.nemesisInterval), bug?.nemesisInterval);
@@ -145,7 +146,7 @@ function listSettings(
     });
 }
 
-/** Returns the options of a planted bug that still have its value. */
+/** Returns the options that a planted bug sets (`ofBug`), except those that have a different value in `values`. */
 const kept = (ofBug: OptionValues, values: OptionValues): OptionValues =>
   Object.fromEntries(Object.entries(ofBug).filter(([name, value]) => values[name] === value));
 
@@ -190,7 +191,9 @@ function systemArgs({ system, source }: Test['plan']): readonly string[] {
   return [...configArgs(source.path), '--system', system];
 }
 
-/** Omits `--config` for the file that harness finds in the working directory. */
+/**
+ * Returns the `--config` arguments. They are omitted if harness would find that file in the working directory anyway.
+ */
 function configArgs(config: string | undefined): readonly string[] {
   if (config === undefined) return [];
   const path = relative('.', config);

@@ -57,13 +57,13 @@ export interface PlanRequest {
   readonly timeLimit?: number | undefined;
   /** In seconds. */
   readonly nemesisInterval?: number | undefined;
-  /** The `timeout` of `--fault-pattern`, in seconds. */
+  /** The `timeout` setting of `--fault-pattern`, in seconds. */
   readonly faultBursts?: number | undefined;
-  /** The `profile` of `--fault-pattern`. */
+  /** The `profile` setting of `--fault-pattern`. */
   readonly churnProfile?: string | undefined;
   /** Whether the system checks its assertions. Default: true. */
   readonly assertions?: boolean | undefined;
-  /** The `changes` of `--fault-pattern`. */
+  /** The `changes` setting of `--fault-pattern`. */
   readonly quorumChurn?: number | undefined;
   /** The name in `--fault-pattern`. */
   readonly faultPattern?: string | undefined;
@@ -133,7 +133,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     systemOptions,
     workload: workload.name,
     workloadOptions,
-    // Expand `all`, because a later version may have more nemeses.
+    // Store the names that `all` stands for, because a later version may have more nemeses.
     nemeses: nemesis.trim() === 'all' ? nemesisNames(selections) : nemesis.split(',').map((value) => value.trim()),
     environment: environment.name,
     environmentReason: environment.reason,
@@ -204,7 +204,10 @@ interface Subject {
   readonly own: readonly Claim[];
 }
 
-/** Selects the variants of these nemeses that the environment and the system support and that the claims allow. */
+/**
+ * Selects the variants of these nemeses that are supported by both the environment and the system, and allowed by the
+ * claims.
+ */
 const select = (
   nemesis: string,
   { system, nodes, claims, own }: Subject,

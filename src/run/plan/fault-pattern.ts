@@ -41,7 +41,10 @@ export function withFaultPattern(test: Test, requested: string | undefined, isAl
 
 const defaultQuorumChanges = 40;
 
-/** A simulated plan has no name for its pattern: a timeout selects bursts, and a number of changes selects churn. */
+/**
+ * Applies a fault pattern to a simulated test. A simulated plan does not store the pattern's name: setting
+ * `faultBursts` selects bursts, and setting `quorumChurn` selects churn.
+ */
 function withSimulatedPattern(test: Test, pattern: FaultPattern | undefined): Test {
   const { plan } = test;
   if (pattern === undefined || pattern === 'long') return test;
@@ -82,8 +85,8 @@ export const activePattern = ({ faultPattern = 'long', environment, schedule }: 
   environment === 'sim' || schedule !== undefined ? 'long' : faultPattern;
 
 /**
- * The unit of time of short faults: by default, an estimate of the system's longest timeout. A failover takes about
- * two timeouts, and a long fault about five.
+ * Returns the pace, the time unit of short faults. By default it is an estimate of the system's longest timeout,
+ * assuming that a failover takes about two timeouts and a long fault lasts about five.
  */
 export function realPace({ plan, system }: Test): Duration {
   const timeout = milliseconds(longestTimeout(system.options, plan.systemOptions));

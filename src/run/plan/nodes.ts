@@ -5,11 +5,17 @@ import { isClient } from '../../protocol/maelstrom/envelope.ts';
 import { serviceNames } from '../../protocol/maelstrom/services.ts';
 import type { System } from '../../protocol/system.ts';
 
-/** Programs written for Maelstrom may rely on a node n0. */
+/**
+ * Returns the default node names. For node programs they start at n0, because programs written for Maelstrom may rely
+ * on that.
+ */
 export const defaultNodes = ({ kind }: Pick<System, 'kind'>, count: number): readonly NodeId[] =>
   nodeNames(count, kind === 'program' ? 0 : 1);
 
-/** Validates `--node-names`. Each name becomes the name of a folder, and an address next to those of the clients and services. */
+/**
+ * Validates `--node-names`. Each name is used as a folder name and as a network address, so it must not collide with
+ * the address of a client or a service.
+ */
 export function checkNodeNames(names: readonly string[]): readonly NodeId[] {
   return names.map((name, index) => {
     const problem = names.indexOf(name) === index ? findProblem(name) : 'is given twice';

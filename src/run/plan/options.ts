@@ -7,7 +7,10 @@ import type { Bug, OptionDefinition, System, Claim } from '../../protocol/system
 import { currentOptionName } from '../../core/aliases.ts';
 import type { Test } from './plan.ts';
 
-/** The options of the system or of the workload. `owner` is also an optional name prefix, as in `workload.keys=10`. */
+/**
+ * The options of the system or of the workload. In `--set`, the value of `owner` can be used as a prefix, as in
+ * `workload.keys=10`.
+ */
 export interface OptionOwner {
   readonly owner: 'system' | 'workload';
   /** The name of the system or workload, which selects the aliases of its options. */
@@ -57,7 +60,7 @@ export const workloadFallbacks = (
     ),
   );
 
-/** The options that a planted bug needs, as far as this workload has them. */
+/** The workload options that a planted bug needs, limited to those that this workload defines. */
 export const workloadOptionsOf = (bug: Bug | null, { options }: Pick<Workload, 'options'>): OptionValues =>
   Object.fromEntries(
     Object.entries(bug?.workloadOptions ?? {}).filter(([name]) => options.some((option) => option.name === name)),
@@ -70,7 +73,8 @@ function findOption(key: string, owners: readonly OptionOwner[]) {
     return definitions.map((definition) => ({ owner, definition, wanted }));
   });
   const found = all.filter(({ definition, wanted }) => definition.name === key || definition.name === wanted);
-  // An ambiguous name refers to the system's option. The workload's option is then `workload.name`.
+  // If the system and the workload have an option of the same name, the plain name refers to the system's. The
+  // workload's is available as `workload.name`.
   const chosen = found.find(({ owner }) => owner === 'system') ?? found[0];
   if (chosen !== undefined) return chosen;
   const names = all.map(({ definition }) => definition.name);
@@ -107,8 +111,8 @@ export interface OptionSet {
 }
 
 /**
- * Lists the defaults, each alternative choice of a single option, and the combinations that the system declares. Omits
- * sets that the system rejects for this number of nodes.
+ * Lists the option sets to compare: the defaults, one set for each alternative value of a single option, and the
+ * combinations that the system declares. Omits sets that the system rejects for this number of nodes.
  */
 export function systemOptionSets(
   system: Pick<System, 'options' | 'combinations' | 'claims'>,

@@ -16,7 +16,7 @@ import type { Shrinkage } from '../../report/shrinkage.ts';
 import type { Script } from '../script/script.ts';
 import { type PlannedNetwork, maxRoundTrip } from './network.ts';
 
-/** The files in which harness looks for a configuration without `--config`, in order. */
+/** The configuration files that harness looks for if `--config` is not given, in search order. */
 export const defaultConfigFiles: readonly string[] = ['ts', 'mts', 'js', 'mjs'].map((end) => `harness.config.${end}`);
 
 /** A user's file that defines parts of the run. */
@@ -64,8 +64,9 @@ export interface RunPlan {
    */
   readonly faultBursts?: Duration | undefined;
   /**
-   * `--fault-pattern changes`: if set, the short faults do not come in bursts, but leave a bare majority running and keep
-   * changing its members. The main phase ends after this many changes, or at its time limit.
+   * The `changes` setting of `--fault-pattern`. If set, short faults are injected as quorum churn instead of in bursts:
+   * they leave a bare majority running and keep changing its members. The main phase ends after this many changes, or
+   * at its time limit.
    */
   readonly quorumChurn?: number | undefined;
   /** `--fault-pattern`: the timing of faults on processes and containers. Default: long faults. */
@@ -87,7 +88,7 @@ export interface RunPlan {
   readonly nodeLimits: { readonly memory: number | null; readonly cpus: number | null };
   /** Whether a liveness phase follows the main phase (see drive/liveness.ts). */
   readonly liveness: boolean;
-  /** Whether the run ends at the first violation. A script also skips the final reads after a stall. */
+  /** Whether the run ends at the first violation. If so, a scripted run also skips the final reads after a stall. */
   readonly stopsEarly?: boolean | undefined;
   /** `--claim`: if set, the history is checked against this model instead of the system's claims. */
   readonly claim?: AnyConsistencyModel | undefined;
@@ -100,7 +101,7 @@ export interface RunPlan {
 export interface PlannedSchedule {
   /** The path of the schedule file, as the user gave it. */
   readonly file: string;
-  /** The origin of the fault times. Defaults to the start of the run, before setup. */
+  /** The point from which the fault times are measured. Defaults to the start of the run, before setup. */
   readonly timesFrom?: 'main-phase' | undefined;
   /** `--match-roles`: whether faults hit the nodes with the recorded roles instead of the named nodes. */
   readonly matchesRoles?: boolean | undefined;
@@ -152,7 +153,10 @@ export const defaultsOf = (environment: EnvironmentName): Defaults => ({
   operationTimeout: 5,
 });
 
-/** Returns the defaults for a system. If its clients follow a failover themselves, calls and faults must outlast it. */
+/**
+ * Returns the defaults for a system. If it sets `failoverWithin`, timeouts and faults are lengthened to outlast a
+ * failover.
+ */
 export function defaultsForSystem(environment: EnvironmentName, { failoverWithin }: System): Defaults {
   const defaults = defaultsOf(environment);
   const failover = failoverWithin === undefined ? 0 : inSeconds(failoverWithin);
@@ -168,7 +172,7 @@ export function defaultsForSystem(environment: EnvironmentName, { failoverWithin
 /** The number of nodes of a run that sets none. */
 export const defaultNodeCount = ({ nodeCount = 5 }: Pick<System, 'nodeCount'>): number => nodeCount;
 
-/** The seed of the run's random streams. A script's seed may differ from that of the run that it was shrunk from. */
+/** The seed of the run's random streams. A shrunk script may have a different seed than the original run. */
 export const simulationSeed = ({ script, seed }: RunPlan): number => script?.seed ?? seed;
 
 export const systemOptionsOf = (plan: RunPlan): SystemOptions => ({ bug: plan.bug, values: plan.systemOptions });
@@ -183,7 +187,8 @@ export function claimsOf({ system, plan, workload }: Pick<Test, 'system' | 'plan
   const claim = plainClaim(plan.claim, system.operations);
   const eventual = own.find(({ model }) => model === 'eventual');
   if (plan.claim !== 'eventual' || eventual === undefined) return [claim];
-  // Keep the convergence rules of the system's own claim: what it converges to, and how long that may take.
+  // Keep the convergence rules of the system's own claim: which final values are allowed, and how long convergence may
+  // take.
   const { recoversWithin: _recovery, ...convergence } = eventual;
   return [{ ...convergence, ...claim }];
 }
@@ -283,8 +288,8 @@ export const primaryTargets = ({ plan, selections }: Test): readonly string[] =>
         .filter((name) => plan.nemeses.includes(name));
 
 /**
- * Returns a remark that these faults hit a random node because the system is leaderless. Empty if there are no such
- * faults.
+ * Returns a remark that the faults aimed at the primary (`targets`) hit a random node, because the system is
+ * leaderless. Empty if there are no such faults.
  */
 export const randomPrimaryRemarks = (system: string, targets: readonly string[]): readonly string[] =>
   targets.length === 0

@@ -25,7 +25,7 @@ export const mainPhaseLength = (plan: Timed, mainAt: Instant): Duration =>
     plan.timeLimit,
   );
 
-/** The minimum length of an open-ended fault in seconds, unless the user sets the time limit. */
+/** The minimum length in seconds of a fault that has no scheduled end. Applies only if the user sets no time limit. */
 const minOpenFault = 5;
 
 /** The time limit, in whole seconds, that covers every fault. */

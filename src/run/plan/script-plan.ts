@@ -31,7 +31,7 @@ function withCheckedOptions(test: Test): Test {
   const workloadOptions = checkOptions(workloadOwner, plan.workloadOptions, workloadFallbacks(workload, system));
   const checked = { ...test, plan: { ...plan, systemOptions, workloadOptions } };
   workload.check?.(workloadOptions);
-  // A system rejects conflicting options when it is asked for its claims.
+  // Called only to validate the options: a system throws on conflicting options when asked for its claims.
   ownClaims(checked);
   return checked;
 }
@@ -43,7 +43,8 @@ function checkOptions(owner: OptionOwner, given: OptionValues, defaults: OptionV
 }
 
 function checkCalls({ plan, system, workload }: Test, { actions }: Script): void {
-  // The final reads may use a function that the options exclude from the main phase.
+  // Also allow the workload's other supported functions. The final reads may use a function that the options exclude
+  // from the main phase.
   const supported = workload.decides
     .flatMap(({ operations }) => operations)
     .filter((f) => system.operations.includes(f));

@@ -27,8 +27,8 @@ export const formatShard = ({ index, count }: Shard): string => `${index}/${coun
 export const belongsToShard = ({ index, count }: Shard, position: number): boolean => position % count === index - 1;
 
 /**
- * Returns the shard's range of seeds. Ranges are contiguous, so the shards up to a failure cover every seed that a
- * single machine would have run.
+ * Returns the shard's range of seeds. Ranges are contiguous, so if a seed fails, its shard and the earlier shards have
+ * together run every seed that a single machine would have run.
  */
 export function seedRange(
   { index, count }: Shard,

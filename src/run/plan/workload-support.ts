@@ -14,7 +14,10 @@ export function restrictTo(system: System, options: SystemOptions): System {
   return operations === undefined ? system : { ...system, operations };
 }
 
-/** Lists the operations that the workload uses with these options and the system lacks, named as in `supportedBy`. */
+/**
+ * Lists the operations that the workload uses with these options but that the system does not support. They are named
+ * as in `supportedBy`.
+ */
 export function unsupported(
   workload: Pick<Workload, 'functions' | 'decides'>,
   system: Capabilities,

@@ -6,10 +6,13 @@ import type { Executable } from '../../environments/environment.ts';
 import type { Binary } from '../../report/run-report.ts';
 import { toLocalPath } from './stored-plan.ts';
 
-/** Hashing takes about a second per gigabyte. A larger file among a command's arguments is data, not a program. */
+/**
+ * The maximum size of a file to hash. Hashing takes about a second per gigabyte, and a larger file among a command's
+ * arguments is data, not a program.
+ */
 const maxBytes = 2 ** 30;
 
-/** The hashes by path, size and time of change, so that a file is read again only after it was rebuilt. */
+/** Caches the hashes by path, size and time of last change, so that a file is read again only after it was rebuilt. */
 const hashes = new Map<string, string>();
 
 /** Hashes each file once, in the given order. Omits the paths that are not readable files. */

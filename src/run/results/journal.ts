@@ -35,7 +35,9 @@ export class Journal implements Disposable {
     return this.#history.events;
   }
 
-  /** Why the sink is missing events, in full sentences. Null if no write has failed. */
+  /**
+   * An explanation of why some events could not be written to the sink, in full sentences. Null if no write has failed.
+   */
   get failure(): string | null {
     return this.#failure;
   }
@@ -85,7 +87,7 @@ export function fileSink(path: string, location: ErrorLocation): JournalSink {
   const file = attempt(() => openSync(path, 'a'));
   const write = (text: string): void => {
     writeAll(file, Buffer.from(text));
-    // Writes to a deleted file succeed, but are lost.
+    // Check that the file still exists. Writes to a deleted file succeed, but are lost.
     if (statSync(path, { throwIfNoEntry: false }) === undefined) throw deletedFolder(dirname(path));
   };
   return { write: (text) => attempt(() => write(text)), close: () => closeSync(file) };

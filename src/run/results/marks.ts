@@ -56,7 +56,7 @@ export type Mark =
       readonly interrupted?: boolean | undefined;
       /** For `end`: whether the run fell far behind the real clock. */
       readonly fellBehind?: boolean | undefined;
-      /** For `end`, if the run's script needs a failover: whether it had one. */
+      /** For `end`: whether a failover occurred. Set only if the run's script needs one. */
       readonly hadFailover?: boolean | undefined;
       /** For `end`, in simulation: the number of simulated events and their hash. */
       readonly trace?: { readonly events: number; readonly hash: string } | null | undefined;

@@ -16,7 +16,7 @@ import { messageOf } from '../../core/errors.ts';
 
 export const keepDataPolicies = ['failed', 'always', 'never'] as const;
 
-/** The runs that keep their node data. `failed` covers every run that did not pass or has a term warning. */
+/** Selects which runs keep their node data. `failed` covers every run that did not pass or has a term warning. */
 export type KeepData = (typeof keepDataPolicies)[number];
 
 interface Deletion {
@@ -27,7 +27,7 @@ interface Deletion {
 
 /**
  * Deletes `nodes/NAME/data` of each node. The nodes must be down. Symlinks are never followed, and mounts are left
- * alone. An error affects only its file.
+ * alone. If one file cannot be deleted, the others still are.
  */
 export function deleteNodeData(
   runFolder: string,
@@ -74,7 +74,10 @@ export function deleteNodeData(
 /** Matches names such as `mongod.log.1`, `LOG.old`, `n1.err` and `logs`. */
 const logName = /(?:^|[._-])(?:logs?|logfile|(?:std)?(?:err|out))(?:$|[._-])/i;
 
-/** Whether a file starts with text or is compressed by log rotation. Write-ahead logs have similar names, but are binary. */
+/**
+ * Whether a file starts with text or was compressed by log rotation. This distinguishes log files from write-ahead
+ * logs, which have similar names but are binary.
+ */
 function isText(path: string): boolean {
   if (path.endsWith('.gz')) return true;
   const file = openSync(path, 'r');
@@ -89,7 +92,10 @@ function isText(path: string): boolean {
 /** The lowest control character that occurs in text. */
 const bell = 7;
 
-/** A bind mount may have the same device as its parent, so only the mount table reveals it. See proc(5). */
+/**
+ * Reads the mount points from the mount table; see proc(5). Comparing devices is not enough, because a bind mount may
+ * have the same device as its parent.
+ */
 function readMountPoints(table: string): ReadonlySet<string> {
   const lines = existsSync(table) ? readFileSync(table, 'utf8').split('\n') : [];
   return new Set(lines.map((line) => unescapeOctal(line.split(' ')[4] ?? '')));

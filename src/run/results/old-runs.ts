@@ -10,7 +10,10 @@ export interface OldRunCriteria {
   /** Whether the newest run of each plan may be deleted too. */
   readonly includeNewest: boolean;
   readonly isRunning: (run: StoredRun) => boolean;
-  /** The names of runs that the results page shows. They are treated like the newest run of a plan. */
+  /**
+   * The names of runs that the results page shows. Like the newest run of each plan, they are deleted only with
+   * `includeNewest`.
+   */
   readonly shown: ReadonlySet<string | null>;
 }
 
@@ -77,7 +80,7 @@ export function discardRun(resultsFolder: string, run: Pick<StoredRun, 'name'>):
   try {
     removeRun(resultsFolder, run);
   } catch {
-    // `harness clean --runs` removes it later.
+    // Ignore the error. `harness clean --runs` can remove the folder later.
   }
 }
 

@@ -41,9 +41,9 @@ export function readRecording(
 }
 
 /**
- * Removes the operations that the system did not support in the run. A store's operations are known only while its
- * client is connected, so they are inferred from the plan: an unsupported operation has weight 0 although `command`
- * does not set it.
+ * Removes the operations that the system did not support during the run. A store's operations are known only while its
+ * client is connected, so they are inferred from the plan. An operation was unsupported if its weight is 0 although
+ * `command` did not set it to 0.
  */
 function withoutUnsupported(test: Test, command: string): Test {
   const { plan, system, workload } = test;
@@ -77,7 +77,7 @@ function realFolder(path: string): string {
 const setupTime = v.object({ durations: v.object({ setup: v.number() }) });
 const messageCounts = v.object({ messages: v.object({ servers: v.number(), clients: v.number() }) });
 
-/** Reads the measurements that the history does not contain from an earlier report of the run. */
+/** Reads an earlier report of the run, to recover the measurements that are not in the history. */
 function readMeasurements(folder: string, { system }: Test): Pick<Recording, 'setup' | 'messages'> {
   let report: unknown;
   try {

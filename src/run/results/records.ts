@@ -31,8 +31,8 @@ export const readRecords = (resultsFolder: string, newest?: number): readonly Co
   readRecordsIn(recordsFolder(resultsFolder), newest);
 
 /**
- * The number of cells that a matrix has yet to run. `--resume` updates the same record, so the copy with fewer cells
- * left is newer.
+ * The number of cells that a matrix has yet to run. `--resume` updates a record in place, so of two copies of a record,
+ * the one with fewer cells left is newer.
  */
 export const cellsLeft = ({ matrix }: CommandRecord): number => matrix?.left.length ?? 0;
 
@@ -79,9 +79,9 @@ function readRecord(path: string): CommandRecord | null {
 const maxPastResultsBytes: number = 5 * 2 ** 20;
 
 /**
- * Adds a record to the `--past-results` folder, and deletes the oldest records beyond `maxBytes`. Other files are left
- * alone. The folder carries records between machines: a CI job starts with an empty results folder, but should know the
- * results of earlier nights.
+ * Adds a record to the `--past-results` folder, and deletes the oldest records if the total size exceeds `maxBytes`.
+ * Other files are left alone. The folder carries records between machines: a CI job starts with an empty results
+ * folder, but should know the results of earlier nights.
  */
 export function addPastResult(folder: string, record: CommandRecord, max: number = maxPastResultsBytes): void {
   writeAtomically(join(folder, `${record.id}.json`), `${JSON.stringify(record)}\n`);
@@ -189,7 +189,7 @@ export function parseRecord(text: string): CommandRecord | null {
   }
 }
 
-/** Replaces aliases by the current names, so that the rows compare equal to new runs of the same tests. */
+/** Replaces former flag and option names with the current ones, so that old rows match new runs of the same tests. */
 const upgradeRecord = (stored: CommandRecord): CommandRecord => ({
   ...stored,
   rows: stored.rows.map((summary) => ({

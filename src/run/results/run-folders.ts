@@ -58,7 +58,7 @@ export function createRunFolder(
     try {
       if (!tryMakeFolder(path)) continue;
       const folder = openRunFolder(path, `${name}/${time}`, inResultsFolder(resultsFolder));
-      // The plan may refer to the other files, so it is written last.
+      // Write the plan last, because it may refer to the other files.
       for (const [file, content] of Object.entries(otherFiles)) folder.write(file, content);
       folder.write('test.json', plan);
       link(join(resultsFolder, name, 'latest'), time);
@@ -92,7 +92,7 @@ export function renameRun(resultsFolder: string, run: RunFolder, name: string): 
       link(join(resultsFolder, 'latest'), join(name, time));
     for (const changed of [old, name]) linkToNewest(join(resultsFolder, changed));
   } catch {
-    // The run is complete even without its links.
+    // Ignore the error. The run is complete even without its links.
   }
   return openRunFolder(path, `${name}/${time}`, inResultsFolder(resultsFolder));
 }
@@ -179,8 +179,8 @@ function tryMakeFolder(path: string): boolean {
 }
 
 /**
- * Replaces a symlink atomically, on a best-effort basis: Windows requires a privilege for symlinks, and some file
- * systems have none. A run is complete without them, and `latestRun` still finds it.
+ * Replaces a symlink atomically. Failures are ignored, because Windows requires a privilege for symlinks and some file
+ * systems do not support them. A run is complete without its links, and `latestRun` still finds it.
  */
 function link(path: string, target: string): void {
   const temporary = `${path}.${process.pid}`;

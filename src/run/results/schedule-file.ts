@@ -136,7 +136,10 @@ function toSchedule(file: string, content: ScheduleFile, hasLiveness: boolean): 
 export const decode = (bytes: Uint8Array): string =>
   new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8').decode(bytes);
 
-/** Detects mistakes that would leave the faults without effect. The returned message follows the file name. */
+/**
+ * Detects mistakes that would leave the faults without effect. Returns an error text to put after the file name, or
+ * null.
+ */
 function findProblem(faults: readonly ScriptedFault[]): string | null {
   const reversed = faults.find(({ at, until }) => until < at);
   if (reversed !== undefined)

@@ -31,10 +31,10 @@ export interface StoredPlan {
   readonly plan: RunPlan;
 }
 
-/** The script of a run that follows one, in the run's folder. */
+/** The name of the file in a run's folder that holds the script, if the run follows one. */
 export const scriptFile = 'script.json';
 
-/** The stored form of a plan, in which four fields keep the names of their first release. */
+/** The stored form of a plan. Four fields keep their former names, so that stored files stay compatible. */
 type PlanFile = Omit<StoredPlan, 'plan'> & {
   readonly plan: Omit<RunPlan, 'source' | 'script' | 'faultBursts' | 'quorumChurn' | 'network' | 'claim'> & {
     readonly strikes?: RunPlan['faultBursts'];
@@ -165,7 +165,10 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
   script: v.optional(scriptSchema),
 });
 
-/** `folder` is the run's folder, or any other path at the same depth in the results folder. */
+/**
+ * Formats the content of test.json. `folder` is the run's folder, or any other path at the same depth in the results
+ * folder.
+ */
 export const formatStoredPlan = (stored: StoredPlan, folder: string): string =>
   `${JSON.stringify(toPlanFile(stored, folder, stored.plan.script && scriptFile), null, 2)}\n`;
 
@@ -220,7 +223,10 @@ export function readStoredPlan(folder: string): StoredPlan {
   throw new UsageError(`${path} is not a valid test plan: ${v.getDotPath(issue) ?? 'top level'}: ${issue.message}.`);
 }
 
-/** A recording of the longest run that `explore` draws takes a few megabytes. */
+/**
+ * The maximum size of a script file. For comparison, a recording of the longest run that `explore` generates takes a
+ * few megabytes.
+ */
 const maxScriptBytes = 2 ** 27;
 
 /** Reads a script file. Throws a UsageError that names the file and the problem. */
@@ -274,8 +280,8 @@ export interface StoredSource extends Omit<Source, 'path'> {
 }
 
 /**
- * Makes the paths of a source relative. For a node program, paths outside the working directory, such as that of its
- * interpreter, are left unchanged. `runFolder` need not exist yet.
+ * Makes the paths of a source relative. For a node program, paths outside the working directory, such as the
+ * interpreter's, are left unchanged. `runFolder` need not exist yet.
  */
 const toStoredSource = ({ args, ...source }: Source, runFolder: string): StoredSource => ({
   ...source,
@@ -299,7 +305,10 @@ const toRelative = (text: string): string => (isAbsolute(text) && existsSync(tex
 export const toLocalPath = (text: string): string =>
   text.startsWith(`${resolve('.')}${sep}`) && existsSync(text) ? `./${relative('.', text)}` : text;
 
-/** Looks for each file at its original position relative to the run, and then relative to the working directory. */
+/**
+ * Locates the files of a stored source. Each path is tried first at its original position relative to the run's folder,
+ * and then relative to the working directory.
+ */
 function locateSource({ startedIn = '', args, ...source }: StoredSource, runFolder: string): Source {
   const locate = (path: string): string | undefined =>
     [resolve(realPath(resolve(runFolder)), startedIn, path), resolve(path)].find((found) => existsSync(found));

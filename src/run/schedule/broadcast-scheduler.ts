@@ -1,8 +1,8 @@
 /**
- * Injects fault bursts that kill nodes just after they have sent messages, for systems whose crashes interrupt a
- * broadcast. The first kill of a burst follows a routine kind of broadcast, which also occurs without faults. The
- * second kill interrupts the recovery: it follows a kind of broadcast that was seen after earlier first kills. All
- * times are multiples of `pace`, the longest timeout of the system.
+ * Injects fault bursts that kill nodes just after they have sent messages. It is used for systems in which a crash can
+ * interrupt a broadcast. The first kill of a burst is triggered by a routine broadcast, that is, a kind that also
+ * occurs without faults. The second kill interrupts the recovery: it is triggered by a kind of broadcast that was seen
+ * after the first kill of earlier bursts. All times are multiples of `pace`, the longest timeout of the system.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
@@ -26,7 +26,7 @@ type Stage = { readonly until: Instant } & (
   | { readonly kind: 'second-kill'; readonly node: NodeId }
 );
 
-/** In multiples of the pace. `outage` lets the other nodes detect the crash by a timeout. */
+/** Durations in multiples of the pace. `outage` is long enough for the other nodes to detect the crash by a timeout. */
 const times = { learning: 0.5, awaiting: 0.15, restart: 0.005, outage: 1.3, recovery: 0.1 };
 
 export class BroadcastScheduler extends FaultScheduler<Stage> {
@@ -37,7 +37,10 @@ export class BroadcastScheduler extends FaultScheduler<Stage> {
   readonly #quickRestarts: number;
   /** The kinds of broadcasts that occurred before the first kill. */
   readonly #routine = new Set<string>();
-  /** Maps each non-routine kind of broadcast to the routine kinds whose interruption preceded it. */
+  /**
+   * Maps each kind of recovery broadcast to its possible causes: the kinds of routine broadcasts that were interrupted
+   * just before it was seen.
+   */
   readonly #causes = new Map<string, Set<string>>();
 
   constructor(plan: ShortFaultPlan, context: SchedulerContext, random: Random) {
@@ -79,9 +82,10 @@ export class BroadcastScheduler extends FaultScheduler<Stage> {
       const first = pickWeighted([...this.#routine], (name) => (1 + this.#novelty(name)) ** 2, random);
       return { kind: 'awaiting', first, until: this.#after(now, times.awaiting) };
     }
-    // A node that restarts at once may reveal its decision before the others decide without it.
+    // Usually restart the node at once. It may then reveal its decision before the other nodes decide without it.
     const duration = random.chance(0.7) ? times.restart : times.outage;
-    // A node without peers sends nothing, and is killed without a trigger.
+    // This is either the second kill, or no broadcast has been seen because the node has no peers. In the latter case,
+    // kill a random node without waiting for a trigger.
     this.#kill(now, stage.kind === 'second-kill' ? stage.node : random.pick(this.context.nodes), duration, effects);
     return { kind: 'resting', until: this.#after(now, duration + times.recovery) };
   }
@@ -91,7 +95,8 @@ export class BroadcastScheduler extends FaultScheduler<Stage> {
     const duration = random.chance(this.#quickRestarts) ? times.restart : times.outage;
     this.#kill(now, node, duration, effects);
     const others = this.context.nodes.filter((other) => other !== node);
-    // A node may also act on a timeout during the outage, without sending anything.
+    // Sometimes kill a second node at a random time instead of after a broadcast. A node may act on a timeout during
+    // the outage without sending anything.
     if (duration === times.outage && others.length > 0 && random.chance(0.7))
       return { kind: 'second-kill', node: random.pick(others), until: this.#after(now, random.unit()) };
     const effectsOfFirst = this.#effectsOf(first);
@@ -105,7 +110,8 @@ export class BroadcastScheduler extends FaultScheduler<Stage> {
   }
 
   /**
-   * Returns 1 for a recovery broadcast that has followed only one kind of interruption, and less for more common ones.
+   * Returns the weight of a recovery broadcast: 1 if it has been seen after only one kind of interrupted broadcast, and
+   * less if after several.
    */
   #rarity(name: string): number {
     return 1 / (this.#causes.get(name)?.size ?? 1) ** 2;

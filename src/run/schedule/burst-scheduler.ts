@@ -1,7 +1,7 @@
 /**
  * Injects fault bursts: short faults in quick succession, singly or several at once, mostly aimed at the leader. Long
- * faults rarely hit states that exist only briefly, such as a leader being cut off just after it has responded. All
- * times are multiples of `pace`, the longest timeout of the system.
+ * faults rarely hit states that exist only briefly; for example, they rarely cut off a leader just after it has
+ * responded. All times are multiples of `pace`, the longest timeout of the system.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
@@ -33,7 +33,10 @@ interface Burst {
 /** Minimum duration of a fault, as a multiple of the system's longest timeout. */
 const minDuration = 0.05;
 
-/** The settings that a run uses for all of its bursts. They are drawn independently, because no value suits every bug. */
+/**
+ * The settings that a run uses for all of its bursts. Each setting is drawn at random and independently, because no
+ * single value suits every bug.
+ */
 interface BurstProfile {
   /** Number of faults in a burst. */
   readonly burst: number;
@@ -61,7 +64,7 @@ export class BurstScheduler extends FaultScheduler<Stage> {
   readonly #random: Random;
   readonly #profile: BurstProfile;
   readonly #rotation: FaultRotation;
-  /** The round of the latest `awaitInput` request. */
+  /** The `round` number of the latest `awaitInput` request. */
   #inputRound = 0;
   #hasBackground = false;
 

@@ -58,5 +58,5 @@ export interface FaultRecord {
   readonly healed: Result<string> | null;
 }
 
-/** The variant under which histories record a fault that the `shortFault` hook planned. */
+/** The variant name that histories record for a fault planned by the `shortFault` hook. */
 export const shortFaultVariant = 'strike';

@@ -34,7 +34,8 @@ export class FaultRotation {
   /** Plans the next fault, or returns null if none is possible now. Faults that would exceed the assumptions are skipped. */
   next(view: NemesisView, target: () => NodeId): { readonly nemesis: string; readonly planned: PlannedFault } | null {
     const { selections, pace, isStore } = this.#plan;
-    // Active faults may block a nemesis that has not had its first turn. In that case, wait for them to end.
+    // A nemesis that has not had its first turn may be blocked by active faults. Wait for those faults to end instead
+    // of giving other nemeses another turn.
     const mustWait = !this.#hasUsedAll && view.active.some(({ fault }) => fault.kind !== 'packets');
     const rest = mustWait ? [] : selections.filter((selection) => !this.#pendingTurns.includes(selection));
     for (const selection of [...this.#pendingTurns, ...view.random.shuffle(rest)]) {

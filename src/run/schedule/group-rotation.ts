@@ -7,14 +7,20 @@ import { primary } from '../../nemesis/targets.ts';
 /** A group's name, or undefined for the nodes outside all groups, such as routers. */
 type Turn = string | undefined;
 
-/** With this many attempts per node, random choices miss a given node in fewer than one in 20,000 faults. */
+/**
+ * The number of attempts to plan a fault, per node. With this many, the chance that random choices never hit a given
+ * node is below one in 20,000.
+ */
 const attemptsPerNode = 10;
 
 export class GroupRotation {
-  /** The past turns, least recent first. Faults on primaries rotate separately, so that every group fails over. */
+  /**
+   * The groups that have had a turn, least recent first. Faults on primaries rotate separately, so that every group
+   * fails over.
+   */
   readonly #turns = { primary: new Set<Turn>(), other: new Set<Turn>() };
 
-  /** Plans a fault for the group that has waited longest, among those that the variant can reach now. */
+  /** Plans a fault for the group that has waited longest. Skips groups that the variant cannot target now. */
   next(
     { targetsPrimary = false }: Pick<NemesisVariant, 'targetsPrimary'>,
     view: NemesisView,

@@ -12,7 +12,10 @@ const nodePattern = /^n\d+$/;
 export const isNamedTarget = ({ ofTarget }: Nemesis, name: string, roles: readonly string[]): boolean =>
   ofTarget !== undefined && (nodePattern.test(name) || name.startsWith(groupPrefix) || roles.includes(name));
 
-/** Returns the variant for a role that the nodes have for the whole run. It picks one of them at random. */
+/**
+ * Returns the variant that targets a fixed role, which nodes keep for the whole run. It picks a random node with that
+ * role.
+ */
 export function fixedRoleVariant(
   nemesis: Nemesis,
   role: string,

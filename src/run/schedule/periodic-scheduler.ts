@@ -17,15 +17,15 @@ import type { SchedulerContext } from './scheduler-context.ts';
 import type { NemesisSelection } from './selection.ts';
 import { primary } from '../../nemesis/targets.ts';
 
-/** There is no stage while a fault is active. */
+/** The scheduler's state between two faults. It has no stage while a fault is active. */
 interface Stage {
   readonly kind: 'pausing' | 'inspecting';
   readonly until: Instant;
 }
 
 /**
- * Whether a fault that needs a running process targets a node that has been removed from the cluster. If removed nodes
- * are stopped, such a fault cannot be confirmed.
+ * Whether one of the faults needs a running process, but targets a node that has been removed from the cluster. If
+ * removed nodes are stopped, such a fault cannot be confirmed.
  */
 const targetsRemovedNode = (faults: readonly Fault[]): boolean =>
   faults.some(
@@ -104,8 +104,8 @@ export class PeriodicScheduler extends FaultScheduler<Stage> {
   }
 
   /**
-   * Plans a fault. Returns null if it has to wait, for example because it would exceed the assumptions together with
-   * the active faults.
+   * Plans a fault. Returns null if the variant has to wait, for example because its fault and the active faults
+   * together would exceed the assumptions.
    */
   #planWithin(variant: NemesisVariant, view: NemesisView): PlannedFault | null {
     if (this.#lacksLeader(variant, view)) return null;
@@ -116,7 +116,10 @@ export class PeriodicScheduler extends FaultScheduler<Stage> {
     return !this.#isBounded || explainExcess(view.assumes, together, view.nodes) === null ? planned : null;
   }
 
-  /** Whether the variant has to wait for a leader election. In a leaderless system it picks a random node instead. */
+  /**
+   * Whether the variant has to wait for a leader election. In a leaderless system, the variant picks a random node
+   * instead of waiting.
+   */
   #lacksLeader({ name }: NemesisVariant, view: NemesisView): boolean {
     if (this.context.awaitsLeader?.includes(`${this.#name}:${name}`) !== true) return false;
     return primary(view) === null && (this.#hasLeaders || view.inspections.size === 0);
@@ -138,9 +141,9 @@ export class PeriodicScheduler extends FaultScheduler<Stage> {
 }
 
 /**
- * Deals variants in rounds, which guarantees that every variant is used; independent random choices would not. A round
- * consists of the favored variants in random order, followed by all variants in random order. A variant that cannot be
- * planned yet stays at the front.
+ * A shuffle bag of variants. It hands them out in rounds, which guarantees that every variant is used; independent
+ * random choices would not. A round consists of the favored variants in random order, followed by all variants in
+ * random order. A variant that cannot be planned yet stays at the front.
  */
 export class VariantBag {
   readonly #variants: readonly NemesisVariant[];
@@ -173,7 +176,9 @@ export class VariantBag {
     return null;
   }
 
-  /** Starts a new round. Leftover variants, which could not be planned, each keep one turn at the front. */
+  /**
+   * Starts a new round. Each variant that could not be planned in the last round is carried over once, at the front.
+   */
   #refill(): void {
     const favoured = this.#variants.filter((variant) => variant.favoured === true);
     const fresh = [...this.#random.shuffle(favoured), ...this.#random.shuffle(this.#variants)];

@@ -7,14 +7,15 @@ import type { Duration, Instant } from '../../core/time.ts';
 import type { CompletedOperation } from './scheduler.ts';
 
 /**
- * In multiples of the nemesis interval. A quiet period starts once all writes have failed for `stall`. It ends `rest`
- * after the next successful write, or once no fault has been active for `maxRecovery`.
+ * Durations in multiples of the nemesis interval. A quiet period starts once all writes have failed for the duration
+ * `stall`. It ends when `rest` has passed since the next successful write, or when no fault has been active for
+ * `maxRecovery`.
  */
 const times = { stall: 2, rest: 0.5, maxRecovery: 3 };
 
 export class QuietPeriods {
   readonly #interval: Duration;
-  /** When a write first failed since the last success, or since the last quiet period. */
+  /** The time of the first failed write since the last successful write or the last quiet period. */
   #failingSince = Infinity;
   /** When the last fault was healed. Infinity while one is active. */
   #healedAt = Infinity;

@@ -14,7 +14,7 @@ import { describeNodes, groupPrimaries, primary } from '../../nemesis/targets.ts
 export interface RecordedFault extends PlannedFault {
   /** A variant that targets a role has the name of that role, such as `tail`. */
   readonly variant: string;
-  /** The leader when the fault was first injected, if there was one. */
+  /** The leader when the fault was injected in the original run, if there was one. */
   readonly primary?: NodeId | undefined;
 }
 

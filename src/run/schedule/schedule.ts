@@ -57,8 +57,8 @@ export interface SchedulePlan {
   /** Whether the faults of `script` hit the nodes with the recorded roles instead of the named nodes (default: false). */
   readonly matchesRoles?: boolean | undefined;
   /**
-   * From this time on, each scheduler stops when its next fault has ended, and the schedule is done when all have
-   * stopped. Default: they run until `stop`.
+   * From this time on, each scheduler stops as soon as its next fault has ended. The schedule is done when all
+   * schedulers have stopped. Default: they run until `stop`.
    */
   readonly lastFaultsFrom?: Instant;
   /** The highest fault ID that the run has already used (default 0). */
@@ -213,8 +213,9 @@ export class Schedule {
 }
 
 /**
- * Extends active faults that share their targets with the new fault `id` until that fault ends. Otherwise they would
- * overlap only by chance, and usually for less time than the cluster needs to react: a leader election takes seconds.
+ * Extends the active faults that share targets with the new fault `id`, so that they last until the new fault ends.
+ * Otherwise the faults would overlap only by chance, and usually too briefly for the cluster to react: a leader
+ * election takes seconds.
  */
 function extendOverlapping(schedulers: readonly FaultScheduler[], id: FaultId, count: number): void {
   const latest = schedulers.find(({ tracker }) => tracker.held?.fault.id === id)?.tracker.held ?? null;

@@ -10,7 +10,7 @@ import type { NemesisView, PlannedFault } from '../../nemesis/nemesis.ts';
 import { InspectionRound } from './inspection-round.ts';
 import type { SchedulerContext } from './scheduler-context.ts';
 
-/** `Stage` is the scheduler's state between two calls. Its `until` is the time at which it ends at the latest. */
+/** `Stage` is the scheduler's state between two calls. Its field `until` is the deadline of the stage. */
 export abstract class FaultScheduler<
   Stage extends { readonly until: Instant | null } = { readonly until: Instant | null },
 > {
@@ -20,7 +20,7 @@ export abstract class FaultScheduler<
   readonly isExtendable: boolean = false;
   protected readonly context: SchedulerContext;
   protected readonly round: InspectionRound;
-  /** Null if nothing is due. */
+  /** The current stage, or null if nothing is due. */
   protected stage: Stage | null = null;
 
   constructor(context: SchedulerContext) {
@@ -52,7 +52,7 @@ export abstract class FaultScheduler<
 
   /** Called when the time of a stage is up. */
   protected abstract endStage(now: Instant, stage: Stage, effects: ScheduleEffects): void;
-  /** Called for each response in this scheduler's open round. */
+  /** Called for each response in this scheduler's current inspection round. */
   protected onResponse?(now: Instant, node: NodeId, result: Result<Inspection>, effects: ScheduleEffects): void;
 
   /** Ends the inspection round, and returns the view that a nemesis plans with. */
@@ -67,7 +67,7 @@ export abstract class FaultScheduler<
   onTrigger?(now: Instant, trigger: Trigger, effects: ScheduleEffects): void;
   /** Called when a client operation completes. */
   onOperation?(now: Instant, operation: CompletedOperation, effects: ScheduleEffects): void;
-  /** Receives the orders of a script. */
+  /** Called when a script orders a fault to be injected or healed. */
   onOrder?(now: Instant, order: FaultOrder, effects: ScheduleEffects): void;
 }
 

@@ -1,4 +1,7 @@
-/** Injects exactly the given faults: those of a schedule at their times, and those of a script when ordered. */
+/**
+ * Injects exactly the given faults. The faults of a schedule file start at their recorded times, and those of a script
+ * start when a `FaultOrder` arrives.
+ */
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import { type Instant, instant, plus } from '../../core/time.ts';
@@ -22,12 +25,17 @@ interface Stage {
   readonly until: Instant | null;
 }
 
-/** The end of a fault that lasts until it is healed by an order, or until the end of the main phase. */
+/**
+ * The end time of a fault with no planned end. Such a fault lasts until a `FaultOrder` heals it, or until the main
+ * phase ends.
+ */
 export const openEnd: Instant = instant(Number.MAX_SAFE_INTEGER);
 
 export class ScriptedScheduler extends FaultScheduler<Stage> {
   readonly tracker: FaultTracker;
-  /** Null if faults hit the nodes that the script names. */
+  /**
+   * Maps the recorded nodes to the nodes that now have their roles. Null if faults hit the nodes that the script names.
+   */
   readonly #roles: RoleMapping | null;
   /** The faults still to inject, in time order. */
   #waiting: readonly ScriptedFault[];
@@ -66,7 +74,7 @@ export class ScriptedScheduler extends FaultScheduler<Stage> {
     if (this.round.isComplete) this.#startDue(now, effects);
   }
 
-  /** Skips killed and paused nodes, because waiting for them would delay the fault. */
+  /** Inspects the nodes. Skips killed and paused nodes, because waiting for them would delay the fault. */
   #inspect(now: Instant, effects: ScheduleEffects): void {
     const { nodes, active, inspectTimeout } = this.context;
     const stopped = [...active.values()].flatMap(({ fault }) =>

@@ -14,8 +14,9 @@ export interface NemesisSelection {
   /** The selected variants that the cluster is large enough for. Empty for a nemesis that injects no faults. */
   readonly variants: readonly NemesisVariant[];
   /**
-   * Set if every selected variant exceeds the assumptions of the claims, or risks a false suspicion. The user is taken to have intended this, so
-   * the faults are injected anyway and the claim is reported but not judged.
+   * Set if every selected variant exceeds the assumptions of the claims, or risks a false suspicion. This is assumed to
+   * be intentional, so the faults are injected anyway. The claim's result is then reported, but does not affect the
+   * verdict.
    */
   readonly exceedsAssumptions?: true;
 }
@@ -166,7 +167,10 @@ const silencingFaults: ReadonlySet<FaultKind | FaultVariant | undefined> = new S
   'disk:slow',
 ] as const);
 
-/** Whether the variant may exceed `noFalseSuspicion`. Only the run can show whether it does. */
+/**
+ * Whether the variant may cause a false suspicion, and so exceed the assumption `noFalseSuspicion`. That cannot be
+ * known for certain before the run.
+ */
 const risksSuspicion = (nemesis: Nemesis, variant: NemesisVariant, { assumes }: NemesisContext): boolean =>
   assumes.noFalseSuspicion === true && [...nemesis.needs, variant.needs].some((kind) => silencingFaults.has(kind));
 
@@ -181,7 +185,10 @@ const findBoundedVariants = (nemesis: Nemesis, context: NemesisContext): readonl
 
 const trials = 8;
 
-/** Tests a variant by planning a few faults for a healthy cluster. A variant that plans nothing passes. */
+/**
+ * Whether the variant can stay within the claims' assumptions. This is tested by planning a few faults for a healthy
+ * cluster. A variant that plans no fault counts as staying within them.
+ */
 function canStayWithin(variant: NemesisVariant, { nodeCount, assumes }: NemesisContext): boolean {
   if (assumes.noFaults === true) return false;
   const nodes = nodeNames(nodeCount);
@@ -243,7 +250,10 @@ function checkNodeCount(
   return `The nemesis ${name} needs at least ${minimum} nodes in this environment, but the cluster has ${context.nodeCount}.`;
 }
 
-/** Lists the supported faults. `power` is a variant of the `kill` fault but a separate nemesis, so it is listed too. */
+/**
+ * Lists the supported faults. `power` is included separately: it is a variant of the `kill` fault, but users select it
+ * as its own nemesis.
+ */
 const supportedFaults = ({ faults, limitations }: NemesisContext['environment']): readonly string[] => [
   ...faults,
   ...(faults.has('kill') && limitations !== undefined && !limitations.has('kill:power') ? ['power'] : []),

@@ -19,14 +19,17 @@ import { type CompletedOperation, FaultScheduler } from './scheduler.ts';
 import type { SchedulerContext } from './scheduler-context.ts';
 
 /**
- * `acknowledgement` is the arrival of the reply to a write, and `leader` is a change of leader. The others are the names
- * of a server's steps.
+ * The events that can trigger a fault. `acknowledgement` is the arrival of the reply to a write, and `leader` is a
+ * change of leader. The others are kinds of steps that a server takes.
  */
 type Moment = 'acknowledgement' | 'leader' | 'write' | 'sync' | 'reply' | 'message';
 
 const isStep = (moment: Moment): boolean => moment !== 'acknowledgement' && moment !== 'leader';
 
-/** The triggers of the first fault of a burst, and of a fault that hits the cluster while it recovers. */
+/**
+ * The possible triggers of a fault. `first` is for the first fault of a burst, and `later` is for faults that hit the
+ * cluster while it recovers.
+ */
 const moments: { readonly [Position in 'first' | 'later']: readonly Moment[] } = {
   first: [
     'acknowledgement',
@@ -122,7 +125,8 @@ export class TriggeredScheduler extends FaultScheduler<Stage> {
     const stage = this.stage;
     if (stage?.kind === 'awaiting' && stage.moment === 'acknowledgement' && result === 'write-ok')
       this.#inspect(now, node === undefined ? [] : [node], effects);
-    // Any successful operation counts, because the workload may be unable to read a key that it has retired.
+    // Any successful operation counts as the read-back, because the workload may be unable to read a key that it no
+    // longer uses.
     if (stage?.kind === 'reading' && (result === 'read-ok' || result === 'write-ok'))
       this.#readBack(now, { ...stage, keys: stage.keys.slice(1) }, effects);
   }
@@ -140,7 +144,7 @@ export class TriggeredScheduler extends FaultScheduler<Stage> {
     if (moment !== 'leader') effects.sendRequest(random.pick(this.context.nodes), 'write');
   }
 
-  /** The simulation responds at once with the last known state of each running node. */
+  /** Inspects the nodes. The simulation responds at once with the last known state of each running node. */
   #inspect(now: Instant, triggerNodes: readonly NodeId[], effects: ScheduleEffects): void {
     this.stage = { kind: 'inspecting', until: plus(now, microseconds(1)), triggerNodes };
     this.round.open(effects);

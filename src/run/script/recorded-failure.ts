@@ -1,6 +1,6 @@
 /**
- * The conditions under which a script failed. A replay that passes shows a fix only if they hold again, because other
- * timeouts can hide a bug.
+ * The conditions under which a script failed. A passing replay proves a fix only if it ran under the same conditions,
+ * because different timeouts can hide a bug.
  */
 import type { RoleChange } from '../../core/inspection.ts';
 import type { RunPlan } from '../plan/plan.ts';
@@ -8,7 +8,10 @@ import { type InjectAction, type Script, faultsIn } from './script.ts';
 
 type Timing = Pick<RunPlan, 'systemOptions' | 'attemptTimeout' | 'operationTimeout'>;
 
-/** Includes every numeric option, because a user's timeout need not declare its unit, and a batch size affects timing too. */
+/**
+ * Lists the settings that affect a run's timing. This includes every numeric option of the system: a user-defined
+ * timeout need not declare its unit, and options such as a batch size affect timing too.
+ */
 export const listTiming = ({
   systemOptions,
   attemptTimeout,
@@ -19,7 +22,10 @@ export const listTiming = ({
   ['plan.operationTimeout', operationTimeout],
 ];
 
-/** The shrunk scripts of older versions lack `failed`. */
+/**
+ * Whether the plan's script comes from a failed run. Shrunk scripts of older versions lack `failed`, so `shrunk` is
+ * checked too.
+ */
 export const hasFailedBefore = ({ script, shrunk }: RunPlan): boolean =>
   script !== undefined && (script.failed === true || shrunk !== undefined);
 
@@ -32,8 +38,9 @@ export function findTimingChanges({ failedWith = [] }: Script, plan: Timing): re
 }
 
 /**
- * Marks the script of a failed run. A role counts as failed over only if a fault disabled an earlier node in that role.
- * Otherwise the bug may have caused the change, and a fix would remove it.
+ * Marks a script as failed, and records the conditions of the failure. A role change counts as a needed failover only
+ * if a fault disabled an earlier holder of that role. Otherwise the bug itself may have caused the change, and it would
+ * not recur after a fix.
  */
 export function markFailed(script: Script, plan: Timing, roles: readonly RoleChange[]): Script {
   const outages = faultsIn(script).filter(({ fault }) => ['partition', 'kill', 'pause'].includes(fault.kind));
@@ -48,7 +55,10 @@ export function markFailed(script: Script, plan: Timing, roles: readonly RoleCha
   };
 }
 
-/** Returns the roles other than `leader` that only a disabled node had held, and that another node took afterward. */
+/**
+ * Returns the roles that failed over because of this fault, except `leader`. A role qualifies if a node that the fault
+ * disabled had been its only holder, and another node took it afterward.
+ */
 function findTakeovers({ at, nodes }: InjectAction, roles: readonly RoleChange[]): readonly string[] {
   const earlier = roles.filter((change) => change.at <= at);
   return nodes
@@ -73,7 +83,7 @@ export function checkFailovers(
 
 const hasMoved = (role: string, roles: readonly RoleChange[]): boolean => nodesInRole(role, roles).length > 1;
 
-/** In the order in which they first took the role. */
+/** Returns the nodes that have had the role, in the order in which they first took it. */
 const nodesInRole = (role: string, roles: readonly RoleChange[]): readonly string[] => [
   ...new Set(roles.filter((change) => change.role === role).map(({ node }) => node)),
 ];

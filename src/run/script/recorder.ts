@@ -25,7 +25,7 @@ import { ScriptedChoices } from './scripted-choices.ts';
 
 interface RecordedStream {
   readonly entries: number[];
-  /** The instant of the last message, and the number of messages sent at it. */
+  /** When the last message was sent (`sentAt`), and how many messages were sent at that instant (`sent`). */
   sentAt: number;
   sent: number;
 }
@@ -38,7 +38,10 @@ export class ScriptRecorder implements Choices {
   readonly #scripted: ScriptedChoices | null;
   readonly #actions: { readonly action: Action; readonly phase: Phase }[] = [];
   readonly #disturbances: ScriptedDisturbance[] = [];
-  /** The streams by their stored names, and by the names under which they are requested. */
+  /**
+   * The streams, indexed by the names stored in the script (`#streams`) and by the names that callers request
+   * (`#aliases`).
+   */
   readonly #streams = new Map<string, RecordedStream>();
   readonly #aliases = new Map<string, RecordedStream>();
   #phase: Phase = 'setup';
@@ -57,7 +60,8 @@ export class ScriptRecorder implements Choices {
     const actions = this.#actions.flatMap(({ action, phase }): readonly Action[] => {
       if (phase === 'main') return [action];
       if (action.type !== 'call' || (phase !== 'liveness' && phase !== 'heal')) return [];
-      // Without a liveness phase, this is a scripted call that was still waiting for its client at the end.
+      // If there is no liveness phase, this call came from a script and was still waiting for its client when the main
+      // phase ended. Record it at the end of that phase.
       return [this.#liveness === null ? { ...action, order: undefined, ...end } : action];
     });
     const ending: Ending =
@@ -68,8 +72,8 @@ export class ScriptRecorder implements Choices {
   }
 
   /**
-   * Returns a script in which the faults and calls of later phases are ordinary actions of the main phase. With `stop`,
-   * that includes the final reads.
+   * Returns a script in which the faults and calls of later phases become ordinary actions of the main phase. The final
+   * reads are included only if `kind` is `stop`.
    */
   flatScript(kind: 'stop' | 'recover'): Script {
     const recorded = this.#actions.filter(({ phase }) => kind === 'stop' || phase !== 'final');
@@ -129,7 +133,8 @@ export class ScriptRecorder implements Choices {
     const index = stream.sent++;
     const isNormal = delay !== null && delay <= normal[1];
     if (isNormal) stream.entries.push(at, delay);
-    // A script's crashes interrupt no messages, so a normal message in a scripted run is never revised.
+    // A normal message in a scripted run needs no `revise` callback, because a script's crashes never interrupt
+    // messages.
     if (isNormal && duplicates.length === 0 && this.#scripted !== null) return chosen;
     const message = { ...route, at, ...(index === 0 ? {} : { index }) };
     if (delay === null) this.#disturbances.push({ kind: 'lost', ...message });
@@ -138,7 +143,10 @@ export class ScriptRecorder implements Choices {
     return isNormal ? { ...chosen, revise: this.#reviser(stream, message, delay) } : chosen;
   }
 
-  /** Returns a function that replaces the normal delay of a message with a disturbance, or one disturbance with another. */
+  /**
+   * Returns a function that revises the recording of a message. Its first call replaces the normal delay with a
+   * disturbance, and later calls replace that disturbance.
+   */
   #reviser({ entries }: RecordedStream, message: SentMessage, normal: number): Transmission['revise'] {
     let position: number | null = null;
     return (delay) => {

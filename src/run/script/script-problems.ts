@@ -1,6 +1,6 @@
 /**
- * Finds the mistakes in a well-formed script that an edit by hand can introduce. Each message names the place in the
- * script file. Without these checks, an absurd call or fault would be reported as a failure of the system.
+ * Finds the mistakes that manual editing can introduce into a well-formed script. Each message names the position in
+ * the script file. Without these checks, an absurd call or fault would be reported as a failure of the system.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
@@ -84,8 +84,8 @@ function findActionProblem({ actions, end, ending }: Script, { nodes, concurrenc
 }
 
 /**
- * Finds the problems that `Workload.accepts` misses. `added` collects the elements added to sets, because the set
- * checker reports a duplicate element as a violation.
+ * Finds the problems in a call that `Workload.accepts` misses. `added` collects the elements that calls add to sets.
+ * Adding one twice is an error in the script, because the set checker would report the duplicate as a violation.
  */
 function findCallProblem({ f, key, value }: CallAction, added: Set<string>): string | null {
   if (f === 'increment' && typeof value === 'number' && value > maxIncrement)

@@ -10,9 +10,9 @@ import type { RunPlan } from '../plan/plan.ts';
 import { type LivenessPlan, type Script, byThread, routeName } from './script.ts';
 
 /**
- * The counterpart of `allowsProgress` for the disturbances after the main phase. Each route is checked separately,
- * because a few losses are enough to drop every vote. A message that is slower than `allowsProgress` permits counts as
- * lost.
+ * Like `allowsProgress`, but judges a script's disturbances after the main phase instead of a network profile. Each
+ * route is checked separately, because a few losses on one route are enough to drop every vote. A message that is
+ * slower than `allowsProgress` permits counts as lost.
  */
 export function scriptAllowsProgress(
   { end, disturbances, draws }: Script,
@@ -23,7 +23,7 @@ export function scriptAllowsProgress(
   for (const one of disturbances) {
     if ((one.kind !== 'lost' && one.kind !== 'delayed') || one.at < end.at) continue;
     const delay = one.kind === 'lost' ? Infinity : one.delay;
-    // Claims hold for any fraction of late requests.
+    // Ignore late client requests, because claims hold however many of them there are.
     if (!nodes.includes(one.from as NodeId) && delay <= (network.latest ?? 0)) continue;
     const name = byThread(routeName(one), concurrency);
     const counts = routes.get(name) ?? { lost: 0, slow: 0 };
@@ -55,7 +55,10 @@ export function isLivenessClaimed(
   );
 }
 
-/** Whether the fault spares the healthy nodes, and cuts every other node off from either all healthy nodes or none. */
+/**
+ * Whether the fault leaves the healthy nodes alone. It must also cut each other node off either from all healthy nodes
+ * or from none of them.
+ */
 function disablesOnlyOthers(fault: Fault, healthy: readonly NodeId[]): boolean {
   if (fault.kind === 'kill' || fault.kind === 'pause') return !fault.nodes.some((node) => healthy.includes(node));
   if (fault.kind !== 'partition') return false;

@@ -1,7 +1,7 @@
 /**
  * A script is a simulated run as data: the clients' calls, the faults, and the random choices of the simulation. It
- * repeats the run step for step without the nemesis and the generator. Choices are looked up by time, so a script from
- * which something was removed stays close to the original run. Times are nanoseconds since the start of the cluster.
+ * repeats the run step for step without the nemesis and the generator. Choices are looked up by time, so the run stays
+ * close to the original even if parts of the script are removed. Times are nanoseconds since the start of the cluster.
  */
 import type { Route } from '../../core/choices.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -12,9 +12,9 @@ import type { Call } from '../../protocol/client.ts';
 import type { Disturbance } from '../../report/shrinkage.ts';
 
 export interface Script {
-  /** The seed of any choice that the script does not contain. */
+  /** The seed for the random choices that the script does not contain. */
   readonly seed: number;
-  /** Whether faults are confirmed with brief checks. It affects when they end. See `Deployment.quickChecks`. */
+  /** Whether faults are confirmed with brief checks. This affects when the faults end. See `Deployment.quickChecks`. */
   readonly quickChecks: boolean;
   /** Set if the script tests consistency. It is then inconclusive unless some operation succeeds. */
   readonly needsSuccess?: true | undefined;
@@ -22,9 +22,12 @@ export interface Script {
   readonly failed?: true | undefined;
   /** Set if the recorded run had a failover. A replay is then inconclusive unless its leader changes too. */
   readonly needsFailover?: true | undefined;
-  /** The other roles that failed over in that run, such as `tail`. */
+  /** The roles other than `leader` that failed over in the recorded run, such as `tail`. */
   readonly needsTakeover?: readonly string[] | undefined;
-  /** The numeric options and client timeouts of that run. A replay with other values cannot show a fix. */
+  /**
+   * The numeric options and client timeouts of the recorded run. A replay with different values cannot prove that the
+   * bug was fixed.
+   */
   readonly failedWith?: readonly (readonly [name: string, value: number])[] | undefined;
   /** Sorted by time. Only calls may come after `end`, and only in a liveness phase. */
   readonly actions: readonly Action[];
@@ -33,8 +36,8 @@ export interface Script {
   readonly ending: Ending;
   readonly disturbances: readonly ScriptedDisturbance[];
   /**
-   * The remaining choices, such as normal latencies, election timeouts and sync times. Each stream is a list of times
-   * and values in alternation, sorted by time.
+   * The random choices other than disturbances, such as normal latencies, election timeouts and sync times. Each stream
+   * is a flat list of time and value pairs, sorted by time.
    */
   readonly draws: { readonly [stream: string]: readonly number[] };
 }
@@ -78,7 +81,10 @@ export type Ending =
 
 export interface LivenessPlan {
   readonly healthy: readonly NodeId[];
-  /** The functions that must succeed, each for the clients of one node, or of any healthy node if `node` is null. */
+  /**
+   * The functions that must succeed. Each must succeed for the clients of its `node`, or for those of any healthy node
+   * if `node` is null.
+   */
   readonly required: readonly { readonly node: NodeId | null; readonly f: string }[];
   /** The faults that disable the other nodes. */
   readonly faults: readonly { readonly fault: Fault; readonly nodes: readonly NodeId[] }[];

@@ -17,7 +17,7 @@ export class ScriptedChoices implements Choices {
   readonly replays: readonly Replay[];
   readonly #script: Script;
   readonly #concurrency: number;
-  /** The maximum time between a recorded choice and its use. */
+  /** The maximum distance in time between a recorded choice and the moment at which it is used. */
   readonly #reach: number;
   readonly #streams = new Map<string, Stream>();
   /** The disturbances of each route that have not been applied yet. */
@@ -108,7 +108,9 @@ class Stream {
   readonly #entries: readonly number[];
   /** The index of the first entry whose time is not in the past. */
   #ahead = 0;
-  /** The instant of the last `take`, and the entries that remain for it. */
+  /**
+   * The instant of the last `take`. The next two fields locate the entries that further calls at that instant return.
+   */
   #takenAt = -1;
   #next = 0;
   #nextTime = -1;
@@ -120,7 +122,10 @@ class Stream {
     this.#entries = entries;
   }
 
-  /** Returns the next number drawn at the nearest recorded instant, or undefined if there is none within `reach`. */
+  /**
+   * Finds the recorded instant nearest to `now`, and returns the next unused number that was drawn at it. Returns
+   * undefined if no number is left, or if that instant is more than `reach` away.
+   */
   take(now: number, reach: number): number | undefined {
     const entries = this.#entries;
     if (now !== this.#takenAt) {

@@ -9,7 +9,7 @@ import type { Catalogue } from '../plan/catalogue.ts';
 import { type PlanRequest, expand } from '../plan/expand.ts';
 import type { Test } from '../plan/plan.ts';
 
-/** Sends one attempt to its home node and waits forever. */
+/** A client that sends one attempt to its home node and waits forever for the response. */
 class PatientClient implements ClientMachine {
   readonly #home;
   #attempt = 0;

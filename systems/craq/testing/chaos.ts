@@ -63,7 +63,10 @@ class Invariants {
   }
 }
 
-/** Checks that only one epoch serves. Clocks do not drift here, so the latest `now` is the current time. */
+/**
+ * Checks that all serving nodes are in the same epoch. Clocks do not drift in this test, so the latest `now` of any
+ * node is the current time.
+ */
 function oneEpochServes(nodes: readonly CraqNode[]): void {
   const now = Math.max(...nodes.map((node) => node.now)) as Instant;
   const serving = nodes.filter((node) => node.isMember && node.isCurrent && node.lease.holdsAt(now));

@@ -60,7 +60,7 @@ export class TestCluster extends BaseCluster<CraqDialect, CraqMachine> {
     return Number(answer?.['session']);
   }
 
-  /** Summarizes a failed cas as `no, 2`, with the current value. */
+  /** Returns a request's result. A failed cas is formatted as `no, 2`, where 2 is the key's current value. */
   override result(request: number): Json {
     const current = this.response(request)?.['current'];
     return current === undefined ? super.result(request) : `no, ${JSON.stringify(current)}`;

@@ -1,4 +1,4 @@
-/** The requests of operators, for tests. */
+/** The request bodies that an operator sends, for use in tests. */
 import type { RequestBody } from '../../../src/protocol/wire.ts';
 
 export const add = (node: string): RequestBody => ({ type: 'add_server', node });

@@ -5,8 +5,8 @@ import type { Entry } from '../messages.ts';
 
 /**
  * Checks that the history is linearizable, with the committed log as the order of writes. For `sequential`, only the
- * order within each process is enforced. Values are unique, so each identifies its write and the log range in which it
- * was current. Returns the violation, or null.
+ * order within each process is enforced. Written values are unique, so a value identifies both its write and the range
+ * of log indexes in which it was current. Returns the violation, or null.
  */
 export function findContradiction(
   committed: readonly Entry[],
@@ -42,7 +42,7 @@ interface Operation {
   readonly returned: number;
 }
 
-/** An operation took effect somewhere in [from, until) of the log. */
+/** The range of log indexes [from, until) within which an operation took effect. */
 interface Span {
   readonly process: HistoryEvent['process'];
   readonly text: string;

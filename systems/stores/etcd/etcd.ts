@@ -26,7 +26,7 @@ export const etcd: ServiceSystem = defineStore({
     `--initial-advertise-peer-urls=http://${me.peer}`,
     `--initial-cluster=${all.map(({ name, peer }) => `${name}=http://${peer}`).join()}`,
     `--initial-cluster-state=${me.joins ? 'existing' : 'new'}`,
-    // Otherwise etcd rejects membership changes for five seconds after any other fault.
+    // With the strict check, etcd rejects membership changes for five seconds after any other fault.
     '--strict-reconfig-check=false',
   ],
   options: {
@@ -61,7 +61,8 @@ export const etcd: ServiceSystem = defineStore({
     // Disable retries. By default, the client retries indeterminate writes, which may then be applied twice.
     const open = () => new Etcd3({ hosts: url, faultHandling: { host: () => noop, global: noop } });
     const connection = open();
-    // Check the connection now, because a later request that cannot be sent would count as indeterminate.
+    // Check the connection now, so that a down node causes a definite failure. An operation that later fails to connect
+    // would count as indeterminate.
     await connection.maintenance.status();
     const isSerializable = options['reads'] === 'serializable';
     const get = (key: string) => connection.get(key).serializable(isSerializable);
@@ -117,8 +118,8 @@ export const etcd: ServiceSystem = defineStore({
     const { header, leader, raftTerm } = await connection.maintenance.status();
     // A node without a leader responds to status requests but cannot serve clients.
     if (leader === '0') throw new Error('it has no leader');
-    // Check that a follower can reach its leader. After a partition, heartbeats may arrive for seconds before TCP
-    // retransmits the follower's own requests.
+    // Check with a read that a follower can reach its leader. After a partition heals, the follower may receive
+    // heartbeats for seconds before TCP retransmits its own requests.
     if (leader !== header.member_id) await connection.get('status');
     return { leader: leader === header.member_id, term: Number(raftTerm) };
   },

@@ -19,18 +19,23 @@ const classified = <T>(command: Promise<T>): Promise<T> =>
   });
 
 /**
- * Every update increments `version`. MongoDB does not replicate an update that changes nothing, so a deposed primary
- * could acknowledge it from stale data, even with w=majority.
+ * Makes an update also increment `version`, so that it is never a no-op. MongoDB does not replicate an update that
+ * changes nothing, so a deposed primary could acknowledge it from stale data, even with w=majority.
  */
 const versioned = (update: Document): Document => ({ ...update, $inc: { version: 1 } });
 
-/** Compares inside the update instead of in its filter, so that a mismatch also increments `version`. */
+/**
+ * Builds the update for a cas. The comparison is inside the update instead of in its filter, so that a failed cas also
+ * increments `version`.
+ */
 const conditionalUpdate = (from: Json, to: Json): Document[] => [
   { $set: { swapped: { $eq: [{ $ifNull: ['$value', null] }, { $literal: from }] } } },
   { $set: { value: { $cond: ['$swapped', { $literal: to }, '$value'] }, version: { $sum: ['$version', 1] } } },
 ];
 
-/** `mongo` must connect directly to the member, and must not retry. */
+/**
+ * Creates a store client. `mongo` must be connected directly to one member of the replica set, with retries disabled.
+ */
 export function createClient(mongo: MongoClient, { w, readConcern, readPreference }: Options): MemberClient {
   const writeConcern = { w: w === 'majority' ? w : Number(w) } as const;
   const documents: Documents = mongo.db('harness').collection('documents');
@@ -63,7 +68,8 @@ export function createClient(mongo: MongoClient, { w, readConcern, readPreferenc
       try {
         session.startTransaction({ readConcern: { level: 'snapshot' }, writeConcern });
         const results = await executeParts(documents, session, parts);
-        // The driver always retries a commit, so no error proves that the first attempt failed.
+        // Any error here leaves the outcome unknown: the driver always retries a commit, and the first attempt may have
+        // succeeded.
         await session.commitTransaction();
         return results;
       } finally {

@@ -2,15 +2,16 @@
 import { Redirect, Refused } from '../../../src/store-api/failures.ts';
 
 /**
- * NotWritablePrimary, NotPrimaryNoSecondaryOk and NotPrimaryOrSecondary, which a node returns before it writes. The
- * codes for a stepdown or shutdown are absent, because they can interrupt a command after its write.
+ * The codes for NotWritablePrimary, NotPrimaryNoSecondaryOk and NotPrimaryOrSecondary. A node returns these errors
+ * before it writes anything. The codes for a stepdown or shutdown are left out, because those can interrupt a command
+ * after its write.
  */
 const notPrimaryCodes: ReadonlySet<unknown> = new Set([10_107, 13_435, 13_436]);
 
 /** Classifies the error of a command that affects one document and that the driver does not retry. */
 export function classifyError(error: unknown): unknown {
   if (!(error instanceof Error)) return error;
-  // The driver selects a server before it sends the command.
+  // The command was never sent, because the driver selects a server first.
   if (error.name === 'MongoServerSelectionError') return new Refused(error.message);
   // Check the name too: a MongoWriteConcernError can have the same codes, although the node has applied the write.
   const isRejection = error.name === 'MongoServerError' && 'code' in error && notPrimaryCodes.has(error.code);

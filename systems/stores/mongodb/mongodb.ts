@@ -55,14 +55,15 @@ export const mongodb: ServiceSystem = defineStore({
   functions: ['read', 'write', 'cas', 'add', 'elements', 'txn'],
   async client({ host, port, options }) {
     const { MongoClient } = await import('mongodb');
-    // With direct connections, a deposed primary keeps receiving requests.
+    // Connect directly to the member, so that a deposed primary keeps receiving requests.
     const mongo = await MongoClient.connect(`mongodb://${host}:${port}`, {
       directConnection: true,
       retryReads: false,
       retryWrites: false,
       serverMonitoringMode: 'poll',
       serverSelectionTimeoutMS: 800,
-      // After each "not primary" error, the driver waits for a heartbeat before it sends another command.
+      // Keep heartbeats frequent, because after each "not primary" error the driver waits for one before it sends
+      // another command.
       minHeartbeatFrequencyMS: 20,
     });
     return createClient(mongo, options);

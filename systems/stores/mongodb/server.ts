@@ -21,9 +21,10 @@ export const command = ({ client, folder }: StartedNode): readonly string[] => [
   '--quiet',
   '--slowms=60000',
   '--wiredTigerCacheSizeGB=0.25',
-  // By default, each node preallocates 200 MB of journal.
+  // Keep the journal small. By default, each node preallocates 200 MB for it.
   '--wiredTigerEngineConfigString=log=(file_max=2MB,prealloc=false)',
   '--setParameter=diagnosticDataCollectionEnabled=false',
-  // By default, the transaction of a disconnected client blocks writes to its documents for a minute.
+  // Abort abandoned transactions quickly. By default, a disconnected client's transaction blocks writes to its
+  // documents for a minute.
   '--setParameter=transactionLifetimeLimitSeconds=5',
 ];

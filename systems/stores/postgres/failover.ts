@@ -1,8 +1,8 @@
 /**
- * Membership changes for PostgreSQL, performed as an operator would, since it has no built-in failover. A primary that
- * must leave is stopped as if it had crashed, and restarts as a standby. Once every node reports being a standby, the
- * member with the most WAL is promoted, because the others may lack acknowledged commits. Each call performs one step,
- * and throws if more steps remain.
+ * Membership changes for PostgreSQL. It has no built-in failover, so this file does what an operator would. To remove
+ * the primary, it stops that node as if it had crashed, and the node restarts as a standby. Once every node reports
+ * being a standby, the member with the most WAL is promoted, because the others may lack acknowledged commits. Each
+ * call performs one step, and throws if more steps remain.
  */
 import type { Client } from 'pg';
 import type { StoreNode } from '../../../src/store-api/definition.ts';
@@ -55,7 +55,8 @@ const walFileStart = (file: string): number =>
 
 async function demote(connect: Connect, primary: StoreNode, wanted: readonly StoreNode[]): Promise<never> {
   const standbys = await Promise.all(wanted.map((node) => queryNode<Standby>(connect, node, standby)));
-  // A node that joined later lacks the older WAL files, so refuse the failover while another standby still needs them.
+  // Refuse the failover while a standby still needs WAL files that another standby lacks. A node that joined later does
+  // not have the older files, so it could not supply them as the new primary.
   if (standbys.some(({ wal }) => standbys.some(({ oldest }) => Number(wal) < walFileStart(oldest))))
     throw new Error('a standby is too far behind to replicate from another standby');
   const command = 'touch standby.signal demoted && sync standby.signal . && kill -QUIT $(head -n 1 postmaster.pid)';

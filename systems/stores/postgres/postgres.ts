@@ -67,8 +67,8 @@ export const postgres: ServiceSystem = defineStore({
     const own = await connect(address);
     let known: Client | undefined;
     /**
-     * Connects to the primary. A standby may temporarily have no primary. That is a definite failure, since nothing was
-     * sent.
+     * Connects to the primary. This can fail, for example while a standby has no primary. Such a failure is definite,
+     * since the operation has not been sent.
      */
     async function findPrimary(): Promise<Client> {
       try {

@@ -46,7 +46,10 @@ function initDataCommands(me: StartedNode, all: readonly StoreNode[]): string {
   mv copy data`;
 }
 
-/** PostgreSQL refuses to run as root. The script expects the password in PGPASSWORD. */
+/**
+ * Returns the script that starts a node. It expects the password in PGPASSWORD. If started as root, it switches to
+ * another user, because PostgreSQL refuses to run as root.
+ */
 export const startScript = (me: StartedNode, all: readonly StoreNode[]): string => `
 set -e
 # libfaketime shares memory only between programs of one user.

@@ -8,7 +8,10 @@ import { durabilityOptions, explainPowerLoss } from '../redis/durability.ts';
 import { serverCommand, serverSettings } from '../redis/server.ts';
 import { createShards, parseStatus, shardCount, tagKey } from './shards.ts';
 
-/** Redis returns MOVED and CLUSTERDOWN instead of executing a command. Any other error leaves the outcome unknown. */
+/**
+ * Classifies an error. MOVED and CLUSTERDOWN mean that Redis did not execute the command. Any other error leaves the
+ * outcome unknown.
+ */
 function classify(error: Error): never {
   const [code, , owner] = error.message.split(' ');
   if (code === 'MOVED') throw new Redirect(code, owner);
@@ -71,8 +74,8 @@ export const redisCluster: ServiceSystem = defineStore({
   version: ({ server }) => readVersion(server),
   status: async ({ server }) => parseStatus(String(await server.cluster('NODES'))),
   async peek({ server, read }, key) {
-    // READONLY lets a replica serve reads for its shard. The commands are pipelined, so that the mode affects no other
-    // read.
+    // READONLY lets a replica serve reads for its shard. Turn it on, read and turn it off in one pipeline, so that it
+    // affects no other read.
     const [, value] = await Promise.all([server.readonly(), read(key), server.readwrite()]);
     return value;
   },

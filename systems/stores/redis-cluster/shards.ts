@@ -9,15 +9,18 @@ const hashTags = ['b', 'c', 'a'];
 export const shardCount: number = hashTags.length;
 
 /**
- * Assigns numbered keys to the shards round-robin. Without hash tags, five keys would leave a shard unused in more than
- * a third of all runs.
+ * Adds a hash tag to a key, so that numbered keys are assigned to the shards round-robin. Without hash tags, five keys
+ * would leave a shard unused in more than a third of all runs.
  */
 export function tagKey(key: string): string {
   const number = /\d{1,9}$/.exec(key)?.[0];
   return number === undefined ? key : `{${hashTags.at((Number(number) - 1) % shardCount)}}${key}`;
 }
 
-/** Parses the output of CLUSTER NODES. Shards are numbered in the order of their slots, which a failover preserves. */
+/**
+ * Parses the output of CLUSTER NODES. Shards are numbered in the order of their slots, so a shard keeps its number
+ * after a failover.
+ */
 export function parseStatus(clusterNodes: string): NodeStatus | readonly [] {
   const nodes = clusterNodes.split('\n').map((line) => {
     const [id, , flags = '', primaryId, , , epoch, , slots = ''] = line.split(' ');
@@ -34,7 +37,10 @@ interface Member extends StoreNode {
   readonly server: Redis;
 }
 
-/** Makes the first nodes primaries, and assigns the others to them in turn. Resolves when every shard can fail over. */
+/**
+ * Makes the first nodes primaries, and assigns the other nodes to them as replicas, round-robin. Resolves when every
+ * shard can fail over.
+ */
 export async function createShards(address: StoreAddress): Promise<void> {
   const members: Member[] = [];
   try {
@@ -50,7 +56,8 @@ const firstSlot = (shard: number): number => Math.round((shard * slotCount) / sh
 
 async function joinCluster(members: readonly Member[]): Promise<void> {
   for (const [index, { server }] of members.entries()) {
-    // Redis would resolve equal epochs by raising them, which looks like an election.
+    // Give each node a different epoch. Redis would otherwise resolve the collision by raising epochs, which would look
+    // like an election.
     await server.cluster('SET-CONFIG-EPOCH', index + 1);
     if (index < shardCount) await server.cluster('ADDSLOTSRANGE', firstSlot(index), firstSlot(index + 1) - 1);
     for (const { client, peer } of members.slice(0, index))

@@ -51,7 +51,8 @@ export const redis: ServiceSystem = defineStore({
   },
   async ready({ own }, address) {
     if (!isStartedByHarness(address)) return true;
-    // Clients cannot always reach the Sentinel's port, so look for its named connection to this server instead.
+    // Check that the node's Sentinel is up. Clients cannot always reach the Sentinel's port, so look for its connection
+    // in this server's client list instead.
     const name = `name=sentinel-${sentinelId(address.node).slice(0, 8)}-cmd`;
     if (!String(await own.client('LIST')).includes(name)) throw new Error('its Sentinel has not connected yet');
     return true;
@@ -59,7 +60,7 @@ export const redis: ServiceSystem = defineStore({
   version: ({ own }) => readVersion(own),
   async status({ own }) {
     const [role, , , link] = (await own.call('role')) as [string, unknown, unknown, string];
-    // A replica that has not synced with its primary could be promoted with no data.
+    // Report no status until a replica has synced with its primary. Before that, it could be promoted with no data.
     if (role !== 'master' && link !== 'connected') throw new Error(`the replica has no data yet: ${link}`);
     return { leader: role === 'master' };
   },

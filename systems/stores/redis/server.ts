@@ -53,8 +53,9 @@ export function configuration(me: StartedNode, all: readonly StoreNode[]): { rea
 }
 
 /**
- * Writes the files from a script, because they contain the password and a store's `files` are world-readable. The
- * programs rewrite the files under the same umask, and keep their state there across restarts.
+ * A script that writes the configuration files. The store's `files` hook is not used, because it creates world-readable
+ * files and these contain the password. Redis and Sentinel inherit the script's umask when they rewrite the files, in
+ * which they keep their state across restarts.
  */
 const writeConfiguration = `umask 077
 [ -s "$0/redis.conf" ] || printf '%s\\n' "$SERVER_CONF" >"$0/redis.conf"

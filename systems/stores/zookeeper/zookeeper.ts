@@ -119,8 +119,8 @@ ${all.map(({ peer }, at) => `server.${at + 1}=${peerPorts(peer)}`).join('\n')}
       },
       async cas(key, from, to) {
         const found = await get(`/${key}`);
-        // Refuse instead of returning false, which would claim that the latest value differs from `from`. This node's
-        // value may be stale.
+        // Throw `Refused` instead of returning false. False would assert that the latest value differs from `from`, but
+        // this node's value may be stale.
         if (JSON.stringify(found?.value) !== JSON.stringify(from)) throw new Refused('the key has a different value');
         try {
           await set(`/${key}`, encode(to), found?.version ?? -1);

@@ -82,7 +82,10 @@ class Invariants {
     if (version > (this.#newest.get(key)?.version ?? 0)) this.#newest.set(key, held);
   }
 
-  /** A node that lacks a committed write has voted for it, and must still hold the lock. */
+  /**
+   * Checks that a node that has not applied a committed write still holds the lock on the key. The node must have
+   * locked it when it voted for the write.
+   */
   #checkLocking(name: NodeId, key: string): void {
     const { journal } = this.#cluster.machine(name).node;
     const newest = this.#newest.get(key)?.version ?? 0;

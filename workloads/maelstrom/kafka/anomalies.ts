@@ -17,16 +17,19 @@ interface LogAnalysis {
   readonly acknowledged: number;
   /** The number of acknowledged sends whose offset no poll returned. */
   readonly unpolled: number;
-  /** The maximum lag in nanoseconds: how long a message had been known to exist when an empty poll missed it. */
+  /**
+   * The maximum lag in nanoseconds. A lag is the time from when a message was known to exist until an empty poll that
+   * missed it.
+   */
   readonly maxLag: number;
   /** A poll showing that the nodes were still catching up toward the end of the final phase. */
   readonly lateDelivery: Operation | undefined;
 }
 
 export interface FinalPhase {
-  /** The time of its first invocation. */
+  /** The time of the first invocation in the final phase. */
   readonly startedAt: number;
-  /** The nodes that answered its polls. */
+  /** The nodes that answered polls in the final phase. */
   readonly nodes: ReadonlySet<string | undefined>;
 }
 
@@ -35,7 +38,10 @@ export interface FinalPhase {
  * 10 s.
  */
 const minFinalWait = seconds(9);
-/** A message that first appears this far into the final phase shows that the nodes have a backlog. */
+/**
+ * If a message is first delivered at least this long after the final phase started, the nodes are considered to have a
+ * backlog.
+ */
 const lateAfter = seconds(10);
 
 /** A message at an offset. */
@@ -118,7 +124,10 @@ const anomaly = (
   others: others.filter((other) => other !== offending),
 });
 
-/** Checks that a message comes from a send that may have succeeded, and that it appears at only one offset. */
+/**
+ * Checks that a message comes from a send that did not definitely fail, and that the message appears at only one
+ * offset.
+ */
 function checkMessage(log: Log, same: readonly [Entry, ...Entry[]]): readonly PropertyViolation[] {
   const [first] = same;
   const send = log.sends.get(first.message);
@@ -186,7 +195,8 @@ function skippedBy(log: Log, poll: Poll): readonly (readonly [skipped: Entry, ne
   return offsets.flatMap((next, index) => {
     if (index === 0 && poll.from === null) return [];
     const start = Math.max(lowerBound(poll), (offsets[index - 1] ?? -Infinity) + 1);
-    // A program may delete consumed messages, so a poll from offset 0 may start after them.
+    // A program may delete consumed messages, so a poll from offset 0 may skip messages that an earlier poll has
+    // returned.
     const mayBeDeleted = ({ offset }: Entry): boolean =>
       start === -Infinity && (log.deliveries.get(offset)?.returned ?? Infinity) < poll.operation.returned;
     const skipped = log.entries.slice(seek(log, start), seek(log, next));
@@ -194,7 +204,10 @@ function skippedBy(log: Log, poll: Poll): readonly (readonly [skipped: Entry, ne
   });
 }
 
-/** Reports each skipped message once. It is lost if not even the final polls returned it. */
+/**
+ * Reports each message that a poll skipped, once. The message counts as a lost write if no poll returned it, not even
+ * in the final phase.
+ */
 function findSkips(log: Log, hasFinalPhase: boolean): readonly PropertyViolation[] {
   const skips = new Map<Entry, PropertyViolation>();
   for (const poll of log.polls)
@@ -210,8 +223,8 @@ function findSkips(log: Log, hasFinalPhase: boolean): readonly PropertyViolation
 }
 
 /**
- * Finds listed committed offsets that would make a consumer skip an uncommitted message. Programs variously list the
- * last processed offset, the next one, or a default such as 0. All of these are accepted.
+ * Finds results of `list_committed_offsets` that would make a consumer skip an uncommitted message. Programs differ in
+ * what they list: the last processed offset, the next offset, or a default such as 0. All of these are accepted.
  */
 function findUncommittedOffsets(log: Log): readonly PropertyViolation[] {
   let [committed, count] = [-Infinity, 0];
@@ -227,7 +240,7 @@ function findUncommittedOffsets(log: Log): readonly PropertyViolation[] {
   });
 }
 
-/** Finds acknowledged messages that every node still withheld at the end of the final phase. */
+/** Finds acknowledged messages that no node had delivered by the end of the final phase. */
 function findUnseen(log: Log, unpolled: readonly Entry[], final: FinalPhase): readonly PropertyViolation[] {
   const late = log.polls.filter(
     ({ operation, from, isEmpty }) => isEmpty && from !== null && operation.invokedAt >= final.startedAt + minFinalWait,
@@ -248,7 +261,10 @@ function findUnseen(log: Log, unpolled: readonly Entry[], final: FinalPhase): re
     });
 }
 
-/** Finds a late poll that delivered a message for the first time, after an earlier final poll had missed it. */
+/**
+ * Finds evidence of a backlog: a poll late in the final phase that was the first to deliver a message, which an earlier
+ * final poll had missed.
+ */
 function findLateDelivery(log: Log, { startedAt }: FinalPhase): Operation | undefined {
   const empty = log.polls.filter(({ operation, isEmpty }) => isEmpty && operation.invokedAt >= startedAt);
   return [...log.deliveries].find(

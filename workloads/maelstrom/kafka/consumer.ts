@@ -26,7 +26,10 @@ export interface Consumer {
 
 export const newConsumer: Consumer = { positions: new Map(), commit: null };
 
-/** The input maps each key to null, so that every multi-key call has an object with those keys as its input. */
+/**
+ * Builds a `list_committed_offsets` call. Its input maps each key to null, so that all multi-key calls have the same
+ * kind of input: an object indexed by key.
+ */
 export const listCall = (keys: readonly string[]): Call => ({
   f: 'list_committed_offsets',
   key: noKey,
@@ -45,7 +48,10 @@ export const highestOffsets = (messages: Messages): readonly (readonly [key: str
     .filter(([, pairs]) => pairs.length > 0)
     .map(([key, pairs]) => [key, pairs.reduce((max, [offset]) => Math.max(max, offset), -Infinity)]);
 
-/** Returns the consumer after a call has completed. After an indeterminate call, a new process takes over. */
+/**
+ * Returns the consumer's state after a call has completed. An indeterminate call resets the state, because a new
+ * process takes over.
+ */
 export function advanceConsumer(consumer: Consumer, { f, value }: Call, outcome: Outcome): Consumer {
   const { positions } = consumer;
   if (outcome.type === 'info') return newConsumer;

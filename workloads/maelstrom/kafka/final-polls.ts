@@ -1,7 +1,7 @@
 /**
- * The final phase of the kafka workload: every log is polled from offset 0 at every node. The threads of a node share
- * the keys, and take a few at a time to keep each poll short. A program need not deliver a message promptly, so polls
- * are repeated while some acknowledged message has reached no client, until a timeout.
+ * The final phase of the kafka workload: every log is polled from offset 0 at every node. The threads of a node divide
+ * the keys among themselves, and poll a few at a time to keep each poll short. A program need not deliver a message
+ * promptly, so polling continues until every acknowledged message has reached some client, or until a timeout.
  */
 import { type Instant, milliseconds, plus, seconds, since } from '../../../src/core/time.ts';
 import type { Generator, GeneratorContext, GeneratorEvent, GeneratorStep } from '../../../src/generators/generator.ts';
@@ -17,12 +17,12 @@ import {
   pollCall,
 } from './consumer.ts';
 
-/** Maelstrom waits for 10 s and then polls for 10 s. */
+/** The time limit of the final polls. It matches Maelstrom, which waits for 10 s and then polls for 10 s. */
 const timeout = seconds(20);
 const backoff = milliseconds(200);
 /**
- * After a poll faster than this, a reader takes `maxBatchSize` keys at once. Otherwise it takes one, so that polls do
- * not time out.
+ * If a poll is faster than this, the reader next polls `maxBatchSize` keys at once. Otherwise it polls one key at a
+ * time, so that polls do not time out.
  */
 const fastPoll = milliseconds(50);
 const maxBatchSize = 8;
@@ -50,9 +50,9 @@ interface State {
 
 interface Reader {
   readonly consumer: Consumer;
-  /** The keys that it has not yet taken. */
+  /** The keys that this reader has not started to poll. */
   readonly queue: readonly string[];
-  /** `empty` means that the last poll advanced no position. */
+  /** The outcome of the last poll. `empty` means that it advanced no key's position. */
   readonly last: 'progress' | 'empty' | 'failure';
   readonly invokedAt: Instant;
   /** The number of keys to take next. */
@@ -73,7 +73,8 @@ function startPolls(completions: Completions | null, { now, threads }: Generator
       for (const [key, offset] of highestOffsets(outcome.value as Messages)) raise(polled, key, offset);
   }
   const undelivered = new Set([...ends].flatMap(([key, end]) => ((polled.get(key) ?? -1) < end ? [key] : [])));
-  // Undelivered keys come first, because a slow program may not serve all keys in time. The phase needs at least one call.
+  // Poll the undelivered keys first, because a slow program may not serve all keys in time. If no send was
+  // acknowledged, poll key 0, because the phase needs at least one call.
   const keys = ends.size === 0 ? ['0'] : [...new Set([...undelivered, ...ends.keys()])];
   const readers = threads.map((thread): Reader => {
     const peers = threads.filter(({ home }) => home === thread.home);

@@ -8,7 +8,7 @@ import { type Consumer, advanceConsumer, listCall, newConsumer, pollCall } from 
 const sendFraction = 0.5;
 /** The probability of choosing the first active key. A hot key makes sends and polls overlap even at low rates. */
 const hotFraction = 0.5;
-/** The probability that a consumer takes new keys instead of polling. */
+/** The probability that a consumer switches to a new set of keys instead of polling. */
 const assignFraction = 1 / 8;
 const maxAssignedKeys = 3;
 
@@ -20,7 +20,7 @@ const logName = (key: string): string => String(keyNumber(key) - 1);
 
 class SendsAndPolls implements Generator {
   readonly #keys: KeyRotation<null>;
-  /** The number of sends so far. Messages are unique across keys, so that one in the wrong log is detected. */
+  /** The number of sends so far. Messages are unique across keys, so that a message in the wrong log is detected. */
   readonly #sent: number;
   /** The consumers by thread. */
   readonly #consumers: ReadonlyMap<number, Consumer>;

@@ -89,7 +89,10 @@ function checkReply({ type }: RequestBody, reply: ResponseBody): string | null {
   return null;
 }
 
-/** Maelstrom takes null for an empty list, which is how Go encodes a nil slice. */
+/**
+ * Validates a list of [offset, message] pairs. Like Maelstrom, it accepts null as an empty list, because Go encodes a
+ * nil slice as null.
+ */
 function checkPairs(subject: string, pairs: Json): string | null {
   if (pairs === null) return null;
   if (!Array.isArray(pairs)) return mismatch(subject, 'an array of [offset, message] pairs', pairs);

@@ -18,20 +18,20 @@ interface OffsetOperation {
   readonly offset: number;
 }
 
-/** All lists are sorted by invocation. */
+/** The operations on one log. All lists are sorted by invocation. */
 export interface LogHistory {
   readonly key: string;
   /** The sends by message, whatever their outcome. */
   readonly sends: Map<Json, Operation>;
   readonly polls: Poll[];
-  /** Includes failed commits, which may have been applied to some of their keys. */
+  /** The offset commits. Failed commits are included, because they may have been applied to some of their keys. */
   readonly commits: OffsetOperation[];
-  /** The committed offsets that were listed. */
+  /** The offsets that `list_committed_offsets` returned for this key. */
   readonly listings: OffsetOperation[];
   /**
-   * The history index of the first request that a consumer would not send, or Infinity. An edited script may poll or
-   * commit an offset that its client never reached, or send a message twice. Programs need not handle such requests,
-   * so later replies are not judged.
+   * The history index of the first request that a well-behaved consumer would not send, or Infinity if there is none.
+   * Such requests come from edited scripts, which may poll or commit an offset that the client never reached, or send a
+   * message twice. Programs need not handle them, so later replies are not checked.
    */
   regularUntil: number;
 }

@@ -1,6 +1,6 @@
 /**
- * Reads the histories that Maelstrom records. They show neither the offsets that a poll requested, nor commits, nor the
- * offsets that were listed. The requested offsets are reconstructed by following each client.
+ * Imports the kafka histories that Maelstrom records. These omit the offsets that a poll requested, the commits, and
+ * the listed offsets. The requested offsets are reconstructed by tracking each client's position.
  */
 import { noKey } from '../../../src/core/ids.ts';
 import type { Json } from '../../../src/core/json.ts';
@@ -9,9 +9,12 @@ import type { Call } from '../../../src/protocol/client.ts';
 import { listCall } from './consumer.ts';
 
 interface Client {
-  /** Null if the position is unknown. */
+  /** The client's position in each key's log, or null where it is unknown. */
   positions: Map<string, number | null>;
-  /** Whether the last poll did not succeed. If only its commit failed, the client's position has still advanced. */
+  /**
+   * Whether the last poll did not succeed. The client's position is then uncertain: it has still advanced if only the
+   * commit after the poll failed.
+   */
   hasFailedPoll: boolean;
 }
 
@@ -34,7 +37,7 @@ export class KafkaConverter implements RecordedConverter {
       const [, key, message] = microOperation(invocation);
       return typeof key === 'string' && typeof message === 'number' ? { f, key, value: message } : null;
     }
-    // The final assignment names its keys as integers.
+    // In Maelstrom's final `assign` operation, the keys are integers instead of strings.
     const keys = items(value).map((key) => (typeof key === 'number' ? String(key) : key));
     if (f !== 'assign' || !keys.every((key) => typeof key === 'string')) return null;
     if (fields['seek-to-beginning?'] !== true) return listCall(keys);

@@ -21,7 +21,7 @@ export const mutation: Mutation<TestCluster> = {
     cluster.cut('n1', 'n3');
     cluster.until('n1', 'n2-n3');
     cluster.heal();
-    // n1 has caught up and may join. Another write commits before it does.
+    // n1 has caught up and may join. Another write commits before n1 joins.
     cluster.fire('n1', 'tick');
     cluster.deliver('n1', 'n3', 'fetch');
     cluster.deliver('n3', 'n1', 'copy');

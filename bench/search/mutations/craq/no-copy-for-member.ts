@@ -16,7 +16,7 @@ export const mutation: Mutation<TestCluster> = {
     cluster.cut('n3', 'n2');
     cluster.until('n3', 'n1-n2');
     cluster.heal();
-    // n3 has caught up and may join. More writes commit before it does.
+    // n3 has caught up and may join. More writes commit before n3 joins.
     cluster.fire('n3', 'tick');
     cluster.deliver('n3', 'n2', 'fetch');
     cluster.deliver('n2', 'n3', 'copy');

@@ -19,7 +19,8 @@ export const mutation: Mutation<Cluster> = {
     cluster.fire('n1', 'heartbeat');
     cluster.settle('accept', 'fetch');
     const late = cluster.intercept('n1', 'n3');
-    // The first chunk has the old value and the second has the new session, so n3 skips this write as a duplicate.
+    // The first chunk has the value from before this write, and the second has the session from after it. n3 therefore
+    // skips the write as a duplicate.
     const written = cluster.call('n1', write(1, 6, 6));
     cluster.release(late);
     cluster.settle();

@@ -22,7 +22,8 @@ export const mutation: Mutation<TestCluster> = {
     cluster.elect('n1');
     cluster.ask('n1', openSession);
     cluster.ask('n1', write(2, 1, 1));
-    // Only n1 has its entries 4 and 5. n2 then appends different ones, of which n3 receives only entry 4.
+    // n1 appends entries 4 and 5 but cannot replicate them. n2 then appends different entries 4 and 5, and n3 receives
+    // only n2's entry 4.
     cluster.isolate('n1');
     cluster.request('n1', openSession);
     cluster.request('n1', openSession);

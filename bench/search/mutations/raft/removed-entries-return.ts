@@ -17,7 +17,7 @@ export const mutation: Mutation<TestCluster> = {
     cluster.elect('n1');
     cluster.ask('n1', openSession);
     cluster.ask('n1', write(2, 1, 1));
-    // n2's two entries overwrite n1's three unreplicated ones. n3 has only the first of the two.
+    // n2's two entries overwrite n1's three unreplicated entries. n3 has only n2's first entry.
     cluster.isolate('n1');
     for (let count = 0; count < 3; count++) cluster.request('n1', openSession);
     cluster.settle();

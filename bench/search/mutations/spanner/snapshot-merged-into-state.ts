@@ -19,7 +19,7 @@ export const mutation: Mutation<TestCluster<SpannerTypes>> = {
   script(cluster) {
     electLeaders(cluster);
     cluster.ask('n1', txn(['append', 'x', 1]));
-    // The log entry of this read carries the commit index of the prepare to n3.
+    // Replicating this read's log entry tells n3 that the prepare is committed.
     cluster.ask('n1', txn(['read', 'x', null]));
     cluster.cut('n1', 'n3');
     for (let count = 0; count < 60; count++) {

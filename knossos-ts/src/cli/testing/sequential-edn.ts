@@ -1,6 +1,7 @@
 /**
- * Builds an EDN history whose operations run one after the other, each in its own process. `line` separates them with
- * semicolons: `write 1; read -> 1; fail read; info add 2`. Without `->`, the completion repeats the input.
+ * Builds an EDN history whose operations run one after the other, each in its own process. `line` lists the operations,
+ * separated by semicolons: `write 1; read -> 1; fail read; info add 2`. If an operation has no `->`, its completion has
+ * the same value as its invocation.
  */
 export const sequentialEdn = (line: string): string =>
   line

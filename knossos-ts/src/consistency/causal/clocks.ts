@@ -15,7 +15,7 @@ export interface Clocks {
   /** The vertices, sorted so that each vertex comes after its causal predecessors. */
   readonly order: Int32Array;
   readonly chains: number;
-  /** The number of entries per vertex, at least `chains`. */
+  /** The number of entries that each vertex has in `at`. At least `chains`. */
   readonly stride: number;
   /** `at[v * stride + c]` is the number of writes in chain c that precede or equal vertex v. */
   readonly at: Uint16Array;
@@ -25,7 +25,7 @@ export interface Clocks {
   readonly position: Int32Array;
   /** The writes to each key, grouped by chain and in chain order. */
   readonly writesOf: readonly (readonly ChainWrites[])[];
-  /** For each key, the ids of the chains in `writesOf`. */
+  /** For each key, the ids of the chains that write to it, matching `writesOf`. */
   readonly chainsOf: readonly Int32Array[];
 }
 
@@ -90,7 +90,8 @@ class ClockBuilder {
     this.#chain = new Int32Array(index.vertices).fill(-1);
     this.#position = new Int32Array(index.vertices);
     this.#latest = new Int32Array(index.sessionStart.length).fill(-1);
-    // Estimate the number of chains: a session always starts a new chain if its first operation is a blind write.
+    // Estimate the number of chains. A session starts a new chain if its first operation is a blind write, that is, a
+    // write that observes no value.
     const initialChains = index.sessionStart.reduce(
       (count, first) => count + (index.writes[first] === 1 && index.source[first] === nothing ? 1 : 0),
       0,
@@ -231,7 +232,8 @@ export function joinClocks(
 }
 
 /**
- * Marks the writes that need a chain: writes that were read, writes that do not end their session, and cas operations.
+ * Marks the writes that must belong to a chain: writes that were read, writes that are not last in their session, and
+ * cas operations.
  */
 function neededWrites({ writes, source, session, operations, versions }: HistoryIndex): Uint8Array {
   const needed = new Uint8Array(source.length + versions.count);

@@ -1,8 +1,8 @@
 /**
- * Checks causal memory and PRAM for lists. Each process needs a view, which is an order of all appends and of that
- * process's reads. In a view, each read must come after exactly the appends that it returned, and those appends must be
- * in list order. These requirements translate directly into edges, and for lists no further edges have to be derived.
- * The view exists if and only if these edges form no cycle with the base order (see view.ts).
+ * Checks causal memory and PRAM for lists. Each process needs a view: an order of all appends and of that process's
+ * reads. In a view, each read must come after exactly the appends that it returned, and those appends must be in list
+ * order. These requirements translate directly into edges; for lists, no further edges have to be derived. The view
+ * exists if and only if these edges, together with the model's base order (see view.ts), form no cycle.
  */
 import { DerivedEdges, buildGraph, topologicalSort } from '../index/graph.ts';
 import { countSessions, type HistoryIndex } from '../index/history-index.ts';
@@ -65,8 +65,9 @@ function deriveSessionEdges(index: HistoryIndex, session: number, watch: Watch):
 }
 
 /**
- * Compares two consecutive reads of a key. If only one read returned an element, adds an edge from the other read to
- * that element's append. If the second list extends the first, an edge to the first new element is enough.
+ * Compares two consecutive reads of a key. A read that lacks an element of the other read must precede that element's
+ * append, so this adds an edge from the read to the append. If the second list extends the first, an edge to the first
+ * new element is enough.
  */
 function addDifferenceEdges(index: HistoryIndex, first: number, second: number, edges: DerivedEdges): void {
   const { source, versions, operations } = index;

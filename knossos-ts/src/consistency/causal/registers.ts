@@ -36,7 +36,10 @@ const maxCandidates = 8;
 export interface CausalOutcomes {
   readonly causal: Outcome;
   readonly convergence: Outcome;
-  /** The conflict edges, which later checks reuse. */
+  /**
+   * The conflict edges, kept for later checks. Each orders a write w2 before a write w1 because w2 precedes a read of
+   * w1.
+   */
   readonly conflicts: DerivedEdges;
   /**
    * The position of each vertex in a total order that all processes can agree on. Set only if causal convergence holds.
@@ -55,9 +58,9 @@ export function checkCausalRegisters(index: HistoryIndex, clocks: Clocks, watch:
 }
 
 /**
- * Calls `visit` with the last write in each chain that precedes the read and has the same key. The read itself and its
- * source (the write that it observed) are never visited. Writes that precede the source are usually skipped too, but
- * callers must not rely on that.
+ * For each chain, calls `visit` with the chain's last write to the read's key that precedes the read. The read itself
+ * and its source (the write that it observed) are never visited. Writes that precede the source are usually skipped
+ * too, but callers must not rely on that.
  */
 export function visitPrecedingWrites(
   { source, key }: HistoryIndex,
@@ -71,7 +74,7 @@ export function visitPrecedingWrites(
   for (let number = 0; number < chains.length; number++) {
     const chain = chains[number] as number;
     const limit = at[read * stride + chain] as number;
-    // Skip the chain if every write in it that precedes the read also precedes the read's source.
+    // Skip the chain if the read has seen no more of it than the read's source had.
     if (limit === 0 || (own >= 0 && limit === at[own * stride + chain])) continue;
     const writes = writesOf[of]![number] as ChainWrites;
     let last = countUpTo(writes, limit) - 1;

@@ -23,8 +23,8 @@ import { countUpTo, type ChainWrites } from './clocks.ts';
 /** Results of the causal consistency check that a view can reuse. */
 export interface CausalFindings {
   /**
-   * The conflict edges, sorted by the read from which they were derived. Each edge leads from a write that precedes the
-   * read to the write that the read observed.
+   * The conflict edges, sorted by the read from which they were derived. If a read observed w1, and another write w2
+   * precedes that read, an edge leads from w2 to w1.
    */
   readonly conflicts: DerivedEdges;
   /**
@@ -60,8 +60,9 @@ export class View {
   }
 
   /**
-   * Returns true if the process has a legal view. Otherwise `edges` contains a cycle or `initialRead` is set. Pass
-   * `known` only if the base order is the causal order. If all edges respect `known.rank`, cycle detection is skipped.
+   * Returns true if the process has a legal view. Otherwise `edges` contains a cycle or `initialRead` is set. `known`
+   * holds the results of the causal consistency check; pass it only if the base order is the causal order. Cycle
+   * detection is skipped if all edges respect `known.rank`.
    */
   isLegal(known?: CausalFindings): boolean {
     if (known === undefined) this.#scanAll();
@@ -96,9 +97,9 @@ export class View {
   }
 
   /**
-   * Derives the edges for every read in the session. When the session reads a key again, the writes that precede the
-   * previous read are already ordered before the previous read's source. A single edge from that source to the current
-   * read's source therefore covers all those writes.
+   * Derives the edges for every read in the session. If the session has read the key before, the writes that precede
+   * the earlier read are already ordered before the write that it observed. One edge from that write to the write that
+   * the current read observed therefore covers them all.
    */
   #scanAll(): void {
     const { source, key } = this.#index;
@@ -124,8 +125,8 @@ export class View {
     const columns = this.#base.columnsOf(of);
     const row = (read - this.#first) * this.#columns;
     const rowBefore = (before - this.#first) * this.#columns;
-    // Never skip the column that contains `before`. If `before` is a cas, its write precedes this read and was not
-    // covered by the scan of `before`.
+    // Never skip the chain (column) that contains `before`. If `before` is a cas, it also wrote a value. That write
+    // precedes this read, and the scan of `before` did not cover it.
     const columnBefore = before < 0 ? nothing : this.#base.columnOf(before);
     for (let number = 0; number < columns.length; number++) {
       const column = columns[number] as number;
@@ -161,7 +162,7 @@ export class View {
   }
 
   /**
-   * Applies each edge to the clocks: every operation that follows the edge's `to` must also follow its `from`. Rescans
+   * Updates the clocks for each edge: every operation that follows `edge.to` must also follow `edge.from`. Then rescans
    * the reads whose clock changed. Returns false if no clock changed.
    */
   #propagate(): boolean {
@@ -188,8 +189,8 @@ export class View {
   }
 
   /**
-   * Returns the session offset of the first operation whose clock includes the write at `position` in `column`. Binary
-   * search works because clocks only grow along a session.
+   * Finds the session's first operation whose clock includes the write at `position` in `column`, and returns its
+   * offset in the session. Binary search works because clocks only grow along a session.
    */
   #firstWith(column: number, position: number): number {
     let low = 0;
@@ -203,7 +204,10 @@ export class View {
   }
 }
 
-/** Returns the index of the first of `count` ascending numbers that is at least `min`. */
+/**
+ * Binary search in the first `count` entries of the ascending array `numbers`. Returns the index of the first entry
+ * that is at least `min`.
+ */
 function firstAtLeast(numbers: Int32Array, count: number, min: number): number {
   let low = 0;
   let high = count;
@@ -216,8 +220,9 @@ function firstAtLeast(numbers: Int32Array, count: number, min: number): number {
 }
 
 /**
- * The order from which each session's view starts, before any edges are derived from the session's reads. It is stored
- * as vector clocks: each column is a chain of totally ordered writes, and each row is the clock of an operation.
+ * The order that every view must respect, before any edges are derived from the session's reads. It is stored as a
+ * table of vector clocks. Each row is the clock of an operation, and each column stands for a chain of totally ordered
+ * writes.
  */
 export interface BaseOrder {
   /**
@@ -226,8 +231,8 @@ export interface BaseOrder {
    */
   rows(session: number): Int32Array;
   /**
-   * Returns the number of columns per row. Like all members below, it applies to the session that was last passed to
-   * `rows`.
+   * Returns the number of columns per row. This method and all members below refer to the session that was last passed
+   * to `rows`.
    */
   columns(): number;
   columnOf(write: number): number;
@@ -240,15 +245,16 @@ export interface BaseOrder {
   join(rows: Int32Array, at: number, write: number): boolean;
   /** Returns the number of writes in `column` that precede or equal `write`, as recorded in the clock of `write`. */
   before(write: number, column: number): number;
-  /** Whether writes in other columns may precede `write`. False means that none does. */
+  /** Whether writes in other columns may precede `write`. A result of false guarantees that none does. */
   hasForeignPredecessors(write: number): boolean;
   /** Whether `write` precedes or equals `other`. */
   reaches(write: number, other: number): boolean;
 }
 
-// Checks whether the edges of a view form a cycle together with the base order. To keep the graph small, its only
-// vertices are the endpoints of those edges. Endpoints in the same column are totally ordered. An endpoint therefore
-// needs only one incoming link per column, from its last predecessor in that column.
+// Checks whether the derived `edges` form a cycle when combined with the order `base`. To keep the graph small, it
+// contains only the writes that these edges start or end at. `base` divides the writes into totally ordered chains (its
+// columns). Each write therefore needs only one incoming link per chain, from the last write in that chain that
+// precedes it.
 
 function formsCycle(edges: EdgeColumns, base: BaseOrder, watch: Watch): boolean {
   const ends = new EndpointGraph(base);
@@ -284,7 +290,7 @@ class EndpointGraph {
     else members.push(write);
   }
 
-  /** Links each endpoint to its direct predecessors in the base order. */
+  /** Adds the links of the base order: each write in this graph gets a link from its direct predecessors. */
   order(watch: Watch): void {
     const { position } = this.#base;
     for (const members of this.#columns.values()) {

@@ -26,8 +26,8 @@ export interface Convergence {
    */
   readonly timeToConverge: number | undefined;
   /**
-   * Acknowledged writes that are missing from the final value, although no later operation could have overwritten them.
-   * Covers only the keys in `agreed`.
+   * The lost writes: acknowledged writes that are missing from the final value, although no later operation could have
+   * overwritten them. Covers only the keys in `agreed`.
    */
   readonly lost: readonly Operation[];
 }
@@ -39,13 +39,13 @@ export interface ConvergenceOptions {
   /** Replicas that must have been read for every key. Default: all replicas that occur in the peeks. */
   readonly replicas?: readonly string[];
   /**
-   * Whether the replica does not hold the key at the end of the run, as may happen in a cache. If so, its peeks of that
-   * key are ignored, and none are required. Default: every replica holds every key.
+   * Returns true if the replica does not hold the key at the end of the run, as may happen in a cache. The replica's
+   * peeks of that key are then ignored, and are not required. Default: every replica holds every key.
    */
   readonly abstains?: (replica: string, key: Value) => boolean;
   /**
-   * Compares the replicas only with each other, not with the written values. Use this if replicas store a value in a
-   * different form from the one that clients write.
+   * If set, the replicas are compared only with each other, and not with the written values. Use this if replicas store
+   * values in a different form than clients write them.
    */
   readonly onlyCompare?: true;
 }
@@ -197,8 +197,8 @@ function judgeKey(
   }
   const late = findDifferingPair(all)?.find(({ replica }) => isCatchingUp(replica));
   if (late !== undefined) {
-    // A lagging replica may temporarily hold the value of a failed write, but it must never hold a value that no
-    // operation tried to write.
+    // Check all peeks, not just the final ones. A lagging replica may temporarily hold the value of a failed write, but
+    // never a value that no operation tried to write.
     for (const peek of onlyCompare ? [] : all) {
       const invented = findUnwritten(peek.value, writes, writes.tried, initial);
       if (invented === undefined) continue;
@@ -261,8 +261,8 @@ const producedKey = (write: Operation): ValueKey => valueKey(producedBy(write) a
 /**
  * Finds lost writes. An acknowledged write is lost if its value is not final and nothing could have overwritten it: no
  * other write completed after it started, and no cas observed its value. Concurrent writes may have overwritten each
- * other, but if the final value is older than all of them, the last to return counts as lost. An append is lost if it
- * is missing from the final list.
+ * other. However, if the final value is older than all of them, the write that returned last counts as lost. An append
+ * is lost if it is missing from the final list.
  */
 function lostWrites(writes: Writes, final: Value): Operation[] {
   const surviving = new Set(toElements(final, writes).map(valueKey));
@@ -274,8 +274,8 @@ function lostWrites(writes: Writes, final: Value): Operation[] {
     return !isReplaced && !writes.replaced.has(producedKey(write));
   });
   if (lost.length > 0 || writes.isList || writes.all.some(({ type }) => type === 'info')) return lost;
-  // Several operations may have written the final value. Only a write that was called after all of them had returned is
-  // certain to be newer.
+  // Several operations may have written the final value. Another write is definitely newer than the final value only if
+  // it was called after all of those operations had returned.
   const left = Math.max(...writes.all.map((write) => (surviving.has(producedKey(write)) ? write.returned : -Infinity)));
   const newer = writes.all.filter((write) => write.called > left && !writes.replaced.has(producedKey(write)));
   return newer.toSorted((one, other) => other.returned - one.returned).slice(0, 1);
@@ -324,8 +324,9 @@ export class CatchingUp {
   }
 
   /**
-   * Whether the replica reached a new value in the last quarter of the observation period. The period ends at the
-   * latest peek, not at the current time, so that the checker agrees with the code that decided when to stop polling.
+   * Whether the replica is still catching up: it reached a new value in the last quarter of the observation period. The
+   * period ends at the latest peek, not at the current time, so that the checker and the polling loop reach the same
+   * conclusion.
    */
   includes(replica: string): boolean {
     const watched = this.#replicas.get(replica);

@@ -1,6 +1,7 @@
 /**
- * Lists the possible sources of each read of null, the most plausible first. The order affects only the speed of the
- * search. It assumes a store that applies writes in real-time order, and serves reads from replicas that may lag.
+ * Lists the possible sources of each read of null (a delete or the initial state), most plausible first. The order
+ * affects only the speed of the search. The ranking assumes that the store applies writes in real-time order, and
+ * serves reads from replicas that may lag.
  */
 import type { Watch } from '../../check/watch.ts';
 import { observedValue, producedValue } from '../../data-types/register-values.ts';
@@ -10,7 +11,10 @@ import { valueKey } from '../../history/value.ts';
 import type { Source } from '../index/history-index.ts';
 import type { Candidate } from './choices.ts';
 
-/** The history positions between which a key may have held the null of this source. */
+/**
+ * The range of history positions in which a key may have been null because of `source`, which is a delete or the
+ * initial state.
+ */
 interface Window {
   readonly source: Source;
   readonly called: number;
@@ -21,12 +25,12 @@ interface Window {
 /** A read of null that has more than one possible source. */
 interface OpenRead {
   readonly windows: readonly Window[];
-  /** The history positions between which the state that the read saw was probably current. */
+  /** The estimated range of history positions in which the state that the read saw was the current state. */
   from: number;
   to: number;
 }
 
-/** The number of later reads of a process from which the lag of its replica is estimated. */
+/** How many of a process's later reads are used to estimate the lag of its replica. */
 const lookahead = 16;
 
 export class Candidates {
@@ -50,7 +54,10 @@ export class Candidates {
     }
   }
 
-  /** Adds the open reads of a key. For its other reads, notes by when the value that they saw was overwritten. */
+  /**
+   * Records the key's reads of null that have several possible sources. For each other read, stores in `outdatedAt` the
+   * position by which the observed value had been overwritten.
+   */
   #addKey(operations: readonly Operation[], initial: Value, outdatedAt: Map<number, number>): void {
     const writes = operations.filter((one) => producedValue(one) !== undefined);
     const deletes = writes.filter((one) => producedValue(one) === null && observedValue(one) === undefined);
@@ -75,7 +82,7 @@ export class Candidates {
     }
   }
 
-  /** Returns when the first of the writes that were invoked after `position` returned. */
+  /** Returns the earliest return position among the writes that were invoked after `position`. */
   #firstReturn(writes: readonly Operation[], position: number): number {
     this.#watch();
     let first = Infinity;
@@ -101,12 +108,13 @@ export class Candidates {
   }
 }
 
-/** Exceeds the staleness of any read. */
+/** The penalty for a delete that was invoked after the read. It exceeds the staleness of any read. */
 const future = 2 ** 32;
 
 /**
- * The cost is below 1 if the window overlaps the read, and lowest for the last delete that had returned. Otherwise it is
- * the staleness in history positions. A later delete is the last resort.
+ * Rates a possible source of a read; a lower cost is more plausible. If the source's window overlaps the read, the cost
+ * is below 1, and is lowest for the delete that returned most recently. If the window ended before the read, the cost
+ * is the gap in history positions. A delete that was invoked after the read costs the most.
  */
 function costOf({ called, returned, overwritten }: Window, { from, to }: OpenRead): number {
   if (called > to) return future + called - to;

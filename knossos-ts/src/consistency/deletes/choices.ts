@@ -1,11 +1,12 @@
 /**
- * Chooses a source for each read such that no known conflict applies: a constraint solver that learns from conflicts
- * (Ginsberg, "Dynamic Backtracking", 1993, but no conflict is ever forgotten). Reads and sources are operation ids.
+ * A constraint solver that chooses a source for each read while avoiding all known conflicts (impossible combinations
+ * of choices). It learns from conflicts as in Ginsberg, "Dynamic Backtracking" (1993), but never forgets one. Reads and
+ * sources are operation ids.
  */
 import type { Watch } from '../../check/watch.ts';
 import type { Assumed, Source } from '../index/history-index.ts';
 
-/** A combination of choices that is impossible. `proof` lists the cases from which that follows. */
+/** An impossible combination of choices. `proof` lists the cases that rule out the combination. */
 export interface Conflict<Case> {
   readonly choices: Assumed;
   readonly proof: ReadonlySet<Case>;
@@ -24,7 +25,10 @@ export class Choices<Case> {
   /** The conflicts in which each read takes part. */
   readonly #conflicts = new Map<number, Conflict<Case>[]>();
 
-  /** `current` holds the first guess, and is updated in place. `candidatesOf` sorts by cost. */
+  /**
+   * `current` holds the initial source of each read, and is updated in place. `candidatesOf` must return a read's
+   * candidates sorted by cost.
+   */
   constructor(current: Map<number, Source>, candidatesOf: (read: number) => readonly Candidate[], watch: Watch) {
     this.#current = current;
     this.#candidatesOf = candidatesOf;
@@ -41,7 +45,10 @@ export class Choices<Case> {
     return this.#changeOne(conflict) ? undefined : this.#backtrack(conflict);
   }
 
-  /** Makes the cheapest change of a single choice that resolves the conflict and causes no other. */
+  /**
+   * Tries to resolve the conflict by changing the source of a single read. Picks the cheapest change that causes no
+   * other conflict.
+   */
   #changeOne({ choices }: Conflict<Case>): boolean {
     let best: (Candidate & { readonly read: number }) | undefined;
     for (const read of choices.keys()) {
@@ -54,8 +61,9 @@ export class Choices<Case> {
   }
 
   /**
-   * Changes the last read of each conflict, considering only the choices of earlier reads. This terminates, because a
-   * read returns to an excluded source only after an earlier read has changed.
+   * Resolves each conflict by changing the source of its last read. The new source only has to be compatible with the
+   * choices of earlier reads. The loop terminates, because a read can go back to an excluded source only after an
+   * earlier read's source has changed.
    */
   #backtrack(first: Conflict<Case>): ReadonlySet<Case> | undefined {
     const open = [first];
@@ -75,7 +83,10 @@ export class Choices<Case> {
     return undefined;
   }
 
-  /** Returns the sources of a read that conflict with the current choices of other reads, up to the read `last`. */
+  /**
+   * Returns the sources of `read` that conflict with the current choices of other reads. Considers only other reads
+   * with an id up to `last`.
+   */
   #exclusions(read: number, last: number): Map<Source, Conflict<Case>> {
     const excluded = new Map<Source, Conflict<Case>>();
     for (const conflict of this.#conflicts.get(read) ?? []) {
@@ -88,7 +99,10 @@ export class Choices<Case> {
     return excluded;
   }
 
-  /** Every source of the read has a conflict, so the other choices in those conflicts are impossible together. */
+  /**
+   * Learns a new conflict when every source of `read` is excluded by one of `conflicts`. The choices of the other reads
+   * in those conflicts then cannot all hold.
+   */
   #resolve(read: number, conflicts: readonly Conflict<Case>[]): Conflict<Case> {
     const choices = new Map(conflicts.flatMap((conflict) => [...conflict.choices]));
     choices.delete(read);

@@ -22,12 +22,12 @@ import type { Outcome } from '../verdict.ts';
 import { Candidates } from './candidates.ts';
 import { Choices } from './choices.ts';
 
-/** An outcome that comes with its counterexample if a single cycle cannot express it. */
+/** The outcome of a check. A violation includes its counterexample if a single cycle cannot express that violation. */
 export type Decision =
   | Exclude<Outcome, { readonly valid: false }>
   | (Extract<Outcome, { readonly valid: false }> & { readonly counterexample?: ModelCounterexample });
 
-/** Checks the model on an index of these operations in which every source is known. */
+/** Checks the model on `operations`. In `index`, every read has a known source. */
 type Decide = (index: HistoryIndex, operations: readonly Operation[]) => Outcome;
 
 /** A violation that occurs if some reads have the sources in `choices`. */
@@ -41,7 +41,10 @@ export class SourceSearch {
   readonly #initial: Value;
   readonly #watch: Watch;
   readonly #candidates: Candidates;
-  /** The current choices. Those that satisfy one model are the first guess for the next. */
+  /**
+   * The source that is currently assumed for each read of null. Choices that satisfy one model are kept as the first
+   * guess for the next model.
+   */
   readonly #assumed: Map<number, Source>;
 
   /** @throws TimeUp */
@@ -56,7 +59,8 @@ export class SourceSearch {
   /** @throws TimeUp */
   decide(model: ConsistencyModel, decide: Decide): Decision {
     const choices = new Choices<Case>(this.#assumed, (read) => this.#candidates.of(read), this.#watch);
-    // Most conflicts involve few keys. Those keys are settled on their own first, which is much faster.
+    // Most conflicts involve few keys. The search first resolves a conflict on those keys alone, which is much faster
+    // than checking the whole history.
     const scopes = [this.#history];
     for (;;) {
       const operations = scopes.at(-1) as readonly Operation[];
@@ -90,7 +94,7 @@ export class SourceSearch {
     return choices;
   }
 
-  /** Combines the cases into one counterexample, whose sentence explains the most plausible case. */
+  /** Combines the cases into one counterexample. Its sentence explains only the most plausible case. */
   #explain(model: ConsistencyModel, cases: readonly Case[]): ModelCounterexample {
     const costOf = ({ choices }: Case): number =>
       [...choices].reduce(
@@ -136,7 +140,10 @@ export class SourceSearch {
 /** The maximum number of choices that a sentence lists. */
 const maxAssumptions = 3;
 
-/** An exhaustive search leaves no cycle, so its result depends on all operations, and cannot be verified. */
+/**
+ * Builds the counterexample for an exhaustive search that found no order. There is no cycle to report, so the
+ * counterexample contains all operations and cannot be verified.
+ */
 const withoutOrder = (model: ConsistencyModel, { operations }: HistoryIndex): ModelCounterexample => ({
   model,
   sentence: `An exhaustive search found no order of these ${operations.length} operations that respects the order within each process and explains every result.`,

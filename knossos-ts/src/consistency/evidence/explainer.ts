@@ -68,8 +68,8 @@ export class Explainer {
   }
 
   /**
-   * Builds the edge from a read to a write that overwrote the value that was read. `because` is the path from the
-   * read's source to that write.
+   * Builds the edge from a read to a write that overwrote the value that the read returned. `because` is the path from
+   * the read's source to that write.
    */
   beforeOverwrite(read: number, write: number, because: readonly Edge[]): Edge {
     const why = `it observed a value older than ${describeOperation(this.#index.operations[write]!)}`;
@@ -105,8 +105,8 @@ export class Explainer {
   }
 
   /**
-   * Converts steps to edges. List versions are skipped, so a single edge leads from an append to a read that returned
-   * its element.
+   * Converts the steps of a path to edges. Vertices that stand for list versions are skipped, so a single edge leads
+   * from an append to a read that returned its element.
    */
   edgesFor(steps: readonly Step[]): Edge[] {
     const { operations } = this.#index;

@@ -72,9 +72,9 @@ function staleSentence(edge: Edge, cycle: readonly Edge[], byId: OperationsById)
 }
 
 /**
- * Returns the innermost edge in a chain of nested `seen-before-source` edges, each of which depends only on the next.
- * Cas operations produce such chains: a write is ordered before a cas only because it precedes a read of the cas's new
- * value.
+ * Follows nested `seen-before-source` edges while each depends on just one other such edge, and returns the innermost.
+ * Cas operations cause this nesting: a write is ordered before a cas only because the write precedes a read of the
+ * value that the cas wrote.
  */
 function throughSwaps(edge: Edge): Edge {
   let last = edge;

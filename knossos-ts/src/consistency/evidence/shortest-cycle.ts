@@ -27,7 +27,8 @@ export function shortestCycle(
     if (++found === maxTries || best.length === 2) break;
   }
   if (best === undefined) throw new Error('No order was found, although the graph has no cycle');
-  // Rotate the cycle to start at an operation, because the explanation skips list versions.
+  // Rotate the cycle so that it starts at an operation rather than at a list version, because the explanation skips
+  // list versions.
   const start = best.findIndex(({ from }) => from < index.operations.length);
   return explainer.edgesFor([...best.slice(start), ...best.slice(0, start)]);
 }

@@ -1,8 +1,8 @@
 /**
  * Finds shortest paths in the graph of a history. Moving forward within a session counts as one step, however many
- * operations it passes, because the explanation states it as one fact: "process 3 executed them in this order". Two
- * session steps therefore never follow each other. Each vertex is visited at most twice: once by a session step, and
- * once by any other edge.
+ * operations it passes, because the explanation needs only one statement for it: "process 3 executed them in this
+ * order". A path therefore never has two session steps in a row. Each vertex is visited at most twice: once by a
+ * session step, and once by any other edge.
  */
 import type { HistoryIndex } from '../index/history-index.ts';
 import type { Successors } from '../index/graph.ts';

@@ -10,8 +10,8 @@ import { type ConsistencyModel, realTimeModels } from '../models.ts';
 import type { Edge } from './edges.ts';
 
 /**
- * True if every edge follows from its rule and the cycle violates the model, provided that the reads in `assumed` have
- * those sources. `initial` is null for lists.
+ * Whether every edge follows from its rule and the cycle violates the model. `assumed` gives the sources to assume for
+ * some reads. `initial` is null for lists.
  */
 export function verifyCycle(
   model: ConsistencyModel,
@@ -26,7 +26,10 @@ export function verifyCycle(
 /** The maximum number of partial choices that `verifyCases` visits. */
 const maxSplits = 100_000;
 
-/** True if, whichever write each read of null saw, all assumptions of some case hold. */
+/**
+ * Whether the cases are exhaustive: for every way to assign sources to the reads of null, the assumptions of at least
+ * one case hold.
+ */
 export function verifyCases(cases: readonly Assumed[], history: readonly Operation[], initial: Value): boolean {
   const sources = new Sources(history);
   const byId = new Map(history.map((operation) => [operation.id, operation]));
@@ -104,8 +107,8 @@ class Verification {
   }
 
   /**
-   * Whether `reader` observed the value that `writer` wrote, and no other operation could have written that value or
-   * that source is assumed. An undefined `writer` stands for the initial value.
+   * Whether `reader` observed the write of `writer`. Either that source must be assumed, or `writer` must be the only
+   * possible writer of the observed value. An undefined `writer` stands for the initial value.
    */
   #sees(reader: Operation, writer: Operation | undefined): boolean {
     const seen = observedValue(reader);
@@ -123,7 +126,8 @@ class Verification {
   }
 
   /**
-   * Whether the model allows all derived edges in the cycle. If it does not, the cycle is no violation of the model.
+   * Whether the model allows all derived edges in the cycle. Otherwise the cycle does not prove that the model is
+   * violated.
    */
   #usesAllowedEdges(model: ConsistencyModel, all: readonly Edge[]): boolean {
     const allowed = allowedBy[model];

@@ -326,7 +326,10 @@ export class Producers {
   readonly #failed: readonly Operation[];
   /** The draft numbers of the operations that write null, by id. */
   readonly #deletes = new Map<number, number>();
-  /** The keys on which a cas writes null. Assuming that it was seen would also assume the source of its own read. */
+  /**
+   * The keys on which a cas writes null. No source is assumed for reads of null on these keys: assuming that a read saw
+   * the cas would also require an assumption about which write the cas saw.
+   */
   readonly #swappedToNull = new Set<number>();
 
   /**
@@ -420,7 +423,10 @@ export class VersionTree {
   read(draft: Draft, reach: (producer: number) => void): number {
     const elements = elementsOf(draft.operation);
     let node = initially;
-    /** The appends in the list so far. The set is built only when the first new version is created. */
+    /**
+     * The appends that precede the current element in this list. The set is built lazily, when the first new version is
+     * created.
+     */
     let before: Set<number> | undefined;
     for (const element of elements) {
       const children = node < 0 ? (this.#roots[draft.key] ??= new Map()) : (this.#nodes[node] as Node).children;

@@ -12,15 +12,15 @@
  */
 import type { Operation, Value } from '../../history/operation.ts';
 
-/** The source of an operation that observed the initial value or the empty list. */
+/** A special value of `source`: the operation observed the initial value or the empty list. */
 export const initially = -1;
-/** The source of an operation that observes nothing. */
+/** A special value of `source`: the operation observes no value. */
 export const nothing = -2;
 
 /** The id of the write that a read saw. */
 export type Source = number | 'initial';
 
-/** The sources that are assumed for reads of null, by the id of the read. */
+/** Maps the id of each read of null to the source that it is assumed to have seen. */
 export type Assumed = ReadonlyMap<number, Source>;
 
 export interface HistoryIndex {
@@ -60,24 +60,24 @@ export interface HistoryIndex {
    */
   readonly versions: Versions;
   /**
-   * Failed cas operations that did not report the current value. They are not vertices, because their results cannot be
+   * Failed cas operations that did not report the current value. They have no vertices, because their results cannot be
    * expressed as an order between writes.
    */
   readonly absences: readonly Absence[];
   readonly initial: Value;
   readonly assumed: Assumed;
   /**
-   * Whether some read of null has several possible sources, none of which was assumed. Such a read counts as observing
-   * nothing, so the index can refute a model but not prove it.
+   * Whether some read of null has several possible sources and none was assumed. Such a read is treated as observing
+   * nothing. A partial index can therefore show that a model is violated, but not that it holds.
    */
   readonly isPartial: boolean;
 }
 
 export interface Versions {
   readonly count: number;
-  /** The vertex of the previous version, or `initially`. */
+  /** For each list version, the vertex of the version without its last element, or `initially`. */
   readonly parent: Int32Array;
-  /** The vertex of the last append. */
+  /** For each list version, the vertex of the append that added its last element. */
   readonly element: Int32Array;
   readonly length: Int32Array;
   readonly key: Int32Array;

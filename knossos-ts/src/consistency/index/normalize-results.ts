@@ -8,7 +8,8 @@ import { MalformedOperation } from '../../data-types/malformed.ts';
 
 /** @throws Error for the first unsupported operation. */
 export function normalizeResults(operations: readonly Operation[]): readonly Operation[] {
-  // Without this check, a bank history whose transfers all failed would look like a register that was never written.
+  // Reject a history that has only reads and failed unsupported operations. Otherwise a bank history whose transfers
+  // all failed would look like a register that was never written.
   const unsupported = operations.find(({ type, f }) => type === 'fail' && !functions.has(f));
   if (
     unsupported !== undefined &&

@@ -1,6 +1,7 @@
 /**
  * Finds two cas operations that both replaced the value of the same write, which sequential consistency forbids. Weaker
- * models allow this until some process sees both results, so their checks report a later cycle that obscures the cause.
+ * models allow this until some process sees both results. Their checks therefore report a later cycle, which obscures
+ * the cause.
  */
 import type { Operation } from '../../history/operation.ts';
 import { buildCounterexample } from '../evidence/counterexample.ts';
@@ -38,7 +39,8 @@ function firstPair({ operations, source, writes, key }: HistoryIndex, until: num
     .toSorted((one, other) => returned(one) - returned(other));
   const winners = new Map<number, number>();
   for (const swap of swaps) {
-    // `initially` is the same for all keys, so give the initial value of each key a separate number.
+    // Identify the replaced write. The source `initially` is shared by all keys, so give each key's initial value its
+    // own number.
     const replaced = source[swap] === initially ? operations.length + (key[swap] as number) : (source[swap] as number);
     const winner = winners.get(replaced);
     if (winner !== undefined) return [winner, swap];

@@ -35,9 +35,9 @@ export function checkListOrders(index: HistoryIndex, watch: Watch): ListDecision
 }
 
 /**
- * Adds an edge from each read to the next append, which extended the list that the read returned. A read of a key's
- * longest list has no known next append, so it must precede all appends that were never observed. To express that, it
- * is enough to link each session's last read of the longest list to each session's first unobserved append.
+ * Adds an edge from each read to the append that extended the list that the read returned. A read of a key's longest
+ * list has no such append, but must precede all appends that were never observed. For those, it is enough to add an
+ * edge from each session's last read of the longest list to each session's first unobserved append.
  */
 function addOverwrites(index: HistoryIndex, edges: DerivedEdges, watch: Watch): void {
   const { source, operations, key, session, versions } = index;

@@ -12,8 +12,8 @@ import type { Absence, HistoryIndex } from '../index/history-index.ts';
 export function isLegalOrder(order: readonly Operation[], history: readonly Operation[], initial: Value): boolean {
   const required = history.reduce((count, { type }) => count + (type === 'ok' ? 1 : 0), 0);
   const last = new Map<number, number>();
-  // Detect lists from the whole history. One read that returns a list proves nothing, because a register can hold a
-  // list too.
+  // Use the whole history to decide whether the keys hold lists. A single read that returns a list is not enough,
+  // because a register can hold a list too.
   const areLists = isListHistory(history);
   const values = new Map<ValueKey, Value>();
   const lists = new Map<ValueKey, Value[]>();
@@ -63,8 +63,8 @@ export function resolveIds(ids: readonly number[], history: readonly Operation[]
 
 /**
  * Inserts the absences (failed cas operations that did not report the current value) into an order of all other
- * operations. Each absence is placed as early as possible. Returns undefined if an absence fits nowhere between the
- * previous and the next operation of its session. In that case a different order might still work.
+ * operations. Each absence is placed as early as possible. Returns undefined if an absence fits nowhere between its
+ * neighbors in its session. In that case, the absences might still fit into a different order.
  */
 export function insertAbsences(index: HistoryIndex, order: Int32Array): Operation[] | undefined {
   const { operations, absences, key } = index;

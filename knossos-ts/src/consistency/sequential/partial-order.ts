@@ -25,7 +25,10 @@ export interface Precedence {
 
 export class PartialOrder {
   readonly index: HistoryIndex;
-  /** The history position by which each write must have taken effect in real time. Lower ranks are tried first. */
+  /**
+   * For each write, the history position by which it must have taken effect in real time. Writes with a lower rank are
+   * tried first.
+   */
   readonly rank: Float64Array;
   /** The order so far; only the first `count` entries are valid. */
   readonly trail: Int32Array;
@@ -49,8 +52,8 @@ export class PartialOrder {
   readonly #observed: Uint8Array;
   readonly #heap: WriteHeap;
   /**
-   * The parked writes of each key. A parked write is ready, but must wait until the remaining reads of the key's
-   * current value are in the order.
+   * The parked writes of each key. A write is parked if all its predecessors are in the order, but some reads of the
+   * key's current value are not yet.
    */
   readonly #parked: number[][];
   readonly #ready: number[] = [];
@@ -103,8 +106,8 @@ export class PartialOrder {
   }
 
   /**
-   * Removes all assumptions except the first `kept`. The order is left unchanged, because it satisfies the remaining
-   * assumptions.
+   * Removes all assumptions except the first `kept`. The order built so far stays unchanged, because it still satisfies
+   * the remaining assumptions.
    */
   retract(kept: number): void {
     while (this.assumed.length > kept) {
@@ -136,8 +139,8 @@ export class PartialOrder {
   }
 
   /**
-   * Returns the next operation that can be added immediately. Ready writes that require a choice are pushed onto the
-   * heap along the way.
+   * Returns the next operation that can be added without making a choice. Along the way, pushes the ready writes that
+   * do require a choice onto the heap.
    */
   #nextForced(): number | undefined {
     const { writes, source } = this.index;
@@ -152,8 +155,8 @@ export class PartialOrder {
   }
 
   /**
-   * A cas is allowed if it is the last reader of the current value. A plain write is allowed if no readers of the
-   * current value remain.
+   * Whether the write can be added to the order now. A cas must be the last remaining reader of the key's current
+   * value. A plain write must wait until no readers of that value remain.
    */
   #isAllowed(write: number): boolean {
     const { source, key } = this.index;

@@ -114,8 +114,9 @@ class Saturation {
     let read = 0;
     let own = 0;
     const visit = (write: number): void => {
-      // `own` is never the initial value, because the loop below skips reads of it. Such a read already has an edge to
-      // every write to its key, so any write that precedes the read already closes a cycle.
+      // `own` (the read's source) is never the initial value, because the loop below skips reads of the initial value.
+      // Those reads need no new edge: they already have an edge to every write to their key, so a write that precedes
+      // such a read already closes a cycle.
       if (!isBefore(this.#clocks, write, own)) this.#add(write, own, read, 'seen-before-source');
     };
     for (read = 0; read < source.length; read++) {
@@ -171,8 +172,8 @@ class Saturation {
       if (!isImplied) this.#add(read, write, read, 'read-before-overwrite');
       return;
     }
-    // The reader is a cas, and is itself the first write after its source. A cas cannot precede itself, so order it
-    // before the next write in each chain instead.
+    // The reader is a cas, and is itself the first write after the write that it observed. A cas cannot precede itself,
+    // so order it before the next write in each chain instead.
     for (const column of this.#clocks.writesOf[this.#index.key[own] as number] ?? []) {
       const position = this.#firstAfter(column, own);
       const later = column.vertices[column.vertices[position] === read ? position + 1 : position];
@@ -190,7 +191,7 @@ class Saturation {
     if (column === writes.chain) return countUpTo(writes, minPosition);
     let low = 0;
     let high = writes.vertices.length - 1;
-    // Fast path: usually no write in the chain follows `own`.
+    // Fast path: usually no write in the chain follows `own`, and checking the chain's last write is enough to tell.
     if ((at[(writes.vertices[high] as number) * stride + column] as number) < minPosition) return high + 1;
     while (low < high) {
       const middle = (low + high) >> 1;

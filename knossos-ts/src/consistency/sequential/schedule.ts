@@ -15,7 +15,10 @@ export type Scheduled =
   | { readonly kind: 'none' }
   | { readonly kind: 'stopped'; readonly taken: number };
 
-/** A decision level: a conflict for which one resolution is currently assumed. Level i corresponds to assumption i. */
+/**
+ * A decision level: a conflict for which the search currently assumes one resolution. Level i corresponds to assumption
+ * i.
+ */
 interface Level {
   /** The untried resolutions, most likely last. */
   readonly resolutions: Precedence[];
@@ -71,15 +74,15 @@ function tryNext(partial: PartialOrder, levels: Level[]): boolean {
   return false;
 }
 
-// Conflict analysis explains why a partial order cannot be extended. Every remaining operation A is blocked by some
-// other operation B, so the blocked operations form a cycle. A is blocked for one of two reasons: A must follow B, or A
-// would overwrite a value that B has yet to read. The second reason results from a choice: the search placed the write
-// of that value before A. Every legal order must reverse at least one of the choices on the cycle.
+// Explains why the order built so far cannot be extended. Every remaining operation A is blocked by some other
+// operation B, so the blocked operations form a cycle. Either A must follow B, or A would overwrite a value that B has
+// yet to read. The second case results from a choice: the search placed the write of that value before A. Every legal
+// order must reverse at least one of the choices on the cycle.
 
 export interface Conflict {
   /**
-   * The orderings that would break the cycle, most likely first. At least one must hold. Empty if the cycle involves no
-   * choice.
+   * The orderings that would break the cycle, most likely first. Every legal order satisfies at least one of them.
+   * Empty if the cycle involves no choice.
    */
   readonly resolutions: readonly Precedence[];
   /** The indices of the assumptions on which the cycle depends. */
@@ -130,7 +133,10 @@ export class Conflicts {
     };
   }
 
-  /** Picks an operation on a cycle and returns the cycle through it that involves the fewest choices. */
+  /**
+   * Picks an operation that lies on a cycle of blocked operations. Of the cycles through that operation, returns the
+   * one with the fewest choices.
+   */
   #cycle(partial: PartialOrder): readonly Blocker[] {
     const end = this.#onCycle(partial);
     const parents = new Map<number, { readonly blocked: number; readonly blocker: Blocker }>();
@@ -182,7 +188,7 @@ export class Conflicts {
 
   /**
    * Yields the operations that block the write `blocked` because they have yet to read the key's current value. If
-   * `blocked` could be moved before the write of that value, each blocker carries that ordering as its resolution.
+   * `blocked` could instead go before the write of that value, this ordering becomes the `resolution` of each blocker.
    */
   *#readersBefore(partial: PartialOrder, blocked: number): Generator<Blocker, undefined> {
     const { key, source, operations } = this.#index;
@@ -199,8 +205,9 @@ export class Conflicts {
   }
 
   /**
-   * Returns the first write of the cas chain that contains `write`. No other write to the key can come between a cas
-   * and the write that the cas replaces. A write that precedes the cas must therefore precede the whole chain.
+   * Returns the first write of the cas chain that contains `write`. In a cas chain, each cas replaces the value of the
+   * previous write, and no other write to the key can come between them. A write that precedes one cas must therefore
+   * precede the whole chain.
    */
   #firstOfChain(write: number): number {
     let first = write;

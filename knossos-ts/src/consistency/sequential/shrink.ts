@@ -1,7 +1,7 @@
 /**
- * Builds a counterexample when an exhaustive search found no order but there is no cycle to report. Operations are
- * removed as long as the rest still has no legal order: first whole groups of keys, then single operations that no
- * remaining operation observes. Neither step can make a legal history illegal.
+ * Builds a counterexample when an exhaustive search found no order but there is no cycle to report. Removes operations
+ * as long as the rest still has no legal order. Whole groups of keys are removed first, then single operations that no
+ * remaining operation observes. Neither kind of removal can make a legal history illegal.
  */
 import { TimeUp, createWatch } from '../../check/watch.ts';
 import { observedValue, producedValue } from '../../data-types/register-values.ts';
@@ -101,8 +101,9 @@ function isRefuted(operations: readonly Operation[], initial: Value, isLate: () 
   }
 }
 
-// Verifies that a set of operations has no sequential order. This search is independent of the one in `schedule.ts`.
-// Its state consists of a position in each session and a value for each key, instead of writes and their readers.
+// Verifies that a set of operations has no sequential order. The search here is independent of the search in
+// `schedule.ts`. It tracks a position in each session and a value for each key, whereas `schedule.ts` tracks writes and
+// their readers.
 
 /** The maximum number of states to visit. */
 const maxStates = 100_000;

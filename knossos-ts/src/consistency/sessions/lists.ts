@@ -171,8 +171,8 @@ function positionsIn(index: HistoryIndex, version: number): Map<number, number> 
 }
 
 /**
- * Checks monotonic writes. Wherever an append appears in a list, its session's previous append to that key must appear
- * before it.
+ * Checks monotonic writes: if a list contains an append, it must contain the same session's previous append to that key
+ * at an earlier position.
  */
 export function checkMonotonicWritesOfLists(index: HistoryIndex, watch: Watch = unwatched): Outcome {
   const { versions, session, operations } = index;

@@ -30,8 +30,8 @@ export function checkPramOfRegisters(index: HistoryIndex, bytes: number = 2 ** 3
 }
 
 /**
- * The base order for PRAM. It has one column for the process's own session, and one for each session from which the
- * process observed a write.
+ * The order from which a process's view starts under PRAM. Its vector clocks have one column for the process's own
+ * session, and one for each session whose writes the process observed.
  */
 class SessionBase implements BaseOrder {
   readonly position: Int32Array;
@@ -151,8 +151,8 @@ function numberWrites({ session, writes }: HistoryIndex): Int32Array {
 }
 
 /**
- * Groups the writes to each key by session. Omits a group that consists only of an unread write at the end of its
- * session.
+ * Groups the writes to each key by session. A group is omitted if its only write was never read and is the last
+ * operation of its session.
  */
 function writesBySession({ session, source, writesOf }: HistoryIndex, position: Int32Array): ChainWrites[][] {
   const read = new Uint8Array(session.length);

@@ -21,8 +21,8 @@ interface Stale {
   /** A write that precedes the read and follows the read's source. */
   readonly newer: number;
   /**
-   * Set only if another process wrote the stale value. The newest write by that process that the reader had observed
-   * before writing `newer`.
+   * If another process wrote the stale value: the newest write by that process that the reader had observed before
+   * writing `newer`. Otherwise undefined.
    */
   readonly observed: number | undefined;
 }
@@ -34,7 +34,7 @@ export function checkReadYourWrites(index: HistoryIndex): Outcome {
     const ownWrite = new Map<number, number>();
     /** For each key, the newest write that the process has observed from each other session. */
     const seen = new Map<number, Map<number, number>>();
-    /** For each key, a copy of `seen` from the time of the process's last write. */
+    /** For each key, a copy of its entry in `seen`, taken at the process's last write to that key. */
     const covered = new Map<number, Map<number, number>>();
     for (let vertex = sessionStart[of] as number; vertex < (sessionStart[of + 1] as number); vertex++) {
       const at = key[vertex] as number;
@@ -61,7 +61,7 @@ export function checkReadYourWrites(index: HistoryIndex): Outcome {
 export function checkMonotonicReads(index: HistoryIndex): Outcome {
   const { sessionStart, key, source, session } = index;
   for (let of = 0; of + 1 < sessionStart.length; of++) {
-    /** For each key, the read in which the process first observed its most recently seen value. */
+    /** For each key, the read in which the process first saw the value that it has seen most recently. */
     const last = new Map<number, number>();
     /** For each key, the newest write that the process has observed from each session. */
     const seen = new Map<number, Map<number, number>>();
@@ -82,8 +82,9 @@ export function checkMonotonicReads(index: HistoryIndex): Outcome {
 }
 
 /**
- * Builds the violation for a non-monotonic read. `newest` is a newer write that the process had already observed. If
- * the read returned the initial value, `newest` is -1, which matches any write.
+ * Builds the violation for a non-monotonic read. `newest` is a write that the process had already observed, and is
+ * newer than the value that the read returned. If the read returned the initial value, every write is newer, and
+ * `newest` is -1 to match any write.
  */
 function nonMonotonicRead(index: HistoryIndex, newest: number, read: number): Outcome {
   const { source, key } = index;

@@ -15,15 +15,12 @@ import { Explainer } from '../evidence/explainer.ts';
 import { holds, type Outcome } from '../verdict.ts';
 import { unwatched, type Watch } from '../../check/watch.ts';
 
-/**
- * The appends that must precede a given append, grouped by key. Appends that have the same required predecessors share
- * one map.
- */
+/** The appends that must precede a given append, grouped by key. Appends with the same requirements share one map. */
 type Required = ReadonlyMap<number, ReadonlySet<number>>;
 
 const noneRequired: Required = new Map();
 
-/** The check gives up after copying this many set members in total. */
+/** The work limit: the check gives up after it has copied this many entries of `Required` sets. */
 const maxCopies = 20_000_000;
 
 /**

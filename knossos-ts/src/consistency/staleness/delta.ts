@@ -16,15 +16,15 @@ export type LinearizabilityDecision = (operations: readonly Operation[], initial
 
 export type DeltaAtomicity =
   /**
-   * `delta` is in nanoseconds, and is 0 for a linearizable history. It may exceed the true minimum by up to
-   * `precision`.
+   * The result of measuring delta-atomicity. `delta` is in nanoseconds, and is 0 for a linearizable history. It may
+   * exceed the true minimum by up to `precision`.
    */
   { readonly kind: 'delta'; readonly delta: number } | { readonly kind: 'none' } | { readonly kind: 'unknown' };
 
 /**
  * Computes the delta of a history. Linearizability can be checked key by key (Herlihy & Wing 1990), so the result is
- * the maximum over all keys. Each key is first tried with the largest delta so far, which usually suffices. `precision`
- * is in nanoseconds, and values below 1 count as 1.
+ * the maximum over all keys. Each key is first checked with the largest delta so far, which usually makes it
+ * linearizable. `precision` is in nanoseconds, and values below 1 count as 1.
  */
 export function deltaAtomicity(
   operations: readonly Operation[],
@@ -77,7 +77,7 @@ const isObservation = (operation: Operation): boolean =>
 interface Point {
   readonly operation: Operation;
   readonly time: number;
-  /** Whether this is the operation's end. Among points with equal times, starts sort before ends. */
+  /** Whether this point is the end of the operation rather than its start. At equal times, starts sort before ends. */
   readonly isEnd: boolean;
   /** The position in the history, which breaks any remaining ties. */
   readonly position: number;

@@ -34,7 +34,10 @@ interface Key {
   /** For each observation, the index of the write that it saw, or -1 for the initial value. */
   readonly seen: number[];
   readonly producers: Map<ValueKey, number>;
-  /** The writes of null. `freshest` is the index of the write that returned last among this delete and the earlier ones. */
+  /**
+   * The writes of null, in invocation order. In each entry, `freshest` is the write index of the delete that returned
+   * last among the entries up to this one.
+   */
   readonly deletes: { readonly called: number; readonly freshest: number }[];
 }
 
@@ -76,7 +79,7 @@ function measureKey(operations: readonly Operation[], initial: Value, visit: Rea
     key.seen.push(write);
     const source = key.writes[write];
     // A write has taken effect by the time a read of its value returns. If that read returned before the write was even
-    // invoked, use the position of the invocation instead. Otherwise the write would count as newer than itself.
+    // invoked, use the write's invocation as that time instead. Otherwise the write would count as newer than itself.
     if (source !== undefined && operation.returned < source.effectiveBy)
       source.effectiveBy = Math.max(operation.returned, source.called);
   }
@@ -85,8 +88,9 @@ function measureKey(operations: readonly Operation[], initial: Value, visit: Rea
 }
 
 /**
- * If a null has several possible sources, returns the one that makes the read least stale: the delete that returned
- * last among those invoked in time, or -1 for the initial value.
+ * For a read of null with several possible sources, returns the source that makes the read least stale. Of the deletes
+ * invoked before the read returned, that is the one that returned last. If there is no such delete, returns -1 for the
+ * initial value.
  */
 function freshestDelete({ deletes }: Key, read: Operation, initial: Value): number | undefined {
   if (deletes.length + Number(initial === null) < 2) return undefined;
@@ -138,9 +142,10 @@ function collectWrites(operations: readonly Operation[]): Key {
 }
 
 /**
- * Computes k and t for every read of a key. As writes complete, they are added to two Fenwick trees (Fenwick 1994),
- * both indexed by invocation order. For each read, `counts` gives the number of completed writes that were invoked
- * after the read's source took effect. `earliest` gives the earliest completion time among those writes.
+ * Computes the staleness measures k and t (see `StaleRead`) for every read of a key. As writes complete, they are added
+ * to two Fenwick trees (Fenwick 1994), both indexed by invocation order. For each read, `counts` gives the number of
+ * completed writes that were invoked after the read's source took effect. `earliest` gives the earliest completion time
+ * among those writes.
  */
 function measureObservations({ writes, observations, seen }: Key, visit: ReadVisitor): void {
   const byCall = writes.toSorted((one, other) => one.called - other.called);

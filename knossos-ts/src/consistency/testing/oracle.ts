@@ -77,8 +77,8 @@ export interface SmallHistory {
 }
 
 /**
- * Whether the operations in `members` have an order that respects `before` and explains the result of every operation
- * in `checked`. Both collections contain operation indices.
+ * Whether the operations in `members` have an order that respects `before` and in which every operation in `checked`
+ * returns its recorded result. `members` and `checked` contain operation indices.
  */
 export function hasOrder(
   small: SmallHistory,
@@ -168,7 +168,7 @@ const guarantees: { readonly [guarantee in Guarantee]: (small: SmallHistory) => 
 
 const isOfLists = ({ operations }: SmallHistory): boolean => operations.some(({ f }) => f === 'append');
 
-/** Checks the operations of one process on a key against one order of that key's writes. */
+/** Checks whether a given order of a key's writes explains one process's operations on that key. */
 type View = (order: readonly Value[], own: readonly Operation[]) => boolean;
 
 function everyView({ operations, initial }: SmallHistory, holds: View): boolean {
@@ -330,8 +330,8 @@ export type Oracle = (model: Exclude<ConsistencyModel, 'linearizable'>) => boole
 
 /**
  * Returns an oracle for the history. A failed cas that did not report the current value is considered only for
- * sequential consistency. Such a cas does not constrain the weaker models, because the causal order could always be
- * extended so that the cas sees some other value.
+ * sequential consistency. It cannot violate the weaker models, because the causal order can always be extended so that
+ * the cas sees a value other than the expected one.
  */
 export function createOracle(operations: readonly Operation[], initial: Value): Oracle {
   const possible = (all: readonly Operation[]): SmallHistory[] =>
@@ -419,8 +419,8 @@ const processesOf = ({ operations }: SmallHistory): number[] => [...new Set(oper
 
 /**
  * Whether `order` can be extended to a total order that satisfies causal convergence. The total order must respect the
- * causal order. Each operation must also return the right result when only its causal predecessors are replayed in that
- * order.
+ * causal order. Also, replaying only an operation's causal predecessors in the total order must reproduce that
+ * operation's result.
  */
 function converges(small: SmallHistory, order: readonly number[]): boolean {
   if (order.length === small.operations.length) return true;

@@ -1,7 +1,7 @@
 /**
  * Generates small random histories of registers and lists, including cas, indeterminate and failed operations. About
- * half of the histories come from simulated replicas that apply each other's writes late and in any order. In the
- * others, a read may return any written value, so every kind of violation occurs.
+ * half of the histories come from simulated replicas that apply each other's writes late and in any order. In the other
+ * half, a read may return any written value, so every kind of violation occurs.
  */
 import type { Operation, Value } from '../../history/operation.ts';
 import { isList, sameValue } from '../../history/value.ts';

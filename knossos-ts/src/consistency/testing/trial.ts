@@ -99,7 +99,8 @@ export class Trial {
       )(model);
     if (holdsWhenPending(isOpen))
       throw failure(`is not violated yet when ${impossible} returns`, model, this.#operations);
-    // The shorter prefix may be undecided if a cas failed without reporting the current value.
+    // Skip the check of the shorter prefix if a cas failed without reporting the current value, because that prefix may
+    // then be undecided.
     const hasAbsences = this.#operations.some(seesAbsence);
     if (!hasAbsences && !holdsWhenPending((one) => one === last || isOpen(one)))
       throw failure(`is violated before ${impossible} returns`, model, this.#operations);

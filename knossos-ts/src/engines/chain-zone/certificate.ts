@@ -15,7 +15,7 @@ export interface Certificate {
   readonly operations: readonly number[];
   /** The cas operations at which a chain was cut off. They are treated as plain writes. */
   readonly cut: readonly number[];
-  /** The offending operation: the last to return among the proof's operations that observed a value. */
+  /** The offending operation. Among the proof's operations that observed a value, it is the last to return. */
   readonly offender: number;
   /**
    * The central operations of the proof, by kind of violation:
@@ -104,8 +104,9 @@ function casCycle(zone: ChainZone): Proof {
 }
 
 /**
- * Looks for a cycle of cas operations. Starting at a completed operation, it repeatedly steps to the writer of the
- * observed value until a writer repeats. Returns undefined if it reaches a blind write or the initial value.
+ * Looks for a cycle of cas operations. Starts at a completed operation, and repeatedly moves to the writer of the value
+ * that the current operation observed, until a writer repeats. Returns undefined on reaching a blind write or the
+ * initial value.
  */
 function cycleBelow({ log, producer }: ChainZone, start: number): Proof | undefined {
   const path = [start];
@@ -142,8 +143,8 @@ function coveredValues({ log, producer, nextCas }: ChainZone): Uint8Array {
 }
 
 /**
- * Builds the proof for an operation that returned too early. Walks back along the cas chain to the nearest operation
- * that was called after that return. These two operations are the pivots.
+ * Builds the proof for an operation that returned before one of its predecessors in the cas chain was called. Walks
+ * back along the chain to the nearest such predecessor. These two operations become `Certificate.pivots`.
  */
 function outOfOrder(zone: ChainZone, value: number, isWriter: boolean): Proof {
   const { log, producer, readsCalled } = zone;
@@ -166,8 +167,9 @@ const isCalledAfter = ({ log }: ChainZone, operation: number, position: number):
   operation !== absent && (log.called[operation] as number) > position;
 
 /**
- * Builds the proof for two blocks that would each have to precede the other. The proof needs two operations from each
- * block: one that returned before a call in the other block, and one that was called after a return in the other block.
+ * Builds the proof for two blocks (see chain-zone.ts) that would each have to precede the other. The proof needs two
+ * operations from each block. The first returned before a call in the other block, and the second was called after a
+ * return in the other block.
  */
 function overlap(zone: ChainZone, kind: RegisterViolation['kind'], one: number, other: number): Proof {
   const { log, zones } = zone;
@@ -195,8 +197,9 @@ function overlap(zone: ChainZone, kind: RegisterViolation['kind'], one: number, 
 }
 
 /**
- * Returns the shortest evidence that an indeterminate operation took effect: a reads-from chain that starts at an
- * observer of `operation` and ends with a completed operation. Returns an empty list if `operation` itself completed.
+ * Returns the shortest evidence that an indeterminate operation took effect. The evidence is a chain of operations: the
+ * first observed `operation`, each further one observed its predecessor, and the last one completed. Returns an empty
+ * list if `operation` itself completed.
  */
 function causeOf(zone: ChainZone, operation: number): number[] {
   const { log } = zone;
@@ -234,8 +237,8 @@ function effectiveSwaps({ log, effective }: ChainZone): ReadonlyMap<number, read
 
 /**
  * Adds writers to the proof. Each entry of `levels` is a section of a cas chain, from value `low` to value `high`. The
- * writers of these sections are always added. The writers that come before `low` are added only if the proof stays
- * within `maxProofSize`; otherwise the chains are cut at `low`.
+ * writers within these sections are always added. The writers before `low` are added only if the proof stays within
+ * `maxProofSize`. Otherwise each chain is cut off at `low`.
  */
 function addWriters(
   zone: ChainZone,
@@ -277,21 +280,25 @@ function chainBelow({ log, producer }: ChainZone, cas: number, max: number): num
   return chain;
 }
 
-// The code below selects the operations of a block that go into a certificate. The level of a value is the number of
-// cas operations between the block's first value and that value. The closer the levels of the selected operations, the
-// shorter the proof.
+// The code below selects which operations of a block go into a certificate. A value's level is its position in the
+// block's cas chain, counted in cas operations from the first value. The closer the levels of the selected operations,
+// the shorter the proof.
 
 /**
- * Two operations of one block. `early` returned before some call in a conflicting block, and `late` was called after
- * some return in that block. `early` is `absent` for the virtual write of the initial value.
+ * Two operations of a block that conflicts with another block. `early` returned before some call in the other block,
+ * and `late` was called after some return in the other block. `early` is `absent` if it stands for the write of the
+ * initial value.
  */
 export interface Pair {
   readonly early: number;
   readonly late: number;
-  /** The earlier (`low`) and the later (`high`) of the two operations' values in the cas chain. */
+  /** The values of the two operations: `low` is the one that comes first in the cas chain, and `high` is the other. */
   readonly low: number;
   readonly high: number;
-  /** Whether `late` comes after `early` in the cas chain. If so, `early` does not prove that `late` took effect. */
+  /**
+   * Whether `late` comes after `early` in the cas chain. If so, `early` does not depend on `late`, so the proof needs
+   * separate evidence that `late` took effect.
+   */
   readonly endsLate: boolean;
 }
 
@@ -302,9 +309,9 @@ interface Candidate {
 }
 
 /**
- * Finds two operations in the block that starts with `head`: one that returned before position `call`, and one that was
- * called after position `ret`. Both must exist. Picks the pair that is closest together in the cas chain, and prefers
- * writes to reads, because the proof needs the writes anyway.
+ * Finds two operations in the block whose first value is `head`. The first returned before position `call`, and the
+ * second was called after position `ret`. Both must exist. Picks the pair that is closest together in the cas chain.
+ * Prefers writes to reads, because the proof needs the writes anyway.
  */
 function closestPair(zone: ChainZone, head: number, call: number, ret: number): Pair {
   const { log, producer, nextCas, readsCalled, readsReturned } = zone;

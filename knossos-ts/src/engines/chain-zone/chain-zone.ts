@@ -27,8 +27,8 @@ import { absent, before, never, type RegisterLog } from './register-log.ts';
 const perPiece = 2 ** 16;
 
 /**
- * The result of checking one register. `isComplete` means that no operation was ignored. Only then does a result
- * without a violation prove that the history is linearizable.
+ * The result of checking one register. `isComplete` means that no operation was ignored. A result without a violation
+ * proves linearizability only if `isComplete` is true.
  */
 export interface Finding {
   readonly violation: RegisterViolation | undefined;
@@ -51,8 +51,8 @@ export class ChainZone {
   /** The operations and values that are ignored because values are not unique. */
   ambiguity: Ambiguity | undefined;
   /**
-   * The number of effective operations in the blocks walked so far. An effective operation that ends up in no block
-   * implies a cas cycle.
+   * The number of effective operations in the blocks checked so far. If an effective operation belongs to no block at
+   * the end, some cas operations form a cycle.
    */
   #covered = 0;
   #effectiveCount = 0;
@@ -246,8 +246,8 @@ export type RegisterViolation =
   /** A cas failed, although the current value that it reported equals its expected value. */
   | { readonly kind: 'contradiction' }
   /**
-   * `operation` observed a value that was never written. `ok` is a completed operation that shows that `operation` took
-   * effect: either `operation` itself, or an operation that depends on its write.
+   * `operation` observed a value that was never written. `ok` is a completed operation that proves that `operation`
+   * took effect. It is either `operation` itself, or an operation that depends on the value that `operation` wrote.
    */
   | { readonly kind: 'thin-air'; readonly operation: number; readonly ok: number }
   /** Two cas operations both replaced the same value. */
@@ -255,8 +255,8 @@ export type RegisterViolation =
   /** Several cas operations depend on each other in a cycle. */
   | { readonly kind: 'cas-cycle' }
   /**
-   * An operation returned before one of its predecessors in the cas chain was called. The operation that returned is
-   * the writer of `value` if `isWriter` is set, and a read of `value` otherwise.
+   * An operation returned before one of its predecessors in the cas chain was called. That operation is the writer of
+   * `value` if `isWriter` is set, and a read of `value` otherwise.
    */
   | { readonly kind: 'order'; readonly value: number; readonly isWriter: boolean }
   /** Two blocks, identified by their first values, conflict: each would have to precede the other. */
@@ -316,7 +316,7 @@ export class Zones {
     return undefined;
   }
 
-  /** The index in `forward` of the last forward zone that starts before the position; -1 if there is none. */
+  /** Returns the index in `forward` of the last forward zone that starts before `position`, or -1 if there is none. */
   forwardBefore(position: number): number {
     const { forward, first } = this;
     let [low, high] = [0, forward.length];
@@ -347,8 +347,8 @@ export class Zones {
   }
 
   /**
-   * Sorts the forward zones by start. Packs the start and the zone number into one float, because plain numbers sort
-   * fastest.
+   * Sorts the forward zones by start. Each zone's start and number are packed into one float, because sorting plain
+   * numbers is fastest.
    */
   #sortForward(): void {
     if (this.#order.length < this.size) this.#order = floatsOf(this.heads.length);
@@ -364,9 +364,9 @@ export class Zones {
 }
 
 // Finds the operations that the engine must ignore because values are not unique. A value is ambiguous if it was
-// observed and was written more than once (the initial value counts as one write). A value that a cas derived from an
-// ambiguous value is ambiguous too. All operations on ambiguous values are ignored. Duplicates that were never observed
-// are harmless, and each is treated as a distinct value.
+// observed and was written more than once (the initial value counts as one write). If a cas replaces an ambiguous
+// value, its new value is ambiguous too. All operations on ambiguous values are ignored. Duplicates that were never
+// observed are harmless, and each is treated as a distinct value.
 
 export interface Ambiguity {
   /** For each operation, 1 if it is ignored. */

@@ -120,8 +120,8 @@ function codesAt({ operations: { observed, produced } }: RegisterSlice, indices:
 /** Returns all operations on the certificate's values, including failed attempts to write them. */
 function related(slice: RegisterSlice, resolved: ResolvedCertificate, codes: IntTable): Operation[] {
   const { observed, produced } = slice.operations;
-  // If the proof contains a failed cas and a write of its expected value, return all operations on the register. Any of
-  // them may have overwritten that value, which would explain the failure.
+  // If the proof contains a failed cas and a write of the value that the cas expected, return all operations on the
+  // register. Any of them may have overwritten that value, which would explain why the cas failed.
   const all = resolved.operations.some((operation) => {
     const expected = refusal(operation) === undefined ? undefined : expectedValue(operation);
     return expected !== undefined && resolved.operations.some((other) => writesValue(other, expected));
@@ -135,7 +135,10 @@ function related(slice: RegisterSlice, resolved: ResolvedCertificate, codes: Int
   return found;
 }
 
-/** Returns the codes of the values that the proof's operations observed, ignoring cut operations. */
+/**
+ * Returns the codes of the values that the proof's operations observed. Skips the cas operations that are treated as
+ * plain writes (see `Certificate.cut`).
+ */
 const observedCodes = (
   { codeOf }: RegisterSlice,
   proof: readonly Operation[],
@@ -154,7 +157,7 @@ function hasNoOtherWriters(slice: RegisterSlice, { indices, end }: ProofLocation
   for (const value of values) seen.set(value, 0);
   const mayWrite = (at: number): boolean => {
     if (kind[at] === Kind.mutator || kind[at] === Kind.info) return true;
-    // A cas that is rejected only after `end` is still pending at `end`, so it counts as a possible writer.
+    // A cas that is rejected after `end` was still pending at `end`, so it counts as a possible writer.
     const isOpen = kind[at] !== Kind.dropped && (returned[at] as number) > end;
     return isOpen && attemptOf(operationAt(slice, at)).attempted !== undefined;
   };
@@ -271,8 +274,8 @@ const formatKey = ({ offender: { key } }: ResolvedCertificate): string =>
   key === null ? '' : ` on key ${showKey(key)}`;
 
 /**
- * Returns the value that identifies an operation's block: the value that it wrote or, if it wrote nothing, the value
- * that it observed.
+ * Returns the value that identifies an operation's block. This is the value that the operation wrote, or the value that
+ * it observed if it wrote nothing.
  */
 const touched = (operation: Operation): Value | undefined => producedValue(operation) ?? observedValue(operation);
 

@@ -1,7 +1,7 @@
 /**
- * Finds the first impossible operation of a register that is known to have a violation. That is the operation whose
- * return ends the shortest non-linearizable prefix of the history. If the engine cannot decide a prefix because values
- * are not unique, the general search checks that prefix.
+ * Finds the first impossible operation of a register that is known to have a violation. The history is linearizable
+ * until that operation returns, but not afterward. The search checks prefixes of the history with the chain-zone
+ * engine. If repeated values keep the engine from deciding a prefix, the general search checks that prefix.
  */
 import type { DataType } from '../../data-types/data-type.ts';
 import { explainFirst, searchEarlier } from '../../explain/explain.ts';
@@ -28,7 +28,7 @@ export class FirstViolation implements Violation {
   readonly #prefixes: LogPrefixes;
   /** The proof of the earliest violation found so far. */
   #proof: Certificate;
-  /** The end (see `LogPrefixes.endOf`) of the longest prefix that the engine left undecided. */
+  /** The longest prefix that the engine left undecided, identified by its end (see `LogPrefixes.endOf`). */
   #undecidedEnd: number | undefined;
   /** The counterexample, if it came from the fallback search instead of the engine. */
   #searched: Counterexample | undefined;
@@ -50,7 +50,8 @@ export class FirstViolation implements Violation {
     if (this.#searched !== undefined) return;
     if (this.#proof.operations.includes(offender)) this.#proof = { ...this.#proof, offender };
     // The proof does not contain the offending operation, so build a different explanation. This happens if the
-    // offending operation is a failed cas whose new value another operation had already observed.
+    // offending operation is a failed cas, and another operation had already observed the value that the cas tried to
+    // write.
     else this.#searched = yield* explainFirst(...this.#operations(), this.#object(offender));
   }
 
@@ -129,8 +130,8 @@ export class LogPrefixes {
   }
 
   /**
-   * Returns the end of the prefix in which `operation` is the last to return. An end is a number that identifies a
-   * prefix, and is larger for later returns.
+   * Returns the end of the prefix that stops at the return of `operation`. An end is a number that identifies a prefix;
+   * longer prefixes have larger ends.
    */
   endOf(operation: number): number {
     const { operations, from } = this.#slice;
@@ -139,8 +140,8 @@ export class LogPrefixes {
 
   /**
    * Returns the end of a prefix that is certain to contain the violation by `offender`. The prefix may extend past the
-   * return of `offender`, because the proof may assume that a concurrent operation had no effect, which is known only
-   * once that operation returns.
+   * return of `offender`. That happens if the proof assumes that a concurrent operation had no effect, because this is
+   * known only once that operation returns.
    */
   endOfProof(offender: number): number {
     const { operations, from } = this.#slice;

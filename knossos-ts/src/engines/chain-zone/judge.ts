@@ -17,8 +17,8 @@ export class RegisterJudge {
   readonly #greedy = new GreedySearch(this.#log);
 
   /**
-   * Checks one register. `initial` is the code of its initial value. The functions in the result are valid only until
-   * `judge` is called again.
+   * Checks one register. `initial` is the code of its initial value. The result's callbacks use the shared arrays, so
+   * they are valid only until the next call of `judge`.
    */
   *judge(slice: RegisterSlice, initial: number): Generator<void, Judgement> {
     const { operations, from, to } = slice;

@@ -12,7 +12,10 @@ import { noValue, ValueCodes } from '../../intake/value-codes.ts';
 export const Kind = {
   /** Took effect and wrote `produced`. If `observed` is set, the operation also observed that value first. */
   mutator: 0,
-  /** Saw the value `observed` and changed nothing. For a failed cas, `produced` is the value that it tried to write. */
+  /**
+   * Observed the value `observed` and changed nothing. For a failed cas, `produced` is the value that the cas tried to
+   * write.
+   */
   observer: 1,
   /** Indeterminate. If it took effect, it behaves like a mutator. */
   info: 2,
@@ -91,8 +94,8 @@ export class RegisterColumns {
   }
 
   /**
-   * Classifies a write or delete that returned a result. The result is usually the previous value, which is ignored. It
-   * can also report that the operation had no effect.
+   * Classifies a write or delete that returned a result. Usually the result is the previous value, and is ignored. A
+   * result can also report that the operation had no effect.
    */
   #blindKind(operation: number, f: string, output: Value): number {
     const isRecord = typeof output === 'object' && output !== null && !isList(output);

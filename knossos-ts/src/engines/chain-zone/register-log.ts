@@ -54,7 +54,7 @@ export class RegisterLog {
     this.absences = [];
     this.contradiction = absent;
     this.hasForeign = false;
-    // About half of the operations write a value.
+    // Size the table of values for half of the operations, because about half of them write a value.
     this.#table.clear(expected / 2 + 1);
     if (this.codes.length < expected / 2) this.codes = cellsOf(expected);
     this.values = 0;
@@ -89,8 +89,8 @@ export class RegisterLog {
   }
 
   /**
-   * Assigns a new number to a value, even if its code already has a number. This is how an unobserved duplicate becomes
-   * unique. `numberOf` keeps returning the original number for that code.
+   * Assigns a new number to a value, even if its code already has a number. This lets the engine treat an unobserved
+   * duplicate as a unique value. `numberOf` keeps returning the original number for that code.
    */
   addValue(code: number): number {
     if (this.values === this.codes.length) this.codes = larger(this.codes, this.values * 2 + 16);

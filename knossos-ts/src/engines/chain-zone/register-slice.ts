@@ -56,7 +56,7 @@ export function memoizeOperations(slice: RegisterSlice): RegisterSlice {
  */
 export interface GroupedColumns {
   readonly called: Int32Array;
-  /** Only valid for operations that returned. */
+  /** The position at which each operation returned. Meaningless for operations that did not return. */
   readonly returned: Int32Array;
   readonly observed: Int32Array;
   readonly produced: Int32Array;

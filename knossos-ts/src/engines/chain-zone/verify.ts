@@ -1,7 +1,7 @@
 /**
- * Verifies a proof independently of the engine that found it, with one rule per kind of violation. It is used for
- * proofs that are too long for brute force. The rules assume that no operation outside the proof writes the proof's
- * values, which `hasNoOtherWriters` checks.
+ * Verifies a proof that is too long for brute force, independently of the engine that found it. There is one rule per
+ * kind of violation. The rules assume that no operation outside the proof writes the proof's values;
+ * `hasNoOtherWriters` checks this assumption.
  */
 import type { Operation, Value } from '../../history/operation.ts';
 import { valueKey, type ValueKey } from '../../history/value.ts';

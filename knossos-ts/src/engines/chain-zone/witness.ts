@@ -29,10 +29,10 @@ export function buildWitness(zone: ChainZone): Int32Array {
 }
 
 /**
- * Sorts the blocks by linearization point. That point is the earliest return for a block with a forward zone, and the
- * latest call for a block with a backward zone. The resulting order respects real time, because forward zones do not
+ * Sorts the blocks by linearization point. A block with a forward zone is linearized at its earliest return, and a
+ * block with a backward zone at its latest call. The resulting order respects real time, because forward zones do not
  * overlap and no backward zone lies inside a forward zone. Each point is packed with its block number into one float,
- * because plain numbers sort fastest.
+ * because sorting plain numbers is fastest.
  */
 function blocksInOrder({ zones }: ChainZone): Float64Array {
   const { size, first, last } = zones;
@@ -71,11 +71,10 @@ function readsByValue({ log, effective }: ChainZone): { readonly starts: Int32Ar
   return { starts, reads };
 }
 
-// Inserts absences into a witness (a legal order) of the other operations. An absence is an operation that shows only
-// that the register did not hold a certain value. A gap is a position before, between or after the operations of the
-// witness. Each absence goes into the first gap that real time allows and in which the register does not hold that
-// value. If all absences fit, the history is linearizable. Otherwise the result is undecided, because the absences
-// might fit into a different witness.
+// Inserts absences into a legal order (the witness) of the other operations. An absence is an operation that shows only
+// that the register did not hold a certain value. Each absence goes into the first gap between operations, or at either
+// end of the order, where real time allows it and the register does not hold that value. If all absences fit, the
+// history is linearizable. Otherwise the result is undecided, because the absences might fit into a different witness.
 
 export interface Placed {
   readonly index: number;
@@ -136,7 +135,10 @@ const rankedBy = (witness: Int32Array, position: (operation: number) => number):
     (one, other) => position(one.operation) - position(other.operation),
   );
 
-/** Computes the register's value in each gap, and the gap at which that value is replaced. */
+/**
+ * For each gap between the operations of the witness, computes the register's value there, and the gap at which that
+ * value is replaced.
+ */
 function statesOf(
   { log }: ChainZone,
   witness: Int32Array,
@@ -156,8 +158,8 @@ function statesOf(
 }
 
 /**
- * Returns a function that maps a history position to the gap just before the witness's first operation that was called
- * after that position.
+ * Returns a function that maps a history position to a gap in the witness. The function finds the witness's first
+ * operation that was called after the position, and returns the gap just before that operation.
  */
 function earliestGapByCall({ log }: ChainZone, witness: Int32Array): (position: number) => number {
   const byCall = rankedBy(witness, (operation) => log.called[operation] as number);

@@ -26,8 +26,8 @@ export class BreadthFirst implements Search {
   #result: SearchResult | undefined;
 
   /**
-   * Creates a search that starts from the configurations `starts` at `event` and stops before event `end`. The timeline
-   * of `moves` must be at `event`.
+   * Creates a search that starts at `event` with the configurations `starts`, and stops before event `end`.
+   * `moves.timeline` must be positioned at `event`.
    */
   constructor(
     moves: Moves,
@@ -72,8 +72,8 @@ export class BreadthFirst implements Search {
       if (next >= 0) this.#next.push(next);
       return;
     }
-    // Give the expansion's intermediate configurations their own level, so that they are not compared for dominance
-    // with the configurations that arrived at this event.
+    // Only configurations with the same level are compared for dominance. Give the expansion's intermediate
+    // configurations their own level, to keep them apart from the configurations that arrived at this event.
     this.#expansion = new Expansion(moves, event, levelOf(event) + 1, configuration, this.#marks);
   }
 

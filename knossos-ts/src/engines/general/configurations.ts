@@ -41,8 +41,8 @@ export interface Candidate {
   /** The previous configuration. */
   parent: number;
   /**
-   * The step from `parent` to this configuration: the index of an operation, `-1 - c` for an indeterminate operation
-   * of class c, or `noStep`.
+   * The step from `parent` to this configuration. It is the index of an operation, or `-1 - c` for an indeterminate
+   * operation of class c, or `noStep`.
    */
   via: number;
 }
@@ -55,7 +55,7 @@ export const noStep: number = 0x7fffffff;
 const field = { state: 0, used: 1, idle: 2, parent: 3, via: 4, level: 5, next: 6 } as const;
 const fields = 7;
 
-/** Marks a dominated configuration, which has been unlinked from its list. */
+/** Marks a configuration that was removed from its hash table list because another configuration dominates it. */
 const redundant = -1;
 
 /** Records are stored in chunks, because a single large array would need twice its memory while it grows. */
@@ -71,8 +71,8 @@ export class Configurations {
   readonly #chunks: Int32Array[] = [];
   #size = 0;
   /**
-   * A hash table of linked lists, each holding configurations that may dominate one another. A slot contains the head
-   * of a list, or 0 if it is empty.
+   * A hash table of linked lists. Each list holds configurations that may dominate one another. A slot contains the
+   * first configuration of its list, or 0 if the slot is empty.
    */
   #heads = new Int32Array(64);
   /** The hash of the list in each slot. */
@@ -80,8 +80,10 @@ export class Configurations {
   #lists = 0;
 
   /**
-   * `freeable` is the bit set of the pending mutators that can become free (rule R6); the caller keeps it up to date.
-   * Configurations that differ in any other mutator cannot dominate each other, and are not compared.
+   * `freeable` is a bit set that the caller keeps up to date. It marks the pending state-changing operations that the
+   * search may be allowed to skip, because a later write can hide their effect (rule R6 in moves.ts). If two
+   * configurations disagree on whether an unmarked operation is linearized, neither can replace the other, so they are
+   * never compared.
    */
   constructor(
     widths: { readonly mutators: number; readonly readers: number },
@@ -145,7 +147,7 @@ export class Configurations {
     for (let word = 0; word < readers; word++) into.seen[word] = chunk[at + word] as number;
   }
 
-  /** Updates the read-only operations that the configuration has seen. */
+  /** Updates the configuration's `seen` set: the pending read-only operations that are already linearized. */
   storeSeen(configuration: number, seen: Int32Array): void {
     const chunk = this.#chunks[configuration >>> chunkBits] as Int32Array;
     const { mutators, readers } = this.#words;
@@ -158,7 +160,10 @@ export class Configurations {
     return this.#field(configuration, field.next) === redundant;
   }
 
-  /** Adds the candidate and returns its number, or -1 if an existing configuration dominates it. */
+  /**
+   * Adds the candidate and returns its number, or -1 if an existing configuration dominates it. Only configurations
+   * with the same `level` are compared.
+   */
   add(candidate: Candidate, level: number): number {
     const hash = this.#hash(candidate, level);
     const slot = this.#findSlot(hash, candidate.state, level);
@@ -234,7 +239,10 @@ export class Configurations {
     }
   }
 
-  /** Compares the record with a candidate of the same level and state. */
+  /**
+   * Compares a stored configuration with a candidate to find out whether either dominates the other. Both must have the
+   * same level and state.
+   */
   #compare(chunk: Int32Array, base: number, { used, done, free, seen }: Candidate): Comparison {
     const { mutators, readers } = this.#words;
     let [better, worse] = [true, true];
@@ -244,7 +252,8 @@ export class Configurations {
       const yours = done[word] as number;
       const myFree = chunk[at + mutators + word] as number;
       const yourFree = free[word] as number;
-      // A can dominate B only if each mutator is either free in A or has the same status in both.
+      // Configuration A can dominate B only if each pending mutator is free (optional) in A, or has the same status in
+      // A and B.
       if ((((mine ^ yours) | yourFree) & ~myFree) !== 0) better = false;
       if ((((mine ^ yours) | myFree) & ~yourFree) !== 0) worse = false;
     }
@@ -267,7 +276,10 @@ export class Configurations {
     return hash | 0;
   }
 
-  /** Returns the slot of a list of comparable configurations, or the empty slot where the list belongs. */
+  /**
+   * Returns the slot of the list for this hash, state and level. If there is no such list, returns the empty slot where
+   * it belongs.
+   */
   #findSlot(hash: number, state: number, level: number): number {
     const mask = this.#heads.length - 1;
     let slot = hash & mask;

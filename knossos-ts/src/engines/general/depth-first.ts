@@ -12,7 +12,7 @@ import { reconstructOrder } from './witness.ts';
 export class DepthFirst implements Search {
   readonly #moves: Moves;
   readonly #marks: Uint8Array;
-  /** One expansion per event, or null if the event offered no choice. */
+  /** The search stack, with one entry per event: the event's expansion, or null if the event offered no choice. */
   readonly #stack: (Expansion | null)[] = [];
   /** The configuration to enter next, or `none` to continue the expansion on top of the stack. */
   #arrived: number;

@@ -1,8 +1,8 @@
 /**
- * Enumerates the successors of a configuration at one return event, most likely first. The returning operation must be
- * linearized by then. Any sequence of other pending mutators and indeterminate operations may precede it (rule R2), and
- * sequences with fewer indeterminate operations are tried first. Read-only operations are never a choice: they are
- * linearized as soon as the state allows (rule R1).
+ * Enumerates the successors of a configuration at one return event, most likely first. In each successor, the returning
+ * operation is linearized. Any sequence of other pending mutators and indeterminate operations may precede it (rule R2
+ * in moves.ts), and sequences with fewer indeterminate operations are tried first. The search never branches on
+ * read-only operations: they are linearized as soon as the state allows (rule R1).
  */
 import type { Moves } from './moves.ts';
 
@@ -17,8 +17,8 @@ export const none = 0;
 export const later = -1;
 
 /**
- * Flags for `#marks`, which record that the search has tried an operation with a given effect: `owed` if that operation
- * must be linearized, and `free` if it may be skipped (rule R6).
+ * Flags for `#marks`. Each records that the search has already tried an operation with a given effect. The flag is
+ * `owed` if that operation must be linearized, and `free` if it may be skipped (rule R6 in moves.ts).
  */
 const owed = 1;
 const free = 2;
@@ -36,11 +36,16 @@ export class Expansion {
   readonly #marks: Uint8Array;
   /** The configurations to expand now. */
   #queue: number[] = [];
-  /** The configurations to expand after `#queue`. They have used one more indeterminate operation. */
+  /**
+   * The configurations to expand after `#queue`. They have used one more indeterminate operation than the
+   * configurations in `#queue`.
+   */
   #later: number[] = [];
   readonly #found: number[] = [];
   #at = 0;
-  /** Whether the returning operation was tried right after the current configuration. */
+  /**
+   * Whether the search has already tried to linearize the returning operation directly from the current configuration.
+   */
   #tried = false;
   /**
    * The next alternative to try. The pending mutators are numbered first, then the classes of indeterminate operations.
@@ -48,8 +53,9 @@ export class Expansion {
   #option = 0;
 
   /**
-   * The configuration `start` must be loaded into `moves` and be at `event`, with the returning operation not yet
-   * linearized. The timeline must be at `event` too, both now and whenever `next` is called. `marks` must be all zero.
+   * The configuration `start` must be loaded into `moves`. It must be at `event`, and the returning operation must not
+   * be linearized yet. The timeline must also be at `event`, both now and whenever `next` is called. `marks` must be
+   * all zero.
    */
   constructor(moves: Moves, event: number, level: number, start: number, marks: Uint8Array) {
     const { returns, readOnly } = moves.timeline.plan;
@@ -92,9 +98,9 @@ export class Expansion {
   }
 
   /**
-   * Whether any remaining mutator may produce a state in which the returning operation is legal. Checking single
-   * mutators is enough: if mutators overwrite the state, the last one in a sequence determines the result. Without this
-   * check, a stale read would make the search try every subset of the pending operations.
+   * Whether any remaining mutator may produce a state in which the returning operation is legal. Sequences of mutators
+   * need no check: if mutators overwrite the state, only the last one determines the result. Without this test, a stale
+   * read would make the search try every subset of the pending operations.
    */
   #canBeEnabled(): boolean {
     const { timeline, states, meter, used, from } = this.#moves;
@@ -149,10 +155,10 @@ export class Expansion {
   }
 
   /**
-   * Whether the operation can be skipped, because it is already linearized or an equivalent operation has been tried.
-   * Pending operations with the same effect are interchangeable, so only the first to return is tried (rule R7).
-   * However, trying a free operation does not rule out an equivalent operation that must be linearized. Updates
-   * `#marks`.
+   * Whether the search need not try the operation, because it is already linearized or an equivalent operation has been
+   * tried. Pending operations with the same effect are interchangeable, so only the first to return is tried (rule R7
+   * in moves.ts). There is one exception: an operation that must be linearized is still tried after an equivalent free
+   * (optional) operation. Updates `#marks`.
    */
   #isRedundant(operation: number): boolean {
     if (this.#moves.isDone(operation)) return true;
@@ -167,8 +173,9 @@ export class Expansion {
   #tryClass(current: number, kind: number): void {
     const { timeline, used, meter, from } = this.#moves;
     const { effectOf, classes } = timeline.plan;
-    // Skip the class if a pending operation has the same effect. The pending operation is the better choice, because it
-    // can be used only until it returns, whereas an indeterminate operation stays available.
+    // Skip this class of indeterminate operations if a pending operation has the same effect. It is better to use the
+    // pending operation, because it is available only until it returns, whereas an indeterminate operation stays
+    // available.
     if (this.#marks[effectOf[classes[kind]?.[0] as number] as number] !== 0) return;
     meter.work += used.length(from.used) >>> 3;
     if ((timeline.available[kind] as number) > used.times(from.used, kind)) this.#reach(current, -1 - kind);
@@ -176,8 +183,8 @@ export class Expansion {
 
   #reach(current: number, via: number): void {
     const moves = this.#moves;
-    // If no operation reads the resulting state, postpone this move until the operation returns or a blind operation
-    // hides it (rule R8).
+    // If no operation reads the resulting state, postpone the move until the moved operation returns or a blind
+    // operation hides its effect (rule R8 in moves.ts).
     if (!moves.tryMove(via) || moves.isUnread) return;
     const reached = moves.keep(current, this.#level);
     if (reached < 0) return;

@@ -1,7 +1,8 @@
 /**
  * Infers the hints `readOnly`, `total` and `blind` of a custom data type from the transitions that a search has
- * computed. For example, a function that never changed the state is assumed to be read-only. An inferred hint may be
- * wrong, so it is used only to find an order, which is then replayed on the data type. It never proves a violation.
+ * computed. For example, a function that never changed the state is assumed to be read-only. Inferred hints may be
+ * wrong, so they are never used to prove a violation. They only help to find an order, which is then verified by
+ * replaying it on the data type.
  */
 import type { DataType } from '../../data-types/data-type.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -64,7 +65,8 @@ export class SpeculativeSearch {
         else this.work += step.value;
       }
     } catch {
-      // A wrong hint can lead to a state that the data type does not expect. The exact search reports real errors.
+      // The data type may throw because a wrong hint led to an unexpected state, so just end this search. If the error
+      // is real, the search without inferred hints reports it.
       this.isDone = true;
     }
     if (this.isDone) this.bytes = 0;

@@ -48,8 +48,8 @@ export class Moves {
 
   /**
    * Set `isWindow` if the search starts in the middle of the history (see windows.ts). The search then does not know
-   * which indeterminate operations were used earlier, so it lets each take effect any number of times. This can miss a
-   * violation, but causes no false positives.
+   * which indeterminate operations were used earlier, so it lets each take effect any number of times. Such a search
+   * can miss a violation, but reports no false positives.
    */
   constructor(dataType: DataType<unknown>, plan: Plan, states: States, used: UsedClasses, isWindow: boolean = false) {
     this.#plan = plan;
@@ -59,7 +59,8 @@ export class Moves {
     this.used = used;
     this.timeline = new Timeline(plan);
     const { total } = this.timeline;
-    // At the start of a window, every pending mutator is free. Otherwise only a blind operation can free a mutator.
+    // Determine which mutators can become free, that is, optional (rule R6). In a window, all of them can, because
+    // every pending mutator starts out free. Otherwise only a blind operation can free a mutator.
     const freeable = isWindow ? total.map(() => -1) : plan.blind.includes(1) ? total : total.map(() => 0);
     this.configurations = new Configurations(plan.widths, freeable, used, this.meter);
     this.from = this.configurations.blank();
@@ -67,9 +68,9 @@ export class Moves {
   }
 
   /**
-   * Creates a start configuration with the given state at an event in the middle of the history. Operations that were
-   * already pending at the previous return may have been linearized before this point. Such mutators are therefore
-   * marked as free, and such reads as seen.
+   * Creates a start configuration with the given state, at an event in the middle of the history. Operations that were
+   * already pending at the previous return may have been linearized earlier. Among these, mutators are therefore marked
+   * as free (optional), and reads as already linearized.
    */
   startAt(event: number, state: number): number {
     const start = this.configurations.blank();
@@ -97,8 +98,8 @@ export class Moves {
   }
 
   /**
-   * Linearizes the newly called read-only operations that the state allows. Call this when `from` has just reached the
-   * event.
+   * Linearizes the newly called read-only operations that are legal in the current state. Call this right after the
+   * configuration `from` has reached the event.
    */
   arrive(configuration: number, event: number): void {
     const { calls, callsBefore, readOnly, effectOf, slotOf } = this.#plan;
@@ -155,7 +156,8 @@ export class Moves {
       drop(to.free, this.#plan.slotOf[via] as number);
     } else if (!this.#isWindow) to.used = used.with(from.used, -1 - via);
     const frees = isBlind && this.#absorb();
-    // An indeterminate operation that changes nothing and hides nothing can be left out.
+    // Prune an indeterminate operation that neither changes the state nor frees other operations (rule R6), because it
+    // can be left out.
     if (via < 0 && state === from.state && !frees) return false;
     const isNeeded = this.#linearizeReads();
     const isIdle = !isNeeded && (via < 0 || this.#plan.total[effect] === 1);
@@ -173,7 +175,7 @@ export class Moves {
     return has(this.#to.seen, this.#plan.slotOf[operation] as number);
   }
 
-  /** Stores `to` on the given level. Returns its number, or -1 if it is dominated. */
+  /** Stores the configuration `to` on the given level (see `levelOf`). Returns its number, or -1 if it is dominated. */
   keep(parent: number, level: number): number {
     this.#to.parent = parent;
     return this.configurations.add(this.#to, level);
@@ -216,8 +218,8 @@ export class Moves {
   }
 
   /**
-   * Rule R6: a pending operation that is legal in every state may have taken effect directly before the blind
-   * operation, so it becomes free. Returns true if any operation was freed.
+   * Applies rule R6 after a blind operation. A pending operation that is legal in every state may have taken effect
+   * directly before the blind operation, so it becomes free (optional). Returns true if any operation was freed.
    */
   #absorb(): boolean {
     const { total } = this.timeline;

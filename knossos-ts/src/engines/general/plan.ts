@@ -1,6 +1,6 @@
 /**
- * Preprocesses a history for the search. It sorts the return events, groups the calls between them, and groups
- * indeterminate operations into classes. It also assigns each operation a slot, which is the operation's bit in a
+ * Preprocesses a history for the search. Sorts the return events, groups the calls between them, and groups
+ * indeterminate operations into classes. Also assigns each operation a slot: the bit that represents the operation in a
  * configuration's bit sets while it is pending. The work is incremental, because sorting a million operations takes too
  * long for one time slice.
  */
@@ -18,8 +18,8 @@ export interface Plan {
   readonly lookahead: Lookahead<unknown> | undefined;
   readonly readOnly: Uint8Array;
   /**
-   * The number of each operation's effect. Two operations have the same effect if they behave the same in every state,
-   * or if no operation in the history can tell them apart.
+   * For each operation, the id of its effect. Two operations have the same effect if they behave the same in every
+   * state, or if no operation in the history can tell them apart.
    */
   readonly effectOf: Int32Array;
   /** A representative operation for each effect. */
@@ -39,7 +39,10 @@ export interface Plan {
    * excluding, `callsBefore[e + 1]`.
    */
   readonly callsBefore: Int32Array;
-  /** The slot of each operation that returns. Read-only operations and mutators have separate slots. */
+  /**
+   * For each operation that returns, its slot (its bit in a configuration's bit sets). Read-only operations and
+   * mutators are numbered separately.
+   */
   readonly slotOf: Int32Array;
   /** The number of slots for read-only operations, and for mutators. */
   readonly widths: { readonly readers: number; readonly mutators: number };

@@ -23,8 +23,8 @@ const initialBudget = { atLeast: 100_000, perReturn: 60 };
 const workPerTurn = 50_000;
 
 /**
- * The work for the one long turn that the search with inferred hints gets, because that search is the most likely to
- * find an order.
+ * The work budget for the single long turn of the search with inferred hints. That search gets a long turn because it
+ * is the most likely to find an order.
  */
 const longHintedTurn = 2_000_000;
 
@@ -102,8 +102,8 @@ export class PortfolioSearch implements Search {
   }
 
   /**
-   * Returns a violation that names the last operation to return. The point where the search got stuck cannot be used,
-   * because lookahead may have ruled out a state on account of a later operation.
+   * Returns a violation at the last operation to return. Reporting the point where the search got stuck could be wrong,
+   * because lookahead may have pruned a state there because of a later operation.
    */
   #violationAtEnd(): SearchResult {
     const { returns, operations } = this.#plan;
@@ -112,8 +112,8 @@ export class PortfolioSearch implements Search {
 
   #nextTurn(): void {
     this.#turn = turnAfter[this.#turn];
-    // The long turn is the hinted search's second. Every strategy gets a short turn first, in case it decides the
-    // history quickly.
+    // The search with inferred hints gets its long turn in the second round. In the first round, every strategy gets a
+    // short turn, in case it decides the history quickly.
     this.#left = this.#turn === 'hinted' && ++this.#hintedTurns === 2 ? longHintedTurn : workPerTurn;
   }
 
@@ -138,7 +138,7 @@ export class PortfolioSearch implements Search {
     return this.#speculative?.order?.slice() ?? this.#further.order(work);
   }
 
-  /** The search that has passed more events: depth-first or breadth-first. */
+  /** The depth-first or the breadth-first search, whichever has advanced further in the history. */
   get #further(): DepthFirst | BreadthFirst {
     const [depth, breadth] = [this.#depth, this.#breadth];
     return breadth !== undefined && breadth.reached.events > depth.reached.events ? breadth : depth;

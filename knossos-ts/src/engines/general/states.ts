@@ -13,7 +13,7 @@ export class States {
   /** A representative operation for each effect. */
   readonly #examples: readonly Operation[];
   readonly #lookahead: Lookahead<unknown> | undefined;
-  /** The meter that is charged for calls to the data type. The caller sets it. */
+  /** Counts the work of calls to the data type. The caller sets this field. */
   meter: Meter = { work: 0 };
   readonly #states: unknown[] = [];
   /** The cost of inspecting each state. */
@@ -47,7 +47,7 @@ export class States {
   after(state: number, effect: number): number {
     const known = this.#after.get(state, effect);
     if (known !== undefined) return known;
-    // Larger states cost more.
+    // Charge more work for larger states.
     this.meter.work += this.#sizes[state] as number;
     const before = this.#states[state];
     const operation = this.#examples[effect] as Operation;
@@ -66,7 +66,7 @@ export class States {
     return this.after(state, effect) >= 0;
   }
 
-  /** Whether no operation reads this state, or any state that follows from it before the next blind operation. */
+  /** Whether no operation can read this state, or any later state until the next blind operation. */
   isUnread(state: number): boolean {
     return this.#lookahead?.isUnread?.(this.#states[state]) === true;
   }

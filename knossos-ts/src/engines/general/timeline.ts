@@ -13,7 +13,7 @@ export class Timeline {
   pending = 0;
   /** A bit set of the slots whose operations are legal in every state. */
   readonly total: Int32Array;
-  /** The number of members of each class that have been called. */
+  /** For each class of indeterminate operations, the number of members that have been called. */
   readonly available: Int32Array;
 
   constructor(plan: Plan) {
@@ -79,8 +79,8 @@ export class Timeline {
     const { mutators } = this;
     const returns = returnOf[operation] as number;
     let at = this.pending++;
-    // An operation restored by backtracking returns before all other pending operations, so it belongs at the front. A
-    // newly called operation usually belongs at the end.
+    // An operation that backtracking has restored returns before all other pending operations, so insert it at the
+    // front. A newly called operation usually belongs at the end.
     if (at > 0 && returns < (returnOf[mutators[0] as number] as number)) {
       mutators.copyWithin(1, 0, at);
       at = 0;

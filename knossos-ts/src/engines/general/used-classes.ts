@@ -28,7 +28,7 @@ export class UsedClasses {
     return 0;
   }
 
-  /** Returns the list with one more use of the class. */
+  /** Returns the number of the list that equals `used`, except that the count of class `kind` is one higher. */
   with(used: number, kind: number): number {
     const cacheKey = used * this.#classes + kind;
     const known = this.#next.get(cacheKey);

@@ -15,7 +15,7 @@ import type { Plan } from './plan.ts';
 import type { States } from './states.ts';
 import type { UsedClasses } from './used-classes.ts';
 
-/** The number of returns per window, and its work limit. */
+/** The number of return events in a window, and the work limit for searching that window. */
 export type WindowSize = readonly [returns: number, work: number];
 
 const defaultSizes: readonly WindowSize[] = [
@@ -38,7 +38,7 @@ export class Windows {
   #size = 0;
   /** The event at which the current windows end. */
   #event = -1;
-  /** The last end event for which all window sizes have been tried. */
+  /** The latest event for which windows of all sizes have been tried. */
   #done = -1;
   #spent = 0;
 

@@ -1,8 +1,8 @@
 /**
  * Reconstructs the linearization that leads to a configuration. The path of configurations records only the search's
- * choices, so replaying it must add two kinds of operation. Each read-only operation is added as early as possible.
- * Each operation that was freed (rule R6 in moves.ts) but never linearized is added directly before the blind operation
- * that hid its effect.
+ * choices, so two kinds of operation are missing from it. Read-only operations are inserted as early as possible.
+ * Operations that the search skipped because a blind operation hid their effect (rule R6 in moves.ts) are inserted
+ * directly before that blind operation.
  */
 import type { Operation } from '../../history/operation.ts';
 import { noStep } from './configurations.ts';
@@ -38,8 +38,8 @@ class Replay {
   readonly #moves: Moves;
   readonly #readers = new Set<number>();
   /**
-   * The pending total operations that are not linearized. Each maps to the entry of the latest blind operation that can
-   * hide it, if any.
+   * The pending operations that are legal in every state and not linearized yet. Each maps to the entry of the latest
+   * blind operation that can hide its effect, if any.
    */
   readonly #open = new Map<number, Entry | undefined>();
   readonly #used: number[] = [];
@@ -94,7 +94,8 @@ class Replay {
   }
 
   order(): number[] {
-    // Handle the final return. Other pending operations are included only if a return has required them.
+    // Handle the final return. Operations that are still pending stay out of the order, unless an earlier return
+    // required them.
     if (this.event >= 0 && this.event < this.#moves.timeline.plan.returns.length) {
       this.#return(this.#moves.timeline.plan.returns[this.event] as number);
     }
@@ -102,8 +103,8 @@ class Replay {
   }
 
   /**
-   * Handles the return of an operation. If the operation was freed but never linearized, places it directly before the
-   * blind operation that freed it.
+   * Handles the return of an operation. If the search skipped the operation because a blind operation hid its effect,
+   * places it directly before that blind operation.
    */
   #return(operation: number): void {
     const entry = this.#open.get(operation);

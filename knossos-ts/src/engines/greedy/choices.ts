@@ -1,8 +1,8 @@
 /**
- * Generates the choices that the search has when an operation returns before it has been linearized: linearize it now,
- * treat it as hidden (overwritten before anything observed it), or linearize another operation first. Likely choices
- * come first. Every choice keeps the order legal, so omitting a choice can only make the search miss an order, never
- * accept an illegal one.
+ * Generates the search's choices for an operation that returns before it has been linearized. The search can linearize
+ * it now, treat it as hidden (overwritten before anything observed it), or linearize another operation first. Likely
+ * choices come first. Every choice keeps the order legal. If a choice is omitted, the search may miss an order, but
+ * never accepts an illegal one.
  */
 import { larger } from '../../intake/columns.ts';
 import { absent } from '../chain-zone/register-log.ts';
@@ -72,8 +72,8 @@ export class Choices {
   }
 
   /**
-   * Whether it can help to linearize `operation` before the returning operation. It cannot if `operation` writes a
-   * value that no operation needs, because such a write can still be hidden later.
+   * Whether linearizing `operation` before the returning operation can help. It does not help if no operation needs the
+   * value that `operation` writes, because such a write can still be hidden (treated as overwritten) later.
    */
   #isUseful(operation: number, wanted: number): boolean {
     const { log, value } = this.#linearization;
@@ -82,7 +82,10 @@ export class Choices {
     return log.observed[operation] !== absent || this.#isNeeded(left, wanted);
   }
 
-  /** Whether a pending operation observed `value`, or an unused indeterminate cas changes `value` to `wanted`. */
+  /**
+   * Whether some operation needs the register to hold `value`: either a pending operation observed it, or an unused
+   * indeterminate cas changes it to `wanted`.
+   */
   #isNeeded(value: number, wanted: number): boolean {
     const { log, classes } = this.#linearization;
     if (this.#somePending((one) => log.observed[one] === value)) return true;
@@ -142,7 +145,8 @@ export class Choices {
   }
 
   /**
-   * Adds the usable classes of indeterminate operations whose value is not `wanted` but is needed (see `#isNeeded`).
+   * Adds the usable classes of indeterminate operations that write a needed value (see `#isNeeded`) other than
+   * `wanted`.
    */
   #pushOtherClasses(wanted: number): void {
     const { classes, value } = this.#linearization;

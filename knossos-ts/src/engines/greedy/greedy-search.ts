@@ -14,7 +14,7 @@ import { Linearization } from './linearization.ts';
 
 /** The work budget, in events and inspected operations. Once it is spent, the general search takes over. */
 const workBudget = { atLeast: 2_000, perOperation: 100 };
-/** The maximum amount of work without reaching a new event. */
+/** The search gives up after this much work without reaching a new event. */
 const maxWorkWithoutProgress = 1_000_000;
 /** The amount of work between two yields, about a millisecond. */
 const perPiece = 2 ** 16;
@@ -80,8 +80,8 @@ export class GreedySearch {
   }
 
   /**
-   * The operation whose return is the furthest point at which the search got stuck, or `absent` if it never got stuck.
-   * The operations that returned earlier have a legal order. Only meaningful after `find` has returned false.
+   * The operation at the furthest return where the search got stuck, or `absent` if it never got stuck. The operations
+   * that returned earlier have a legal order. Only meaningful after `find` has returned false.
    */
   get stuckAt(): number {
     return this.#stuck === 0 ? absent : (this.#events.events[this.#stuck] as number) >> 1;
@@ -140,7 +140,7 @@ export class GreedySearch {
     choicePoints[from + ChoicePoint.blind] = blind;
     choicePoints[from + ChoicePoint.usage] = usage;
     choicePoints[from + ChoicePoint.taken] = taken;
-    // The other choices are computed only when they are needed.
+    // Mark the other choices as not computed yet. They are computed only if the search backtracks to this point.
     choicePoints[from + ChoicePoint.from] = absent;
   }
 
@@ -185,7 +185,10 @@ export class GreedySearch {
 // The call and return events of one register, in order. Operations are already sorted by call, so only the returns of
 // the pending operations need sorting.
 
-/** The maximum number of concurrent operations. Sorting them is quadratic, and this many take about a millisecond. */
+/**
+ * The maximum number of concurrent operations. Sorting them takes quadratic time, which is about a millisecond at this
+ * limit.
+ */
 const maxConcurrency = 500;
 
 export class EventList {
@@ -236,7 +239,7 @@ const cacheSize = 2 ** 14;
 
 export class DeadEndCache {
   readonly #hashes = new Int32Array(cacheSize);
-  /** A counter that salts the hashes, so that the entries of one register do not affect the next. */
+  /** A counter that salts the hashes, so that cache entries from one register are not matched for the next register. */
   #register = 0;
   isEmpty = true;
 

@@ -23,19 +23,19 @@ export class Linearization {
   /** The order so far. Only the first `length` entries are valid. */
   order: Int32Array = new Int32Array(0);
   length = 0;
-  /** The index in the order of the last blind write, or `before` if there is none. */
+  /** The position of the last blind write in `order`, or `before` if there is none. */
   blind: number = before;
   /** The length of the undo log. */
   steps = 0;
   /** The number of operations inspected, which counts as work. */
   inspected = 0;
-  /** A hash of how many members of each class are in the order. */
+  /** A hash of the usage counts: how many operations from each class of indeterminate operations are in the order. */
   usage = 0;
   /** For each called operation, 1 if it is in the order or hidden. */
   isSettled: Uint8Array = new Uint8Array(0);
   /** For each operation, the length of the order when it was called. */
   #called: Int32Array = new Int32Array(0);
-  /** For each hidden operation, the index in the order of the write that hides it. */
+  /** For each hidden operation, the position in `order` of the write that overwrites it. */
   #hidden: Int32Array = new Int32Array(0);
   #steps: Int32Array = new Int32Array(0);
 
@@ -76,7 +76,7 @@ export class Linearization {
     this.#pushUndo(operation, called);
   }
 
-  /** Makes one more member of the class available. */
+  /** Records the call of an indeterminate operation, which makes one more member of its class available. */
   callClassMember(kind: number): void {
     const { classes } = this;
     classes.called[kind] = (classes.called[kind] as number) + 1;
@@ -106,8 +106,8 @@ export class Linearization {
   }
 
   /**
-   * Whether the operation is a blind write that can be hidden, because another blind write was linearized after its
-   * call.
+   * Whether the operation is a blind write that can be hidden (treated as overwritten). That requires another blind
+   * write to have been linearized after this operation's call.
    */
   isFree(operation: number): boolean {
     return this.log.observed[operation] === absent && this.blind >= (this.#called[operation] as number);
@@ -121,7 +121,7 @@ export class Linearization {
     );
   }
 
-  /** Hides a free operation. */
+  /** Marks the operation as hidden, that is, overwritten before anything observed it. `isFree` must be true for it. */
   hide(operation: number): void {
     this.#settle(operation);
     this.#hidden[operation] = this.blind;
@@ -308,7 +308,10 @@ export class InfoClasses {
     return kind;
   }
 
-  /** Returns a class with an unused member that writes `value` and is legal in `state`, or `absent`. */
+  /**
+   * Returns a class that writes `value`, is legal in `state` and has an unused member. Returns `absent` if there is
+   * none.
+   */
   findWriter(value: number, state: number): number {
     for (let kind = this.first[value] as number; kind !== absent; kind = this.next[kind] as number) {
       if (this.hasUnused(kind) && (this.observed[kind] === absent || this.observed[kind] === state)) return kind;

@@ -24,8 +24,8 @@ export function explainListViolation(slice: ListSlice, found: ListViolation): Co
   const subject = byNumber.get(offender) as Operation;
   const proof = truncateProof(slice.dataType, operations, subject);
   const isFew = operations.length <= bruteForceLimit;
-  // If the selected operations omit some appends, a valid read among them may look impossible. `analyzeExcerpt` handles
-  // that case.
+  // If the selected operations omit some appends, a valid read may look impossible because its elements have no append.
+  // `analyzeExcerpt` handles that case.
   const {
     found: _,
     alternatives,
@@ -45,8 +45,8 @@ export function explainListViolation(slice: ListSlice, found: ListViolation): Co
 }
 
 /**
- * If a `thin-air` element was in fact appended after the read, converts the violation to an `order` violation, so that
- * the explanation includes the append.
+ * A `thin-air` violation reports an element that was never appended. If the element was in fact appended after the
+ * read, this function converts the violation to an `order` violation, so that the explanation includes the append.
  */
 function withLaterAppend({ history }: ListSlice, violation: ListViolation): ListViolation {
   if (violation.kind !== 'thin-air') return violation;
@@ -78,8 +78,8 @@ function resolveViolation(
 }
 
 /**
- * Selects the operations to show. These are the operations involved in the violation, plus the appends of all elements
- * that they read. If that is too many, only the appends of the offending elements are included.
+ * Selects the operations to show: the operations involved in the violation, plus the appends of all elements that they
+ * read. If that would be too many operations, includes only the appends of the offending elements.
  */
 function selectOperations({ history, initial }: ListSlice, violation: ListViolation): ReadonlySet<number> {
   const { columns } = history;
@@ -180,7 +180,7 @@ function outOfOrder({ offender, other, longest, words }: ResolvedViolation, key:
 
 const describeRead = (read: Operation): string => `process ${read.process} read ${formatList(read)}`;
 
-/** Yields the reads-from orderings between the appends and the reads that contain their elements. */
+/** Yields the orderings that reads-from implies: each append precedes the reads that contain its element. */
 function* readsFrom(operations: readonly Operation[]): Generator<ForcedOrder> {
   const appends = operations.filter(({ f }) => f === 'append');
   for (const read of operations.filter(({ f, type }) => f === 'read' && type === 'ok')) {

@@ -27,7 +27,7 @@ export class FirstListViolation implements Violation {
   readonly #prefixes: ListPrefixes;
   /** The earliest violation found so far. */
   #found: ListViolation;
-  /** The end of the longest prefix that the engine left undecided. */
+  /** The longest prefix that the engine left undecided, identified by its end (see `ListPrefixes.endOf`). */
   #undecidedEnd: number | undefined;
   /** The counterexample, if it came from the fallback search instead of the engine. */
   #searched: Counterexample | undefined;
@@ -87,15 +87,15 @@ export class ListPrefixes {
   }
 
   /**
-   * Returns the end of the prefix in which `members[index]` is the last to return. An end is a number that identifies a
-   * prefix, and is larger for later returns.
+   * Returns the end of the prefix that stops at the return of `members[index]`. An end is a number that identifies a
+   * prefix; longer prefixes have larger ends.
    */
   endOf(index: number): number {
     const { returned, members } = this.#history;
     return (returned[members[index] as number] as number) * members.length + index;
   }
 
-  /** Returns the index of the last completed member in the prefix, or -1. */
+  /** Returns the index in `members` of the last operation that completed in the prefix, or -1. */
   lastIn(end: number): number {
     let last = -1;
     for (let index = 0; index < this.#history.members.length; index++) {

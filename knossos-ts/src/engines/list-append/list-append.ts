@@ -16,7 +16,7 @@ import { ListKind, type ListColumns } from './list-columns.ts';
 export interface ListHistory {
   readonly columns: ListColumns;
   readonly called: Int32Array;
-  /** Only valid for operations that returned. */
+  /** The position at which each operation returned. Meaningless for operations that did not return. */
   readonly returned: Int32Array;
   /** The numbers of the list's operations, in invocation order. */
   readonly members: Int32Array;
@@ -32,7 +32,7 @@ export type ListFinding =
 
 /** The appends, in the order in which they must have taken effect. */
 export interface Levels {
-  /** The append of each element of the longest read, or -1 for an initial element. */
+  /** For each element of the longest read, the operation that appended it, or -1 for an initial element. */
   readonly appends: Int32Array;
   /** The successful appends that no read observed, in invocation order. */
   readonly unseen: readonly number[];
@@ -93,7 +93,7 @@ function* compare(
 
 interface Appends {
   readonly byElement: IntTable;
-  /** Whether an element was appended twice, or appended although it was an initial element. */
+  /** Whether an element was appended twice, or an initial element was appended again. */
   readonly isAmbiguous: boolean;
 }
 
@@ -171,7 +171,10 @@ function* sweep(
   return early === undefined ? undefined : { kind: 'order', late, early, longest };
 }
 
-/** For each list length, finds the read that returned first and the read that was called last, or -1. */
+/**
+ * For each list length, finds two of the reads that returned a list of that length: the first to return and the last to
+ * be called. Uses -1 if there is no such read.
+ */
 function readersByLength(
   { columns, members, called, returned }: ListHistory,
   maxLength: number,
@@ -188,7 +191,7 @@ function readersByLength(
   return { first, last };
 }
 
-/** Builds the witness, level by level. */
+/** Builds a legal order by listing the operations from the lowest level to the highest. */
 export function levelOrder({ columns, members, initial }: ListHistory, { appends, unseen }: Levels): number[] {
   const reads = Array.from({ length: appends.length + 1 }, (): number[] => []);
   for (const operation of members) {

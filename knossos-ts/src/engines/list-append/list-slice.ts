@@ -24,7 +24,7 @@ export interface ResolvedViolation {
   /** The longest read, if it is needed to establish the order. */
   readonly longest: Operation | undefined;
   /**
-   * The read whose return makes the violation certain. Operations that were called after that return are irrelevant.
+   * The read whose return makes the violation certain. Operations called after that return cannot affect the violation.
    */
   readonly last: Operation;
   readonly words: Words | undefined;

@@ -53,8 +53,8 @@ export class Refutation implements Violation {
     const known = operations.find(({ id }) => id === this.#found.impossible);
     const refute = (some: readonly Operation[]): Generator<void, Operation | undefined> => this.#findOffender(some);
     const last = yield* firstImpossible(this.#dataType, operations, { to: known }, { refute });
-    // Keep the current proof only if it is verified and has the same offending operation. An unverified proof is
-    // rebuilt, because verification may need results that arrived later.
+    // Keep the current proof only if it is verified and already blames the first impossible operation. Rebuild an
+    // unverified proof, because verifying it may require results that arrived later.
     if (last === undefined || (last === known && this.#found.verified)) return;
     const found = yield* findViolatedKey(this.#dataType, this.#initial, knownAt(last, operations));
     this.#found = found?.impossible === last.id ? found : yield* explainFirst(this.#dataType, key, operations, last);

@@ -46,8 +46,8 @@ const partsOn = (key: Value, transaction: Operation): readonly Micro[] =>
   microsOf(transaction).filter((micro) => valueKey(micro.key) === valueKey(key));
 
 /**
- * Reduces a transaction's micro-operations on a key to at most one register operation. Only two of them matter: the
- * first, if it is a read, and the last write. If the transaction has both, they become a cas.
+ * Reduces a transaction's micro-operations on a key to at most one register operation. Only two micro-operations
+ * matter: an initial read, and the last write. If the transaction has both, they become a cas.
  */
 export const asRegister: Projector = (micros, isOk) => {
   if (micros.some(({ f }) => f === 'append')) return undefined;

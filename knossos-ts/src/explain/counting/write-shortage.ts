@@ -16,9 +16,12 @@ import { groupBy } from '../direct/violation.ts';
 
 export interface Shortage {
   readonly value: Value;
-  /** Disjoint intervals in which the register changed to the value, in order. */
+  /** The disjoint intervals in which the register must have changed to the value, in time order. */
   readonly changes: readonly Change[];
-  /** All operations that can have caused one of the changes. There are fewer of them than changes. */
+  /**
+   * All operations that may have caused one of the changes. There are fewer writers than changes, which proves the
+   * violation.
+   */
   readonly writers: readonly Operation[];
 }
 
@@ -49,20 +52,20 @@ export function* findShortage(history: readonly Operation[]): Generator<void, Sh
   return first;
 }
 
-/** Returns the operation whose result completes the shortage. */
+/** Returns the operation that observed the last change. Its result makes the shortage of writes certain. */
 export const lastObserver = ({ changes }: Shortage): Operation => (changes.at(-1) as Change).after;
 
 const keyOf = (value: Value | undefined): ValueKey | undefined => (value === undefined ? undefined : valueKey(value));
 
 /**
- * Returns the changes to each value. No change's interval contains another's, so the changes are sorted by both start
- * and end.
+ * For each value, returns the intervals in which the register changed to that value. No interval contains another, so
+ * sorting by start also sorts them by end.
  */
 function* findChanges(history: readonly Operation[]): Generator<void, ReadonlyMap<ValueKey, readonly Change[]>> {
   const returns = completed(history);
   const changes = new Map<ValueKey, Change[]>();
-  // Of the operations that have returned, `latest` was called last, and `other` was called last among those that left a
-  // different value than `latest`.
+  // Both variables refer to operations that have already returned. `latest` is the operation that was called last.
+  // `other` is the last-called operation that left a different value in the register than `latest` did.
   let latest: Operation | undefined;
   let other: Operation | undefined;
   let latestValue: ValueKey | undefined;
@@ -93,25 +96,25 @@ function* findChanges(history: readonly Operation[]): Generator<void, ReadonlyMa
 interface Chain {
   readonly change: Change;
   readonly previous: Chain | undefined;
-  /** The number of changes, minus the number of acknowledged writes that overlap any of them. */
+  /** The number of changes in this chain, minus the number of acknowledged writes that overlap any of them. */
   readonly deficit: number;
 }
 
 /**
- * How many recent chains to try extending, besides the best chain. A recent chain may share writes with the next
- * change.
+ * The number of recent chains to try extending, in addition to the best chain. A recent chain is worth trying because
+ * the same writes may overlap both it and the next change.
  */
 const recentChains = 4;
 
-/** Selects disjoint changes to one value that outnumber the writes that overlap them. */
+/** Selects disjoint changes to one value, such that there are more changes than writes that overlap them. */
 function* selectChanges(
   changes: readonly Change[],
   writers: readonly Operation[],
 ): Generator<void, Shortage | undefined> {
   const chains: Chain[] = [];
   let overlapping: Operation[] = [];
-  // The chain with the largest deficit among the first `ended` chains, all of which end before the current change
-  // starts.
+  // The first `ended` chains end before the current change starts. `best` is the one with the largest deficit among
+  // them.
   let best: Chain | undefined;
   let [ended, called, indeterminate] = [0, 0, 0];
   for (const change of changes) {
@@ -136,7 +139,7 @@ function* selectChanges(
   return undefined;
 }
 
-/** Appends a change. A write that was called before the previous change ended has been counted already. */
+/** Appends a change to a chain. Writes that were called before the previous change ended are not counted again. */
 function extend(previous: Chain | undefined, change: Change, overlapping: readonly Operation[]): Chain {
   const countedUntil = previous?.change.after.returned ?? -Infinity;
   const added = overlapping.filter(({ called }) => called > countedUntil).length;

@@ -1,6 +1,6 @@
 /**
- * Detects a get that misses an acknowledged append, or that does not extend the result of an earlier get, although no
- * put can have replaced the string in between.
+ * Detects a get that misses an acknowledged append, or whose result does not extend the result of an earlier get.
+ * Either is a violation only if no put can have replaced the string in between.
  */
 import type { Operation } from '../../history/operation.ts';
 import type { Words } from '../../data-types/data-type.ts';
@@ -8,7 +8,10 @@ import { phrase } from '../../data-types/phrase.ts';
 import { describeGap } from '../phrases.ts';
 import { isOk, mayHaveHappened, type DirectViolation, type Suspected } from './violation.ts';
 
-/** Above this number of operations, comparing all pairs would take more than a few tens of milliseconds. */
+/**
+ * The size limit for this check, in operations. For longer histories, comparing all pairs would take more than a few
+ * tens of milliseconds.
+ */
 const maxOperations = 2_000;
 
 export function findStringViolation(
@@ -22,8 +25,8 @@ export function findStringViolation(
   const gets = history.filter((one) => one.f === 'get' && isOk(one));
   for (const subject of gets.filter(suspected)) {
     const seen = asString(subject.output);
-    // The last return among the puts that may have taken effect before `subject`. No put can interfere after this
-    // position.
+    // The position by which all puts that may precede `subject` have returned. No put can take effect between this
+    // position and `subject`.
     const settled = Math.max(
       ...puts.filter(({ called }) => called <= subject.returned).map(({ returned }) => returned),
     );

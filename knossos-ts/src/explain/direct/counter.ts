@@ -49,8 +49,8 @@ export function findCounterViolation(
 }
 
 /**
- * Selects the adds to show in the proof. All adds are kept if there are few or if any is negative. Otherwise a count
- * that is too high needs no adds, and a count that is too low needs only the finished adds.
+ * Selects the adds to show in the proof. Keeps all adds if there are only a few, or if any is negative. Otherwise the
+ * proof needs no adds for a count that is too high, and only the finished adds for a count that is too low.
  */
 function needed(adds: readonly Operation[], subject: Operation, isTooHigh: boolean): readonly Operation[] {
   if (adds.length <= maxUnreduced || adds.some((one) => amountOf(one) < 0)) return adds;

@@ -30,7 +30,8 @@ export function findDirectViolation(
   if (history.length > maxOperations) return undefined;
   const suspected: Suspected = ({ id }) => offending === undefined || id === offending.id;
   const { name, words, init } = dataType;
-  // Compare `words` rather than `name`, because a custom data type may reuse the name of a built-in one.
+  // Identify the data type by its `words` object rather than by its `name`, because a custom data type may reuse the
+  // name of a built-in type.
   if (words === setWords) return findSetViolation(history, init as Members, setWords, suspected);
   if (words === counterWords) return findCounterViolation(history, init as Count, counterWords, suspected);
   if (words === mutexWords) return findMutexViolation(history, init as Lock, mutexWords, suspected);

@@ -36,7 +36,7 @@ export function findMutexViolation(
 
 /**
  * Detects an acquire or release that succeeded too early: the lock's initial state did not allow it, and no opposite
- * operation had started.
+ * operation (release or acquire) had started.
  */
 function findPremature(
   some: readonly Operation[],
@@ -56,8 +56,8 @@ function findPremature(
 }
 
 /**
- * Detects two operations in `some` that ran one after the other, although no operation in `others` can have taken
- * effect between them.
+ * Detects two acquires or two releases in a row: two operations in `some` that ran one after the other, with no
+ * opposite operation from `others` that can have taken effect between them.
  */
 function findRepeated(
   some: readonly Operation[],
@@ -84,8 +84,8 @@ function findRepeated(
 }
 
 /**
- * Detects too many successful calls of `f`. Acquires and releases must alternate, so successful calls of `f` may
- * outnumber invocations of the opposite function by at most `lead`. Unlike `findRepeated`, this rule also works when
+ * Detects too many successful calls of `f`. Acquires and releases must alternate, so the successful calls of `f` may
+ * exceed the invocations of the opposite function by at most `lead`. Unlike `findRepeated`, this rule also works when
  * many calls overlap.
  */
 function findSurplus(
@@ -99,7 +99,8 @@ function findSurplus(
     .filter((one) => one.f === f && isOk(one) && !isRefusedAcquire(one))
     .toSorted((one, other) => one.returned - other.returned);
   const others = history.filter((one) => one.f !== f).toSorted((one, other) => one.called - other.called);
-  // An operation that fails or is refused counts as possibly effective until it returns.
+  // The operations that failed or were refused. Until such an operation returns, it is counted as if it might take
+  // effect.
   const idle = others
     .filter((one) => !mayHaveHappened(one) || isRefusedAcquire(one))
     .toSorted((one, other) => one.returned - other.returned);
@@ -120,8 +121,8 @@ function findSurplus(
 }
 
 /**
- * Returns the acquire that holds the lock: the only acquire whose process has not invoked a release since. Returns
- * undefined if there is not exactly one such acquire, or if it belongs to the same process as `subject`.
+ * Returns the acquire that holds the lock, which is the acquire whose process has not invoked a release since. Returns
+ * undefined unless there is exactly one such acquire and it belongs to a different process than `subject`.
  */
 function findHolder(
   acquires: readonly Operation[],
@@ -166,7 +167,7 @@ export function findOwnedLockViolation(
   return undefined;
 }
 
-/** Returns the holds in the order in which their acquires returned. */
+/** Returns the periods in which the lock was held, sorted by the return of their acquire. */
 function listHolds(history: readonly Operation[]): readonly Hold[] {
   const happened = history.filter((one) => mayHaveHappened(one) && !wasRefused(one));
   const releases = groupBy(
@@ -181,7 +182,7 @@ function listHolds(history: readonly Operation[]): readonly Hold[] {
     const ends = (releases.get(owner) ?? []).toSorted(byCall);
     let next = 0;
     for (const acquire of acquires.toSorted(byCall)) {
-      // A release that returned before this acquire was called cannot end this hold or a later one.
+      // Skip releases that returned before this acquire was called. They cannot release this acquire or any later one.
       while ((ends[next]?.returned ?? Infinity) < acquire.called) next++;
       holds.push({ acquire, until: ends[next]?.called ?? Infinity });
     }

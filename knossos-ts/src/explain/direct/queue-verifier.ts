@@ -48,7 +48,7 @@ export function isRefuted(
   const isOrdered = dataType.name === 'fifo-queue';
   const initial = (isOrdered ? dataType.init : (dataType.init as readonly Value[])[0]) as readonly Value[];
   const entries = collectValues(proof, initial, history);
-  // Operations called after the offending one returned are irrelevant.
+  // Collect the indeterminate dequeues. Those called after the offending operation returned are irrelevant.
   const takers = history.filter(
     ({ f, type, called }) => f === 'dequeue' && type === 'info' && called <= subject.returned,
   );

@@ -42,14 +42,14 @@ export function findQueueViolation(
   const passages = passagesOf(listInflows(traffic, initial), indeterminate);
   const empties = certain.filter((one) => foundEmpty(one) && suspected(one));
   const violation = (isOrdered ? findReordering(passages, suspected) : undefined) ?? findFalseEmpty(passages, empties);
-  // The proof may need later results. An indeterminate dequeue may have removed any value, unless a later dequeue
-  // returns that value.
+  // The proof may need results that arrived after the offending operation returned. For example, only a later dequeue
+  // that returns a value can show that no indeterminate dequeue removed that value.
   return violation && { ...violation, needsLaterResults: true };
 }
 
 /**
- * Returns the values that definitely entered the queue exactly once. The evidence for a value is an acknowledged
- * enqueue, a dequeue that returned it, or the initial contents. Initial values come first, in queue order.
+ * Returns the values that definitely entered the queue exactly once. A value definitely entered if its enqueue was
+ * acknowledged, a dequeue returned it, or it is an initial value. Initial values come first, in queue order.
  */
 function listInflows(traffic: readonly Traffic[], initial: Contents): readonly Inflow[] {
   const byName = new Map(traffic.map((one) => [valueKey(one.value), one]));
@@ -128,8 +128,8 @@ function findDuplicate(
 const formatTimes = (times: number): string => (times === 1 ? 'once' : times === 2 ? 'twice' : `${count(times)} times`);
 
 /**
- * Detects a value that was dequeued before an older value. Each dequeued value is compared with only one other: of the
- * values that were definitely enqueued before it, the last to leave.
+ * Detects a value that was dequeued before an older value. It is enough to compare each dequeued value with one older
+ * value: the last to leave among those that were definitely enqueued earlier.
  */
 function findReordering({ all, untaken }: Passages, suspected: Suspected): DirectViolation | undefined {
   const late = all.filter(({ rank }) => rank < 0).toSorted((one, other) => one.inCalled - other.inCalled);
@@ -228,7 +228,8 @@ function describeFalseEmpty(
       last === undefined
         ? ''
         : `; no dequeue returned ${seen.length > 0 ? showValues(unseen) : unseen.length > 1 ? 'any of them' : 'it'}, and ${describeTakers(takers)} can have removed a value in time`;
-    // Include each value's dequeue, to show that it started only after another value was in the queue.
+    // Include each value's dequeue. It shows that the value cannot have left before another value had entered the
+    // queue.
     const operations = [
       ...[...seen, ...unseen].flatMap(({ enqueue, dequeue }) => [...toList(enqueue), ...toList(dequeue)]),
       subject,
@@ -261,7 +262,7 @@ const toList = (operation: Operation | undefined): readonly Operation[] => (oper
 
 /**
  * Returns the indeterminate dequeues that are assumed to have removed the first `rank` values in `untaken`. Those
- * values must leave the queue before `untaken[rank]` can.
+ * values must leave the queue before `untaken[rank]` can leave.
  */
 const takersBefore = (rank: number, untaken: readonly Passage[]): readonly Operation[] =>
   untaken.slice(0, rank).flatMap(({ dequeue }) => toList(dequeue));

@@ -53,8 +53,8 @@ export function findSetViolation(
 }
 
 /**
- * Returns `all` without the operations in `some`, which must be a subsequence of `all`. It avoids a hash table for
- * speed, because this is the slowest step when reads are long.
+ * Returns `all` without the operations in `some`, which must be a subsequence of `all`. This is the slowest step when
+ * reads are long, so it avoids the overhead of a hash table.
  */
 function without(some: readonly Operation[], all: readonly Operation[]): readonly Operation[] {
   let next = 0;

@@ -12,11 +12,11 @@ export interface DirectViolation {
   readonly operations: readonly Operation[];
   /** The offending operation. */
   readonly subject: Operation;
-  /** Whether the proof may depend on results that arrived after the subject returned. Default: false. */
+  /** Whether the proof may depend on results that arrived after `subject` returned. Default: false. */
   readonly needsLaterResults?: boolean;
   /**
-   * Set if the violation became certain only after `subject` returned: the later operation whose return made it
-   * certain.
+   * The later operation whose return made the violation certain. Set only if the violation was not yet certain when
+   * `subject` returned.
    */
   readonly since?: Operation;
 }

@@ -113,7 +113,7 @@ function simulate({ initial, apply }: Workload, random: Random): Call[] {
   const states = [initial];
   const calls = Array.from({ length: 2 + below(random, 8) }, (_, process): Call => {
     const [start, type] = [process * 2, pick(random, ['ok', 'ok', 'ok', 'ok', 'fail', 'info'] as const)];
-    // If `end` is even, it ties with the start of a later call.
+    // Calls start at even times, so an even `end` ties with the start of a later call.
     const end = start + 1 + below(random, 4);
     return {
       process,

@@ -10,7 +10,7 @@ import { InvariantCheck } from '../invariant-check.ts';
 interface Call {
   readonly f: 'enqueue' | 'dequeue' | 'drain';
   readonly type: 'ok' | 'fail' | 'info';
-  /** The enqueued value, or the values that came out. */
+  /** The value of an enqueue, or the values that a dequeue or drain returned. */
   readonly values: readonly number[];
 }
 
@@ -19,7 +19,10 @@ const domain = [1, 2, 3];
 const valuesOf = (calls: readonly Call[]): readonly number[] => calls.flatMap(({ values }) => values);
 const copies = (values: readonly number[], value: number): number => values.filter((one) => one === value).length;
 
-/** Whether the definition holds if `open` further dequeues may have returned any value. */
+/**
+ * Whether Jepsen's definition of a total queue can hold, given `open` indeterminate dequeues that may each have
+ * returned any value.
+ */
 function canHold(calls: readonly Call[], delivered: readonly number[], open: number): boolean {
   const enqueues = calls.filter(({ f }) => f === 'enqueue');
   const acknowledged = valuesOf(enqueues.filter(({ type }) => type === 'ok'));

@@ -114,8 +114,8 @@ class TopologicalSort {
   }
 
   /**
-   * Returns the state that an edge leads to, or `missing` if the edge is excluded. If an auxiliary vertex was reached
-   * by an rw edge, its successors also count as reached by an rw edge.
+   * Returns the search state (see `Rules.isSnapshot`) that an edge leads to, or `missing` if the edge is excluded. If
+   * an auxiliary vertex was reached by an rw edge, its successors also count as reached by an rw edge.
    */
   #target(state: number, vertex: number, edge: number): number {
     const { to, kind, size } = this.#graph;
@@ -131,8 +131,8 @@ class TopologicalSort {
 
 /**
  * Finds the suspects, which are the vertices that may lie on a cycle. Every member of a strongly connected component
- * with more than one vertex is a suspect. If `kinds` includes real time, so is every vertex on a path that leads
- * backward in time. `among` restricts the search to the given vertices, which must be in ascending order.
+ * with more than one vertex is a suspect. If `kinds` includes real time, every vertex on a path that leads backward in
+ * time is a suspect too. `among` restricts the search to the given vertices, which must be in ascending order.
  */
 export function findSuspects(graph: DependencyGraph, kinds: number, among?: ArrayLike<number>): Selection {
   const chosen = listVertices(graph, among);
@@ -183,8 +183,8 @@ function buildSubgraph(graph: DependencyGraph, kinds: number, chosen: Int32Array
 }
 
 /**
- * Marks each component that lies on a path from a transaction A to a transaction B that returned before A was invoked.
- * Edges lead from higher to lower component numbers.
+ * Marks each component that lies on a path backward in time, that is, a path from transaction A to transaction B where
+ * B returned before A was invoked. Edges lead from higher to lower component numbers.
  */
 function markBackwards(
   graph: DependencyGraph,
@@ -240,7 +240,7 @@ function byComponent(of: Int32Array, count: number): { readonly first: Int32Arra
 export interface Step {
   readonly from: number;
   readonly to: number;
-  /** One bit of `Dependency`. */
+  /** The kind of the edge, as a single `Dependency` bit. */
   readonly kind: number;
   /** The version that causes the dependency, or `missing`. */
   readonly version: number;

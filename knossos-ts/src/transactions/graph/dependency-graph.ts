@@ -10,7 +10,10 @@ export const Dependency = {
   rw: 4,
   /** The second transaction is the next one of the same process. */
   process: 8,
-  /** The first transaction returned before the second was invoked. These edges are implicit in `until`. */
+  /**
+   * The first transaction returned before the second was invoked. These edges are not stored, but derived from
+   * `DependencyGraph.until`.
+   */
   realtime: 16,
 } as const;
 
@@ -29,7 +32,10 @@ export interface DependencyGraph {
   readonly size: number;
   /** The number of vertices. Any auxiliary vertices follow the transactions. */
   readonly vertices: number;
-  /** For each transaction, the number of transactions that were invoked before it returned, or `never`. */
+  /**
+   * For each transaction T, the number of transactions that were invoked before T returned, or `never`. T precedes all
+   * later transactions in real time.
+   */
   readonly until: Int32Array;
   /** For each transaction, the next committed transaction of its process, or `missing`. */
   readonly next: Int32Array;

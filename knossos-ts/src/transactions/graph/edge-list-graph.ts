@@ -2,7 +2,10 @@
 import { buildSuccessors, type Successors } from './components.ts';
 import { Dependency, missing, never, type DependencyGraph } from './dependency-graph.ts';
 
-/** `over` holds indices into `causes`. `until` and `next` are empty until the caller fills them. */
+/**
+ * In this graph, the entries of `over` are indices into `causes`. The caller must fill `until` and `next`, which start
+ * empty.
+ */
 export class EdgeListGraph<Cause> implements DependencyGraph {
   readonly size: number;
   readonly vertices: number;

@@ -4,7 +4,7 @@ import { isList, sameValue, showKey, showValue } from '../../history/value.ts';
 import { formatTransaction } from '../graph/describe.ts';
 import type { TransactionColumns } from './transaction-columns.ts';
 
-/** Direct anomalies, ordered by the weakest isolation level that each anomaly rules out. */
+/** The names of the direct anomalies, sorted by the weakest isolation level that each rules out. */
 export type FindingName =
   | 'garbage'
   | 'duplicate'
@@ -87,7 +87,7 @@ export function describeListFinding(
   }
 }
 
-/** Describes where two reads of the key by these transactions diverge. */
+/** Describes where the lists that these transactions read from the key diverge. */
 function describeFork(operations: readonly Operation[], key: Value): string {
   const lists = operations.flatMap((operation) => listsRead(operation, key));
   const longest = lists.reduce((one, other) => (other.length > one.length ? other : one), []);

@@ -23,7 +23,7 @@ export interface JudgedLevels {
   readonly cycles: readonly LevelCycle[];
 }
 
-/** The dependencies that must be acyclic for each base level, weakest first. */
+/** For each base level, weakest first, the kinds of dependency that must not form a cycle. */
 const bases: readonly Rules[] = [
   { kinds: Dependency.ww, isSnapshot: false },
   { kinds: Dependency.ww | Dependency.wr, isSnapshot: false },
@@ -31,7 +31,10 @@ const bases: readonly Rules[] = [
   { kinds: dataDependencies, isSnapshot: false },
 ];
 
-/** Returns the `Dependency` mask that each form of a level adds: plain, strong-session and strong (see levels.ts). */
+/**
+ * Returns the additional dependencies that each form of a level must respect, as `Dependency` masks. The forms are
+ * plain, strong-session and strong (see levels.ts).
+ */
 export const formDependencies = ({ strong }: KnownHistory): readonly number[] => [0, Dependency.process, strong];
 
 /** The weakest level that each direct anomaly rules out, as an index into the base levels. */
@@ -65,8 +68,8 @@ export function judgeLevels(
   if (isAcyclic(graph, strictestRules(known))) return { levels: levelsBy(({ base }) => base < floor), cycles: [] };
   const verdicts: LevelVerdict[][] = [];
   const cycles: LevelCycle[] = [];
-  // Only the first search for suspects visits all transactions. It follows every kind of edge, so it finds the suspects
-  // of all levels, and later searches are restricted to those suspects.
+  // The suspects (transactions that may lie on a cycle) of all levels. They come from the first search, which visits
+  // all transactions and follows every kind of edge. Later searches visit only these suspects.
   let widest: readonly number[] | undefined;
   const suspectsIn = (order: number): Selection =>
     findSuspects(
@@ -95,9 +98,9 @@ export function judgeLevels(
       const steps = findShortestCycle(graph, rules, among);
       const found = steps === undefined ? findWriteConflictCycle(graph, rules, among) : { steps };
       if (found !== undefined) cycles.push({ level: levelAt({ form, base }), ...found });
-      // A history can violate snapshot isolation without any single cycle that shows the violation: each key's version
-      // order may be possible alone, but not in combination. In that case, report a cycle that violates serializability
-      // instead.
+      // A history can violate snapshot isolation although no single cycle proves it: the version order of each key may
+      // be possible on its own, but not together with the others. In that case, report a cycle that violates
+      // serializability instead.
       const skew =
         found === undefined && isSnapshot
           ? findShortestCycle(graph, { ...rules, isSnapshot: false }, among)
@@ -153,8 +156,8 @@ function findWriteConflictCycle(graph: VersionGraph, rules: Rules, among: Select
 }
 
 /**
- * Assumes that `to` wrote the key before `from`, and returns the shortest path from `from` to `to` that closes a cycle
- * with that ww edge.
+ * Returns the shortest path from `from` to `to` that would form a cycle with a ww edge from `to` to `from`. That edge
+ * stands for the assumption that `to` wrote the key first.
  */
 function pathBetween(
   graph: VersionGraph,

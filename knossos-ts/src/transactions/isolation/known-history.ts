@@ -18,7 +18,8 @@ export interface Positions {
    */
   readonly isJudged?: Uint8Array;
   /**
-   * Whether the strong levels need explicit process edges. If timestamps tie, real time does not imply process order.
+   * Whether the `strong-` (real-time) levels also need process edges. They do if timestamps tie, because real time then
+   * does not imply process order.
    */
   readonly addsProcessOrder?: boolean;
 }
@@ -48,10 +49,12 @@ export interface KnownHistory {
   /** 1 for each transaction that was acknowledged within the prefix. */
   readonly isOk: Uint8Array;
   /**
-   * For each transaction, the number of transactions that were invoked before it returned, or `never` if it is pending.
+   * For each transaction T, the number of transactions that were invoked before T returned, or `never` if T is pending.
    */
   readonly until: Int32Array;
-  /** The `Dependency` mask that the strong (real-time) form of a level adds. */
+  /**
+   * The additional dependencies that the `strong-` (real-time) form of a level must respect, as a `Dependency` mask.
+   */
   readonly strong: number;
 }
 

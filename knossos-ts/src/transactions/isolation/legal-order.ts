@@ -21,7 +21,7 @@ export function topologicalOrder(graph: DependencyGraph): readonly number[] {
     const count = graph.edgesFrom(vertex, dataDependencies);
     for (let edge = 0; edge < count; edge++) inDegree[graph.to[edge]!]!++;
   }
-  // Group vertices go first, so that they never delay their members.
+  // Auxiliary group vertices get the highest priority, so that they never delay the transactions in their group.
   const ready = new WriteHeap(Float64Array.from(inDegree, (_, vertex) => (vertex < graph.size ? vertex : -1)));
   for (let vertex = 0; vertex < graph.vertices; vertex++)
     if (graph.isVertex(vertex) && inDegree[vertex] === 0) ready.push(vertex);

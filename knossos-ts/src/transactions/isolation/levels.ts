@@ -41,7 +41,10 @@ export const rankOf: ReadonlyMap<IsolationLevel, Rank> = new Map(ranks).set('rea
 /** The levels that every check decides, strongest first. Each level comes after all levels that imply it. */
 export const isolationLevels: readonly IsolationLevel[] = ranks.map(([level]) => level).toReversed();
 
-/** `isolationLevels` and `read-atomic`, which takes a pass of its own and is therefore decided only on request. */
+/**
+ * All levels: `isolationLevels` plus `read-atomic`. The latter needs a separate pass, and is therefore decided only on
+ * request.
+ */
 export const allLevels: readonly IsolationLevel[] = isolationLevels.toSpliced(
   isolationLevels.indexOf('read-committed'),
   0,
@@ -112,8 +115,8 @@ export interface IsolationAnomaly extends Evidence<TransactionEdge> {
   /** The weakest level that the anomaly rules out. */
   readonly level: IsolationLevel;
   /**
-   * The cycle for the opposite write order. Present only if `cycle` assumes that one of two transactions wrote a key
-   * first. In both cycles, the edge descriptions state the assumed order.
+   * A second cycle, present only if `cycle` relies on an assumption about which of two transactions wrote a key first.
+   * This cycle follows from the opposite assumption. In both cycles, the edge descriptions state the assumed order.
    */
   readonly otherwise?: readonly TransactionEdge[];
 }

@@ -27,7 +27,7 @@ export class TransactionColumns {
   readonly key: IntColumn = new IntColumn();
   /** 1 for each micro-operation that is a write. */
   readonly isWrite: ByteColumn = new ByteColumn();
-  /** For a write, the code of its value. For a read, the meaning depends on the `TransactionReader`. */
+  /** For a write, the code of its value. For a read, each subclass of `TransactionReader` decides what to store. */
   readonly value: IntColumn = new IntColumn();
   /** The transaction that each micro-operation belongs to. */
   readonly owner: IntColumn = new IntColumn();
@@ -185,10 +185,10 @@ export function groupByKeys(columns: TransactionColumns): readonly KeyGroup[] {
     for (let part = first + 1; part < end; part++)
       parents[findRoot(parents, key.cells[part]!)] = findRoot(parents, key.cells[first]!);
   }
-  // An empty transaction can join any group.
+  // A transaction without micro-operations can join any group, so it joins the group of key 0.
   const root = (one: number): number =>
     findRoot(parents, firstPart.cells[one]! < columns.endOf(one) ? key.cells[firstPart.cells[one]!]! : 0);
-  // The 1-based group number of each root.
+  // For each union-find root, the 1-based number of its group.
   const numbers = new Int32Array(keys.length + 1);
   const partOf = new Int32Array(size);
   const counts: number[] = [];

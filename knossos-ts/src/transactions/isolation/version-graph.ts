@@ -18,16 +18,15 @@ export interface Versions {
   /** The version that each micro-operation wrote or read, or `missing`. */
   readonly version: Int32Array;
   /**
-   * The writer of each version. The versions of each key start with the initial version, whose writer is `missing`. A
-   * `missing` entry therefore also marks the end of the previous key's versions. An extra `missing` entry terminates
-   * the last key.
+   * The writer of each version. Each key's versions start with its initial version, whose writer is `missing`. The
+   * versions of a key therefore end at the next `missing` entry. An extra `missing` entry follows the last key.
    */
   readonly writer: Int32Array;
   /** 1 for each version that comes after the last observed version of its key. */
   readonly isUnread: Uint8Array;
   /**
-   * Groups of transactions whose unobserved writes to one key have no known order. The graph represents each group as
-   * an auxiliary vertex that writes a single version.
+   * Groups of transactions whose writes to one key were never read, and so have no known order. The graph represents
+   * each group as an auxiliary vertex that writes a single version.
    */
   readonly groups: readonly (readonly number[])[];
 }
@@ -108,9 +107,9 @@ export class VersionGraph implements DependencyGraph {
   }
 
   /**
-   * Adds the ww edges from the writer of a version. Under snapshot isolation and stronger levels, a transaction that
-   * read the last observed version and wrote the key must have created the next version. Under weaker levels,
-   * unobserved writes are not ordered relative to each other.
+   * Adds the ww edges that start at the writer of a version. Unobserved writes get special treatment. Under snapshot
+   * isolation and stronger levels, a transaction that read the last observed version and wrote the key must have
+   * created the next version. Under weaker levels, unobserved writes are not ordered relative to each other.
    */
   #addReplaced(vertex: number, version: number, kinds: number): void {
     const { writer, isUnread } = this.versions;

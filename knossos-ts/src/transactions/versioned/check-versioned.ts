@@ -71,8 +71,8 @@ export function judgeTransactions(
 }
 
 /**
- * Replaces each counterexample with a counterexample from the shortest violating prefix of the history, and marks the
- * offending transaction.
+ * Finds the shortest violating prefix of the history for each violated model. Replaces the model's counterexample with
+ * one from that prefix, in which the offending transaction is marked.
  */
 export function markOffenders(verdicts: Verdicts, operations: readonly Operation[], judging: Judging): Verdicts {
   const known = new Map<number, Verdicts>();
@@ -114,7 +114,7 @@ const orders: { readonly [model in TransactionModel]: number } = {
   'strict-serializable': Dependency.process | Dependency.realtime,
 };
 
-/** The edge masks to search, in order. G0 is thus reported before G1c, and G1c before a cycle with rw edges. */
+/** The `Dependency` masks to search for a cycle, most severe anomaly first: G0, then G1c, then cycles with rw edges. */
 const bySeverity: readonly number[] = [Dependency.ww, Dependency.ww | Dependency.wr, dataDependencies];
 
 function judgeCycles(
@@ -132,7 +132,8 @@ function judgeCycles(
   let shortest: Omit<TransactionCounterexample, 'model'> | undefined;
   for (const model of transactionModels.toReversed()) {
     if (isLate()) break;
-    // A cycle that violates one model also violates the stronger models, but a stronger model may have a shorter cycle.
+    // A cycle that violates a weaker model also violates this model. Search again anyway, because this model may have a
+    // shorter cycle, unless the known cycle has only two edges.
     const steps = shortest?.cycle.length === 2 ? undefined : findCycle(graph, orders[model]);
     if (steps !== undefined && steps.length < (shortest?.cycle.length ?? Infinity)) {
       const explanation = explainCycle(steps, graph, sources);
@@ -149,8 +150,8 @@ function findCycle(graph: VersionedGraph, order: number): readonly Step[] | unde
     const rules = { kinds: kinds | order, isSnapshot: false };
     const among = findSuspects(graph, rules.kinds);
     if (among.vertices.length === 0) continue;
-    // In a large component, the search can exhaust its budget. The fallback searches only from the last suspect, which
-    // takes linear time. The fallback always succeeds: the last suspect either lies on a cycle, or has a path to a
+    // In a large component, the search can exhaust its budget. Fall back to a linear-time search from only the last
+    // suspect (see `findSuspects`). That always finds a cycle: the last suspect either lies on one, or has a path to a
     // transaction that returned before the suspect was invoked.
     const last = { ...among, vertices: among.vertices.slice(-1) };
     const steps =

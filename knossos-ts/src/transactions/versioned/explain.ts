@@ -183,8 +183,8 @@ function describeNonMonotonicRead(links: readonly Link[]): string | null {
 }
 
 /**
- * Returns the transactions of the cycle, plus an observer for each unacknowledged transaction. The observer saw that
- * transaction's writes, which proves that the transaction committed. An unacknowledged observer needs an observer too.
+ * Returns the transactions of the cycle, plus evidence that the unacknowledged ones committed. The evidence for each is
+ * an observer, a transaction that saw its writes. If the observer is itself unacknowledged, it needs an observer too.
  */
 function withObservers(cycle: readonly Step[], { transactions, seen }: Sources): readonly number[] {
   const shown = new Set(cycle.map(({ from }) => from));

@@ -117,8 +117,9 @@ export const traceSources = (transactions: readonly Transaction[], initial: Valu
   new Tracer(transactions, initial).trace();
 
 /**
- * Follows observations from the acknowledged transactions to their writers. Ambiguous observations are retried as more
- * writers turn out to have committed.
+ * Determines which transactions committed, and which write each of their observations saw. It starts with the
+ * acknowledged transactions. Any writer that they observed must have committed too, and is processed in turn. An
+ * observation with several possible writers is retried once more writers are known to have committed.
  */
 class Tracer {
   readonly #transactions: readonly Transaction[];
@@ -187,9 +188,9 @@ class Tracer {
   }
 
   /**
-   * Resolves ambiguous observations that have a version number, by choosing the candidate writer that is known to have
-   * committed. Any other choice would mean that two writes overwrote the same version, which no legal history allows.
-   * Returns whether any observation was resolved.
+   * Resolves observations that have a version number and several possible writers, by choosing the writer that is known
+   * to have committed. Any other choice would mean that two writes overwrote the same version, which no legal history
+   * allows. Returns whether any observation was resolved.
    */
   #resolveAmbiguous(): boolean {
     const left = this.#ambiguous;

@@ -88,7 +88,7 @@ export function parseTransaction(operation: Operation): Transaction {
 
 /**
  * Parses the result of a rejected transaction, which may report the current versions of some keys. A rejection means
- * that at least one compare failed, but the result does not have to include the mismatched key.
+ * that at least one compare failed, but the reported keys need not include the key of that compare.
  */
 function parseRejection(
   operation: Operation,

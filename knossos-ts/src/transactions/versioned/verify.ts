@@ -79,7 +79,7 @@ class Verifier {
   }
 
   /**
-   * Whether the observer committed and saw a state that matches neither the initial value nor another transaction's
+   * Whether the observer committed, and saw a state that came from neither the initial value nor another transaction's
    * write.
    */
   isUnexplained(observer: Operation): boolean {
@@ -104,8 +104,8 @@ class Verifier {
 
   /**
    * Whether the operation committed: either it was acknowledged, or a committed transaction observed its writes.
-   * `visiting` holds the transactions whose status is still being determined. They cannot serve as evidence, because
-   * the argument would be circular.
+   * `visiting` holds the transactions for which this question is still open higher up in the recursion. Their
+   * observations are ignored, to avoid a circular argument.
    */
   #happened(operation: Operation, visiting: readonly Operation[]): boolean {
     if (operation.type === 'ok') return true;
@@ -144,9 +144,9 @@ class Verifier {
   }
 
   /**
-   * Whether the observer saw the write by `source`. This is true if `source` is the only possible writer. It is also
-   * true if `source` is a committed candidate and the observation has a version number, because only one transaction
-   * can create each version.
+   * Whether the observer saw the write by `source`. That is certain if `source` is the only possible writer. If there
+   * are several, it is certain only if `source` committed and the observation has a version number, because only one
+   * transaction can create each version.
    */
   #saw(observer: Operation, source: Operation, key: Value, visiting: readonly Operation[] = []): boolean {
     const seen = seenBy(observer, key);
@@ -157,7 +157,7 @@ class Verifier {
   }
 }
 
-/** A transaction that writes a key, with the value written and the version overwritten, if known. */
+/** A transaction that writes a key. Includes the value that it wrote and, if known, the version that it overwrote. */
 interface Writer {
   readonly operation: Operation;
   readonly value: Value;

@@ -22,7 +22,7 @@ export class Drawing {
     this.#tooltip = tooltip;
   }
 
-  /** Draws for the current width of the host, which must be visible. */
+  /** Draws the scene at the current width of the host element, which must be visible. */
   draw(): void {
     const width = this.#host.clientWidth;
     const svg = this.#element('svg', { role: 'group', 'aria-label': this.#scene.title });

@@ -1,6 +1,6 @@
 /**
- * Places the labels of a drawing. A label is truncated or dropped if it would cover anything; the tooltip of its
- * element has the full text.
+ * Places the labels of a drawing. A label is truncated or dropped if it would cover anything. Its full text remains
+ * available in the tooltip of the labeled element.
  */
 
 /** A rectangle in pixels. */

@@ -6,7 +6,7 @@ import { type Break, TimeAxis } from './time-axis.ts';
 export interface Picture {
   readonly width: number;
   readonly height: number;
-  /** `left` and `right` are the ends of the time axis, and `bottom` is its y. */
+  /** `left` and `right` are the x coordinates of the ends of the time axis, and `bottom` is its y coordinate. */
   readonly left: number;
   readonly right: number;
   readonly bottom: number;
@@ -47,7 +47,9 @@ export interface PlacedArrow {
   readonly arrow: Arrow;
   readonly path: string;
   readonly tip: string;
-  /** The arrow's number and dependency, centered at `x` and `y`. Null if they do not fit. */
+  /**
+   * The badge with the arrow's number and dependency kind, centered at `x` and `y`. Null if there is no room for it.
+   */
   readonly badge: { readonly text: string; readonly x: number; readonly y: number; readonly width: number } | null;
 }
 
@@ -126,8 +128,8 @@ const widthPerInstant = 34;
 const endpoints = (spans: readonly Span[]): readonly number[] => spans.flatMap(({ from, to }) => [from, to]);
 
 /**
- * Returns the instants that the axis must keep apart. Role changes are included only if all of them fit, because some
- * nodes change roles constantly.
+ * Returns the instants that need distinct positions on the time axis. Role changes are included only if there is room
+ * for all of them, because some nodes change roles constantly.
  */
 function axisInstants({ faults }: Scene, items: readonly Item[], maxWidth: number): readonly number[] {
   const all = new Set(endpoints([...faults, ...items]));
@@ -138,7 +140,7 @@ function axisInstants({ faults }: Scene, items: readonly Item[], maxWidth: numbe
 
 const isHit = ({ kind, name }: Lane, { nodes }: FaultBand): boolean => kind === 'node' && nodes.includes(name);
 
-/** Whether an item blocks labels and arrows. Roles are background and do not. */
+/** Whether labels and arrows must avoid the item. Bars that show a node's role are background, and may be covered. */
 const isSolid = ({ look }: Item): boolean => look === 'impossible' || look === 'also' || look === 'operation';
 
 const order: readonly Item['look'][] = ['impossible', 'also', 'operation', 'leads', 'down', 'role'];
@@ -245,7 +247,7 @@ function placeTicks(
 }
 
 const radius = 8;
-/** The offsets from the top of a lane at which an arrow may run, in order of preference. */
+/** The vertical offsets from the top of a lane at which an arrow may run horizontally, in order of preference. */
 const tracks = [10, 4, 16, 7, 13, 1, 19] as const;
 
 /** Routes arrows between operations through the free space above the target lane, avoiding all labels. */

@@ -11,8 +11,8 @@ export interface Break {
 }
 
 /**
- * If one interval takes more than this fraction of the axis, all intervals are compressed further, using the next
- * exponent.
+ * The maximum fraction of the axis that one interval may take. If an interval takes more, the axis is computed again
+ * with the next of `exponents`, which compresses long intervals further.
  */
 const maxFraction = 0.58;
 const exponents = [1, 0.7, 0.5, 0.35] as const;
@@ -20,8 +20,8 @@ const exponents = [1, 0.7, 0.5, 0.35] as const;
 const minGap = 14;
 const quietFraction = 0.12;
 /**
- * An interval is drawn as an axis break if it is compressed this many times more than a wide interval, in pixels per
- * second. A wide interval takes at least `wideFraction` of the axis.
+ * An interval is drawn as an axis break if some wide interval has more than this many times its scale, in pixels per
+ * second. An interval counts as wide if it takes at least `wideFraction` of the axis.
  */
 const breakRatio = 4;
 const wideFraction = 0.1;

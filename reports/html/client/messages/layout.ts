@@ -11,7 +11,10 @@ export interface Columns {
   /** The center of each lane, or null for a client lane with nothing to show. */
   readonly lanes: readonly (number | null)[];
   readonly laneWidth: number;
-  /** The edges of the area of the lanes. Times are to its left, and captions to its right. */
+  /**
+   * The left and right edges of the area that holds the lanes. Times are drawn to the left of it, and captions to the
+   * right.
+   */
   readonly left: number;
   readonly right: number;
   readonly width: number;
@@ -91,7 +94,7 @@ export function wrap(text: string, length: number, count: number): readonly stri
 export interface PlacedRow extends MeasuredRow {
   readonly top: number;
   readonly bottom: number;
-  /** The position of the row's instant, where arrows start and end. */
+  /** The y coordinate of the row's instant, where arrows start and end. */
   readonly y: number;
   /** The number of caption lines that fit. 0 if the row has no room for text. */
   readonly lines: number;
@@ -100,8 +103,8 @@ export interface PlacedRow extends MeasuredRow {
 export const margin = 12;
 
 /**
- * Places the rows at a zoom factor. If rows are too close for all to show text, the priority is: the failure, the rows
- * of the `selected` sentence, faults, and the rest of the story.
+ * Places the rows at a zoom factor. If the rows are too close together for all of them to show text, they get room in
+ * this order: the failure, the rows of the `selected` sentence, faults, and the rest of the story.
  */
 export function placeRows(
   measured: readonly MeasuredRow[],

@@ -1,4 +1,7 @@
-/** Controls the message diagram: its filters, its keyboard, the content of a row, and the links to the story. */
+/**
+ * Controls the message diagram: its filters, its keyboard shortcuts, the details of the selected row, and the links to
+ * the story of the failure.
+ */
 import type { Detail, Diagram } from '../../messages/diagram.ts';
 import type { PageElement, PageEvent, PageWindow } from '../dom.ts';
 import { describeRow } from './row-text.ts';
@@ -146,7 +149,10 @@ class MessagesView {
     this.#inspect(this.#cursor);
   }
 
-  /** Outlines a row and the sentences about it, and shows its content. The content stays when the outline is cleared. */
+  /**
+   * Outlines a row, highlights the story sentences that refer to it, and shows the row's details. Null clears the
+   * outline, but leaves the details in place.
+   */
   #inspect(index: number | null): void {
     const row = this.#viewport.rows[index ?? -1]?.row;
     this.#viewport.mark(index);

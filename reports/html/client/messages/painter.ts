@@ -15,7 +15,7 @@ export interface Picture extends Omit<Rows, 'rows'> {
   readonly selected: number | null;
 }
 
-/** The ends of an arrow.   */
+/** The start and end coordinates of an arrow. */
 interface Course {
   readonly x1: number;
   readonly y1: number;
@@ -27,7 +27,7 @@ const degrees = (x: number, y: number): number => (Math.atan2(y, x) * 180) / Mat
 
 const slope = ({ x1, y1, x2, y2 }: Course): number => degrees(Math.abs(x2 - x1), y2 - y1);
 
-/** Below this zoom, messages outside the story are faint lines without heads. */
+/** Below this zoom level, messages that are not part of the story are drawn as faint lines without arrowheads. */
 const minArrowZoom = 0.1;
 const maxLabelAngle = 32;
 const barWidth = 8;
@@ -43,7 +43,7 @@ export class Painter {
     this.#picture = picture;
   }
 
-  /** Returns an SVG of the full height that contains only the items between `top` and `bottom`. */
+  /** Returns an SVG that is as tall as the whole diagram, but contains only the items between `top` and `bottom`. */
   paint(top: number, bottom: number): PageElement {
     const { columns, rows, arrows, bars, height } = this.#picture;
     const isVisible = (from: number, to: number): boolean => from <= bottom && to >= top;
@@ -156,7 +156,7 @@ export class Painter {
     const [x1, to] = [this.#x(message.lanes[0]), this.#x(message.lanes[1])];
     const y1 = this.#y(start, 0);
     const y2 = this.#y(end, y1 + Math.min(12, 5 + Math.abs(to - x1) / 40) * Math.min(1, this.#picture.zoom));
-    // A message that the network dropped stops short of its recipient.
+    // The arrow of a message that the network dropped ends before it reaches the recipient's lane.
     const arrives = end !== null || message.fate === 'down';
     const shortfall = arrives ? barWidth / 2 + 1 : Math.min(22, this.#picture.columns.laneWidth * 0.3);
     const x2 = to + (to > x1 ? -shortfall : shortfall);

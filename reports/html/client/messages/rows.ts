@@ -30,18 +30,18 @@ export type Row = { readonly at: number; readonly sentences: readonly number[] }
     | { readonly kind: 'gap'; readonly text: string }
   );
 
-/** All positions are indexes into `rows`. */
+/** The rows of the diagram, with the arrows and bars that span them. All positions are indexes into `rows`. */
 export interface Rows {
   readonly rows: readonly Row[];
   /** `end` is null for a message that never arrived. */
   readonly arrows: readonly { readonly message: DiagramMessage; readonly start: number; readonly end: number | null }[];
   /** `start` and `end` are null where the period extends beyond the diagram. */
   readonly bars: readonly { readonly period: Period; readonly start: number | null; readonly end: number | null }[];
-  /** The row that carries the number of each sentence of the story. */
+  /** For each sentence of the story, the row at which its number is drawn. */
   readonly sentenceRows: readonly number[];
 }
 
-/** A gap between two rows of at least this many nanoseconds gets its own row. */
+/** If two consecutive rows are at least this many nanoseconds apart, a gap row is inserted between them. */
 const minGap = 50e6;
 
 /** The order of rows at one instant: causes come before their effects. */
@@ -65,7 +65,8 @@ function rankOf(row: Row): number {
   if (row.kind === 'gap') return ranks.gap;
   const item = row.kind === 'event' ? row.event : row.kind === 'send' ? row.messages[0] : row.message;
   if (item.position !== undefined) return ranks[item.position];
-  // A call's result has no latency and completes the operation, so it has its own rank.
+  // The result of a client library call has no latency and completes the operation, so it is ranked separately from
+  // other messages.
   if ('call' in item && item.call === 'result') return ranks.result;
   // If a message arrives at the instant it is sent, its receive row must still follow its send row.
   if (row.kind === 'receive' && logTime(row.at) === logTime(row.message.sentAt)) return ranks.gap;
@@ -123,7 +124,10 @@ function groupSends(messages: readonly DiagramMessage[]): readonly Row[] {
   }));
 }
 
-/** Whether `row` is a normal arrival that the recipient logs in the next row, so that the arrow can end there. */
+/**
+ * Whether `row` is a normal message arrival and `next` is the recipient's log line at the same instant. The arrow can
+ * then end at that log line.
+ */
 function endsAt(row: Row, next: Row | undefined): boolean {
   if (row.kind !== 'receive' || row.message.fate !== 'delivered' || next?.kind !== 'event') return false;
   return next.event.kind === 'log' && next.event.lane === row.message.lanes[1] && logTime(next.at) === logTime(row.at);

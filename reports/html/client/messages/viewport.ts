@@ -57,7 +57,7 @@ export class Viewport {
     return this.#rowAt(this.element.scrollTop);
   }
 
-  /** Lays out `rows` for the current width, and keeps the time in the middle of the view in place. */
+  /** Lays out `rows` for the current width. The time that is at the center of the view stays there. */
   show(rows: Rows = this.#layout.rows): void {
     const time = this.rows[this.#rowAt(this.element.scrollTop + this.#height / 2)]?.row.at ?? 0;
     this.#layout = this.#layOut(rows);
@@ -67,7 +67,7 @@ export class Viewport {
     this.#scrollTo((row?.top ?? 0) - this.#height / 2);
   }
 
-  /** Multiplies the zoom by `factor`, keeping the point at `clientY` or else the middle of the view in place. */
+  /** Multiplies the zoom by `factor`. The point at `clientY` stays in place; the default is the center of the view. */
   zoomBy(factor: number, clientY?: number): void {
     const { zoom, selected } = this.#picture;
     const offset = clientY === undefined ? this.#height / 2 : clientY - this.#heads.getBoundingClientRect().bottom;

@@ -21,7 +21,7 @@ export function listenForGestures(viewport: Viewport, click: (event: PageEvent) 
   element.addEventListener('pointerdown', (event) => {
     isDragged = false;
     if (event.pointerType === 'touch') fingers.set(event.pointerId, event.clientY);
-    // A press on the scrollbar has the viewport itself as its target.
+    // Do not start a drag on the scrollbar. A press on the scrollbar has the viewport itself as its target.
     else if (event.button === 0 && event.target !== element) grip = { y: event.clientY, scrollTop: element.scrollTop };
     // Capture the pointers, because zooming replaces the touched elements, which would then receive no more events.
     if (fingers.size === 2) for (const finger of fingers.keys()) element.setPointerCapture(finger);

@@ -1,4 +1,4 @@
-/** Finds the clients that had an operation in flight at any time of the run. */
+/** Determines which clients have an operation in flight at a given time of the run. */
 import type { OperationColumns } from '../../../operations/columns.ts';
 import { lowerBound } from '../../../operations/lower-bound.ts';
 import type { Row } from './rows.ts';
@@ -28,8 +28,9 @@ export class Clients {
   }
 
   /**
-   * Returns the operation in flight for each client, or null for an idle client. `operation` is the row's operation or,
-   * for an event row, the last one invoked before it. `from` and `to` are the times of this row and the next.
+   * Returns each client's operation in flight at a row, or null for an idle client. `operation` is the index of the
+   * row's operation. For an event row, it is the last operation invoked before the event. `from` is the time of this
+   * row, and `to` the time of the next row.
    */
   during(kind: Row['kind'], operation: number, from: number, to: number): readonly (Waiting | null)[] {
     const { invoked, latency } = this.#operations;

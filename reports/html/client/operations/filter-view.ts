@@ -2,7 +2,10 @@ import type { OperationColumns } from '../../../operations/columns.ts';
 import type { PageDocument, PageElement } from '../dom.ts';
 import { type Filter, type Outcome, noFilter } from './filter.ts';
 
-/** Longer menus slow browsers down. The search field finds the omitted entries. */
+/**
+ * The maximum number of entries in a menu, because longer menus slow browsers down. Omitted entries can still be found
+ * with the search field.
+ */
 const maxOptions = 5000;
 const maxFunctions = 12;
 

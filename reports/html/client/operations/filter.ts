@@ -5,7 +5,7 @@ import type { TimeSpan } from '../../../plots/plotted-run.ts';
 /** The selected filters. Null or '' matches everything. */
 export interface Filter {
   readonly process: number | null;
-  /** `key` and `f` are indexes into the names of their columns. */
+  /** `key` and `f` are indexes into `operations.key.names` and `operations.f.names`. */
   readonly key: number | null;
   readonly f: number | null;
   readonly outcome: Outcome | null;
@@ -45,7 +45,7 @@ export function inRange(
   return found.subarray(0, count);
 }
 
-/** Returns the filter without the conditions that hide the operation at `index`. */
+/** Returns a copy of the filter in which every condition that excludes the operation at `index` is cleared. */
 export function relaxFilter(operations: OperationColumns, filter: Filter, index: number): Filter {
   const hiding = conditions(operations, filter).filter(([, matches]) => !matches(index));
   return { ...filter, ...Object.fromEntries(hiding.map(([name]) => [name, noFilter[name]])) };

@@ -72,7 +72,7 @@ export class ListView {
   #add(row: number): void {
     const element = this.#view.render(this.#rows.at(row), this.#rows.timeAt(row + 1));
     element.setAttribute('id', rowId(row));
-    // The first row is the header.
+    // ARIA row indexes start at 1, and the header is row 1.
     element.setAttribute('aria-rowindex', String(row + 2));
     element.style.setProperty('top', `${row * rowHeight}px`);
     this.#drawn.set(row, element);

@@ -22,11 +22,14 @@ export class OperationsView {
   readonly #events: readonly ClusterEvent[];
   readonly #filters: FilterView;
   readonly #list: ListView;
-  /** The time range of the listed rows. During a gesture, it lags behind the shared range. */
+  /**
+   * The time range that the list currently shows. During a pan or zoom gesture, it lags behind the range in
+   * `ViewState`.
+   */
   #range: ViewState['range'];
   #rows: Rows;
 
-  /** `file` names the file that has the operations that the page omits. */
+  /** `file` is the name of the full history file, to which readers are referred if the page omits operations. */
   constructor(page: PageWindow, root: PageElement, state: ViewState, file: string) {
     const { document } = page;
     const { run } = state;
@@ -59,8 +62,8 @@ export class OperationsView {
     this.#count();
     const impossible = this.#rows.operations.find((index) => ((marked[index] as number) & flags.impossible) !== 0);
     if (impossible !== undefined) this.#state.select(impossible);
-    // Ignore the URL fragment if the URL's range or filter hides its operation. The range or filter was chosen later,
-    // so it takes precedence.
+    // Go to the operation in the URL fragment, unless the URL's range or filter hides that operation. The range or
+    // filter was chosen later than the fragment, so it takes precedence.
     const linked = id.indexOf(parseOperationId(this.#page.location.hash) ?? NaN);
     if (linked === -1 || this.#rows.rowOf(linked) !== null) this.#follow();
   }

@@ -42,7 +42,10 @@ class PlotsView implements Plots {
   readonly #state: ViewState;
   readonly #canvases: readonly PageElement[];
   #charts: readonly PageChart[] = [];
-  /** The range of the charts. After a change in another view, it lags behind the shared range. */
+  /**
+   * The time range that the charts currently show. It lags behind the range in `ViewState` after another view changes
+   * that range.
+   */
   #shown: TimeSpan;
 
   constructor(page: PageWindow, root: PageElement, state: ViewState, run: PlottedRun) {

@@ -26,7 +26,10 @@ export function padRange({ from, to }: TimeSpan): TimeSpan {
   return { from: from - margin, to: to + margin };
 }
 
-/** A finger or mouse that drags the plots: the time where the drag started, and its current position from 0 to 1. */
+/**
+ * One finger or mouse pointer in a drag. `time` is the time under the pointer when the drag started. `position` is the
+ * pointer's current horizontal position, from 0 to 1.
+ */
 export interface Grip {
   readonly time: number;
   readonly position: number;

@@ -88,7 +88,8 @@ export class Brush {
 
   /** Writes a text if at least half of it fits into `maxWidth`. Returns whether it did. */
   text(text: string, x: number, y: number, name: Color, maxWidth: number = Infinity): boolean {
-    // No character is narrower than 3 pixels, so the rest of a long text need not be measured.
+    // Cut a long text before measuring it. No character is narrower than 3 pixels, so no more than `limit` characters
+    // can fit.
     const limit = Math.floor(maxWidth / 3);
     const fitting = truncate(
       this.context,
@@ -117,7 +118,7 @@ export class Brush {
 
   #setFill(name: Color, alpha: number): void {
     const style = alpha === 1 ? this.#style(name) : colour(this.#look, name, alpha);
-    // Setting a style parses it, which takes longer than drawing a bar.
+    // Set the style only if it has changed, because the canvas takes longer to parse a style than to draw a bar.
     if (style !== this.#fill) this.context.fillStyle = this.#fill = style;
   }
 

@@ -12,8 +12,8 @@ export interface Lanes {
 }
 
 /**
- * Returns the lane of each process. If there are many processes, a new process reuses the lane of a finished process.
- * It prefers its predecessor's lane: after an indeterminate operation, a client continues as process + concurrency.
+ * Returns the lane of each process. If there are many processes, a new process reuses the lane of a finished process,
+ * preferably one of the same client. After an indeterminate operation, a client continues as process + concurrency.
  */
 export function assignLanes({ process, invoked, latency }: OperationColumns, concurrency: number): Lanes {
   const lifetimes = new Map<number, { readonly from: number; to: number }>();
@@ -43,7 +43,7 @@ export function assignLanes({ process, invoked, latency }: OperationColumns, con
   return { count: lanes.length, ofProcess };
 }
 
-/** The maximum error of a packed time, in seconds. */
+/** The maximum rounding error of the operation times embedded in the page, in seconds. */
 const rounding = 2e-5;
 
 /** Operations of one lane, in invocation order. They do not overlap. */
@@ -80,9 +80,10 @@ export function fillLanes(columns: OperationColumns, lanes: Lanes, matching: Uin
 }
 
 /**
- * Visits the operations of a track that may be in view, and passes the start time of the following operation. Time is
- * divided into cells of width `resolution`. In each cell, only the first operation is visited, plus the last if it is
- * longer than `resolution`. The cost therefore depends on the width of the view, not on the number of operations.
+ * Calls `visit` for a sample of the track's operations that may be in view, with the start time of the following
+ * operation. Time is divided into cells of width `resolution`. The sample has the first operation of each cell, and
+ * also the last one if it lasts longer than `resolution`. The cost therefore depends on the width of the view, not on
+ * the number of operations.
  */
 export function sampleTrack(
   { operations, starts }: Track,

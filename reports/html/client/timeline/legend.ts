@@ -1,4 +1,7 @@
-/** The legend of the history view. It lists only what the history has, drawn with the same brush as the lanes. */
+/**
+ * The legend of the history view. It lists only the symbols that occur in this history, and draws them with the same
+ * `Brush` as the lanes.
+ */
 import { flags, outcomes, type OperationColumns } from '../../../operations/columns.ts';
 import { type Appearance, outcomeNames, plottedFunctions } from '../../../plots/appearance.ts';
 import type { PageElement, PageWindow } from '../dom.ts';

@@ -7,14 +7,14 @@ import { type PlacedOrder, indexOfId, placeOrder } from './points.ts';
 
 export interface ChosenOrder {
   readonly placed: PlacedOrder | null;
-  /** Sentences that say what the points show, or why there are none. */
+  /** Text that explains the linearization points, or why there are none. */
   readonly text: string;
 }
 
 export class OrderChoice {
   readonly #state: ViewState;
   readonly #orders: Orders;
-  /** The orders by the index of their key. */
+  /** The linearization of each key, by key index. */
   readonly #byKey: ReadonlyMap<number | undefined, Order>;
   #last: { readonly key: number | null; readonly chosen: ChosenOrder } | undefined;
 
@@ -26,7 +26,9 @@ export class OrderChoice {
     this.#byKey = new Map(orders.orders.map((order) => [keyOf(order), order]));
   }
 
-  /** The order of the filter's key, or else of the selected operation's key. */
+  /**
+   * The linearization to show: that of the filtered key or, without a key filter, that of the selected operation's key.
+   */
   get current(): ChosenOrder {
     const { filter, selected, run } = this.#state;
     const { names, index } = run.operations.key;
@@ -74,8 +76,8 @@ export class OrderChoice {
 const none = (text: string): ChosenOrder => ({ placed: null, text });
 
 /**
- * Describes the step of an operation, as in `step 3 of 20, state after: 7`. Returns null if the operation is not in the
- * order.
+ * Describes an operation's position in the linearization, as in `step 3 of 20, state after: 7`. Returns null if the
+ * operation is not part of it.
  */
 export function describeStep({ order, operations, end }: PlacedOrder, index: number): string | null {
   const step = operations.lastIndexOf(index);

@@ -111,7 +111,7 @@ function paintTitles(brush: Brush, frame: Frame): void {
 
 function paintAnnotations(brush: Brush, { geometry, annotations, run }: Frame): void {
   const { from, to, right, lanesTop, statesTop } = geometry;
-  // The shading of concurrent faults adds up and must not hide the bars.
+  // Lighten the shading if faults overlap, because their shades add up and could hide the bars.
   const strength = 0.22 / Math.max(2, maxConcurrent(run.faults));
   annotations.forEach(({ items }, row) => {
     const middle = (row + 0.5) * rowHeight;
@@ -168,7 +168,7 @@ function keyPrefix({ run, hasKeys }: Frame, operation: number | undefined): stri
 
 const suffixes = { ok: '', fail: ' (failed)', info: ' (?)' } as const;
 
-/** Points are drawn if they are at least this many pixels apart on average. */
+/** Linearization points are drawn only if they are at least this many pixels apart on average. */
 const minPointDistance = 2;
 
 function paintOrder(brush: Brush, frame: Frame, placed: PlacedOrder): void {
@@ -190,7 +190,10 @@ function paintOrder(brush: Brush, frame: Frame, placed: PlacedOrder): void {
     brush.rectangle({ ...rest, top: lanesTop, width: 1.5, height: axisTop - lanesTop }, 'bad');
 }
 
-/** Paints a segment for each state, and a line up to the point that changed it. */
+/**
+ * Paints a segment for each state of the linearization, and a vertical line from its start up to the linearization
+ * point that produced the state.
+ */
 function paintStates(brush: Brush, frame: Frame, placed: PlacedOrder, first: number, end: number): void {
   const { geometry } = frame;
   const { statesTop, axisTop } = geometry;
@@ -215,7 +218,8 @@ function paintPoint(brush: Brush, frame: Frame, { operations, times }: PlacedOrd
   const [x, y] = [frame.geometry.x(times[step] as number), bar.top + bar.height / 2];
   const { invoked, latency } = frame.run.operations;
   const gaveUp = (invoked[index] as number) + (latency[index] as number);
-  // An indeterminate operation may take effect after its client gave up.
+  // An indeterminate operation may take effect after its client gave up. Draw a line from the end of its bar to its
+  // point.
   if (gaveUp < (times[step] as number))
     brush.rectangle(boxOf(frame.geometry, gaveUp, times[step] as number, y - 0.5, 1), 'ink-3');
   brush.point(x, y, bar.width < 8 ? 3.5 : 5);

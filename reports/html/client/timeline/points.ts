@@ -1,6 +1,6 @@
 /**
- * Places the linearization points of an order on the time axis. A history determines only the order of the points, so
- * any increasing times within the intervals of their operations are correct.
+ * Places the points of a linearization on the time axis. A history determines only the order of the points. Any
+ * increasing times are therefore correct, as long as each point lies within its operation's interval.
  */
 import type { OperationColumns } from '../../../operations/columns.ts';
 import { outcomes } from '../../../operations/columns.ts';
@@ -13,7 +13,9 @@ export interface PlacedOrder {
   readonly operations: Uint32Array;
   /** The time of each step, in ascending order. */
   readonly times: Float64Array;
-  /** The index of the operation that ends the legal prefix, and the time at which it returns. */
+  /**
+   * The operation that ends the legal prefix: its index and its completion time. Null unless the order is a violation.
+   */
   readonly end: { readonly operation: number; readonly time: number } | null;
 }
 
@@ -23,7 +25,10 @@ export function indexOfId({ id }: OperationColumns, wanted: number): number | nu
   return id[index] === wanted ? index : null;
 }
 
-/** Returns null if the page omits an operation of the order. `axisEnd` limits the points of indeterminate operations. */
+/**
+ * Assigns a time to each step of a linearization. Returns null if the page omits one of its operations. `axisEnd` is
+ * the latest time for the point of an indeterminate operation.
+ */
 export function placeOrder(order: Order, columns: OperationColumns, axisEnd: number): PlacedOrder | null {
   const { invoked, latency, type } = columns;
   const ok = outcomes.indexOf('ok');
@@ -33,8 +38,8 @@ export function placeOrder(order: Order, columns: OperationColumns, axisEnd: num
   if (last === null || found.includes(null)) return null;
   const operations = Uint32Array.from(found as number[]);
   const end = last === undefined ? null : { operation: last, time: returned(last) };
-  // A step's deadline is the earliest return of its own operation or of a later step's operation. `sharing` counts the
-  // steps with the same deadline.
+  // A step must take effect before its own operation or any later step's operation returns. `deadlines` holds that time
+  // for each step, and `sharing` counts the remaining steps with the same deadline.
   const [deadlines, sharing] = [new Float64Array(order.length), new Uint32Array(order.length)];
   for (let step = order.length - 1; step >= 0; step--) {
     const index = operations[step] as number;

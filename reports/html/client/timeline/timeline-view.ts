@@ -22,7 +22,7 @@ import { paint } from './paint.ts';
 import { indexOfId } from './points.ts';
 import { type Geometry, type HistoryOutline, layOut } from './timeline.ts';
 
-/** The maximum distance in pixels from a mouse or a finger to the bar that it points at. */
+/** The maximum distance in pixels at which a mouse or a finger still points at a bar. */
 const reach = { mouse: 6, touch: 16 } as const;
 
 const hint = 'Drag to zoom, and shift-drag to pan. Select an operation for its details; up and down step from there.';
@@ -113,7 +113,7 @@ export class TimelineView implements Plots {
     else this.#showViolation();
   }
 
-  /** Zooms to the end of the legal prefix that is shown, or else to the first counterexample. */
+  /** Zooms to the end of the displayed legal prefix. If there is none, zooms to the first counterexample. */
   #showViolation(): void {
     const state = this.#state;
     const { placed } = this.#choice.current;
@@ -230,7 +230,7 @@ export class TimelineView implements Plots {
     return `${describeOperation(run, index)}${step === null ? '' : ` · ${step}`}`;
   }
 
-  /** Leaves an unchanged text alone, so that screen readers do not repeat it. */
+  /** Sets a text only if it has changed, so that screen readers do not announce it again. */
   #write(name: 'order' | 'pointed', text: string): void {
     const element = this.#part(name);
     if (element.textContent !== text) element.textContent = text;

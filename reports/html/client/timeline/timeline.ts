@@ -18,7 +18,7 @@ export interface HistoryOutline {
 export interface Geometry extends TimeSpan {
   readonly width: number;
   readonly height: number;
-  /** The ends of the time axis, which line up with those of the plots. */
+  /** The left and right edges of the time axis. They line up with the time axis of the plots. */
   readonly left: number;
   readonly right: number;
   readonly lanesTop: number;

@@ -18,7 +18,7 @@ import { type ContextEntry, type ImageRole, type Recipe, baseLabel } from './rec
 
 export const registryImage = 'node:22-bookworm-slim';
 
-/** The recipes for the images on which the node and sidecar programs are layered. */
+/** The recipes for the base images. The node and sidecar programs are added on top of these images. */
 export interface BaseRecipes {
   readonly base: Recipe;
   /** Returns the recipe that adds the sidecar's tools to the named base image. */
@@ -30,8 +30,8 @@ export interface BaseRecipes {
 export interface BaseSource {
   readonly name: string;
   /**
-   * Returns the recipes without using the network or building anything, or null if a download is needed first. Throws
-   * if this source cannot work here.
+   * Returns the recipes without using the network or building anything. Returns null if a download is needed first.
+   * Throws if this source cannot work on this machine.
    */
   readonly resolveOffline: () => Promise<BaseRecipes | null>;
   /** Downloads any missing parts and returns the recipes. Throws with the reason on failure. */
@@ -39,15 +39,18 @@ export interface BaseSource {
 }
 
 /**
- * Returns the sources to try. `docker` is the folder with the Dockerfiles. `base` is the current or remembered
- * `--base`.
+ * Returns the sources of the base image to try, in order. `docker` is the folder with the Dockerfiles. `base` is the
+ * value of `--base`, given now or remembered from an earlier build.
  */
 export function baseSources(engine: Engine, docker: string, base: string | null): readonly BaseSource[] {
   if (base !== null) return [imageSource(engine, docker, base, base)];
   return [imageSource(engine, docker, registryImage, null), hostSource(engine, docker), debianSource(engine, docker)];
 }
 
-/** Returns the `--base` of the newest existing image that was built with that flag, or null. */
+/**
+ * Finds the newest image that was built with `--base`, and returns the value of that flag. Returns null if there is no
+ * such image.
+ */
 export async function findPreviousBase({ docker }: Engine): Promise<string | null> {
   const made = await docker.listImages({ filters: { label: [baseLabel] } });
   return made.toSorted((a, b) => b.Created - a.Created)[0]?.Labels[baseLabel] ?? null;
@@ -154,7 +157,10 @@ const recipes =
 const dockerfile = (docker: string, name: string): Promise<string> =>
   readFile(join(docker, `${name}.Dockerfile`), 'utf8');
 
-/** Throws unless the engine has this machine's operating system and architecture, which copied programs require. */
+/**
+ * Throws unless the engine has the same operating system and architecture as this machine. Programs that are copied
+ * from this machine would not run otherwise.
+ */
 function requireSamePlatform({ facts }: Engine): void {
   const here = `${process.platform}/${process.arch}`;
   const there = `${facts.os}/${facts.architecture}`;

@@ -21,7 +21,7 @@ interface EngineEvent {
   readonly error?: string;
 }
 
-/** Generous, because downloading packages from a slow mirror takes minutes. */
+/** The timeout for a build. It is generous because downloading packages from a slow mirror takes minutes. */
 const buildTimeoutMs = 600_000;
 const pullTimeoutMs = 600_000;
 /** The timeout for the registry's first response. */
@@ -36,7 +36,8 @@ const registryTimeoutMs = 6_000;
 export async function hashImage(docker: Docker, name: string): Promise<string | null> {
   try {
     const image = await docker.getImage(name).inspect();
-    // These settings affect derived images. Engines report an empty setting as null, as empty or not at all.
+    // Include these settings in the hash, because they affect derived images. Depending on the engine, an empty setting
+    // is null, empty or missing.
     const { Env, User, WorkingDir, Volumes }: Partial<typeof image.Config> = image.Config ?? {};
     const content = [image.RootFS.Layers ?? [], Env ?? [], User ?? '', WorkingDir ?? '', Object.keys(Volumes ?? {})];
     return createHash('sha256').update(JSON.stringify(content)).digest('hex');
@@ -50,7 +51,8 @@ export async function hashImage(docker: Docker, name: string): Promise<string | 
 export async function ensureImage(docker: Docker, recipe: Recipe, buildOptions: BuildOptions): Promise<string> {
   const name = await imageName(recipe);
   if ((await hashImage(docker, name)) !== null) return name;
-  // Check that the parent exists. The builder would pull a missing parent, and its API has no option to prevent that.
+  // Check that the parent image exists. Otherwise the builder would pull it, and the build API has no option to prevent
+  // that.
   if (recipe.parent !== null && (await hashImage(docker, recipe.parent.name)) === null)
     throw new UsageError(`The image ${recipe.parent.name} was removed before ${name} could be built on it. Try again.`);
   await build(docker, recipe, name, buildOptions);
@@ -113,7 +115,10 @@ export async function pull(docker: Docker, reference: string, buildOptions: Buil
   }
 }
 
-/** Returns advice for an image that could not be pulled. Unlike `pull`, the CLI waits longer and sends credentials. */
+/**
+ * Returns advice for an image that could not be pulled. The engine's CLI may still succeed, because it waits longer
+ * than `pull` and sends credentials.
+ */
 export function pullAdvice({ facts, location }: Engine, reference: string, policy: PullPolicy): string {
   const program = facts.product === 'Podman' ? 'podman' : 'docker';
   const command =

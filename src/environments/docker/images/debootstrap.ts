@@ -13,7 +13,8 @@ const nodePackages = ['iptables', 'iproute2', 'libfaketime', 'libstdc++6', 'liba
 const timeoutMs = 600_000;
 
 /**
- * Returns the name of the Debian image that contains `packages`. The default is the packages that built-in nodes need.
+ * Returns the name of the Debian image that contains `packages`. By default, these are the packages that built-in nodes
+ * need.
  */
 export const debianImage = ({ facts }: Engine, packages: readonly string[] = []): string =>
   [`harness-debian:${suite}`, facts.architecture, ...packages].join('-');

@@ -1,7 +1,7 @@
 /**
- * Collects this machine's programs and their libraries for an image FROM scratch, which needs no registry. The
- * libraries come from ldd, so nothing here depends on an architecture or a distribution. Files keep their paths
- * where possible, because search paths are compiled into the loader and the libraries.
+ * Collects this machine's programs and their libraries for an image that is built `FROM scratch` and so needs no
+ * registry. The libraries are found with ldd, so this code works on any architecture and distribution. Files keep their
+ * paths where possible, because search paths are compiled into the loader and the libraries.
  */
 import { realpath, stat, readFile } from 'node:fs/promises';
 import { delimiter, dirname, join, basename } from 'node:path';
@@ -15,14 +15,14 @@ const imageRoot = 'root';
 export const inImage = (path: string): string => `${imageRoot}${path}`;
 
 /**
- * Matches the folders that a container's mounts hide. Builds run without these mounts, so they would not detect a
- * hidden file.
+ * Matches the folders that are mount points in a running container. A mount would hide any file that the image has
+ * there. The build would not notice, because it runs without these mounts.
  */
 const mountedFolder = /^\/(?:tmp|run|var\/run|data|dev)\//;
 
 /**
- * Maps a host path to its path in the image, moving files out of mounted folders. Moved files keep their relative
- * layout, so a relocatable installation, such as conda's, still finds its libraries.
+ * Maps a host path to its path in the image. Files are moved out of folders that a mount would hide. They keep their
+ * relative layout, so a relocatable installation, such as conda's, still finds its libraries.
  */
 const visiblePath = (path: string): string => (mountedFolder.test(path) ? `/harness/host${path}` : path);
 
@@ -42,14 +42,16 @@ export async function findProgram(name: string, path: string = process.env['PATH
   return null;
 }
 
-/** Returns entries for the files and the libraries that they load. Throws if a library is missing. */
+/**
+ * Returns the build context entries for the files and for the libraries that they load. Throws if a library is missing.
+ */
 export async function withLibraries(files: readonly string[]): Promise<readonly ContextEntry[]> {
   const { found, missing } = await findLibraries(files);
   if (missing.length > 0) throw new Error(`ldd cannot find ${missing.join(', ')}, needed by ${files.join(', ')}`);
   return [...files, ...found].map(copyEntry);
 }
 
-/** Returns an entry that copies a file into the image, following symbolic links. */
+/** Returns a build context entry that copies a file into the image, following symbolic links. */
 const copyEntry = (path: string): ContextEntry => ({
   kind: 'copy',
   path: inImage(visiblePath(path)),
@@ -65,7 +67,7 @@ async function findLibraries(files: readonly string[]): Promise<Libraries> {
   return parseLdd(ldd.stdout);
 }
 
-/** Parses the output of ldd. Its exit code is of no use, because it also fails for static programs. */
+/** Parses the output of ldd. The exit code of ldd cannot be used, because ldd also fails for static programs. */
 export function parseLdd(output: string): Libraries {
   const found = new Set<string>();
   const missing = new Set<string>();
@@ -74,7 +76,7 @@ export function parseLdd(output: string): Libraries {
     if (absent !== undefined) missing.add(absent);
     const path = /^\s+(?:\S+ => )?(\/\S+) \(0x[0-9a-f]+\)/.exec(line)?.[1];
     if (path !== undefined) found.add(path);
-    // The set deduplicates musl's loader, which is also listed as a library.
+    // ldd lists musl's loader a second time as a library. The set removes the duplicate.
   }
   return { found: [...found], missing: [...missing] };
 }
@@ -98,8 +100,8 @@ const isFolder = (path: string): Promise<boolean> =>
 type DockerFolder = string;
 
 /**
- * Returns entries for this machine's Node and shell. Node is linked at the path that the harness expects. The shell
- * runs nodes that consist of several programs.
+ * Returns the build context entries that copy this machine's Node.js and shell into the image. Node.js is linked at the
+ * path that the harness expects. The shell is needed for cluster nodes that consist of several programs.
  */
 export async function hostNode(
   faketime: string | null,
@@ -125,8 +127,8 @@ async function faketimeEntries(library: string): Promise<readonly ContextEntry[]
 }
 
 /**
- * Returns entries for the parts of Node's standard library that some distributions ship as separate files. Node does
- * not start without them.
+ * Returns the build context entries for the parts of Node's standard library that some distributions ship as separate
+ * files. Node does not start without these files.
  */
 async function externalBuiltins(): Promise<readonly ContextEntry[]> {
   const variables = process.config.variables as unknown as { readonly [name: string]: unknown };
@@ -136,15 +138,15 @@ async function externalBuiltins(): Promise<readonly ContextEntry[]> {
   return files.map(copyEntry);
 }
 
-/** The shell runs try-tools.sh during the build, and is useful for inspecting a sidecar. */
+/** The shell is included because it runs try-tools.sh during the build, and is useful for inspecting a sidecar. */
 const tools = ['tc', 'sh'] as const;
 const tables = ['nft', 'legacy'].flatMap((kind) => ['', '-restore', '-save'].map((part) => `iptables-${kind}${part}`));
 /** The program names used by old versions of iptables, and by distributions that ship only one variant. */
 const plainTables = ['iptables', 'iptables-restore', 'iptables-save'];
-/** The extensions that the harness's rules use, and a few that are useful for inspecting a sidecar. */
+/** The iptables extensions that the harness's rules use, and a few more that are useful for inspecting a sidecar. */
 const extensions = ['xt_standard', 'xt_tcp', 'xt_udp', 'xt_statistic', 'xt_comment', 'xt_multiport', 'ipt_REJECT'];
 
-/** Returns entries for this machine's tc, iptables and shell. */
+/** Returns the build context entries that copy this machine's tc, iptables and shell into the image. */
 export async function hostTools(docker: DockerFolder): Promise<readonly ContextEntry[]> {
   const found = await findAll([...tools, ...tables]);
   const some = tables.some((name) => found.has(name)) ? new Map<string, string>() : await findAll(plainTables);
@@ -159,7 +161,8 @@ export async function hostTools(docker: DockerFolder): Promise<readonly ContextE
   for (const [name, path] of [...found, ...some]) {
     const file = await realpath(path);
     files.add(file);
-    // Several of these are links to one program that dispatches on its name.
+    // Keep each tool's name, because several tools are links to one program that dispatches on the name it was called
+    // by.
     const target = `/usr/sbin/${name}`;
     if (file !== target) links.push(link(name === 'sh' ? '/bin/sh' : target, file));
   }
@@ -185,7 +188,7 @@ async function xtables(programs: readonly ContextEntry[]): Promise<readonly Cont
   return present.length === 0 ? [] : withLibraries(present);
 }
 
-/** Returns an entry that copies a script from the docker/ folder to /harness. */
+/** Returns a build context entry that copies a script from the docker/ folder to /harness. */
 export const script = async (docker: DockerFolder, name: string): Promise<ContextEntry> => ({
   kind: 'text',
   path: inImage(`/harness/${basename(name)}`),
@@ -193,7 +196,10 @@ export const script = async (docker: DockerFolder, name: string): Promise<Contex
   executable: true,
 });
 
-/** Returns an entry that links `path` to the image's copy of the host file `file`. */
+/**
+ * Returns a build context entry that creates a link at `path`. The link points to the image's copy of the host file
+ * `file`.
+ */
 const link = (path: string, file: string): ContextEntry => ({
   kind: 'link',
   path: inImage(path),

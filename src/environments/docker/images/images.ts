@@ -18,9 +18,9 @@ export interface Images {
    */
   readonly node: string;
   /**
-   * The network sidecar image; the field keeps this name because `harness images --json` prints it. It adds iptables
-   * (nft, legacy or both), `tc` and `sh`. Its entry point is the sidecar program, so a container's command is just that
-   * program's arguments.
+   * The network sidecar image. It adds iptables (nft, legacy or both), `tc` and `sh` to the base image. Its entry point
+   * is the sidecar program, so a container's command is just that program's arguments. The field must keep the name
+   * `holder`, because `harness images --json` prints it.
    */
   readonly holder: string;
   /** The path of libfaketime in both images, or null if they lack it. */
@@ -35,7 +35,10 @@ export const dataDirectory = '/data';
 const faketimeLibrary = '/harness/lib/libfaketimeMT.so.1';
 
 export interface ImageOptions {
-  /** The value of `--base`. Defaults to its previous value, or else to the first base source that works. */
+  /**
+   * The value of `--base`. Defaults to the value that was last used for a build, or else to the first source of a base
+   * image that works.
+   */
   readonly base?: string;
   /**
    * The compiled node program, relative to the package root. It is copied to /harness in the image, along with
@@ -119,7 +122,8 @@ async function ensureBaseImages(
     }
   }
   const wanted = named ?? registryImage;
-  // If the engine has the base image, the build failed and pulling again would not help.
+  // Advise pulling the base image only if the engine lacks it. Otherwise the build itself failed, and pulling would not
+  // help.
   const isMissing = (await hashImage(engine.docker, wanted)) === null;
   throw new UsageError(
     [
@@ -131,7 +135,10 @@ async function ensureBaseImages(
   );
 }
 
-/** Returns the image sizes. The images share layers, so they take less disk space than the sum. */
+/**
+ * Returns the size of each image. The images share layers, so together they take less disk space than the sum of their
+ * sizes.
+ */
 export async function imageSizes(
   { docker }: Engine,
   images: Images,
@@ -151,7 +158,7 @@ export async function removeImages({ docker }: Engine): Promise<readonly string[
   for (let gone = -1; gone !== removed.length;) {
     gone = removed.length;
     for (const { Id, RepoTags } of await docker.listImages({ filters: { label: [imageLabel] } })) {
-      // If two processes build the same image at once, one of the results loses its tag.
+      // An image may have no tag: if two processes build the same image at once, one of the results loses its tag.
       const tags = RepoTags?.filter((tag) => tag !== '<none>:<none>') ?? [];
       for (const name of tags.length > 0 ? tags : [Id]) if (await tryRemove(docker.getImage(name))) removed.push(name);
     }

@@ -18,7 +18,7 @@ export const nodeProgram = 'dist/src/cli/node-bundle.js';
 export const sidecarProgramPath = (root: string): string =>
   slashes(relative(root, compiledPath(new URL('../sidecar/sidecar-program.js', import.meta.url))));
 
-/** Returns the entries of the program's layer. Throws if the program has not been compiled. */
+/** Returns the build context entries for the program's image layer. Throws if the program has not been compiled. */
 export async function programEntries(root: string, program: string): Promise<readonly ContextEntry[]> {
   const { files, packages } = await traceImports(root, program);
   const map = `${join(root, program)}.map`;
@@ -68,7 +68,10 @@ const packageName = (specifier: string): string =>
     .slice(0, specifier.startsWith('@') ? 2 : 1)
     .join('/');
 
-/** Returns entries for the packages and their transitive dependencies, without sources, types and source maps. */
+/**
+ * Returns the build context entries for the packages and their transitive dependencies. Sources, types and source maps
+ * are left out.
+ */
 async function packageEntries(root: string, names: Iterable<string>): Promise<readonly ContextEntry[]> {
   const all = new Set(names);
   const entries: ContextEntry[] = [];

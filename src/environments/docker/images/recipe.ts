@@ -30,9 +30,9 @@ export interface Recipe {
   readonly role: ImageRole;
   readonly dockerfile: string;
   readonly entries: readonly ContextEntry[];
-  /** In the notation of `process.arch`. */
+  /** The image's CPU architecture, in the notation of `process.arch`. */
   readonly architecture: string;
-  /** The name and content hash of the image in FROM. Null for scratch. */
+  /** The name and content hash of the image in the Dockerfile's FROM line. Null for `FROM scratch`. */
   readonly parent: { readonly name: string; readonly identity: string } | null;
   readonly origin: string;
   /** The value of `--base`, if given. */
@@ -42,7 +42,10 @@ export interface Recipe {
 /** The label on all of the harness's images. Containers inherit it. */
 export const imageLabel = 'harness.image';
 
-/** The label that records `--base`. Its value remains the default until the images are removed. */
+/**
+ * The image label that records `--base`. The recorded value remains the default for that flag until the images are
+ * removed.
+ */
 export const baseLabel = 'harness.base';
 
 export const imageLabels = ({ role, origin, base }: Recipe): { [label: string]: string } => ({
@@ -74,7 +77,7 @@ export async function imageName({ role, dockerfile, entries, architecture, paren
 /** Files are hashed in chunks, which is much faster than reading a 100 MB file into memory at once. */
 const chunkBytes = 2 ** 20;
 
-/** Hashes a file's length and content, like any other part. */
+/** Adds a file to the hash: first its length and then its content, as for the other parts of a recipe. */
 async function addFileTo(hash: Hash, path: string, buffer: Buffer): Promise<void> {
   await using file = await open(path);
   const { size } = await file.stat();

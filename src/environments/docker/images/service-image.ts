@@ -11,12 +11,16 @@ import { packageRoot } from './package-root.ts';
 
 const registryImage = 'debian:bookworm-slim';
 
-/** One way to obtain the image: a description for error messages, and a function that returns the image's name. */
+/**
+ * One way to obtain the image: a description for error messages, and a function that obtains the image and returns its
+ * name.
+ */
 type Attempt = readonly [what: string, make: () => Promise<string>];
 
 /**
- * Returns the name of an image that contains the service's program, or null if the service specifies neither an image
- * nor packages and so runs in the node image. An existing image is preferred, so that offline runs need no network.
+ * Returns the name of an image that contains the service's program. Returns null if the service specifies neither an
+ * image nor packages, in which case it runs in the node image. An existing image is preferred, so that offline runs
+ * need no network.
  */
 export async function serviceImage(
   engine: Engine,
@@ -47,7 +51,8 @@ export async function serviceImage(
       reasons.push(`  ${reason}`);
     }
   const wanted = image ?? registryImage;
-  // If the engine has the Debian image, installing the packages failed and pulling again would not help.
+  // Advise pulling the image only if the engine lacks it. If the engine has the Debian image, installing the packages
+  // failed, and pulling would not help.
   const isMissing = (await hashImage(engine.docker, wanted)) === null;
   throw new UsageError(
     [

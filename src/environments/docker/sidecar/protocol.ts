@@ -14,7 +14,7 @@ export type SidecarRequest =
   | { readonly kind: 'dropped' }
   /** Opens a TCP connection and closes it again. */
   | { readonly kind: 'dial'; readonly host: string; readonly port: number; readonly within: number }
-  /** Sends `bytes` bytes that end with a ping to a node, and waits for the pong. */
+  /** Sends `bytes` bytes to a node, the last of which are a ping, and waits for the pong. */
   | {
       readonly kind: 'push';
       readonly host: string;
@@ -22,7 +22,10 @@ export type SidecarRequest =
       readonly bytes: number;
       readonly within: number;
     }
-  /** Returns the port on which the sidecar itself responds to `push` requests, starting that server if necessary. */
+  /**
+   * Starts a server in the sidecar that responds to `push` requests, unless it is already running. Returns the server's
+   * port.
+   */
   | { readonly kind: 'answering'; readonly host: string }
   /** Replaces the traffic shaping rules. */
   | { readonly kind: 'shape'; readonly rules: readonly ShapingRule[] }
@@ -34,7 +37,10 @@ export type SidecarRequest =
   | { readonly kind: 'skew'; readonly fault: FaultId; readonly skew: ClockSkew | null }
   /** Returns the host's wall clock, in milliseconds since the Unix epoch. */
   | { readonly kind: 'clock' }
-  /** Returns how many milliseconds a program that uses the clock file is ahead of the host. */
+  /**
+   * Returns the clock offset of a program that uses the clock file: how many milliseconds its wall clock is ahead of
+   * the host's.
+   */
   | { readonly kind: 'ahead' };
 
 export interface SidecarCapabilities {
@@ -45,7 +51,10 @@ export interface SidecarCapabilities {
   readonly why: string;
 }
 
-/** Tunnel messages get no response. The harness opens each channel and chooses its number. */
+/**
+ * A message about a tunnel. Unlike a request, it gets no response. The harness opens each tunnel's channel and chooses
+ * the channel number.
+ */
 export type TunnelMessage =
   | { readonly kind: 'open'; readonly channel: number; readonly host: string; readonly port: number }
   | { readonly kind: 'data'; readonly channel: number; readonly base64: string }

@@ -1,8 +1,8 @@
 /**
  * The program of a network sidecar, which owns the network namespace of a node. The node joins the namespace but cannot
- * change it. As a result, faults survive the death of the node, can be changed while the node is paused, and need no
- * tools in a service's image. The harness keeps the program's standard input open, and the program exits when that
- * input closes.
+ * change it. As a result, network faults survive the death of the node, can be changed while the node is paused, and
+ * need no tools in a service's image. The harness keeps the program's standard input open, and the program exits when
+ * that input closes.
  */
 import { chmodSync, mkdirSync } from 'node:fs';
 import { createInterface } from 'node:readline';

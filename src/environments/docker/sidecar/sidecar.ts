@@ -11,9 +11,9 @@ import type { PushResult, ShapingRule } from '../../real/shaping.ts';
 import type { SidecarCapabilities, SidecarMessage, SidecarReport, SidecarRequest } from './protocol.ts';
 
 /**
- * The container's entry point, to which the program's arguments are appended. The container first runs a shell, which
- * keeps the network namespace alive and starts twenty times faster than the program. Before the first request, the
- * harness sends an empty line, and the shell then execs the program.
+ * The container's entry point. The sidecar program's arguments are appended to it. At first the container runs only a
+ * shell, which keeps the network namespace alive and starts twenty times faster than the program. Before the first
+ * request, the harness sends an empty line, which makes the shell exec the program.
  */
 export const sidecarEntrypoint: readonly string[] = [
   '/bin/sh',
@@ -24,7 +24,7 @@ export const sidecarEntrypoint: readonly string[] = [
   '/harness/dist/src/environments/docker/sidecar/sidecar-program.js',
 ];
 
-/** The timeout for a response. It must exceed the timeout of a dial. */
+/** The timeout for the sidecar's response. It must exceed the timeout of a `dial` request. */
 const timeoutMs = 8_000;
 
 export interface TunnelEnd {
@@ -148,7 +148,7 @@ export class Sidecar {
     return (await this.#request({ kind: 'ahead' })) as number;
   }
 
-  /** Opens a tunnel to a port of the node. `end` receives data until its `closed` is called. */
+  /** Opens a tunnel to a port of the node. Incoming data is passed to `end` until `end.closed` is called. */
   tunnel(port: number, end: TunnelEnd): TunnelChannel {
     const channel = ++this.#requests;
     this.#tunnels.set(channel, end);

@@ -1,6 +1,7 @@
 /**
- * Listens on a loopback port and forwards each connection to a node whose address is unreachable, as on a remote
- * engine. The data travels through the engine, over the standard streams of the node's sidecar.
+ * Listens on a loopback port and forwards each connection to a node. This is needed if the node's address is
+ * unreachable, as on a remote engine. The data travels through the engine, over the standard streams of the node's
+ * sidecar.
  */
 import type { Server, Socket } from 'node:net';
 import { createServer } from 'node:net';

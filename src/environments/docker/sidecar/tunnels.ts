@@ -19,8 +19,8 @@ export class Tunnels {
   }
 
   /**
-   * Connects to the node. The node shares this network namespace, but might listen only on its own address and not on
-   * loopback.
+   * Connects to the node at `host`. Loopback would not always work: the node shares this network namespace, but might
+   * listen only on its own address.
    */
   open(channel: number, host: string, port: number): void {
     const socket = connect({ host, port, noDelay: true });

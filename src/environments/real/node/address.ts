@@ -7,7 +7,10 @@ export type Address =
   | { readonly kind: 'unix'; readonly path: string }
   | { readonly kind: 'tcp'; readonly host: string; readonly port: number };
 
-/** Linux allows 107 bytes, macOS 103; some systems silently truncate a longer path. */
+/**
+ * The maximum length of a socket path. Linux allows 107 bytes and macOS 103. Some systems silently truncate a longer
+ * path.
+ */
 export const socketPathLimit = 103;
 
 /** Throws if the text is not an address, or if its socket path is too long for some systems. */

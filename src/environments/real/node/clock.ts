@@ -14,7 +14,10 @@ export interface Clock {
   after(delay: Duration, fire: () => void): Cancel;
 }
 
-/** A longer setTimeout would fire immediately, so longer delays are split into several timeouts. */
+/**
+ * The longest delay that setTimeout supports. With a longer one it would fire immediately, so longer delays are split
+ * into several timeouts.
+ */
 const maxTimeoutMs = 2 ** 31 - 1;
 
 /** Creates a clock. `epoch` is the start of the run in milliseconds since 1970. */

@@ -1,7 +1,8 @@
 /**
- * A node's durable log in one file. An append is a write and an fdatasync. A replacement is written to a second file,
- * which is synced and renamed over the log; then the folder is synced. So a crash leaves either the complete old log or
- * the complete new one (the usual recipe; see Pillai et al., "All File Systems Are Not Created Equal", OSDI 2014).
+ * A node's durable log, kept in one file. An append is a write followed by an fdatasync. To replace the log, the new
+ * content is written to a second file, which is synced and renamed over the log. The folder is then synced. A crash
+ * therefore leaves either the complete old log or the complete new one. This is the usual technique; see Pillai et al.,
+ * "All File Systems Are Not Created Equal", OSDI 2014.
  */
 import { constants } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
@@ -31,8 +32,8 @@ export class RealDisk implements NodeDisk {
 
   /**
    * Opens the log in the folder and removes a torn tail. Throws DamagedLogError on any other corruption. The log is
-   * created only on the first start: if it was deleted later, restarting without its data would violate the system's
-   * guarantees.
+   * created only on the first start. A log that is missing on a restart is not recreated, because restarting without
+   * its data would violate the system's guarantees.
    */
   static async open(directory: string, isRestart = false): Promise<OpenedDisk> {
     if (!isRestart) await mkdir(directory, { recursive: true });
@@ -43,7 +44,8 @@ export class RealDisk implements NodeDisk {
       const bytes = await readFile(path);
       const text = bytes.toString('utf8');
       const { records, validLength, torn } = parseLogFile(path, text);
-      // A torn character changes length when it is decoded, but it can occur only after the valid prefix.
+      // Convert the length of the valid prefix from characters back to bytes. Decoding changes the length of a torn
+      // multi-byte character, but the valid prefix never contains one, so the result is exact.
       const valid = torn ? Buffer.byteLength(text.slice(0, validLength)) : bytes.length;
       if (torn) await log.truncate(valid);
       await log.sync();
@@ -62,7 +64,7 @@ export class RealDisk implements NodeDisk {
       this.#busy = false;
       done(error);
     };
-    // `done` runs outside the promise, so that an exception in it is not mistaken for a failed write.
+    // Call `done` outside the promise chain, so that an exception in `done` is not mistaken for a failed write.
     this.#perform(write).then(
       () => process.nextTick(answer, null),
       (error: unknown) => process.nextTick(answer, error instanceof Error ? error : new Error(String(error))),

@@ -30,7 +30,7 @@ export interface FrameReceiver {
 
 /** Maximum size of the replies that a client has not read yet, in bytes. Beyond it, the client is disconnected. */
 const maxUnreadBytes = 64 * 1024 * 1024;
-/** A peer connection that is idle for this long belongs to a dead link and is closed. */
+/** If a connection from a peer is idle for this long, its link is considered dead and the connection is closed. */
 const peerIdleTimeoutMs = 60_000;
 
 export class RealNetwork implements NodeNetwork {

@@ -1,7 +1,7 @@
 /**
- * The configuration that an environment passes to a node process, as JSON in its only argument. If the argument is `-`,
- * the JSON is read from the first line of standard input, because a container's arguments cannot change between
- * restarts.
+ * The configuration that an environment passes to a node process, as JSON in the process's only argument. If the
+ * argument is `-`, the JSON is read from the first line of standard input instead. Containers need this, because their
+ * arguments cannot change between restarts.
  */
 import * as v from 'valibot';
 import type { NodeId } from '../../../core/ids.ts';
@@ -11,10 +11,10 @@ import { parseAddress } from './address.ts';
 export interface NodeConfig {
   readonly system: string;
   readonly options: SystemOptions;
-  /** `every-second` is the planted bug no-fsync. */
+  /** When the node syncs its log to disk. `every-second` implements the planted bug `no-fsync`. */
   readonly sync: 'always' | 'every-second';
   readonly self: NodeId;
-  /** All nodes, including spares. `members` is the initial configuration. */
+  /** All nodes, including spares. The initial configuration consists only of the nodes in `members`. */
   readonly nodes: readonly NodeId[];
   readonly members: readonly NodeId[];
   /** The incarnation number, counting from 1. */
@@ -32,7 +32,7 @@ export interface NodeConfig {
    * clock.
    */
   readonly clockFile?: string | undefined;
-  /** `frames` also logs every frame that is received or sent. */
+  /** At the level `frames`, the node logs every frame that it receives or sends, in addition to events. */
   readonly logLevel: 'events' | 'frames';
   /** Whether the node exits when its standard input is closed, which happens when the harness exits. */
   readonly exitWithStdin: boolean;
@@ -53,11 +53,13 @@ const address = v.pipe(
   }),
 );
 
-/** An object with exactly these fields. Every other field is reported as an error. */
+/** Builds a schema for an object with exactly these fields. Every other field is reported as an error. */
 const exactly = <Entries extends v.ObjectEntries>(entries: Entries) =>
   v.objectWithRest(entries, v.never('is not a known field'));
 
-/** An object whose keys are names. The explicit check is needed because `v.record` accepts arrays. */
+/**
+ * Builds a schema for an object whose keys are names. Arrays are rejected explicitly, because `v.record` accepts them.
+ */
 const byName = <Name extends v.GenericSchema<string>, Value extends v.GenericSchema>(name: Name, value: Value) =>
   v.pipe(
     v.unknown(),

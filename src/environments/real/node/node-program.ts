@@ -34,12 +34,12 @@ export async function runNode(argument: string, find: (name: string) => System |
     process.stdout.write(`${messageOf(error)}\n`);
     process.exit(exitCodes.cannotStart);
   }
-  // Ignore write errors, because the disk that holds the log may be full. They must not end the node, especially not
-  // with one of Node's own exit codes.
+  // Ignore errors in writing the log, because its disk may be full. Such an error must not end the node, especially not
+  // with one of the exit codes that Node.js itself uses.
   process.stdout.on('error', () => {});
   const clock = realClock(config.epoch);
-  // `clock` includes any offset that a fault had applied to the wall clock at startup. Subtract it so that the log
-  // shows true time.
+  // If a fault had skewed the wall clock when the process started, `clock` includes that offset. Subtract the offset so
+  // that the log shows true time.
   const ahead = config.clockFile === undefined ? 0 : readClockOffset(config.clockFile);
   const log = (text: string): void => {
     process.stdout.write(`${formatLogLine(instant(clock.monotonic() - ahead), config.self, text)}\n`);
@@ -132,8 +132,8 @@ function requireSystem(system: System | undefined, name: string): AnyProtocolSys
 }
 
 /**
- * Reads the first line. The stream can be used afterwards, except for data that arrived together with the line. Rejects
- * if the stream ends before the line does.
+ * Reads the first line of the stream. The stream remains usable, but any further data in the same chunk as the line is
+ * lost. Rejects if the stream ends before the line does.
  */
 async function readFirstLine(stream: NodeJS.ReadableStream): Promise<string> {
   let text = '';

@@ -1,9 +1,9 @@
 /**
- * The sending end of a link between two nodes, on its own connection opened by the sender. It is a datagram service:
- * frames that cannot be sent soon are dropped, oldest first. While connected, the sender pings every 250 ms and the
- * receiver replies with `pong`. A link that stays silent for a second is closed and redialed, so recovery time does not
- * depend on TCP's backoff. Silence is measured in unanswered pings and not in time, so a node that was paused does not
- * mistake its own pause for a dead peer.
+ * The sending end of a link between two nodes. The sender opens a separate connection for each link. Delivery is
+ * unreliable, as with datagrams: frames that cannot be sent soon are dropped, oldest first. While connected, the sender
+ * pings every 250 ms and the receiver replies with `pong`. A link that stays silent for a second is closed and
+ * redialed, so recovery time does not depend on TCP's backoff. Silence is measured in unanswered pings and not in time,
+ * so a node that was paused does not mistake its own pause for a dead peer.
  */
 import type { Socket } from 'node:net';
 import { connect } from 'node:net';
@@ -92,7 +92,7 @@ export class PeerLink {
     this.#timer = setTimeout(() => socket.destroy(), this.#timing.dialTimeout);
     socket.on('connect', () => this.#opened(socket));
     socket.on('drain', () => this.#flush());
-    // The peer sends only pongs, so any data counts as one.
+    // The peer sends nothing but pongs, so any data counts as a pong.
     socket.on('data', () => (this.#unanswered = 0));
     // The cause does not matter: 'close' follows, and the link is redialed.
     socket.on('error', () => {});

@@ -1,11 +1,14 @@
-/** Splits the diagnostic output of a program into log lines, up to a limit, and keeps its end for error messages. */
+/**
+ * Splits the diagnostic output of a program into log lines, up to a size limit. Also keeps the tail of the output for
+ * error messages.
+ */
 
 export const maxLogLength: number = 16 * 2 ** 20;
-/** An incarnation may log this much even if the earlier ones have used up the node's limit. */
+/** Each incarnation may log at least this much, even if earlier incarnations have used up the node's limit. */
 const minLogLength = 2 ** 16;
 /** Longer lines are split. */
 const maxLineLength = 2 ** 16;
-/** The time and the node's name make each line about this much longer. */
+/** The approximate length of the prefix of each log line, which holds the time and the node's name. */
 const prefixLength = 20;
 const tailLength = 16_384;
 

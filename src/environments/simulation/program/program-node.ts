@@ -1,6 +1,6 @@
 /**
- * Presents a node program as a state machine. Each step writes the input to the program, and turns the lines that it has
- * written into messages. Its one timer wakes the program.
+ * Presents a node program as a state machine. Each step writes the step's input to the program, and turns the program's
+ * output lines into messages. The machine's one timer wakes the program.
  */
 import { formatCount } from '../../../core/format.ts';
 import type { NodeId } from '../../../core/ids.ts';
@@ -41,13 +41,22 @@ export interface ProgramNodeOptions {
 /** The timer that lets the program run. On real time, it is fired when the program has written something. */
 export const wakeTimer = 'wake';
 
-/** The sender of `init` and `topology`. No client of a run has so high a number. */
+/**
+ * The client id that sends `init` and `topology`. The number is so high that it cannot collide with a client of the
+ * workload.
+ */
 const setupClient = 'c1000000000';
-/** Maelstrom allows 10 s. Large clusters get a second per node, because all nodes start at once. */
+/**
+ * The time that a node has to answer its setup requests. Maelstrom allows 10 s. Large clusters get a second per node
+ * instead, because all nodes start at once.
+ */
 const setupTimeout = (nodeCount: number): Duration => seconds(Math.max(10, nodeCount));
 
 const maxMessagesPerSecond = 100_000;
-/** Programs seed their generators and ids from the clock, so no two nodes may read exactly the same time. */
+/**
+ * The maximum offset that is added to a node's clock. Programs seed their random generators and ids from the clock, so
+ * no two nodes may read exactly the same time.
+ */
 export const maxClockOffset = 1_000_000;
 
 export class ProgramNode implements Machine<ProtocolTypes> {
@@ -55,13 +64,14 @@ export class ProgramNode implements Machine<ProtocolTypes> {
   readonly #options: ProgramNodeOptions;
   readonly #roles: RoleInference;
   readonly #clockOffset: number;
-  /** The setup requests that the program has not answered yet. It has received the first one. */
+  /** The setup requests that the program has not answered yet. Only the first of them has been sent to the program. */
   readonly #setup: RequestBody[];
-  /** The requests of clients that have arrived during the setup. */
+  /** Client requests that arrived during the setup, held back until the setup is complete. */
   #held = '';
   /**
-   * Messages from faster nodes, held back until the program sends its first message. A program that handles messages
-   * concurrently would otherwise answer them before it knows its id. Null once they have been released.
+   * Messages from nodes that started faster, held back until the program sends its first message. A program that
+   * handles messages concurrently would otherwise answer them before it knows its own id. Null once the messages have
+   * been released.
    */
   #early: string | null = '';
   #input = '';
@@ -69,7 +79,7 @@ export class ProgramNode implements Machine<ProtocolTypes> {
   /** The incomplete last line of standard output. */
   #partial = '';
   #wakeAt: Instant | null = null;
-  /** Whether the program has written a line since the first request of a client. Null before that request. */
+  /** Whether the program has written a line since it received its first client request. Null before that request. */
   #hasReacted: boolean | null = null;
   #rate = { since: -Infinity, messages: 0 };
 
@@ -86,8 +96,8 @@ export class ProgramNode implements Machine<ProtocolTypes> {
     }
     // Only the first start has a setup timeout. After a restart, a fault may keep the node from answering in time.
     if (life === 1) effects.setTimer('setup', setupTimeout(nodes.length));
-    // Release the early messages after half the timeout, because a program may wait for a peer before it answers
-    // `init`.
+    // Release the held messages from other nodes after half the timeout, because a program may wait for a peer before
+    // it answers `init`.
     effects.setTimer('early', nanoseconds(setupTimeout(nodes.length) / 2));
     this.#continueSetup(effects);
     this.#run(now, effects);
@@ -117,12 +127,12 @@ export class ProgramNode implements Machine<ProtocolTypes> {
     return this.#roles.inspection;
   }
 
-  /** A program offers no access to its state. */
+  /** Always returns null, because a program offers no access to its state. */
   peek(): null {
     return null;
   }
 
-  /** Returns the likely cause if the program has sent nothing although it has received requests, and otherwise null. */
+  /** If the program has received requests but sent nothing, returns the likely cause. Otherwise returns null. */
   explainIgnoredRequests(): string | null {
     if (this.#hasReacted !== false || this.#setup.length > 0) return null;
     const silence = `${this.#context.self} sent no message after its first request`;
@@ -138,7 +148,10 @@ export class ProgramNode implements Machine<ProtocolTypes> {
     return line;
   }
 
-  /** Runs the program until it has received all input. A reply to a setup request releases further input. */
+  /**
+   * Runs the program until it has received all pending input. That may take several rounds, because a reply to a setup
+   * request releases further input.
+   */
   #run(now: Now, effects: Effects<ProtocolTypes>): void {
     const clocks = { wall: instant(now.wall + this.#clockOffset), monotonic: now.monotonic };
     do {
@@ -168,7 +181,8 @@ export class ProgramNode implements Machine<ProtocolTypes> {
   }
 
   #readOutput(text: string, now: Instant, effects: Effects<ProtocolTypes>): void {
-    // A flood may have millions of lines. Split off only enough to exceed the rate limit, which stops the program.
+    // A flood of output may have millions of lines. Split off only enough lines to exceed the rate limit, since
+    // exceeding it stops the program anyway.
     const lines = text.split('\n', maxMessagesPerSecond + 2);
     lines[0] = this.#partial + lines[0];
     this.#partial = lines.pop() ?? '';
@@ -185,7 +199,8 @@ export class ProgramNode implements Machine<ProtocolTypes> {
   }
 
   /**
-   * Handles a line of output. Returns null if it is valid, and otherwise an error message to follow the node's name.
+   * Handles a line of output. Returns null if the line is valid. Otherwise returns an error message, worded to follow
+   * the node's name.
    */
   #handleLine(line: string, effects: Effects<ProtocolTypes>): string | null {
     if (line.trim() === '') return null;

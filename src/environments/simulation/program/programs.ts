@@ -16,7 +16,9 @@ import { ScratchFolder } from '../server/scratch-folder.ts';
 
 /** Starts the processes of programs, either supervised or on real time. */
 export interface ProgramLauncher {
-  /** `wake` lets the node read the program's output. `seeds` apply only on virtual time. */
+  /**
+   * Starts a program. `wake` is called to make the node read the program's output. `seeds` apply only on virtual time.
+   */
   start(
     launch: ProgramLaunch,
     seeds: { readonly random: number; readonly pid: number },
@@ -29,7 +31,7 @@ export interface ProgramLauncher {
 export interface ProgramsOptions {
   readonly system: ProgramSystem;
   readonly launcher: ProgramLauncher;
-  /** The folder that receives the nodes' files at the end. Null if nothing is saved. */
+  /** The folder to which the nodes' files are copied at the end of the run. Null if nothing is saved. */
   readonly directory: string | null;
   /** The random stream of the services. */
   readonly random: Random;
@@ -90,7 +92,10 @@ export class Programs {
     return this.#ready.size;
   }
 
-  /** Returns a warning about the first node that has ignored all requests, unless some node has answered a request. */
+  /**
+   * Returns a warning about the first node that has ignored all its requests. Returns no warning if any node has
+   * answered a request.
+   */
   warnings(): readonly string[] {
     const reasons = [...this.#machines.values()].flatMap((machine) => machine.explainIgnoredRequests() ?? []);
     return this.#requests.hasAnswer ? [] : reasons.slice(0, 1);

@@ -52,12 +52,15 @@ const maxLatency = microseconds(250);
 export class SimulatedClients {
   readonly #timeline: Timeline;
   readonly #random: Random;
-  /** A separate stream, so that late requests do not affect the other random numbers. */
+  /**
+   * The random stream that selects late requests. It is separate so that late requests do not affect the other random
+   * numbers.
+   */
   readonly #late: Random;
   readonly #profile: ClientProfile;
   readonly #encode: Encoder;
   readonly #hooks: TransportHooks;
-  /** Returns undefined for a node that the client cannot reach. */
+  /** Looks up a node. Returns undefined if the client cannot reach it. */
   readonly #node: (id: NodeId, client: ClientId) => SimulatedNode | undefined;
   readonly #clients = new Map<ClientId, Client>();
 
@@ -102,8 +105,9 @@ export class SimulatedClients {
   }
 
   /**
-   * Delivers a reply. It is lost if the client has closed, or if the node has died since the request. With `isForAnyNode`,
-   * the request may have been sent to another node, which forwarded it.
+   * Delivers a reply. The reply is lost if the client has closed its connection, or if the node has died since the
+   * request. With `isForAnyNode`, the reply may come from a different node than the request was sent to, because
+   * requests can be forwarded.
    */
   answer(from: NodeId, to: ClientId, frame: Encoded, isForAnyNode = false): void {
     const transit = this.#hooks.messages?.sent(from, to, frame.toString());

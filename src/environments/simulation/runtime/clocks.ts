@@ -1,7 +1,8 @@
 /**
- * The two clocks of a simulated node. Both run at the node's rate, which a fault may change (drift). A new rate applies
- * from that moment on, so no clock jumps, and it also applies to pending timers. Only the wall clock can be stepped.
- * Both clocks keep running across restarts, but the monotonic clock gets a new origin in each incarnation.
+ * The wall clock and the monotonic clock of a simulated node. Both run at the node's rate, which a drift fault may
+ * change. A new rate applies only from that moment on, so neither clock jumps. The new rate also applies to pending
+ * timers. Only the wall clock can be stepped. Both clocks keep running across restarts, but the monotonic clock gets a
+ * new origin in each incarnation.
  */
 import { invariant } from '../../../core/errors.ts';
 import type { Cancel, Duration, Instant, Now } from '../../../core/time.ts';
@@ -9,7 +10,7 @@ import { instant } from '../../../core/time.ts';
 import type { Timeline } from './timeline.ts';
 
 interface Alarm {
-  /** Fires when `#passed` has reached this value. */
+  /** The alarm fires when the node's elapsed time (`#passed`) reaches this value. */
   readonly due: number;
   readonly fire: () => void;
   cancel: Cancel;
@@ -17,7 +18,10 @@ interface Alarm {
 
 export class SimulatedClocks {
   readonly #timeline: Timeline;
-  /** At true time `#since`, these clocks had advanced by `#passedThen`. They have run at `#rate` since then. */
+  /**
+   * `#since` is the true time of the last rate change, and `#passedThen` is how far the clocks had advanced by then.
+   * They have run at `#rate` ever since.
+   */
   #since = 0;
   #passedThen = 0;
   #rate = 1;
@@ -86,7 +90,7 @@ export class SimulatedClocks {
     return this.#passedThen + (this.#rate === 1 ? elapsed : Math.floor(elapsed * this.#rate));
   }
 
-  /** The smallest whole number of nanoseconds of true time after which `#passed` has reached `due`. */
+  /** Returns the true time until `#passed` reaches `due`, rounded up to whole nanoseconds. */
   #until(due: number): Duration {
     const now = this.#timeline.now();
     const wanted = due - this.#passedThen;

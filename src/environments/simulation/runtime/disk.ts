@@ -1,7 +1,8 @@
 /**
- * The simulated disk of one node, which survives its crashes. A flush takes time. A crash during an append keeps a
- * random prefix of the records, the last one possibly torn; a crash during a replacement leaves either the complete old
- * log or the complete new one. Faults can make the disk slow or full, and can make the next write fail.
+ * The simulated disk of one node, which survives the node's crashes. A flush takes time. A crash during an append keeps
+ * a random prefix of the records, and the last record may be torn. A crash while the log is being replaced leaves
+ * either the complete old log or the complete new one. Faults can make the disk slow or full, and can make the next
+ * write fail.
  */
 import type { Random } from '../../../core/random.ts';
 import { microseconds } from '../../../core/time.ts';
@@ -31,8 +32,8 @@ export class SimulatedDisk implements NodeDisk {
   readonly #random: Random;
   readonly #after: (delay: Duration, fire: () => void) => void;
   /**
-   * The complete records. They are framed only on demand, because checksums are costly and always match for a complete
-   * record.
+   * The complete records. They are encoded in the log's format only on demand, because checksums are costly and always
+   * match for a complete record.
    */
   #records: Encoded[] = [];
   /** The torn record that a crash left after `#records`. */
@@ -43,8 +44,8 @@ export class SimulatedDisk implements NodeDisk {
   readonly #fullFaults = new Set<DiskFull>();
 
   /**
-   * `after` must fire only within the incarnation that called it, so that a flush interrupted by a crash never
-   * completes.
+   * The timers of `after` must fire only in the incarnation that set them, so that a flush that a crash has interrupted
+   * never completes.
    */
   constructor(random: Random, after: (delay: Duration, fire: () => void) => void) {
     this.#random = random;
@@ -71,8 +72,8 @@ export class SimulatedDisk implements NodeDisk {
   }
 
   /**
-   * Performs an empty write and sync, which take as long as any other. `done` is called afterwards, unless the node
-   * dies first.
+   * Performs an empty write and sync, which take as long as a normal write and sync. `done` is called afterwards,
+   * unless the node dies first.
    */
   probe(done: (error: Error | null) => void): void {
     const [full] = this.#fullFaults;
@@ -147,8 +148,8 @@ export class SimulatedDisk implements NodeDisk {
   }
 
   /**
-   * Fails a write to a full disk. Nothing is written, even if the node crashes, and the error is returned before any
-   * sync.
+   * Fails a write because the disk is full. The error is reported without waiting for a sync. Nothing is written, even
+   * if the node crashes.
    */
   #refuse({ error, onTriggered }: DiskFull, done: (error: Error) => void): void {
     this.#after(minSyncTime, () => {

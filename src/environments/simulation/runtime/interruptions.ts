@@ -1,7 +1,8 @@
 /**
- * Crashes in the middle of a broadcast (`ProtocolSystem.interruptsBroadcasts`). A real node sends a step's messages one
- * by one, and its kernel may still hold some when it dies. So a crash drops or delays some of the node's messages that
- * are in flight. A script records them as lost or delayed messages, and its crashes interrupt nothing.
+ * Simulates crashes in the middle of a broadcast (`ProtocolSystem.interruptsBroadcasts`). A real node sends a step's
+ * messages one by one, and its kernel may still hold some when the node dies. A simulated crash therefore drops or
+ * delays some of the node's messages in flight. A script records these as ordinary lost or delayed messages, so crashes
+ * interrupt nothing when a script is played.
  */
 import type { Transmission } from '../../../core/choices.ts';
 import type { NodeId } from '../../../core/ids.ts';
@@ -26,8 +27,9 @@ interface Flight {
 }
 
 /**
- * Each crash draws the fates of its messages from one of these lists. A `held` message arrives just after the sender
- * has restarted or was presumed dead, when recovery is in progress. A random delay would rarely end in that period.
+ * Each crash picks one of these lists, and draws from it what happens to each message in flight. A `held` message
+ * arrives just after its sender has restarted or was presumed dead, while recovery is in progress. With a random delay,
+ * a message would rarely arrive in that period.
  */
 const fateLists = [
   ['lost'],
@@ -41,7 +43,7 @@ type Fate = (typeof fateLists)[number][number];
 const maxDelay = seconds(1);
 /** How long a message is held if its sender neither restarts nor is presumed dead. */
 const maxHold = seconds(3);
-/** A held message arrives within this many normal delays of the restart or the suspicion. */
+/** A held message arrives at most this many normal delays after its sender restarts or is presumed dead. */
 const recoveryDelays = 4;
 
 export class Interruptions {
@@ -103,7 +105,8 @@ export class Interruptions {
   }
 
   /**
-   * Makes the message arrive `wait` from now. Its total delay always exceeds the normal maximum, as scripts require.
+   * Reschedules the message to arrive after `wait`. Its total delay is always made longer than the normal maximum,
+   * because scripts require that of a delayed message.
    */
   #delay(flight: Flight, wait: number): void {
     const elapsed = this.#timeline.now() - flight.sentAt;

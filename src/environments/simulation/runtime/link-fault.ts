@@ -13,7 +13,7 @@ export interface LinkFault {
   /** The fraction of frames that are delayed by up to `within`, so that later frames overtake them. */
   readonly reordering: number;
   readonly within: Duration;
-  /** Whether frames are held back until no fault with `hold` remains. */
+  /** Whether frames are held back. They are released once the link has no fault with `hold` left. */
   readonly hold: boolean;
   /** Selects the message types that the fault affects. Default: all. */
   readonly concerns?: ((kind: string) => boolean) | undefined;

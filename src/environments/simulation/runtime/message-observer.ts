@@ -7,13 +7,22 @@ export interface MessageObserver {
   replayed(to: string, frame: string): Transit;
 }
 
-/** The progress of one message. Each copy of it ends in one call of `dropped` or `handled`, unless the run ends first. */
+/**
+ * Reports the progress of one message. For each copy of the message, `dropped` or `handled` is called exactly once,
+ * unless the run ends first.
+ */
 export interface Transit {
   /** A fault, the network or a paused recipient is delaying the message beyond the normal latency. */
   delayed(): void;
-  /** A partition has dropped a TCP segment or an earlier one of its connection. The segment will be retransmitted. */
+  /**
+   * A TCP segment is stalled, because a partition has dropped it or an earlier segment of its connection. The dropped
+   * segment will be retransmitted.
+   */
   stalled?(): void;
-  /** `cut`: by a partition. `lost`: by the network or a packet fault. `down`: the recipient is not running. */
+  /**
+   * The message was dropped. `reason` is `cut` for a partition, `lost` for normal loss or a packet fault, and `down` if
+   * the recipient is not running.
+   */
   dropped(reason: 'cut' | 'lost' | 'down'): void;
   /** The recipient is about to handle the message. */
   handled(): void;

@@ -32,7 +32,10 @@ export interface SimulatedProfile {
   readonly longestHold?: Duration;
   /** The mean of an exponentially distributed delay, which is added to the normal one. */
   readonly exponential?: Duration;
-  /** Whether probes always take the longest normal delay, so that a wide range of delays cannot hide a fault. */
+  /**
+   * Whether probes always take the longest normal delay instead of a random one. Otherwise a wide range of delays could
+   * hide the effect of a fault.
+   */
   readonly hasSteadyProbes?: true;
 }
 
@@ -46,7 +49,10 @@ export const defaultProfile: SimulatedProfile = {
   oldest: milliseconds(0),
 };
 
-/** As in Maelstrom, the network of node programs keeps the order of messages, and neither loses nor duplicates them. */
+/**
+ * The network profile for node programs. As in Maelstrom, it keeps messages in order, and neither loses nor duplicates
+ * them.
+ */
 export const reliableProfile: SimulatedProfile = {
   ...defaultProfile,
   delay: [microseconds(100), microseconds(100)],
@@ -82,7 +88,7 @@ interface Link {
   cuts: number;
   /** The number of frames that cuts have dropped. */
   dropped: number;
-  /** The value of `#sent` at the last call of `sever`. Frames up to this number are not delivered. */
+  /** Frames with a sequence number up to this value are not delivered. `sever` sets it to the current `#sent`. */
   severed: number;
   readonly faults: Set<LinkFault>;
   /** The packets that a fault is holding back. */
@@ -100,13 +106,13 @@ export class SimulatedNetwork {
   readonly #random: Random;
   /** A separate stream for link faults, so that they do not change the random numbers of normal network behavior. */
   readonly #faultRandom: Random;
-  /** A separate stream for late duplicates, for the same reason. */
+  /** A separate stream for late duplicates, so that they do not change the other random numbers either. */
   readonly #lateDuplicateRandom: Random;
   readonly #deliver: Deliver;
   readonly #hooks: TransportHooks;
   /** Keyed by sender and then by recipient, which avoids building a string for each frame. */
   readonly #links = new Map<NodeId, Map<NodeId, Link>>();
-  /** Frames are numbered in the order in which they are sent. */
+  /** The number of frames sent so far. It gives each frame a sequence number. */
   #sent = 0;
   readonly #faultyLinks = new Set<Link>();
 
@@ -132,7 +138,10 @@ export class SimulatedNetwork {
     this.#send(from, to, frame, this.#hooks.messages?.sent(from, to, frame.toString()), this.#deliver);
   }
 
-  /** Sends a stream segment as if it were a frame of this type. Its delivery or loss is reported only to `transit`. */
+  /**
+   * Sends a segment of a TCP stream, which the network treats like a frame of the given message type. Its delivery or
+   * loss is reported only to `transit`.
+   */
   sendSegment(from: NodeId, to: NodeId, type: string, transit: Transit): void {
     this.#send(from, to, `{"type":"${type}"}`, transit, () => transit.handled());
   }
@@ -153,8 +162,8 @@ export class SimulatedNetwork {
   }
 
   /**
-   * Sends a probe like a frame, except that every link fault affects it. `arrived` is called for each copy that
-   * arrives.
+   * Sends a probe. It travels like a frame, but every link fault affects it, even a fault that is restricted to some
+   * message types. `arrived` is called for each copy that arrives.
    */
   probe(from: NodeId, to: NodeId, arrived: () => void): void {
     this.#transmit(this.#link(from, to), { from, to, frame: null, transit: undefined, arrive: arrived });
@@ -178,11 +187,14 @@ export class SimulatedNetwork {
     return this.#link(from, to).dropped;
   }
 
-  /** Adds a fault to a link until it is canceled. Frames that it held back are then released all at once. */
+  /**
+   * Adds a fault to a link, and returns a function that removes it. On removal, the frames that the fault held back are
+   * released all at once.
+   */
   addFault(from: NodeId, to: NodeId, fault: LinkFault): Cancel {
     const link = this.#link(from, to);
     this.#faultyLinks.add(link);
-    // Callers may pass the same object twice, but each needs its own entry in the set.
+    // Copy the fault. Callers may pass the same object twice, and each call needs its own entry in the set.
     const own = { ...fault };
     link.faults.add(own);
     return () => {
@@ -274,7 +286,10 @@ export class SimulatedNetwork {
     return { delay, duplicates: this.#random.chance(duplication) ? [...late, this.#drawDelay(normal)] : late };
   }
 
-  /** Adds long-tail delays, which have no useful bound. Probes are exempt, so that faults can be confirmed quickly. */
+  /**
+   * Adds long-tail delays, which have no useful upper bound. Probes never get these delays, so that faults can be
+   * confirmed quickly.
+   */
   #addTail(drawn: Transmission): Transmission {
     const { heldShare = 0, longestHold = 0, exponential = 0 } = this.profile;
     if (drawn.delay === null || (heldShare === 0 && exponential === 0)) return drawn;

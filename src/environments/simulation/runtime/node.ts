@@ -44,7 +44,10 @@ export interface SimulatedNodeOptions {
   /** Called when an incarnation ends, for any reason. */
   readonly onDown?: (() => void) | undefined;
   readonly onSuspicion?: ((suspect: NodeId, life: number) => void) | undefined;
-  /** Set if the node is a program or a server. It has no simulated disk, and its clock starts without an offset. */
+  /**
+   * Set if the node is a program or a server. Such a node has no simulated disk, and its clock starts without an
+   * offset.
+   */
   readonly program?: { follow(node: NodeId, state: NodeState): void } | undefined;
 }
 
@@ -53,7 +56,7 @@ export type NodeState = 'running' | 'paused' | 'down';
 /** Maximum number of frames queued for a paused node, like the buffers of its sockets. Further frames are dropped. */
 const maxQueuedFrames = 1_000;
 
-/** An input that a node handles as soon as it is not paused. */
+/** A queued input, which the node handles as soon as it is not paused. */
 interface Delivery {
   readonly fire: () => void;
   /** Set for inspections by the control node, which do not affect the node. */
@@ -80,7 +83,7 @@ export class SimulatedNode {
   constructor(options: SimulatedNodeOptions) {
     this.#options = options;
     this.#order = options.random.fork('backlog');
-    // Every node has a different clock offset, so that a protocol that compares clocks of different nodes fails.
+    // Give every node a different clock offset, to expose protocols that compare the clocks of different nodes.
     const wallOffset = options.wallOffset ?? options.random.fork('wall').below(milliseconds(100)) - milliseconds(50);
     const { choices, self } = options;
     const offset = options.program === undefined ? (choices?.clockOffset(self, wallOffset) ?? wallOffset) : 0;
@@ -148,8 +151,8 @@ export class SimulatedNode {
   }
 
   /**
-   * Resumes the node. With `shuffles`, queued inputs are delivered in random order, as by an event loop that polls
-   * timers and several sockets.
+   * Resumes the node. With `shuffles`, queued inputs are delivered in random order, as they can be when a real event
+   * loop polls timers and several sockets.
    */
   resume(shuffles = false): void {
     if (this.#paused && this.running) this.#options.log?.('was resumed');
@@ -197,8 +200,8 @@ export class SimulatedNode {
   }
 
   /**
-   * Shuffles the queued inputs. Scripts omit inspections, so they record the position of every other input instead of
-   * the shuffle's random numbers.
+   * Shuffles the queued inputs. A script records the resulting position of each input except inspections. It cannot
+   * record the shuffle's random numbers, because scripts omit inspections, so the queue differs on replay.
    */
   #shuffle(backlog: readonly Delivery[]): readonly Delivery[] {
     const { choices, self } = this.#options;

@@ -14,20 +14,26 @@ import {
 } from '../../../core/time.ts';
 import type { Timeline } from './timeline.ts';
 
-/** Node's timers have a resolution of 1 ms, so events may run this much too early. The error averages out. */
+/**
+ * An event may run this much ahead of its time, because Node's timers have a resolution of 1 ms. The error averages
+ * out.
+ */
 const lead = microseconds(500);
 /**
- * The timeline stands still while it is further behind than this. Otherwise, after a stall of the harness, timeouts
- * would expire before the programs had received their requests.
+ * The timeline is suspended while it lags the real clock by more than this. Otherwise, after a stall of the harness,
+ * timeouts would expire before the programs had received their requests.
  */
 const maxLag = milliseconds(100);
-/** A run gets a warning if its timeline stood still for at least this long, and for this fraction of its length. */
+/**
+ * A run gets a warning if its timeline was suspended for at least `duration`, and for at least `fraction` of the run's
+ * length.
+ */
 const notableStall = { duration: seconds(2), fraction: 0.1 };
 
 export class RealTime {
   readonly #timeline: Timeline;
   #originMs = performance.now();
-  /** The total time for which the timeline stood still, in nanoseconds. */
+  /** The total time for which the timeline was suspended, in nanoseconds. */
   #stalled = 0;
   #wake: (() => void) | null = null;
 
@@ -53,7 +59,10 @@ export class RealTime {
     return this.#stalled >= Math.max(notableStall.duration, notableStall.fraction * this.#timeline.now());
   }
 
-  /** The clocks of the processes keep running while the timeline stands still, which can distort a run's figures. */
+  /**
+   * Warns if the timeline was suspended for long. The clocks of the processes keep running during that time, which can
+   * distort the run's measurements.
+   */
   warnings(): readonly string[] {
     if (!this.fellBehind()) return [];
     const lag = formatCount(Math.round(inSeconds(this.#stalled as Duration)));
@@ -70,7 +79,10 @@ export class RealTime {
     return instant(now - excess);
   }
 
-  /** Waits until the next event is due or one is posted. It always lets Node read the pipes first. */
+  /**
+   * Waits until the next event is due or an event is posted. Always yields first, so that Node.js can read the
+   * programs' pipes.
+   */
   async #wait(): Promise<void> {
     const delayMs = (this.#timeline.nextAt - this.#now()) / 1e6;
     if (delayMs > lead / 1e6)

@@ -1,7 +1,7 @@
 /**
- * Virtual time: a heap of events, ordered by time and then by the order in which they were scheduled, so that the same
- * seed gives the same run, byte for byte. Every step of a machine is added to a running hash, so two runs with the same
- * hash took the same steps. The idea is FoundationDB's (Zhou et al. 2021, section 4).
+ * Virtual time, implemented as a heap of events. Events are ordered by time and then by the order in which they were
+ * scheduled, so the same seed gives the same run, byte for byte. Every step of a machine is added to a running hash, so
+ * two runs with the same hash took the same steps. The idea is FoundationDB's (Zhou et al. 2021, section 4).
  */
 import { createHash } from 'node:crypto';
 import { Heap } from '../../../core/heap.ts';
@@ -13,7 +13,7 @@ interface Entry {
   readonly isCounted: boolean;
 }
 
-/** An action that is due once `order` events have run at its instant. */
+/** An action with a fixed position among simultaneous events: it runs after `order` events of its instant. */
 interface Placed extends Entry {
   readonly order: number;
 }
@@ -35,7 +35,10 @@ export class Timeline {
   #events = 0;
   #order = 0;
 
-  /** Without `isHashed`, `hash` is empty. That saves time in runs that are not compared. */
+  /**
+   * If `isHashed` is false, no hash is computed and `hash` returns an empty string. That saves time in runs that are
+   * not compared.
+   */
   constructor(observe: StepObserver | null = null, isHashed = true) {
     this.#observe = observe;
     this.#isHashed = isHashed;
@@ -50,14 +53,17 @@ export class Timeline {
     return this.#events;
   }
 
-  /** The number of counted events that have started at the current instant. It orders simultaneous events. */
+  /**
+   * How many counted events (see `after`) have started at the current instant. This number identifies a position among
+   * simultaneous events.
+   */
   get order(): number {
     return this.#order;
   }
 
   /**
-   * Schedules an event. The timers and inspections of the control node are not counted in `order`, because they differ
-   * between a run and its script.
+   * Schedules an event. `isCounted` determines whether the event counts in `order`. The timers and inspections of the
+   * control node must not count, because they differ between a run and the replay of its script.
    */
   after(delay: Duration, fire: () => void, isCounted = true): Cancel {
     const entry: Entry = { fire, isCounted };
@@ -68,8 +74,8 @@ export class Timeline {
   }
 
   /**
-   * Runs `fire` at the instant `at`, after `order` counted events of that instant, or after its last event if it has
-   * fewer.
+   * Runs `fire` at the instant `at`, after the first `order` counted events of that instant. If the instant has fewer
+   * events, `fire` runs after the last one.
    */
   place(at: Instant, order: number, fire: () => void, isCounted = false): Cancel {
     const entry: Placed = { fire, isCounted, order };

@@ -1,6 +1,6 @@
 /**
- * The code of the supervised process that runs a store's definition. It holds the same connections as the control node
- * of a real cluster, and exchanges lines of JSON with `StoreClients`.
+ * The code of the supervised process that runs a store's definition, including its clients. The process opens the same
+ * connections as the control node of a real cluster, and exchanges lines of JSON with `StoreClients` in the harness.
  */
 import { createInterface } from 'node:readline';
 import { isUsageError, messageOf } from '../../../core/errors.ts';
@@ -58,15 +58,18 @@ export type HostMessage =
   | { readonly kind: 'mistake'; readonly error: string }
   | { readonly kind: 'operations'; readonly operations: readonly string[] };
 
-/** Precedes each message, because the definition may print to standard output too. */
+/**
+ * Precedes each message to the harness on standard output. It distinguishes messages from anything that the store's
+ * definition prints there.
+ */
 export const messageMarker = '\u001E';
 
 /** The path of a node's folder, as its programs see it. */
 const nodeFolder = '/dev/shm/node';
 
 /**
- * Garbage is collected after this many requests. A collection can delay a client by a timer tick, so triggering it by
- * heap size would make a run depend on the environment variables and paths of harness.
+ * Garbage is collected after this many requests. A collection can delay a client by a timer tick, so its timing must be
+ * deterministic. If the heap size triggered it, a run would depend on the environment variables and paths of harness.
  */
 const requestsPerCollection = 256;
 

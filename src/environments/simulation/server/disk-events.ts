@@ -1,7 +1,13 @@
-/** The events with which a supervisor reports a server's use of its disk. `supervisor/disk.h` has the wire format. */
+/**
+ * The events with which a supervisor reports a server's use of its disk. `supervisor/native/disk.h` has the wire
+ * format.
+ */
 import type { ResponseEvent } from '../../supervisor/supervisor-channel.ts';
 
-/** Bytes that a change has destroyed. The gaps between extents were holes. */
+/**
+ * A range of a file's old contents that a change has overwritten or removed. Holes in the file are not saved, so a gap
+ * between two extents stands for a hole.
+ */
 export interface Extent {
   readonly offset: number;
   readonly bytes: Buffer;
@@ -23,7 +29,10 @@ export interface Resize {
   readonly destroyed: readonly Extent[];
 }
 
-/** The removal of a name. A `replace` removes the target of the rename in the next event. */
+/**
+ * The removal of a directory entry. `replace` means that the entry is the target of a rename, which is reported in the
+ * next event.
+ */
 export interface Removal {
   readonly kind: 'remove' | 'replace';
   readonly path: string;
@@ -31,30 +40,36 @@ export interface Removal {
   readonly mode: number;
   readonly oldSize: number;
   readonly hasOtherName: boolean;
-  /** The file's contents or the symbolic link's target, unless another hard link remains. */
+  /** The file's contents, or the target of a symbolic link. Not saved if another hard link to the file remains. */
   readonly destroyed: readonly Extent[];
 }
 
-/** Paths are relative to the folder, start with `./`, and hold the bytes of the name in latin1. */
+/**
+ * A change to a directory entry. Paths are relative to the server's folder and start with `./`. They are latin1
+ * strings, with one character per byte of the name.
+ */
 export type NameChange =
   | Removal
   | { readonly kind: 'create' | 'link'; readonly path: string }
   | { readonly kind: 'rename'; readonly from: string; readonly path: string };
 
-/** The inode is that of the real file, or 0 if the file has no name. */
+/** An event that concerns one file. `inode` is the real inode number, or 0 if no directory entry refers to the file. */
 export type FileEvent = { readonly inode: bigint } & (
   | Write
   | Resize
   | NameChange
   /** A descriptor that was open for writing has been closed. */
   | { readonly kind: 'close' }
-  /** The file has been mapped, shared and writable. */
+  /** The server has created a shared, writable memory mapping of the file. */
   | { readonly kind: 'map'; readonly path: string }
-  /** The previous change cannot be undone. */
+  /** The previous change cannot be undone, so it must be treated as durable. */
   | { readonly kind: 'flush' }
 );
 
-/** The thread waits for an answer. A sync of the inode 0 covers all files. */
+/**
+ * A write or sync for which a thread of the server waits until the harness answers. A sync with inode 0 covers all
+ * files.
+ */
 export interface DiskRequest {
   readonly kind: 'write-request' | 'sync-request';
   readonly thread: number;
@@ -64,17 +79,17 @@ export interface DiskRequest {
 /** The server has synced a file in its own `/tmp` or `/dev/shm`. */
 export interface OutsideUse {
   readonly kind: 'outside';
-  /** Absolute, in UTF-8. */
+  /** The absolute path of the file, in UTF-8. */
   readonly path: string;
 }
 
-/** The number and the times of a file have changed. */
+/** The virtual inode number or the timestamps of a file have changed. */
 export interface InodeUpdate {
   readonly kind: 'inode';
   readonly inode: bigint;
   /** The inode number that the server sees, or 0 if it has not seen the file yet. */
   readonly number: number;
-  /** The supervisor's `Inode` without its first field, which is the real inode. */
+  /** The bytes of the supervisor's `Inode` struct, without its first field (the real inode number). */
   readonly status: Buffer;
 }
 
@@ -145,7 +160,7 @@ function decodeExtents(bytes: Buffer, start: number): readonly Extent[] {
   return extents;
 }
 
-/** Returns the data of the event that passes the numbers and times of the files to a new incarnation. */
+/** Encodes the event that passes the files' virtual inode numbers and timestamps to a new incarnation. */
 export function encodeInodes(files: Iterable<{ readonly inode: bigint; readonly status: Buffer | null }>): Buffer {
   const parts = [...files].flatMap(({ inode, status }) =>
     status === null ? [] : [Buffer.from(BigUint64Array.of(inode).buffer), status],

@@ -38,7 +38,7 @@ const sectorBytes = 512;
 const blockBytes = 4096;
 const maxNamedFiles = 3;
 
-/** Cuts the power. With `tearing`, each file keeps only a part of its last unsynced write, or none of it. */
+/** Simulates a power loss. With `tearing`, the last unsynced write of each file is torn or lost. */
 export function losePower(folder: string, changes: UnsyncedChanges, random: Random, tearing: boolean): PowerLoss {
   // Usually lose all unsynced changes. That is the most common case in practice, and it exposes the most bugs.
   const style = tearing ? 'tear' : random.chance(0.5) ? 'all' : 'some';
@@ -70,17 +70,24 @@ function describe({ node, bytes, metadataChanges, tornWrites, paths }: NodePower
   return `${node} lost ${amounts.join(' and ')} in ${paths.slice(0, maxNamedFiles).join(', ')}${others}`;
 }
 
-/** The first `count` writes survive. Of the next write, the bytes before the offset `end` survive. */
+/**
+ * Describes which of a file's unsynced writes survive. The first `count` writes survive completely. Of the next write,
+ * only the bytes before the offset `end` survive.
+ */
 interface Survivors {
   readonly count: number;
   readonly end: number;
   /**
-   * Returns how many writes reached the disk for the overwritten unit at an offset. Null if writes were not reordered.
+   * Models reordered overwrites: returns how many of the writes reached the disk for the atomic write unit at `offset`.
+   * Null if the writes were not reordered.
    */
   readonly reached: ((offset: number) => number) | null;
 }
 
-/** Returns the size of the atomic write unit that contains an offset. Units are aligned. */
+/**
+ * Returns the size of the atomic write unit (a sector or a block) that contains an offset. Units are aligned to their
+ * size.
+ */
 type UnitAt = (offset: number) => number;
 
 type DrawSurvivors = (writes: readonly Write[], unitAt: UnitAt) => Survivors;
@@ -111,7 +118,10 @@ function drawSurvivors(
   return { count, end, reached };
 }
 
-/** Determines a file's atomic write units from its unsynced writes. Only a block with durable data can be torn. */
+/**
+ * Determines a file's atomic write units from its unsynced writes. A block that already held durable data can be torn
+ * between sectors. Any other block is written atomically.
+ */
 function findUnits(descriptor: number, writes: readonly Write[]): UnitAt {
   const writesByBlock = new Map<number, Write[]>();
   for (const write of writes)
@@ -138,7 +148,7 @@ class Rollback {
   readonly #files: Map<bigint, TrackedFile>;
   /** The position of the first lost entry of the journal. */
   readonly #limit: number;
-  /** The lost changes of size, latest first. They are undone together with the writes. */
+  /** The lost size changes of each file, latest first. They are undone together with the file's writes. */
   readonly #resizes = new Map<TrackedFile, { readonly position: number; readonly change: Resize }[]>();
   readonly #paths = new Set<string>();
   #bytes = 0;
@@ -178,7 +188,7 @@ class Rollback {
     if (this.#files.get(file.inode) === file) this.#files.delete(file.inode);
   }
 
-  /** Must be called after the journal has been undone. */
+  /** Undoes the lost writes of a file. Must be called after the journal has been undone. */
   undoData(file: TrackedFile, path: string, draw: DrawSurvivors): void {
     const resizes = this.#resizes.get(file) ?? [];
     if (resizes.length + file.writes.length === 0) return;
@@ -244,7 +254,7 @@ class Rollback {
 const realPath = (folder: string, path: string): Buffer =>
   Buffer.concat([Buffer.from(`${folder}/`), Buffer.from(path, 'latin1')]);
 
-/** Maps the inode of each non-directory to one of its paths, in path order. */
+/** Maps the inode of each file other than a directory to one of its paths. The entries are in path order. */
 function listFiles(folder: string, directory = '.', found = new Map<bigint, string>()): ReadonlyMap<bigint, string> {
   for (const name of readdirSync(realPath(folder, directory), 'latin1').toSorted()) {
     const path = `${directory}/${name}`;
@@ -273,7 +283,7 @@ function restoreContents(descriptor: number, { oldSize, destroyed }: Resize | Re
   for (const { offset, bytes } of destroyed) writeSync(descriptor, bytes, 0, bytes.length, offset);
 }
 
-/** Undoes a file's last write from an offset on. Returns the number of lost bytes. */
+/** Undoes the part of a file's last write that starts at `offset`. Returns the number of lost bytes. */
 function undoFrom(descriptor: number, write: Write, offset: number): number {
   const [start, end] = [Math.max(offset, write.offset), write.offset + write.length];
   if (start < write.oldSize) restoreRange(descriptor, write, start, Math.min(end, write.oldSize));

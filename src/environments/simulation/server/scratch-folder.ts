@@ -28,7 +28,7 @@ export class ScratchFolder {
   requireSpace(): void {
     const { blocks, bfree, bavail, bsize, files, ffree } = statfsSync(this.#path);
     const free = (process.getuid?.() === 0 ? bfree : bavail) * bsize;
-    // A file system without a limit reports a total of 0.
+    // A file system without a limit reports a total of 0 blocks or files, and is never full.
     if ((blocks > 0 && free < minFreeBytes) || (files > 0 && ffree === 0)) throw noSpace(inTemporary(tmpdir()));
   }
 
@@ -48,7 +48,7 @@ function startRemover(folder: string): ChildProcess {
   // Retry, because a program may still create files until its supervisor notices that the harness is gone.
   const script = 'read line; for attempt in 1 2 3 4 5; do rm -rf -- "$0" && break; sleep 1; done';
   const shell = spawn('/bin/sh', ['-c', script, folder], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
-  // Without the shell, the folder is still removed at the end of the run.
+  // Ignore errors of the shell. Even without it, the folder is removed at the end of the run.
   for (const emitter of [shell, shell.stdin]) emitter?.on('error', () => {});
   return shell;
 }

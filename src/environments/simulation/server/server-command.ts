@@ -6,15 +6,15 @@ import type { ProgramLaunch } from '../../program-process.ts';
 import { runtimeVariables } from '../../supervisor/supervised-environment.ts';
 
 /**
- * The supervisor's symlink to the user's home. Servers copy HOME to their heap, so the run would depend on the real
- * path.
+ * A symlink to the user's home folder, which the supervisor creates. HOME uses this fixed path because servers copy
+ * HOME to their heap, so the real path would affect the run.
  */
 const homeLink = '/dev/shm/home';
 
 /**
- * Runs the command through a shell, which looks up the program. A server starts in its own folder, so that the run does
- * not depend on where harness was started. If its command has a relative path, it starts in the working directory of
- * harness instead, as local processes do.
+ * Returns a launch that runs the command through a shell, which looks up the program. A server normally starts in its
+ * own folder, so that the run does not depend on where harness was started. If the command contains a relative path,
+ * the server starts in the working directory of harness instead, as local processes do.
  */
 export function toProgramLaunch({ command, environment = {} }: ServiceLaunch, directory: string): ProgramLaunch {
   const words = splitWords([...command, ...Object.values(environment)].join(' '));
@@ -26,9 +26,9 @@ export function toProgramLaunch({ command, environment = {} }: ServiceLaunch, di
 }
 
 /**
- * Returns the language runtimes that a command names, or undefined if it runs a script, which may start any runtime. A
- * server inherits only the environment variables that these runtimes may need, because each extra variable changes its
- * heap and therefore the run.
+ * Returns the language runtimes that a command names. Returns undefined if the command runs a script, which may start
+ * any runtime. A server inherits only the environment variables that its runtimes may need, because each extra variable
+ * changes the server's heap and therefore the run.
  */
 export function findRuntimes(words: readonly string[], searchPath: string): readonly string[] | undefined {
   const runtimes = new Set<string>();
@@ -38,7 +38,8 @@ export function findRuntimes(words: readonly string[], searchPath: string): read
     const path = paths.find((one) => existsSync(one));
     if (path === undefined) continue;
     if (runtimeVariables.has(name)) runtimes.add(name);
-    // A script that follows a runtime is only that runtime's argument.
+    // A script may start any runtime, unless the command has already named a runtime. In that case, the script is just
+    // that runtime's argument.
     else if (runtimes.size === 0 && isScript(path)) return undefined;
   }
   return [...runtimes];
@@ -58,8 +59,9 @@ function isScript(path: string): boolean {
 }
 
 /**
- * Returns the absolute paths of the executables, followed by the files that the arguments name, such as scripts. Each
- * real path in `executed` is replaced by the symlink through which a command found it, such as redis-server.
+ * Returns the absolute paths of the executables, followed by the files that the arguments name, such as scripts.
+ * `executed` holds real paths. If a command found an executable through a symlink, such as redis-server, the symlink is
+ * returned instead.
  */
 export function listBinaries(
   executed: Iterable<string>,
@@ -78,7 +80,10 @@ export function listBinaries(
 
 const splitWords = (text: string): readonly string[] => text.split(/[\s'"=:,]+/);
 
-/** Whether the word names a file in the working directory, perhaps without its extension or as a Python module. */
+/**
+ * Whether the word names a file in the working directory. The word may omit the file's extension, or name the file as a
+ * Python module.
+ */
 function isRelativePath(word: string): boolean {
   if (word === '' || isAbsolute(word)) return false;
   const stems = [word, word.replaceAll('.', '/')].filter((stem) => !isAbsolute(stem));

@@ -1,6 +1,6 @@
 /**
- * The disk of a supervised server: a real folder that outlives the server's incarnations. It decides how long writes
- * and syncs take, and whether they fail. A write takes effect once its latency has elapsed.
+ * The disk of a supervised server: a real folder that outlives the server's incarnations. This class decides how long
+ * writes and syncs take, and whether they fail. A write takes effect once its latency has elapsed.
  */
 import { constants } from 'node:os';
 import type { Random } from '../../../core/random.ts';
@@ -23,7 +23,7 @@ export interface ServerDiskOptions {
   /** The real path of the folder. */
   readonly folder: string;
   readonly timeline: Timeline;
-  /** Draws all durations and losses. */
+  /** The random stream for all latencies, and for the data that a power loss discards. */
   readonly random: Random;
   /** Queues an event for the current incarnation, and wakes it. */
   readonly send: (event: RequestEvent) => void;
@@ -35,13 +35,18 @@ export type DiskCall = 'write' | 'sync';
 
 type Range = readonly [min: Duration, max: Duration];
 
-/** The supervisor times these writes itself, which saves a round trip. */
+/**
+ * The latency of a quick write. The supervisor applies this latency itself, which saves a round trip to the harness.
+ */
 const quickWriteTime: Range = [microseconds(20), microseconds(60)];
 const slowWriteTime: Range = [microseconds(100), milliseconds(2)];
 export const syncTime: Range = [microseconds(200), milliseconds(4)];
-/** A sync that has nothing to write is faster. PostgreSQL syncs a thousand such files after a crash. */
+/**
+ * The latency of a sync that has nothing to write. It is short because PostgreSQL syncs a thousand such files after a
+ * crash.
+ */
 const cleanSyncTime: Range = [microseconds(20), microseconds(200)];
-/** Each disk picks one of these as the greatest number of quick writes between two slow ones. */
+/** The choices for the maximum number of quick writes between two slow writes. Each disk picks one value at random. */
 const quickRuns = [1000, 100, 100, 6, 0];
 
 const errors = { write: constants.errno.ENOSPC, sync: constants.errno.EIO } as const;
@@ -54,10 +59,10 @@ export class ServerDisk {
   /** The timers of the current incarnation's requests. */
   readonly #pending = new Set<Cancel>();
   readonly #delays = new Set<{ readonly sync: Duration }>();
-  /** The callbacks of the faults that make a call fail. */
+  /** The active faults that make writes or syncs fail, each represented by its `onFailure` callback. */
   readonly #failures = { write: new Set<() => void>(), sync: new Set<() => void>() };
   readonly #writeWatchers = new Set<() => void>();
-  /** The first file that has had a shared, writable mapping. */
+  /** The path of the first file that the server has mapped into memory as shared and writable. */
   #mappedPath: string | null = null;
   /** The first warning of each kind. */
   readonly #warnings = new Map<string, string>();
@@ -80,7 +85,7 @@ export class ServerDisk {
     return Math.max(0, ...[...this.#delays].map(({ sync }) => sync));
   }
 
-  /** Returns the events that make the supervisor of a new incarnation track the folder. */
+  /** Returns the events to send to the supervisor of a new incarnation, so that it tracks changes to the folder. */
   attach(): readonly RequestEvent[] {
     this.#hasFailed = false;
     const data = encodeInodes(this.#changes.files.values());
@@ -104,7 +109,10 @@ export class ServerDisk {
     onActivity('write');
   }
 
-  /** Must be called after the incarnation's processes have ended. Its unsynced data stays unsynced. */
+  /**
+   * Disconnects the disk from an incarnation. Must be called after the incarnation's processes have ended. Unsynced
+   * data stays unsynced.
+   */
   detach(): void {
     for (const cancel of this.#pending) cancel();
     this.#pending.clear();
@@ -134,7 +142,7 @@ export class ServerDisk {
     return { node, ...loss };
   }
 
-  /** Adds to the time of the syncs that start from now on. */
+  /** Adds `sync` to the latency of every sync that starts from now on. */
   slowDown(sync: Duration): Cancel {
     const delay = { sync };
     this.#delays.add(delay);
@@ -197,7 +205,10 @@ export class ServerDisk {
     if (call === 'sync') onActivity('sync');
   }
 
-  /** Returns an answer that also tells the supervisor how many writes it may perform without a request. */
+  /**
+   * Builds the answer to a thread's request. The answer also tells the supervisor how many further writes it may
+   * perform without asking.
+   */
   #grantWrites(thread: number, error: number): RequestEvent {
     const needsRequests = this.isFailing('write') || this.#maxQuickWrites === 0;
     const count = needsRequests ? 0 : this.#options.random.below(this.#maxQuickWrites + 1);

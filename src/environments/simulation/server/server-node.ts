@@ -1,6 +1,6 @@
 /**
- * Presents one incarnation of a supervised server as a state machine. It has no messages: the events of its sockets and
- * its disk are queued, and its one timer delivers them and lets the server run.
+ * Presents one incarnation of a supervised server as a state machine. The machine receives no messages. Instead, socket
+ * and disk events are queued, and the machine's only timer delivers them and lets the server run.
  */
 import { StringDecoder } from 'node:string_decoder';
 import type { NodeId } from '../../../core/ids.ts';
@@ -44,7 +44,7 @@ export class ServerNode implements Machine<ProtocolTypes> {
   #isStopped = false;
   #wakeAt: Instant | null = null;
 
-  /** The server starts in a step of its own, at the same instant. */
+  /** Does not start the server. The server starts in a separate step, at the same instant. */
   constructor({ self, random }: NodeContext, options: ServerNodeOptions) {
     this.#self = self;
     this.#options = options;
@@ -53,7 +53,7 @@ export class ServerNode implements Machine<ProtocolTypes> {
     this.wake();
   }
 
-  /** Queues an event for the supervisor. All events of one instant share a step. */
+  /** Queues an event for the supervisor. All events of one instant are delivered in the same step. */
   send(event: RequestEvent): void {
     this.#inbox.push(event);
     this.wake();
@@ -90,7 +90,7 @@ export class ServerNode implements Machine<ProtocolTypes> {
     return this.#options.inspect();
   }
 
-  /** Only a client can read a server's state. */
+  /** Always returns null, because only a client can read a server's state. */
   peek(): null {
     return null;
   }
@@ -105,7 +105,8 @@ export class ServerNode implements Machine<ProtocolTypes> {
 
   #readOutput(text: string, effects: Effects<ProtocolTypes>): void {
     this.#outputLength += text.length;
-    // Beyond the log limit, trace only the output's length, because comparing two runs keeps all their steps in memory.
+    // Once the output exceeds the log limit, trace only its length. This bounds memory, because comparing two runs
+    // keeps all their steps in memory.
     this.#options.timeline.trace(this.#self, 'output', this.#outputLength > maxLogLength ? `${text.length}` : text);
     this.#options.log.add(text, effects.log && ((line) => effects.log?.(line)));
   }

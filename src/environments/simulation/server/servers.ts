@@ -44,7 +44,7 @@ export interface ServersOptions {
   /** The clock of the control node. */
   readonly clock: Omit<World, 'connect'>;
   readonly node: (id: NodeId) => SimulatedNode;
-  /** The watchers see the steps `write`, `sync`, `reply`, `message` and `status`. */
+  /** Observers of the servers' steps. The steps are named `write`, `sync`, `reply`, `message` and `status`. */
   readonly watchers: readonly StepWatcher[];
   readonly logClient: ((line: string) => void) | undefined;
   readonly onRefusal: (node: string, call: string) => void;
@@ -71,12 +71,16 @@ interface Server {
 const clientHost: StreamHost = { name: 'clients', address: '10.0.0.254', isNode: false };
 const unknownRole: Inspection = { role: 'up' };
 /**
- * Matches the scripts among a node's files. The other files count as configuration, which varies with the cluster size.
+ * Matches the names of scripts among a node's files. The other files are treated as configuration, which varies with
+ * the cluster size.
  */
 const scriptName = /\.(?:py|[cm]?[jt]s|sh|rb|pl|lua|java)$/;
 const readinessInterval = milliseconds(200);
 
-/** The threads of an incarnation are preempted at one in this many system calls. 0 means never. */
+/**
+ * The choices for how often an incarnation's threads are preempted. A value of n means at one in n system calls, and 0
+ * means never.
+ */
 const preemptionPeriods = [0, 0, 200, 20];
 
 export class Servers {
@@ -126,8 +130,8 @@ export class Servers {
   }
 
   /**
-   * Starts the nodes in the store's order, runs its setup, and returns its version. The event loop must run meanwhile,
-   * and must let promises settle after each event.
+   * Starts the nodes in the order that the store defines, runs the store's setup, and returns the store's version. The
+   * event loop must keep running during the call, and must let promises settle after each event.
    */
   async start(signal: AbortSignal): Promise<StoreVersion> {
     const { system, deployment } = this.#options;
@@ -138,13 +142,17 @@ export class Servers {
     const first = system.startFirst ?? [];
     await startService({ system, nodes, first, world: this.world, control: this.#control, startNode }, signal);
     const version = await queryVersion(system, this.#control, nodes, signal);
-    // Flush the disks: a store must tolerate losing its own writes, but not the files of its installation.
+    // Flush the disks. A store must tolerate losing its own unsynced writes, but need not tolerate losing the files of
+    // its installation.
     for (const { disk } of this.#servers.values()) disk.flush();
     this.#poller.start();
     return version;
   }
 
-  /** Applies a change of the node's state: stops its processes if it is down, and polls it only while it is running. */
+  /**
+   * Reacts to a change of the node's state. Stops the node's processes if the node is down, and polls its status only
+   * while it is running.
+   */
   follow(node: NodeId, state: NodeState): void {
     const server = this.#server(node);
     if (state === 'down') {
@@ -329,7 +337,7 @@ function explainServerEnd(node: NodeId, end: ProgramEnd, output: string): Progra
     const how = end.signal === null ? `exited with code ${end.code}` : `was ended by ${end.signal}`;
     return new ProgramError('exit', withOutput(`${node} ${how}`, output));
   }
-  // Too much log output exceeds a limit of the simulation, but is not a protocol violation.
+  // Report too much log output as a limitation of the simulation, and not as a protocol violation.
   const reason = `it wrote more than ${maxOutputBytes / 2 ** 20} MiB of output within a second`;
   return explainEnd(node, end.kind === 'flood' ? { kind: 'unsupported', reason } : end, output);
 }

@@ -1,6 +1,7 @@
 /**
- * Polls the status of simulated servers. A status request affects the run, but scripts do not record inspections. The
- * polls therefore follow their own schedule, and an inspection returns the last result.
+ * Polls the status of simulated servers. An inspection must not send a status request, because the request would affect
+ * the run and scripts do not record inspections. The polls therefore follow their own schedule, and an inspection
+ * returns the last result.
  */
 import { messageOf } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/ids.ts';
@@ -10,7 +11,10 @@ import type { Timeline } from '../runtime/timeline.ts';
 import { type Result, failure, success } from '../../faults.ts';
 import type { Control } from '../../real/control.ts';
 
-/** Polls cost as much CPU time as operations, so they are frequent only while a change of leader is likely. */
+/**
+ * The polling intervals. A poll costs as much CPU time as an operation, so polls are frequent only while a change of
+ * leader is likely.
+ */
 const periods = { settled: milliseconds(500), unsettled: milliseconds(200) };
 const tickInterval = milliseconds(100);
 
@@ -38,7 +42,7 @@ export class StatusPoller {
     this.#tick();
   }
 
-  /** Must be called whenever a node starts, stops, pauses or resumes. Discards its last result. */
+  /** Must be called whenever a node starts, stops, pauses or resumes. Discards the result of the node's last poll. */
   follow(node: NodeId, isRunning: boolean): void {
     if (!isRunning) this.#nodes.delete(node);
     else if (!this.#nodes.has(node)) this.#nodes.set(node, { result: noResponse(node), polledAt: -Infinity });

@@ -1,8 +1,8 @@
 /**
- * The clients of a simulated store. They run in one supervised Node process (`client-host.ts`), because a client
- * library could escape fake timers and sockets inside harness. That process also builds the commands of the nodes. A
- * definition that generates a password or reads the clock is thus deterministic, and its nodes and clients see the same
- * values.
+ * The clients of a simulated store. They run in one supervised Node process (`client-host.ts`), because inside harness
+ * a client library could bypass fake timers and sockets. The same process also builds the commands of the nodes. Even a
+ * definition that generates a password or reads the clock is therefore deterministic, and its nodes and clients see the
+ * same values.
  */
 import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
@@ -46,13 +46,14 @@ export interface StoreClientsOptions {
   readonly onFailure: (text: string) => void;
 }
 
-/** The bundle of `src/cli/store-client.ts`. */
+/** Returns the path of the bundle that is built from `src/cli/store-client.ts`. */
 const clientProgram = (): string =>
   join(compiledPath(new URL('./client-host.js', import.meta.url)), '../../../../../program/store-client.js');
 
 /**
- * Without background work, the timers of the process depend only on its clients. The process is too short-lived for the
- * optimizing compiler to pay off. Its heap is large enough that only `serveClients` starts a garbage collection.
+ * The Node.js flags of the client process. They disable background work, so that the process's timers depend only on
+ * its clients. They disable the optimizing compiler, because the process is too short-lived for it to pay off. They
+ * make the heap so large that only `serveClients` starts a garbage collection.
  */
 const nodeFlags = [
   '--single-threaded',
@@ -64,7 +65,7 @@ const nodeFlags = [
   '--initial-old-space-size=512',
 ];
 
-/** The time that loading the definition, or calling it, may take on the clock of the process. */
+/** The timeout for loading or calling the store's definition, measured on the client process's own clock. */
 const maxAnswerTime = seconds(60);
 
 const isProxyVariable = (name: string): boolean => /_proxy$/i.test(name);
@@ -109,7 +110,7 @@ export class StoreClients {
   }
 
   /**
-   * Loads the store's definition. Loading takes no virtual time, so that the run does not depend on the files that are
+   * Loads the store's definition. Loading takes no virtual time, so that the run does not depend on which files are
    * loaded.
    */
   load(settings: Omit<HostSettings, 'directory' | 'variables'>): void {
@@ -145,7 +146,10 @@ export class StoreClients {
     this.#supervisor.stop();
   }
 
-  /** Runs the process until it answers. If that takes time, its clock gets ahead of the timeline. */
+  /**
+   * Sends a request, and runs the process until it answers. If the answer takes virtual time, the process's clock gets
+   * ahead of the timeline.
+   */
   #ask(request: HostRequest): HostAnswer {
     const deadline = this.#origin + maxAnswerTime;
     this.#answer = null;
@@ -223,8 +227,8 @@ export class StoreClients {
   }
 
   /**
-   * Reports a request or a reply of a workload's client. The client's TCP segments are opaque, so they are not
-   * reported.
+   * Reports a request or a reply of a workload's client to the message observer. The client's TCP segments are not
+   * reported, because their content is opaque.
    */
   #observe(client: ClientId, from: string, to: string, body: { readonly type: string }): void {
     if (client !== 'harness') this.#options.messages?.sent(from, to, encodeFrame(from, to, body)).handled();

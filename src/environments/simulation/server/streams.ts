@@ -15,7 +15,10 @@ import type { Timeline } from '../runtime/timeline.ts';
 export interface StreamHost {
   readonly name: string;
   readonly address: string;
-  /** False for the host of the clients, whose links have a constant delay and no faults. */
+  /**
+   * Whether the host is a node. False for the host that runs the clients, whose links have a constant delay and no
+   * faults.
+   */
   readonly isNode: boolean;
 }
 
@@ -61,7 +64,7 @@ interface Segment {
   readonly transit: Transit | undefined;
 }
 
-/** One end of a connection, with the direction in which it sends. */
+/** One end of a connection, together with the state of the data that it sends. */
 class End {
   readonly host: StreamHost;
   readonly connection: Connection;
@@ -71,7 +74,7 @@ class End {
   hasFinished = false;
   sent = 0;
   delivered = 0;
-  /** The segments that have overtaken an earlier one. */
+  /** The segments that arrived out of order, and wait for an earlier segment. */
   readonly early: Map<number, Segment> = new Map();
   /** The segments that wait for the retransmission timer. */
   lost: Segment[] = [];
@@ -87,14 +90,17 @@ class End {
   }
 }
 
-/** Linux starts at 200 ms too, but backs off for up to two minutes, which would make runs needlessly long. */
+/**
+ * The initial retransmission timeout is 200 ms, as in Linux. The backoff is capped lower than Linux's two minutes,
+ * which would make runs needlessly long.
+ */
 const minRetransmissionTimeout = milliseconds(200);
 const maxRetransmissionTimeout = milliseconds(800);
 const loopbackDelay = microseconds(10);
 const clientDelay = microseconds(100);
-/** A sender never blocks, so a connection is reset when this much of its data is undelivered. */
+/** The simulation never blocks a sender. Instead, it resets the connection when this much data is undelivered. */
 const maxUndeliveredBytes = 64 * 2 ** 20;
-/** The number of bytes of a segment that observers and the trace get as text. */
+/** Observers and the trace receive at most this many bytes of a segment, as text. */
 const maxTextBytes = 200;
 
 const noBytes = Buffer.alloc(0);

@@ -18,7 +18,7 @@ import { type Instant, seconds } from '../../../core/time.ts';
 import type { FileEvent, InodeUpdate, NameChange, Resize, Write } from './disk-events.ts';
 
 interface Stamp {
-  /** Increases with each change. */
+  /** The sequence number of the change. It increases with each change. */
   readonly position: number;
   readonly at: Instant;
 }
@@ -28,26 +28,29 @@ export interface TrackedFile {
   inode: bigint;
   readonly writes: (Stamp & { readonly change: Write })[];
   isMapped: boolean;
-  /** Whether it has been truncated to nothing since it was last closed. */
+  /** Whether the file has been truncated to length 0 since it was last closed. */
   wasEmptied: boolean;
-  /** Its number and times. Null if the supervisor has not reported them. */
+  /** The file's virtual inode number and timestamps. Null if the supervisor has not reported them. */
   status: Buffer | null;
 }
 
 export interface JournalEntry extends Stamp {
   readonly change: NameChange | Resize | { readonly kind: 'close' };
   readonly file: TrackedFile;
-  /** Whether the file's earlier writes are durable before this entry. */
+  /** Whether committing this journal entry also makes the file's earlier writes durable. */
   readonly followsWrites: boolean;
-  /** The previous status of the files whose status has changed between this entry and the next. */
+  /** For each file whose status changed between this journal entry and the next, the status before that change. */
   readonly oldStatuses: Map<TrackedFile, Buffer | null>;
 }
 
 const commitInterval = seconds(5);
 const writebackAge = seconds(30);
-/** If the changes take more memory, they are all written back, as a kernel does when too many pages are dirty. */
+/**
+ * If the unsynced changes take more memory than this, they are all made durable, as a kernel does when too many pages
+ * are dirty.
+ */
 const maxBytes = 64 * 2 ** 20;
-/** The estimated memory of a change, without the bytes that it has destroyed. */
+/** The estimated memory that one change takes, not counting the saved bytes that it overwrote or removed. */
 const changeBytes = 256;
 
 export class UnsyncedChanges {
@@ -124,7 +127,10 @@ export class UnsyncedChanges {
       this.#writeBack(file, file.writes.findLast(({ at }) => now - at >= writebackAge)?.position ?? 0);
   }
 
-  /** Commits the first `count` entries of the journal. A replacement is committed together with its rename. */
+  /**
+   * Commits the first `count` entries of the journal. If the last of them is a `replace`, the rename that follows it is
+   * committed too, because the two are atomic.
+   */
   commit(count: number): void {
     const end = this.journal[count - 1]?.change.kind === 'replace' ? count + 1 : count;
     for (const { change, file, position, followsWrites } of this.journal.splice(0, end)) {

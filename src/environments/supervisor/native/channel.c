@@ -53,7 +53,7 @@ void pipes_describe(const Pipes *pipes, pid_t pid, char *text, size_t size) {
 }
 
 bool channel_accept(const Pipes *pipes) {
-  // Close the launcher's channel, which a supervisor inherits.
+  // A new supervisor inherits the launcher's channel. Close that channel first.
   if (requests >= 0) {
     close(requests);
     close(responses);

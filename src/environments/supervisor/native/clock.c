@@ -31,7 +31,8 @@ void clock_set(Time monotonic, Time wall) {
   step_monotonic = MONOTONIC_START + monotonic;
   clock_advance_to(step_monotonic);
   clocks->wall_offset = WALL_START + wall - step_monotonic;
-  // Keep the wall clock from going back when it merely runs slowly and the program is ahead of harness.
+  // The program's clocks can be ahead of harness, so a wall clock that merely runs slowly could appear to step back
+  // here. Prevent that.
   if (wall >= step_wall && clock_wall() < last_wall_reading)
     clocks->wall_offset = last_wall_reading - clocks->monotonic;
   step_wall = wall;
@@ -93,8 +94,8 @@ bool time_write(const Thread *thread, Address address, Time unit, Time time) {
   return address == 0 || memory_write(thread, address, parts, sizeof parts);
 }
 
-// Throttles a thread that spins on clock system calls, because each stop costs as much CPU time as hundreds of vDSO
-// reads. Returns false if the thread must sleep first.
+// Throttles a thread that reads the clock through system calls in a tight loop, because each ptrace stop costs as much
+// CPU time as hundreds of vDSO reads. Returns false if the thread must sleep first.
 static bool may_read_clock(Thread *thread) {
   return thread->wake != WAKE_NONE || !thread_throttle(thread, WAITS_FOR_TIME);
 }

@@ -32,7 +32,8 @@ static void hide_features(Cpuid *result) {
   if (result->leaf == LEAF_AMD_TOPOLOGY) result->eax = result->ebx = result->ecx = 0;
 }
 
-// The results are cached, because cpuid is slow in a virtual machine and the C library repeats it many times.
+// Executes cpuid and caches the results, because cpuid is slow in a virtual machine and the C library calls it many
+// times.
 static Cpuid query(uint32_t leaf, uint32_t subleaf) {
   static Cpuid cache[128];
   static size_t count;

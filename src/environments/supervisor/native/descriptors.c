@@ -17,7 +17,7 @@
 
 #define UNKNOWN ((Descriptor){.kind = DESCRIPTOR_UNKNOWN, .copy = -1})
 
-// A message that carries a descriptor to the supervisor's socket.
+// A message that passes a file descriptor to the supervisor's socket.
 typedef struct {
   struct msghdr header;
   struct sockaddr_un address;
@@ -48,7 +48,8 @@ static void send_descriptor(Thread *thread, int number) {
   call_inject(thread, SYS_close, (const uint64_t[6]){sender});
 }
 
-// pidfd_getfd would be simpler, but containers forbid it by default.
+// Copies a descriptor of the program by passing it over a Unix socket. pidfd_getfd would be simpler, but containers
+// forbid it by default.
 int descriptor_copy(Thread *thread, int number) {
   send_descriptor(thread, number);
   Transfer transfer = {.header = {.msg_control = transfer.control, .msg_controllen = sizeof transfer.control}};

@@ -1,6 +1,6 @@
-// Gives the working directory the same name in every run, by mounting it in a private namespace. Where namespaces are
-// forbidden, the program sees the real name. A program that has a network needs them, and also gets its own user, host
-// name, System V shared memory and network.
+// Gives the working directory the same path in every run, by mounting it in a private namespace. Where namespaces are
+// forbidden, the program sees the real path. A program with a network requires namespaces, and also gets its own user,
+// host name, System V shared memory and network.
 #include "supervisor.h"
 
 #include <errno.h>
@@ -48,7 +48,8 @@ static bool enter_user_namespace(void) {
          map_id("/proc/self/uid_map", user) && map_id("/proc/self/gid_map", group);
 }
 
-// The program may open the supervisor's descriptors in /proc only if it has all capabilities of the supervisor.
+// Drops the supervisor's capabilities. The program must open the supervisor's descriptors in /proc, which is allowed
+// only if the supervisor has no capability that the program lacks.
 static bool drop_capabilities(void) {
   if (geteuid() == 0) return true;
   struct __user_cap_header_struct header = {_LINUX_CAPABILITY_VERSION_3, 0};
@@ -59,7 +60,8 @@ static bool drop_capabilities(void) {
 static bool enter_namespaces(void) {
   if (!network_is_enabled()) return unshare(CLONE_NEWNS) == 0 || enter_user_namespace();
   if (!enter_user_namespace() || unshare(CLONE_NEWUTS | CLONE_NEWIPC | CLONE_NEWNET) != 0) return false;
-  // This fails where /proc/sys is read-only. The program then still finds ::1 among its addresses.
+  // Disable IPv6. This fails where /proc/sys is read-only, in which case the program still finds ::1 among its
+  // addresses.
   write_file("/proc/sys/net/ipv6/conf/lo/disable_ipv6", "1");
   return network_configure();
 }
@@ -71,8 +73,8 @@ static bool rename_current_directory(void) {
          mount(".", FIXED_DIRECTORY, NULL, MS_BIND | MS_REC, NULL) == 0 && chdir(FIXED_DIRECTORY) == 0;
 }
 
-// Tests namespaces in a child process, because some systems allow a user namespace but no mounts in it, and entering
-// one cannot be undone.
+// Tests whether namespaces work. Some systems allow a user namespace but no mounts in it. The test runs in a child
+// process, because entering a namespace cannot be undone.
 void directory_probe(void) {
   pid_t pid = fork();
   if (pid == 0) _exit(chdir("/usr") == 0 && rename_current_directory() && drop_capabilities() ? 0 : 1);

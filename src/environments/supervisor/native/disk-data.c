@@ -12,9 +12,9 @@
 #include <time.h>
 #include <unistd.h>
 
-// Stands for the file position in place of an offset.
+// Passed as an offset to mean the current file position.
 #define AT_POSITION ((off_t)-1)
-// Stands for all files in place of an inode.
+// Passed as an inode to mean all files.
 #define ALL_FILES ((ino_t)0)
 
 // The bytes of the current write.
@@ -38,7 +38,8 @@ static struct stat status_of(int file) {
 
 static bool is_writable(int file) { return (fcntl(file, F_GETFL) & O_ACCMODE) != O_RDONLY; }
 
-// A file without a name does not survive a power loss, so its changes are reported with the inode 0.
+// Returns the inode number to report for a file. An unlinked file is reported as inode 0, because it does not survive a
+// power loss.
 static ino_t reported_inode(const struct stat *status) { return status->st_nlink == 0 ? 0 : status->st_ino; }
 
 // FNV-1a.
@@ -184,7 +185,7 @@ bool on_disk_truncate(Thread *thread) {
   return true;
 }
 
-// The file stays sparse, because allocating real blocks would only cost time.
+// Emulates fallocate. The file stays sparse, because allocating real blocks would only cost time.
 static long allocate(Thread *thread, int file) {
   off_t offset = (off_t)argument(thread, 2);
   off_t length = (off_t)argument(thread, 3);
@@ -210,7 +211,7 @@ bool on_disk_close(Thread *thread) {
   return false;
 }
 
-// The filter stops only at shared mappings of files.
+// Handles mmap. The seccomp filter lets other mappings pass, so only shared mappings of files get here.
 bool on_disk_mmap(Thread *thread) {
   int file = argument(thread, 2) & PROT_WRITE ? disk_descriptor(thread, 4) : -1;
   Entry entry;
@@ -237,8 +238,8 @@ static bool find_mapped_file(const Thread *thread, ino_t *inode) {
     Entry entry;
     if (!disk_find_path(path, true, &entry)) continue;
     bool is_only_file = entry.exists && (!found || *inode == entry.status.st_ino);
-    // Update the file's times now, because writes to a mapping are invisible here. Linux updates them by msync at the
-    // latest.
+    // Update the file's timestamps now, because the supervisor cannot see writes to a mapping. Linux also updates them
+    // no later than at msync.
     if (entry.exists && rest[strlen(" r")] == 'w') inode_touch_contents(entry.status.st_ino, clock_wall());
     *inode = is_only_file ? entry.status.st_ino : ALL_FILES;
     found = true;
@@ -247,7 +248,7 @@ static bool find_mapped_file(const Thread *thread, ino_t *inode) {
   return found;
 }
 
-// Returns false if the call makes nothing on the disk durable.
+// Finds the file that the current sync call applies to. Returns false if the call makes nothing on the disk durable.
 static bool find_synced_file(Thread *thread, ino_t *inode) {
   long number = call_number(thread);
   *inode = ALL_FILES;

@@ -1,5 +1,5 @@
-// The inode numbers and timestamps of the files on the disk. Each change is reported to harness, which rolls back the
-// changes lost in a power loss and passes the inodes to the next incarnation.
+// The virtual inode numbers and timestamps of the files on the disk. Each change is reported to harness. At a power
+// loss, harness rolls back the lost changes. It also passes the inodes to the next incarnation.
 #include "disk.h"
 
 #include <fcntl.h>
@@ -24,7 +24,8 @@ static int compare_inodes(const void *one, const void *other) {
 
 static Inode new_inode(ino_t real, Time time) { return (Inode){real, 0, time, time, time, time}; }
 
-// Finds or creates an inode. Files that harness installed get the wall clock's start time as their timestamps.
+// Finds or creates the record of an inode. Files that harness installed are timestamped with the time at which the wall
+// clock starts.
 static Inode *find_inode(ino_t real) {
   static void *inodes;
   Inode **known = (Inode **)tfind(&(Inode){.real = real}, &inodes, compare_inodes);

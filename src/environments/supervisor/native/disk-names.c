@@ -38,7 +38,7 @@ bool on_disk_open(Thread *thread) {
   }
   if (result < 0) return true;
   if (truncates) disk_report_resize(&entry.status, 0);
-  // The path may have been a dangling link, so the new file is looked up again.
+  // Look up the new file through its descriptor, because the path may have been a dangling symbolic link.
   char link[64];
   snprintf(link, sizeof link, "/proc/%d/fd/%ld", thread->tid, result);
   if (!entry.exists && disk_find_path(link, true, &entry)) report_creation(REPORT_CREATE, entry.path);
@@ -57,7 +57,7 @@ bool on_disk_create(Thread *thread) {
   return true;
 }
 
-// Saves the contents of a file that is about to lose its last name. Returns the report of the removal.
+// Saves the contents of a file whose last hard link is about to be removed. Returns the report of the removal.
 static Report prepare_removal(const Entry *entry) {
   const struct stat *status = &entry->status;
   nlink_t other_names = S_ISDIR(status->st_mode) ? 0 : status->st_nlink - 1;

@@ -1,5 +1,5 @@
-// What the program learns about the files on the disk. Inode numbers, times, free space and the order of directory
-// entries depend neither on the real file system nor on the real time.
+// The file metadata that the program sees on the disk. Inode numbers, timestamps, free space and the order of directory
+// entries depend neither on the real file system nor on real time.
 #include "disk.h"
 
 #include <dirent.h>
@@ -15,7 +15,8 @@
 #include <time.h>
 #include <unistd.h>
 
-// Many stores refuse to work on a small disk, so the reported size exceeds the limit.
+// The disk size that the program sees. It is larger than the real limit, because many stores refuse to work on a small
+// disk.
 #define REPORTED_BLOCKS (((off_t)64 << 30) / BLOCK_BYTES)
 enum { DEVICE_MAJOR = 240 };
 
@@ -37,7 +38,7 @@ static struct stat virtual_status(struct stat status, const Inode *inode) {
   status.st_dev = makedev(DEVICE_MAJOR, 0);
   if (S_ISDIR(status.st_mode)) {
     status.st_size = BLOCK_BYTES;
-    // A link count of 1 means that the number of subdirectories is unknown.
+    // Report a link count of 1, which by convention means that the number of subdirectories is unknown.
     status.st_nlink = 1;
   }
   status.st_blksize = BLOCK_BYTES;
@@ -130,7 +131,7 @@ typedef struct {
 } Listing;
 
 static const Listing *find_listing(int directory, ino_t inode, bool is_start) {
-  // Indexed by the supervisor's copy of the descriptor.
+  // The listings of open directories, indexed by the supervisor's copy of each descriptor.
   static Buffer listings;
   while (listings.length <= directory * sizeof(Listing)) buffer_append(&listings, &(Listing){0}, sizeof(Listing));
   Listing *listing = (Listing *)listings.bytes + directory;
@@ -142,7 +143,7 @@ static const Listing *find_listing(int directory, ino_t inode, bool is_start) {
   return listing;
 }
 
-// The file position of the directory is the index of the next entry.
+// Handles getdents. The directory's file position serves as the index of the next entry.
 bool on_disk_getdents(Thread *thread) {
   static Buffer records;
   int directory = disk_descriptor(thread, 0);

@@ -15,9 +15,9 @@
 #include <unistd.h>
 
 enum {
-  // A change that destroys more than this is durable at once.
+  // A change that overwrites or removes more bytes than this is not saved for undoing, and so is durable at once.
   MAX_SAVED_BYTES = 16 << 20,
-  // The used space is measured whenever it may have grown by this much.
+  // The used space is measured again whenever it may have grown by this much.
   USAGE_INTERVAL_BYTES = 32 << 20,
 };
 
@@ -51,12 +51,13 @@ static bool is_tracked;
 static long quick_writes;
 static Time quick_write_time;
 
-// Extents, each of which consists of its offset and length as doubles, and its bytes.
+// The old contents that the current change destroys, as a list of extents. Each extent is an offset and a length, both
+// as doubles, followed by the bytes.
 static Buffer saved;
 static bool is_saved_incomplete;
 
-// The event is "ERRNO" or "ERRNO QUICK_WRITES QUICK_WRITE_NANOSECONDS". It answers the request of the thread with the
-// event's number, unless that is 0.
+// Handles an event whose text is "ERRNO" or "ERRNO QUICK_WRITES QUICK_WRITE_NANOSECONDS". The event's number identifies
+// the thread whose request it answers, or is 0 if it answers no request.
 void disk_receive(const Event *event) {
   char text[64];
   snprintf(text, sizeof text, "%.*s", (int)event->length, event->bytes);
@@ -84,7 +85,8 @@ bool disk_handle(Thread *thread) {
   return handlers[call_number(thread)](thread);
 }
 
-// Reads a link in /proc, and makes its target relative to the working directory. Returns false if it is elsewhere.
+// Reads the target of a link in /proc, and makes it relative to the working directory. Returns false if the target is
+// outside that directory.
 static bool read_relative_path(const char *link, char path[PATH_MAX]) {
   static char root[PATH_MAX];
   if (root[0] == '\0' && getcwd(root, sizeof root) == NULL) fail("getcwd");
@@ -157,7 +159,7 @@ void disk_save(const char *path, off_t start, off_t end) {
   if (start >= end) return;
   int file = open(path, O_RDONLY | O_CLOEXEC);
   is_saved_incomplete = file < 0;
-  // Holes are left out, because logs are often preallocated.
+  // Skip holes. Logs are often preallocated, so their holes can be large.
   while (!is_saved_incomplete && (start = lseek(file, start, SEEK_DATA)) >= 0 && start < end) {
     off_t hole = lseek(file, start, SEEK_HOLE);
     off_t length = (hole < end ? hole : end) - start;
@@ -182,8 +184,8 @@ void disk_report(ReportKind kind, Report report, const char *path) {
   bytes = mempcpy(mempcpy(bytes, &report, sizeof report), path, report.path_length);
   if (saved.length > 0) memcpy(bytes, saved.bytes, saved.length);
   saved.length = 0;
-  // A change that could not be saved completely is made durable by a flush. A replacement is atomic, so its flush waits
-  // for the rename.
+  // If the old contents could not be saved completely, the change cannot be undone, so report a flush that makes it
+  // durable. For a replacement, report the flush only after the rename, because the two are atomic.
   if (!is_saved_incomplete || kind == REPORT_REPLACE) return;
   memset(channel_add_event(EVENT_DISK, REPORT_FLUSH, sizeof report), 0, sizeof report);
   is_saved_incomplete = false;

@@ -12,7 +12,8 @@
 #define DISK_BYTES ((off_t)1 << 30)
 enum { DISK_FILES = 100000, BLOCK_BYTES = 4096 };
 
-// The number of an EVENT_DISK from the supervisor. `disk-events.ts` describes the kinds.
+// The kind of report in an EVENT_DISK from the supervisor, sent as the event's number. `disk-events.ts` describes the
+// kinds.
 typedef enum {
   REPORT_WRITE_REQUEST,
   REPORT_SYNC_REQUEST,
@@ -30,7 +31,8 @@ typedef enum {
   REPORT_INODE, // Consists of an Inode instead of a Report.
 } ReportKind;
 
-// The start of such an event. A path follows, and then the extents that disk_save has collected.
+// The header of an EVENT_DISK from the supervisor. It is followed by a path, and then by the extents that disk_save has
+// collected.
 typedef struct {
   uint64_t inode;
   double size;   // Of the file, before the change.
@@ -43,7 +45,7 @@ typedef struct {
 // Handles a system call like a Handler. Returns false if the call does not concern the disk.
 typedef bool DiskHandler(Thread *thread);
 
-// A name on the disk.
+// A directory entry on the disk, which may or may not exist.
 typedef struct {
   char path[PATH_MAX]; // Relative to the working directory, without symbolic links.
   bool exists;
@@ -52,18 +54,20 @@ typedef struct {
 
 // disk.c
 
-// Looks up the path in an argument. `directory` is the index of the argument to which it is relative, or -1. Returns
-// false if the path does not lead to the disk.
+// Looks up a path that the current system call takes. `path` is the index of the path argument. `directory` is the
+// index of the directory descriptor that the path is relative to, or -1 if there is none. Returns false if the path is
+// not on the disk.
 bool disk_find(const Thread *thread, int directory, int path, bool follow, Entry *entry);
-// Like disk_find, for an absolute path of the supervisor.
+// Like disk_find, but takes an absolute path in the supervisor's own memory.
 bool disk_find_path(char *path, bool follow, Entry *entry);
-// Returns the supervisor's copy of the descriptor in an argument, or -1 if it is not on the disk.
+// Returns the supervisor's copy of the descriptor in argument `index`, or -1 if the file is not on the disk.
 int disk_descriptor(Thread *thread, int index);
-// Collects the bytes of a file that the next reported change destroys.
+// Saves a range of a file that the next reported change will overwrite or remove, so that the change can be undone.
 void disk_save(const char *path, off_t start, off_t end);
 void disk_save_link(const char *path);
 void disk_report(ReportKind kind, Report report, const char *path);
-// These make the thread wait. Its handler is then called again, and finds the outcome in `disk_error`.
+// These two functions make the thread wait for a write or a sync. The thread's handler is then called again, and finds
+// the outcome in `disk_error`.
 void disk_await_write(Thread *thread);
 void disk_await_sync(Thread *thread, ino_t inode);
 // Records that the program has used more space. Ends the session if the disk is too small.
@@ -90,11 +94,12 @@ typedef struct {
   Time changed;
 } Inode;
 
-// Returns the inode of a file that the program is about to see.
+// Returns the virtual inode of a file. Call it before showing the file's metadata to the program.
 const Inode *inode_reveal(ino_t real);
 // Assigns a new virtual inode number to a new file. The file system may have reused the real number.
 void inode_create(ino_t real);
-// These update the times. They must follow the report of the change, so that a power loss undoes both or neither.
+// These functions update a file's timestamps. Call them after reporting the change itself, so that a power loss undoes
+// either both the change and the timestamps or neither.
 void inode_touch_contents(ino_t real, Time time);
 void inode_touch_status(ino_t real);
 // Updates the times of the directory that contains the path.

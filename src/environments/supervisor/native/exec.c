@@ -1,4 +1,5 @@
-// Replaces what the kernel gives a new program image: the vDSO, the random bytes and the cpuid instruction.
+// Replaces the sources of nondeterminism that a program gets at exec: the vDSO, the kernel's random bytes and the cpuid
+// instruction.
 #include "supervisor.h"
 
 #include <asm/prctl.h>
@@ -54,7 +55,8 @@ void exec_prepare(Thread *thread) {
   if (thread->registers.cs != CODE_SEGMENT_64) unsupported("it is not a program for x86-64");
   if (network_is_enabled()) report_executable(thread);
 
-  // Calls can be injected only at a system call, so the first instruction is replaced with one for the moment.
+  // The supervisor can inject calls only into a thread that has stopped at a system call. So temporarily replace the
+  // program's first instruction with a system call.
   struct user_regs_struct entry = thread->registers;
   uint64_t mask = 0;
   const uint64_t all = UINT64_MAX;
@@ -69,7 +71,8 @@ void exec_prepare(Thread *thread) {
   registers_load(thread);
 
   vdso_map(thread);
-  // This fails on CPUs that cannot trap cpuid. Programs may then use rdrand, and not repeat.
+  // This call fails on CPUs that cannot trap cpuid. Programs may then detect and use rdrand, which makes their runs
+  // nondeterministic.
   call_inject(thread, SYS_arch_prctl, (const uint64_t[6]){ARCH_SET_CPUID, 0});
 
   ptrace(PTRACE_POKETEXT, thread->tid, entry.rip, code);

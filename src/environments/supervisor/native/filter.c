@@ -17,7 +17,7 @@
 
 #define LOAD(field) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, field))
 #define RETURN(action) BPF_STMT(BPF_RET | BPF_K, action)
-// Skips `if_true` or `if_false` instructions.
+// A conditional jump that skips `if_true` instructions if the comparison holds, and `if_false` instructions otherwise.
 #define JUMP(comparison, value, if_true, if_false) BPF_JUMP(BPF_JMP | (comparison) | BPF_K, value, if_true, if_false)
 #define RETURN_IF(comparison, value, action) JUMP(comparison, value, 0, 1), RETURN(action)
 #define RETURN_UNLESS(comparison, value, action) JUMP(comparison, value, 1, 0), RETURN(action)
@@ -69,7 +69,8 @@ static const struct sock_filter special_cases[] = {
     RETURN_UNLESS(BPF_JEQ, MAP_SHARED, SECCOMP_RET_ALLOW),
     LOAD(nr),
 
-    // The call in glibc's pthread_getattr_np, which tolerates ENOSYS. Ruby makes it for each new thread.
+    // Fail the sched_getaffinity call of glibc's pthread_getattr_np with ENOSYS, which glibc tolerates. This avoids a
+    // stop, and Ruby makes the call for each new thread.
     JUMP(BPF_JEQ, SYS_sched_getaffinity, 0, 6),
     LOAD(args[0]),
     JUMP(BPF_JEQ, 0, 3, 0),
@@ -78,7 +79,8 @@ static const struct sock_filter special_cases[] = {
     RETURN(SECCOMP_RET_TRACE),
 };
 
-// Go and libuv often poll without waiting. Their loops also read the clock, so other threads still get a turn.
+// Let epoll calls with a zero timeout pass without a stop, because Go and libuv make them often. Their polling loops
+// also read the clock, so other threads still get a turn.
 static const struct sock_filter server_cases[] = {
     JUMP(BPF_JEQ, SYS_epoll_wait, 1, 0),
     JUMP(BPF_JEQ, SYS_epoll_pwait, 0, 4),

@@ -11,7 +11,8 @@
 #include <sys/uio.h>
 #include <time.h>
 
-// Wakes only the oldest waiter on a futex. That thread may restore the value, and the others then keep waiting.
+// Wakes the waiter at `index` only if it is the oldest waiter on its futex. That thread may restore the futex's value,
+// in which case the other waiters keep waiting.
 static void wake_if_first(Thread *const *waiters, const bool *changed, size_t count, size_t index) {
   for (size_t i = 0; i < count; i++)
     if (changed[i] && waiters[i]->futex.address == waiters[index]->futex.address &&
@@ -20,7 +21,7 @@ static void wake_if_first(Thread *const *waiters, const bool *changed, size_t co
   thread_wake(waiters[index], WAKE_READY);
 }
 
-// Checks waiters of one process with a single system call.
+// Checks the futexes of several waiters in one process, reading all their values with a single system call.
 static void check_waiters(Thread *const *waiters, size_t count) {
   static struct iovec remote[IOV_MAX];
   static uint32_t values[IOV_MAX];
@@ -49,7 +50,8 @@ void futex_wake_threads(void) {
   if (count > 0) check_waiters(waiters, count);
 }
 
-// The value is not compared here, because the scheduler calls futex_wake_threads next.
+// Starts a futex wait. It does not compare the futex with the expected value, because the scheduler calls
+// futex_wake_threads next, which does.
 static void start_wait(Thread *thread) {
   static uint64_t next_ticket;
   int operation = (int)argument(thread, 1);

@@ -23,7 +23,8 @@ static size_t recent_count;
 
 void ids_start(int offset) { next_id = FIRST_ID + offset; }
 
-// A process that has exited takes up one of the machine's ids until its parent waits for it.
+// Ends the session if the program has too many zombies. Each zombie takes up one of the machine's pids until its parent
+// waits for it.
 static void limit_zombies(void) {
   static int zombies;
   for (size_t i = 0; i < REMEMBERED_PROCESSES; i++) zombies += read_proc_state(recent[i].real) == 'Z';
@@ -44,7 +45,7 @@ pid_t id_assign(pid_t real, bool is_process) {
 pid_t id_to_virtual(pid_t real) {
   for (size_t i = 0; i < thread_count; i++)
     if (threads[i]->tid == real && threads[i]->state != GONE) return threads[i]->id;
-  // The kernel reuses ids, so take the latest match.
+  // The kernel reuses real pids, so take the most recent process that had this pid.
   pid_t id = 0;
   for (size_t i = 0; i < REMEMBERED_PROCESSES; i++)
     if (recent[i].real == real && recent[i].id > id) id = recent[i].id;
@@ -59,7 +60,8 @@ pid_t id_to_real(pid_t id) {
   return 0;
 }
 
-// Translates an argument in which 0 and -1 have special meanings, and other negative numbers are process groups.
+// Translates a pid argument from a virtual to a real id. The values 0 and -1 have special meanings, and other negative
+// numbers are process groups.
 static pid_t translate_argument(uint64_t value) {
   pid_t id = (pid_t)value;
   if (id == 0 || id == -1) return id;
@@ -88,7 +90,8 @@ void on_call_with_pid(Thread *thread) {
     call_return(thread, call_with(thread, 0, translate_argument(argument(thread, 0))));
 }
 
-// Continues a call that has found no child to report. Returns false if the call should return that result.
+// Handles a wait call that has found no child to report, usually by making the thread wait. Returns false if the call
+// should instead return at once with no child.
 static bool wait_for_child(Thread *thread, uint64_t options) {
   if (options & WNOHANG) return thread->wake == WAKE_NONE && thread_throttle(thread, WAITS_FOR_CHILD);
   if (thread->wake == WAKE_SIGNAL)

@@ -1,4 +1,4 @@
-// Reading and writing. The kernel executes a call only if it cannot block.
+// The system calls that read and write. The supervisor lets the kernel execute such a call only if it cannot block.
 #include "supervisor.h"
 
 #include <errno.h>
@@ -137,7 +137,8 @@ static int write_without_blocking(Thread *thread, const Vector *vector, int copy
   return error;
 }
 
-// A blocking write may exceed the capacity of the pipe, so the supervisor does it in parts.
+// Performs a blocking write to a pipe. The supervisor writes the data in parts, because it may exceed the capacity of
+// the pipe.
 static void write_pipe(Thread *thread, int copy, uint64_t flags) {
   Vector vector;
   if (!io_is_blocking(copy, flags) || !vector_read(thread, &vector)) return;
@@ -164,7 +165,8 @@ static void refuse_internet_address(const Thread *thread, Address address) {
   if (family == AF_INET || family == AF_INET6) unsupported("it uses a network socket");
 }
 
-// Returns false if the call has failed because of its destination.
+// Checks the destination address of the current call. If the destination is not allowed, fails the call and returns
+// false.
 static bool check_destination(Thread *thread, Address address, socklen_t length) {
   if (!network_is_enabled()) refuse_internet_address(thread, address);
   if (!network_is_enabled() || local_may_reach(thread, address, length)) return true;

@@ -20,7 +20,7 @@ enum {
   SERVER_DESCRIPTORS = 16384,
 };
 
-// The errno of a failed exec, in memory that the main process shares with the supervisor until then.
+// Points to the errno of a failed exec. The main process shares this memory with the supervisor until it execs.
 static int *exec_error;
 
 const char *launch_check(void) {
@@ -56,10 +56,11 @@ static _Noreturn void become_program(const Launch *launch, const int ends[STREAM
   setpgid(0, 0);
   umask(S_IWGRP | S_IWOTH);
   for (int number = 1; number < NSIG; number++) signal(number, SIG_DFL);
-  // The stack limit determines where the kernel puts memory mappings.
+  // Fix the stack limit, because it determines where the kernel puts memory mappings.
   set_soft_limit(RLIMIT_STACK, STACK_BYTES);
   set_soft_limit(RLIMIT_CORE, 0);
-  // Servers raise the soft limit to the hard one, and size their tables by it.
+  // Fix the hard limit on descriptors too, because servers raise the soft limit to the hard limit and size their tables
+  // accordingly.
   if (network_is_enabled()) setrlimit(RLIMIT_NOFILE, &(struct rlimit){SERVER_DESCRIPTORS, SERVER_DESCRIPTORS});
   personality(ADDR_NO_RANDOMIZE);
   if (ptrace(PTRACE_TRACEME, 0, 0, 0) == 0 && raise(SIGSTOP) == 0 && filter_install()) {

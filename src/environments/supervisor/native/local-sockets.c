@@ -1,5 +1,6 @@
-// Unix and netlink sockets in a program that has a network. The kernel provides them, but the network namespace does
-// not confine paths. A path can therefore be reached only if the program itself has bound it.
+// Unix and netlink sockets in a program that has a network. The kernel provides these sockets, but a network namespace
+// does not isolate socket paths. The supervisor therefore lets the program reach only the paths that it has bound
+// itself.
 #include "supervisor.h"
 
 #include <limits.h>
@@ -16,7 +17,8 @@ typedef struct {
 
 static Buffer bound_files;
 
-// Returns false if the address is not a path. The file is all zeros if it does not exist.
+// Looks up the file that a Unix socket address names. Returns false if the address is not a path. `file` is all zeros
+// if the file does not exist.
 static bool find_file(const Thread *thread, Address address, socklen_t length, SocketFile *file) {
   struct sockaddr_un name = {0};
   if (address == 0 || length > sizeof name) return false;

@@ -7,7 +7,7 @@
 
 #define RETRY_INTERVAL (5 * MILLISECOND)
 
-// Executes the call with a second argument that keeps it from blocking.
+// Tries to take the lock, by executing the call with the non-blocking `command` as its second argument.
 static void try_lock(Thread *thread, uint64_t command) {
   long result = call_with(thread, 1, command);
   if (result != -EAGAIN) {

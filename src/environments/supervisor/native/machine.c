@@ -32,16 +32,18 @@ static const struct {
     {"/sys/devices/system/cpu/possible", "0\n"},
 };
 
-// The other files in /proc and /sys appear not to exist, except for those with these prefixes.
+// Files in /proc and /sys that the supervisor does not replace appear not to exist, unless their path starts with one
+// of these prefixes.
 static const char *const visible_prefixes[] = {"/proc/self/cmdline", "/proc/self/cwd", "/proc/self/environ",
                                                "/proc/self/exe",     "/proc/self/fd",  "/proc/self/maps"};
 
 static bool starts_with(const char *text, const char *prefix) { return strncmp(text, prefix, strlen(prefix)) == 0; }
 
 static bool is_hidden(const char *path) {
-  // The JVM shares statistics through a file that is named after its pid.
+  // Hide the file through which the JVM shares statistics, because the file is named after the JVM's pid.
   if (strstr(path, "/hsperfdata_") != NULL) return true;
-  // Hide the bytecode cache of the user's Python modules, because it depends on earlier runs on real time.
+  // Hide the bytecode cache of the user's Python modules, because its content depends on earlier runs outside the
+  // simulation.
   if (strstr(path, "/__pycache__/") != NULL) return strstr(path, "/lib/") == NULL && strstr(path, "/lib64/") == NULL;
   for (size_t i = 0; i < COUNT(visible_prefixes); i++)
     if (starts_with(path, visible_prefixes[i])) return false;

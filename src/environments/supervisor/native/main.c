@@ -14,7 +14,8 @@
 
 enum { OFFER_BYTES = 64 };
 
-// Forks a process with a new channel. Returns like fork, and describes the channel to the parent in `offer`.
+// Forks a process with a new channel to harness. The return value is that of fork. In the parent, `offer` receives the
+// text that harness needs to open the channel.
 static pid_t fork_with_channel(Pipes *pipes, char *offer) {
   if (!pipes_open(pipes)) return -1;
   pid_t pid = fork();
@@ -24,8 +25,8 @@ static pid_t fork_with_channel(Pipes *pipes, char *offer) {
   return pid;
 }
 
-// Reaps supervisors explicitly. The kernel would reap them if SIGCHLD were ignored, but would not add up their CPU
-// time.
+// Reaps the supervisors that have exited. If SIGCHLD were ignored, the kernel would reap them instead, but would not
+// add their CPU time to the launcher's.
 static void reap_supervisors(int unused) {
   (void)unused;
   int saved = errno;
@@ -70,7 +71,7 @@ int main(void) {
   }
   // Leave the terminal's process group, so that harness decides what Ctrl-C stops.
   setpgid(0, 0);
-  // Harness waits until standard output is closed. Standard input is /dev/null.
+  // Close standard output, because harness waits for that. It is replaced with standard input, which is /dev/null.
   dup2(STDIN_FILENO, STDOUT_FILENO);
   if (chdir("/") == 0 && channel_accept(&pipes)) serve_launches();
   return 0;

@@ -9,7 +9,7 @@
 
 enum { MAX_WATCHES = 65536 };
 
-// The copies that are passed to the kernel.
+// The supervisor's copies of the watched descriptors, which it passes to the kernel for polling.
 static Buffer copies;
 
 static void resize_watches(Thread *thread, size_t count) {
@@ -40,7 +40,8 @@ void polling_wait_for(Thread *thread, int number, short events) {
   thread_wait(thread, WAITS_FOR_DESCRIPTORS);
 }
 
-// Returns true if it has drained output, which may have made another descriptor ready.
+// Polls the output streams and the descriptors that threads wait for. Returns true if it drained any output, because
+// that may have made another descriptor ready.
 static bool poll_streams_and_threads(void) {
   for (int stream = STDOUT_FILENO; stream < STREAM_COUNT; stream++) add_copy(streams_output_pipe(stream), POLLIN);
   add_copy(sockets_descriptor(), POLLIN);
@@ -67,7 +68,7 @@ void polling_wake_threads(void) {
   while (poll_streams_and_threads()) continue;
 }
 
-// Sets `revents` of the thread's watches, and returns how many have events.
+// Sets `revents` for each descriptor that the thread watches, and returns how many descriptors have events.
 static int check_watches(Thread *thread) {
   for (size_t i = 0; i < thread->watch_count; i++)
     add_copy(descriptor_find(thread, thread->watches[i].fd).copy, thread->watches[i].events);
@@ -85,8 +86,9 @@ static int check_watches(Thread *thread) {
   return ready;
 }
 
-// Starts the timeout in the argument at `index`, which points to a time in `unit`, or is a number of milliseconds if
-// `unit` is 0. Returns false if the call has failed.
+// Starts the timeout that is given in argument `index`. If `unit` is 0, the argument is a number of milliseconds.
+// Otherwise it points to a timespec or timeval whose fractional part is in `unit`. Returns false if the call has
+// failed.
 static bool start_timeout(Thread *thread, int index, Time unit) {
   uint64_t value = argument(thread, index);
   Time timeout = (int)value * MILLISECOND;
@@ -96,7 +98,7 @@ static bool start_timeout(Thread *thread, int index, Time unit) {
   return true;
 }
 
-// Continues a call whose descriptors are not ready. Returns false if it has timed out.
+// Makes the thread keep waiting because none of its descriptors is ready. Returns false if the call has timed out.
 static bool keep_waiting(Thread *thread) {
   if (thread->wake == WAKE_SIGNAL) {
     if (thread->has_wait_mask)

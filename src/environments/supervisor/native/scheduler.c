@@ -6,29 +6,31 @@
 #include <sys/wait.h>
 
 enum {
-  // A thread that polls or yields sleeps for a millisecond after this many calls.
+  // After this many calls that only poll or yield, a thread is put to sleep for a millisecond.
   MAX_IDLE_CALLS = 16,
-  // Threads that keep making system calls use up a millisecond with this many stops.
+  // If threads keep making system calls without waiting, the clock advances by a millisecond for every this many stops.
   STOPS_PER_MILLISECOND = 10000,
   MAX_STOPS_WITHOUT_WAITING = 500000,
-  // After this many consecutive turns, a sleep of a server's thread lasts at least until the next step. Go's monitor
-  // thread would otherwise wake every 20 microseconds. It needs two sleeps to hand over a blocked thread's work.
+  // Once a server's thread has had this many turns in a row, its sleeps are extended to last at least until the next
+  // step. Go's monitor thread would otherwise wake every 20 microseconds. The limit still allows the two short sleeps
+  // that the monitor needs to hand over a blocked thread's work.
   MAX_LONE_TURNS = 3,
 };
 
 // The program's clock may run this far ahead of harness before the step ends.
 #define MAX_LEAD MILLISECOND
-// Deadlines this close to the start of a step are reached within the step. Go relies on such short sleeps to hand
-// over work from a thread that blocks.
+// A deadline this close to the start of a step expires within that step, without waiting for the next step. Go relies
+// on such short sleeps to hand over work from a thread that blocks.
 #define LOOKAHEAD (250 * MICROSECOND)
 // Every wait takes at least this long, so that a loop of empty waits lets time pass.
 #define MIN_WAIT (20 * MICROSECOND)
-// A preempted thread is delayed, because runtimes such as Go's run other work only after some time has passed.
+// The maximum delay of a preempted thread. The delay is needed because runtimes such as Go's switch to other work only
+// after some time has passed.
 #define MAX_PREEMPTION_DELAY (200 * MICROSECOND)
 
 static long stops_without_waiting;
 static uint32_t preemption_period;
-// The number of turns that the running thread has had in this step since another thread ran.
+// The number of consecutive turns that the running thread has had in this step.
 static int lone_turns;
 
 void scheduler_set_preemption(uint32_t period) { preemption_period = period; }
@@ -75,7 +77,8 @@ static void preempt(Thread *thread) {
   thread->is_throttled = true;
 }
 
-// Path lookups are never preempted. Their number depends on PATH, so they must not consume random numbers.
+// Reports whether the current call is a path lookup. Such calls are never preempted: their number depends on PATH, so
+// they must not consume random numbers.
 static bool is_path_lookup(const Thread *thread) {
   long number = call_number(thread);
   return number == SYS_stat || number == SYS_lstat || number == SYS_newfstatat || number == SYS_statx;
@@ -87,7 +90,8 @@ static void start_call(Thread *thread) {
   thread->has_wait_mask = false;
   thread->awaited_signals = 0;
   thread->written = 0;
-  // A turn that has lasted too long ends before the call is handled, because other threads could change its outcome.
+  // If the turn has lasted too long, end it now and handle the call in the thread's next turn, because other threads
+  // could change the call's outcome.
   thread->call_postponed = clock_lead() >= MAX_LEAD;
   if (thread->call_postponed)
     thread->yields = true;
@@ -212,7 +216,8 @@ Time scheduler_run(void) {
       return clock_step_for(earliest);
     }
   }
-  // A thread that spins on the clock lets time pass, so only the watchdog limits it.
+  // Reset the count if time passed with only a few stops, as it does when a thread spins on the clock. Only the
+  // watchdog limits such a thread.
   if (stops_without_waiting < STOPS_PER_MILLISECOND) stops_without_waiting = 0;
   return clock_step_for(clock_now());
 }

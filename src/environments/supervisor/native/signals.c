@@ -75,7 +75,8 @@ Thread *signals_wake_thread(void) {
     thread_wake(thread, WAKE_SIGNAL);
     return thread;
   }
-  // A runnable thread may wait again before it has taken its signal.
+  // Keep the flag set if a runnable thread may have a signal, because the thread may wait again before it takes the
+  // signal.
   may_be_pending = false;
   for (size_t i = 0; i < thread_count; i++)
     if ((threads[i]->state == RUNNABLE || threads[i]->state == PREEMPTED) && threads[i]->process->may_have_signal)
@@ -104,13 +105,14 @@ int signal_intercept(Thread *thread, int signal) {
 void signals_read_wait_mask(Thread *thread, Address address) {
   thread->has_wait_mask = address != 0 && memory_read(thread, address, &thread->wait_mask, sizeof thread->wait_mask);
   if (!thread->has_wait_mask) return;
-  // The mask may unblock a signal that is already pending.
+  // The mask for the wait may unblock a signal that is already pending.
   uint64_t mask = 0;
   ptrace(PTRACE_GETSIGMASK, thread->tid, sizeof mask, &mask);
   if ((mask & ~thread->wait_mask) != 0) signals_expect(thread->process);
 }
 
-// Only the kernel can restore the mask after the handler, so the call is replaced with sigsuspend.
+// Replaces the current call with sigsuspend, because only the kernel can restore the original mask after the signal
+// handler has run.
 void signals_interrupt_with_mask(Thread *thread) {
   struct user_regs_struct original = thread->registers;
   thread->registers.orig_rax = SYS_rt_sigsuspend;
@@ -128,7 +130,7 @@ static bool is_target(const Thread *sender, const Process *process, pid_t target
   return getpgid(process->pid) == (target == 0 ? getpgid(sender->process->pid) : id_to_real(-target));
 }
 
-// Only the program's own processes can be reached.
+// Handles kill. The program can signal only its own processes.
 void on_kill(Thread *thread) {
   pid_t target = (pid_t)argument(thread, 0);
   const siginfo_t info = {.si_signo = (int)argument(thread, 1), .si_code = SI_USER};
@@ -156,7 +158,7 @@ void on_tkill(Thread *thread) { kill_thread(thread, (pid_t)argument(thread, 0), 
 
 void on_tgkill(Thread *thread) { kill_thread(thread, (pid_t)argument(thread, 1), (int)argument(thread, 2)); }
 
-// Once a signal is pending, the kernel executes the call, which then returns at once.
+// Waits for a signal. Once a signal is pending, the kernel executes the call, which then returns at once.
 void on_pause(Thread *thread) {
   if (thread->wake == WAKE_NONE) thread_wait(thread, WAITS_FOR_TIME);
 }

@@ -45,10 +45,12 @@ static long open_internet_socket(Thread *thread) {
   return result;
 }
 
-// Some other families, such as AF_VSOCK, would lead out of the namespace.
+// Handles socket. Only known address families are allowed, because some others, such as AF_VSOCK, can reach outside the
+// namespace.
 void on_socket(Thread *thread) {
   int family = (int)argument(thread, 0);
-  // The kernel does not know the emulated sockets, so its answer would be wrong.
+  // NETLINK_SOCK_DIAG is unsupported, because the kernel does not know the emulated sockets and would list them
+  // incorrectly.
   if (family == AF_NETLINK && (int)argument(thread, 2) == NETLINK_SOCK_DIAG)
     unsupported("it lists its sockets with NETLINK_SOCK_DIAG, as ss does, which the supervisor does not emulate");
   if (family == AF_INET)
@@ -57,10 +59,10 @@ void on_socket(Thread *thread) {
     call_return(thread, -EAFNOSUPPORT);
 }
 
-// Chooses a port if it is 0. Returns 0 or an errno.
+// Binds the socket. If the requested port is 0, chooses a free port. Returns 0 or an errno.
 static int bind_to(Socket *socket, Endpoint local) {
   static unsigned ports_tried;
-  // Sockets that the program has closed release their ports.
+  // Drain the sockets first, so that those that the program has closed release their ports.
   sockets_drain();
   for (int attempts = local.port == 0 ? EPHEMERAL_PORTS : 1, port = local.port; attempts > 0; attempts--) {
     if (port == 0) local.port = FIRST_EPHEMERAL_PORT + ports_tried++ % EPHEMERAL_PORTS;
@@ -128,7 +130,8 @@ int socket_take_error(Descriptor descriptor) {
   return error;
 }
 
-// Returns 0 or an errno, which is EINPROGRESS once harness has been asked.
+// Starts connecting a socket. Returns 0 or an errno. The result is EINPROGRESS once the connection request has been
+// sent to harness.
 static int start_connect(const Thread *thread, Socket *socket, int copy) {
   Endpoint peer;
   int error = read_endpoint(thread, &peer);
@@ -147,7 +150,7 @@ static int start_connect(const Thread *thread, Socket *socket, int copy) {
   return EINPROGRESS;
 }
 
-// Returns 0 or an errno.
+// Connects the socket to the address in the current call. Returns 0 or an errno.
 static int connect_socket(const Thread *thread, Descriptor descriptor) {
   Socket *socket = descriptor.socket;
   if (socket->error != 0) return socket_take_error(descriptor);
@@ -260,7 +263,8 @@ bool socket_refuse_write(Thread *thread, Descriptor descriptor, uint64_t flags) 
   return true;
 }
 
-// The C library sends its DNS queries with this call. For other sockets, most programs fall back to sendmsg.
+// Handles sendmmsg, which always fails. The C library uses it to send DNS queries. On other sockets, most programs fall
+// back to sendmsg.
 void on_sendmmsg(Thread *thread) {
   if (socket_refuse_write(thread, first_argument(thread), argument(thread, 3))) return;
   report_refusal("sendmmsg");

@@ -45,7 +45,7 @@ void on_setsockopt(Thread *thread) {
   }
 }
 
-// Returns the value of an option of the level SOL_SOCKET that has not been set.
+// Returns the default value of a SOL_SOCKET option, which applies if the program has not set the option.
 static int socket_level_value(Descriptor descriptor, int name) {
   const Socket *socket = descriptor.socket;
   switch (name) {
@@ -92,7 +92,8 @@ void on_getsockopt(Thread *thread) {
   if (option.name == 0 && level == IPPROTO_TCP && name == TCP_MAXSEG) option.value.number = SEGMENT_BYTES;
   const struct tcp_info info = {.tcpi_state = tcp_states[descriptor.socket->state]};
   const void *value = level == IPPROTO_TCP && name == TCP_INFO ? (const void *)&info : &option.value;
-  // Unlike an address, an option that is cut off is reported with its shorter length.
+  // If the option's value does not fit in the buffer, report the truncated length. Calls that return an address report
+  // the full length instead.
   socklen_t length = value_length(level, name);
   socklen_t space = length;
   memory_read(thread, argument(thread, 4), &space, sizeof space);

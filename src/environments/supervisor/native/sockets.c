@@ -20,19 +20,19 @@ enum {
   // The size of a socket's buffer, which the kernel doubles. It is set explicitly because the default varies by
   // machine.
   BUFFER_BYTES = 106496,
-  // The filler that makes a socket unwritable. The kernel reports a socket as writable while at most a quarter of its
-  // buffer is in use.
+  // The number of filler bytes that make a socket unwritable. The kernel reports a socket as writable while at most a
+  // quarter of its buffer is in use.
   PLUG_BYTES = BUFFER_BYTES / 2,
   MAX_OPEN_SOCKETS = 4096,
   MAX_MIB_PER_SECOND = 256,
 };
 
-// All sockets that the program has created, newest first. A descriptor may still refer to a socket whose pair is
-// closed.
+// The list of all sockets that the program has created, newest first. A socket stays in the list after its socket pair
+// is closed, because a descriptor may still refer to it.
 static Socket *newest;
 static Socket *open_sockets[MAX_OPEN_SOCKETS];
 static size_t open_count;
-// An epoll instance with the supervisor's ends.
+// An epoll instance that watches the supervisor's end of each socket pair.
 static int ends = -1;
 static char chunk[2 * BUFFER_BYTES];
 
@@ -127,7 +127,7 @@ static void count_output(size_t length) {
   unsupported("it sends more than %d MiB per second", MAX_MIB_PER_SECOND);
 }
 
-// Moves what the program has written to the response.
+// Moves the data that the program has written to the socket into the response to harness.
 static void forward(const Socket *socket) {
   for (ssize_t count = sizeof chunk; count == sizeof chunk;) {
     count = read(socket->end, chunk, sizeof chunk);
@@ -203,7 +203,8 @@ void socket_connect(Socket *socket, int copy) {
   report(EVENT_CONNECT, socket, text);
 }
 
-// The pair stays open in this direction, because a hangup must mean that the program has closed the socket.
+// Reports the end of the socket's output to harness. The socket pair itself is not shut down, because the supervisor
+// takes a hangup to mean that the program has closed the socket.
 void socket_end_output(Socket *socket) {
   if (socket->output_ended) return;
   socket->output_ended = true;
@@ -229,7 +230,8 @@ bool socket_is_port_taken(const Socket *socket, Endpoint local) {
 static void finish_connect(Socket *socket, int error) {
   socket->error = error;
   if (error != 0 && !socket->may_retry) {
-    // Closing the supervisor's end while the filler bytes from `plug` are unread makes the kernel report POLLERR.
+    // Signal the error by closing the supervisor's end. The filler bytes from `plug` are still unread, so the kernel
+    // reports POLLERR to the program.
     release(socket);
     return;
   }
@@ -257,7 +259,7 @@ static void add_pending(uint32_t stream, char *text) {
 
 static void reset(Socket *socket) {
   if (socket->end >= 0) feed(socket);
-  // As in Linux, a reset after the end of the input only makes writes fail.
+  // As in Linux, if the input has already ended, a reset does not affect reads and only makes writes fail.
   if (socket->input_state != INPUT_ENDED) socket->error = ECONNRESET;
   if (socket->listener == NULL)
     release(socket);

@@ -11,13 +11,13 @@
 
 enum { PIPE_BYTES = 65536 };
 
-// The supervisor's ends.
+// The supervisor's end of each stream's pipe.
 static int pipes[STREAM_COUNT] = {-1, -1, -1};
 static Buffer input;
 static size_t input_offset;
 
 static size_t max_output_bytes;
-// The output of the current second.
+// The number of bytes that the program has written in the current second.
 static size_t output_bytes;
 static Time output_second;
 
@@ -36,7 +36,8 @@ void streams_limit_output(size_t max_bytes) { max_output_bytes = max_bytes; }
 
 void streams_add_input(const char *bytes, size_t length) {
   if (input.length - input_offset > max_output_bytes) session_end(EVENT_FLOOD, STDIN_FILENO, "");
-  // A program that never catches up must not make the buffer grow.
+  // Discard the input that has been consumed. Otherwise the buffer would keep growing if the program never reads all of
+  // its input.
   if (input_offset > input.length / 2) {
     input.length -= input_offset;
     memmove(input.bytes, input.bytes + input_offset, input.length);

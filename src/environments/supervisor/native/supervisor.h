@@ -90,7 +90,7 @@ typedef enum {
   GONE,
 } ThreadState;
 
-// The reason for which a handler is called again after its thread has waited.
+// Why a thread's wait has ended. The handler of its call is then called again with this reason.
 typedef enum { WAKE_NONE, WAKE_READY, WAKE_TIMEOUT, WAKE_SIGNAL } Wake;
 
 struct Thread {
@@ -125,8 +125,9 @@ struct Thread {
   int disk_error;
 };
 
-// Handles a system call at which a thread has stopped. It calls call_return or thread_wait, or neither to let the
-// kernel execute the call. After a wait, it is called again with `wake` set.
+// Handles a system call at which a thread has stopped. A handler calls call_return to complete the call, or thread_wait
+// to make the thread wait. If it calls neither, the kernel executes the call. After a wait, the handler is called again
+// with `wake` set.
 typedef void Handler(Thread *thread);
 
 // buffer.c
@@ -157,8 +158,9 @@ typedef enum {
   EVENT_FLOOD,       // The number is the stream to which the program wrote too much, or of which it read too little.
   EVENT_UNSUPPORTED, // The bytes are the reason.
 
-  // The remaining kinds are for servers and their clients. A socket is a stream whose number is odd and at least 3 if
-  // the supervisor has chosen it, and even and at least 4 if harness has. Addresses are IPv4, in dotted notation.
+  // The remaining kinds are for servers and their clients. Sockets are numbered like streams. Numbers that the
+  // supervisor chooses are odd and start at 3, and numbers that harness chooses are even and start at 4. Addresses are
+  // IPv4, in dotted notation.
   EVENT_NETWORK,   // To the supervisor, before EVENT_START: "ADDRESS HOST_NAME". Gives the program a network.
                    // Unless the number is 0, a thread is preempted at one in that many system calls.
   EVENT_LISTEN,    // From the supervisor: "ADDRESS PORT". The address is 0.0.0.0 if the socket accepts any.
@@ -188,7 +190,7 @@ typedef struct {
 
 bool pipes_open(Pipes *pipes);
 void pipes_close(const Pipes *pipes);
-// Writes the text with which harness finds the pipes in the process `pid`.
+// Writes to `text` a description that lets harness open the pipes of the process `pid`.
 void pipes_describe(const Pipes *pipes, pid_t pid, char *text, size_t size);
 // Waits until harness has opened the pipes, and makes them the channel of this process.
 bool channel_accept(const Pipes *pipes);
@@ -223,9 +225,9 @@ typedef struct {
   char *directory;
 } Launch;
 
-// Returns the cause of unrepeatable runs on this machine, or null.
+// Returns the reason why runs may not be deterministic on this machine, or null.
 const char *launch_find_limitation(void);
-// Returns null if this machine lets the supervisor trace programs, otherwise the cause.
+// Checks that this machine lets the supervisor trace programs. Returns null if it does, and otherwise the reason.
 const char *launch_check(void);
 void launch_program(const Launch *launch);
 // Ends the session with the wait status of the main process.
@@ -233,7 +235,8 @@ _Noreturn void launch_report_exit(int status);
 
 // directory.c
 
-// An empty file system covers this folder, so that mount points leave no trace on the machine.
+// An empty file system is mounted over this folder, so that the mount points created in it leave no trace on the
+// machine.
 #define PRIVATE_FOLDER "/dev/shm/"
 
 // Finds out whether directory_enter may use namespaces.
@@ -243,11 +246,12 @@ void directory_enter(const char *directory, const char *program);
 
 // temporary.c
 
-// Called in the working directory, before and after the mount namespace has been set up.
+// These two functions give a server its own /tmp. The first is called before the mount namespace is set up, and the
+// second afterwards. Both are called in the working directory.
 void temporary_prepare(const char *directory);
 void temporary_mount(void);
 bool temporary_is_private(void);
-// Keeps the server's files in /tmp for its next incarnation. Its processes must have ended.
+// Saves the server's files in /tmp for its next incarnation. The server's processes must have ended.
 void temporary_save(void);
 
 // tracee.c
@@ -257,12 +261,12 @@ enum { CODE_SEGMENT_64 = 0x33 };
 
 uint64_t argument(const Thread *thread, int index);
 long call_number(const Thread *thread);
-// Skips the current system call, which returns `result`.
+// Skips the current system call and makes it return `result`.
 void call_return(Thread *thread, long result);
 // Ends the current system call because a signal is pending. The call restarts if the handler has SA_RESTART.
 void call_interrupt(Thread *thread);
-// Executes another system call in a thread that has stopped at one, and leaves the thread as it was. The call must not
-// block.
+// Executes an extra system call in a thread that has stopped at a system call, and then restores the thread's state.
+// The extra call must not block.
 long call_inject(Thread *thread, long number, const uint64_t arguments[6]);
 // Like call_inject, for the current system call with one argument replaced.
 long call_with(Thread *thread, int index, uint64_t value);
@@ -276,7 +280,8 @@ bool memory_read(const Thread *thread, Address address, void *bytes, size_t leng
 bool memory_write(const Thread *thread, Address address, const void *bytes, size_t length);
 // Reads a string, which is cut off if it does not fit.
 bool memory_read_string(const Thread *thread, Address address, char *text, size_t size);
-// Writes the result of a system call to memory, and returns `result` or EFAULT from the call.
+// Writes the output of the current system call to the program's memory. The call then returns `result`, or EFAULT if
+// the write failed.
 void call_return_bytes(Thread *thread, long result, Address address, const void *bytes, size_t length);
 // Reads /proc/TID/NAME as a string, which is empty on failure.
 void read_proc_file(pid_t tid, const char *name, char *text, size_t size);
@@ -314,32 +319,34 @@ Handler on_getpid, on_gettid, on_getppid, on_process_group, on_call_with_pid, on
 
 // Makes threads lose their turn at one in `period` system calls, or never if it is 0.
 void scheduler_set_preemption(uint32_t period);
-// Runs threads until all of them wait, or until they have used up the step. Returns the time of the next step.
+// Runs threads until all of them are waiting, or until they have used up the time of the current step. Returns the time
+// of the next step.
 Time scheduler_run(void);
 void thread_wait(Thread *thread, ThreadState state);
 void thread_wake(Thread *thread, Wake wake);
-// Ends the turn of a thread whose call found nothing to do. If that happens too often, makes the thread wait in `state`
-// and returns true.
+// Ends the turn of a thread whose call found nothing to do. If the thread makes too many such calls, this function
+// makes it wait in `state` and returns true.
 bool thread_throttle(Thread *thread, ThreadState state);
 Handler on_sched_yield;
 
 // watchdog.c
 
 void watchdog_start(Time max_cpu_time, long max_memory_mib);
-// Records that all threads are waiting of their own accord.
+// Records that the program is idle: all its threads are waiting voluntarily.
 void watchdog_idle(void);
-// Must be called after each stop. Ends the session if the program has not been idle for too long, or is too large.
+// Must be called after each stop. Ends the session if the program has been busy for too long without becoming idle, or
+// uses too much memory.
 void watchdog_check_usage(const Thread *thread);
 // Records that the running thread has stopped.
 void watchdog_reset(void);
-// Handles a tick while the supervisor waits for harness.
+// Lengthens the interval between ticks. Called for a tick that occurs while the supervisor waits for harness.
 void watchdog_slow_down(void);
-// Handles a tick while a thread runs. Ends the session if it will not stop, or if harness is gone.
+// Handles a tick that occurs while a thread runs. Ends the session if the thread does not stop, or if harness is gone.
 void watchdog_check(const Thread *thread);
 
 // syscalls.c
 
-// Later calls than epoll_pwait2 fail with ENOSYS, as on an older kernel.
+// System calls with a higher number than epoll_pwait2 fail with ENOSYS, as on an older kernel.
 enum { LAST_KNOWN_CALL = 441 };
 
 // Returns what the seccomp filter does with a call.
@@ -349,8 +356,8 @@ void syscalls_handle(Thread *thread);
 // filter.c
 
 bool filter_install(void);
-// Makes writes to descriptors 1 and 2 stop the process and its future children, because the descriptors may have been
-// redirected.
+// Makes the process and its future children stop at writes to descriptors 1 and 2. This is needed once these
+// descriptors may have been redirected.
 void filter_stop_at_output(Thread *thread);
 
 // exec.c
@@ -373,29 +380,30 @@ Clocks *vdso_create(void);
 void vdso_map(Thread *thread);
 // The address in the program of a small area for the arguments of injected calls.
 Address vdso_scratch(const Thread *thread);
-// Copies bytes to that area, and returns its address.
+// Copies bytes to the area of vdso_scratch, and returns the area's address.
 Address vdso_share(const Thread *thread, const void *bytes, size_t length);
 
 // clock.c
 
-// The program's clocks when those of harness show 0. The wall clock starts on 1 January 2025.
+// The values of the program's clocks when the clocks of harness show 0. The wall clock starts on 1 January 2025.
 #define MONOTONIC_START (1000 * SECOND)
 #define WALL_START (1735689600 * SECOND)
 
 void clock_start(void);
 void clock_set_read_time(Time time);
-// Starts a step at these times of harness.
+// Starts a step, setting the program's clocks from the monotonic and wall times of harness.
 void clock_set(Time monotonic, Time wall);
 // The program's monotonic clock.
 Time clock_now(void);
 // The program's wall clock.
 Time clock_wall(void);
-// Reads a clock on behalf of the program, which takes time.
+// Reads a clock on behalf of the program. Each reading advances virtual time slightly.
 Time clock_read(clockid_t clock);
 void clock_advance_to(Time monotonic);
 // The time that the program has used since the start of the step.
 Time clock_lead(void);
-// Converts a time on the program's monotonic clock to the time of the step that reaches it.
+// Takes a time on the program's monotonic clock, and returns the time of the first step at which that time has been
+// reached.
 Time clock_step_for(Time monotonic);
 Deadline deadline_after(Time duration);
 Deadline deadline_at(clockid_t clock, Time time);
@@ -430,15 +438,18 @@ void signal_send(Process *process, pid_t tid, const siginfo_t *info);
 void signals_expect(Process *process);
 // The signals that are pending for a thread or its process.
 uint64_t signals_pending(pid_t tid);
-// Replaces the real pid and CPU times. A signal that the supervisor sent appears to come from the receiver.
+// Replaces the real pid and CPU times in `info` with virtual values. A signal that the supervisor sent appears to come
+// from the receiving process.
 void signal_translate(const Thread *thread, siginfo_t *info);
 // Wakes and returns a waiting thread that has a signal to handle, or returns null. The thread must run next.
 Thread *signals_wake_thread(void);
 // Handles a thread that has stopped before a signal. Returns the signal to deliver, or 0.
 int signal_intercept(Thread *thread, int signal);
-// Reads the signal mask that applies while the current call waits, unless `address` is null.
+// Reads from `address` the signal mask that applies while the current call waits. If `address` is null, the call has no
+// such mask.
 void signals_read_wait_mask(Thread *thread, Address address);
-// Ends the current call with EINTR, and handles the pending signal under the mask of the wait.
+// Ends the current call with EINTR, and delivers the pending signal under the signal mask that the call specified for
+// its wait.
 void signals_interrupt_with_mask(Thread *thread);
 Handler on_kill, on_tkill, on_tgkill, on_pause, on_sigsuspend, on_sigtimedwait;
 
@@ -483,25 +494,28 @@ typedef struct {
   size_t bytes;
 } Vector;
 
-// Returns false if the arguments are invalid, which the kernel then reports.
+// Reads the buffers of the current call into `vector`. Returns false if the arguments are invalid, in which case the
+// kernel reports the error.
 bool vector_read(const Thread *thread, Vector *vector);
 // Copies `length` bytes from the program, starting at `offset` within the vector.
 bool vector_gather(const Thread *thread, const Vector *vector, size_t offset, char *bytes, size_t length);
 bool io_is_blocking(int copy, uint64_t flags);
-// Returns true if the descriptor in the first argument is ready. Otherwise the call fails or the thread waits.
+// Returns true if the descriptor in the call's first argument is ready. Otherwise either fails the call or makes the
+// thread wait, and returns false.
 bool io_await(Thread *thread, Descriptor descriptor, short events, uint64_t flags);
 Handler on_read, on_receive, on_write, on_sendto, on_sendmsg, on_connect;
 
 // network.c
 
-// Takes the text of EVENT_NETWORK.
+// Gives the program a network. `settings` is the text of EVENT_NETWORK.
 void network_enable(const char *settings);
 // Whether the program is a server or a client of servers.
 bool network_is_enabled(void);
 in_addr_t network_address(void);
 // Sets the addresses and the host name in new namespaces.
 bool network_configure(void);
-// Returns the content that replaces a file of the machine, or null.
+// Returns the fixed content that the program sees in place of the machine's file at `path`, or null if that file is not
+// replaced.
 const char *network_fixed_file(const char *path);
 
 // sockets.c
@@ -554,7 +568,7 @@ bool socket_is_port_taken(const Socket *socket, Endpoint local);
 void socket_listen(Socket *socket, int copy);
 // Returns the oldest connection that waits to be accepted, or null.
 Socket *socket_next_pending(const Socket *listener);
-// Removes a connection from its listener, after socket_open.
+// Removes an accepted connection from its listener's queue. Call it after socket_open.
 void socket_accepted(Socket *socket, int listener_copy);
 void socket_connect(Socket *socket, int copy);
 void socket_end_output(Socket *socket);
@@ -564,7 +578,8 @@ void sockets_handle(const Event *event);
 void sockets_feed(void);
 // Returns a descriptor that is readable if there is something to drain, or -1.
 int sockets_descriptor(void);
-// Reports what the program has sent and closed. Returns false if there was nothing.
+// Reports to harness the data that the program has sent and the sockets that it has closed. Returns false if there was
+// nothing to report.
 bool sockets_drain(void);
 
 // socket-calls.c
@@ -573,7 +588,8 @@ bool sockets_drain(void);
 // the buffer's length.
 void socket_return_value(Thread *thread, long result, int index, const void *bytes, socklen_t length);
 int socket_take_error(Descriptor descriptor);
-// These handle the call and return true if the descriptor is an IPv4 socket whose state does not allow the transfer.
+// These two functions check whether the descriptor is an IPv4 socket whose state does not allow the read or write. If
+// so, they handle the call and return true.
 bool socket_refuse_read(Thread *thread, Descriptor descriptor);
 bool socket_refuse_write(Thread *thread, Descriptor descriptor, uint64_t flags);
 Handler on_socket, on_bind, on_listen, on_accept, on_network_connect, on_getsockname, on_getpeername, on_shutdown,
@@ -596,7 +612,7 @@ void local_peer_credentials(Thread *thread, int copy);
 
 // disk.c
 
-// Handles an EVENT_DISK. The first one starts the tracking, and must precede EVENT_START.
+// Handles an EVENT_DISK. The first such event starts the tracking of files, and must precede EVENT_START.
 void disk_receive(const Event *event);
 bool disk_tracks_call(unsigned number);
 // Whether a link in /proc leads to a tracked file.
@@ -640,7 +656,8 @@ bool cpu_emulate(Thread *thread);
 
 // placement.c
 
-// Called before and after the supervisor waits for a request.
+// Called before the supervisor waits for a request. From time to time, it lets the kernel move the supervisor to
+// another CPU. placement_settle is called after the wait, and pins the supervisor again.
 void placement_release(void);
 void placement_settle(void);
 // Moves a thread to the supervisor's CPU.

@@ -5,7 +5,7 @@
 #include <linux/seccomp.h>
 #include <sys/syscall.h>
 
-// Calls that older C libraries do not name.
+// The numbers of system calls that older C libraries do not define.
 #ifndef SYS_close_range
 #define SYS_close_range 436
 #endif
@@ -28,9 +28,11 @@ static Handler on_unsupported, on_missing, on_pwritev2;
 #define UNSUPPORTED(name) [SYS_##name] = {#name, on_unsupported, 0}
 // The call succeeds without effect.
 #define IGNORE(name) [SYS_##name] = {#name, NULL, 0}
-// The call fails, which programs expect from older kernels or containers. Many runtimes probe for such calls.
+// The call fails with an error that programs expect from older kernels or containers. Many runtimes probe for such
+// calls.
 #define REFUSE(name, error) [SYS_##name] = {#name, NULL, error}
-// The call fails although a program may rely on it. Most fall back to other calls, so the program continues.
+// The call fails, although a program may rely on it. The program is allowed to continue, because most programs fall
+// back to other calls.
 #define MISSING(name, error) [SYS_##name] = {#name, on_missing, error}
 
 static const Call calls[LAST_KNOWN_CALL + 1] = {

@@ -18,7 +18,8 @@
 #define CHANGES PRIVATE_FOLDER ".tmp"
 #define WORK PRIVATE_FOLDER ".work"
 
-// The real parent of the working directory, and the name of the folder in it that keeps /tmp between incarnations.
+// A descriptor of the working directory's real parent, and the name of the subfolder there that holds the server's /tmp
+// between incarnations.
 static int parent = -1;
 static char saved_name[NAME_MAX + 1];
 static bool is_mounted;

@@ -66,7 +66,7 @@ static void record_death(Thread *thread, int status) {
   thread->state = GONE;
   for (size_t i = 0; i < process_count; i++)
     if (processes[i]->vfork_parent == thread) processes[i]->vfork_parent = NULL;
-  // The kernel reports the main thread of a process last.
+  // The process has ended only if this is its main thread, whose death the kernel reports last.
   Process *process = thread->process;
   if (thread->tid != process->pid) return;
   process->gone = true;
@@ -80,7 +80,7 @@ static void record_death(Thread *thread, int status) {
     if (threads[i]->state == WAITS_FOR_CHILD) thread_wake(threads[i], WAKE_READY);
 }
 
-// Waits for the next report of the kernel on any thread, and records it if it is a death.
+// Waits for the next status change of any thread. If the thread has died, records its death.
 static pid_t await_any(const Thread *running, int *status) {
   pid_t tid = 0;
   while ((tid = waitpid(-1, status, __WALL)) < 0) {
@@ -106,7 +106,8 @@ static void finish_thread_exit(const Thread *thread) {
     thread_wake(leader, WAKE_READY);
 }
 
-// A thread that calls exec takes over the id of the main thread, which vanishes without a report.
+// Handles an exec by a thread other than the main thread. That thread takes over the main thread's id, and the kernel
+// does not report the main thread's death.
 static void replace_main_thread(Thread *thread) {
   Thread *leader = find_thread(thread->process->pid);
   if (leader != NULL) leader->state = GONE;
@@ -207,12 +208,14 @@ void threads_kill_all(void) {
     int status = 0;
     pid_t tid = waitpid(-1, &status, __WALL);
     if (tid < 0 && errno != EINTR) return;
-    // A process that was still being created is not in the table.
+    // Kill any thread that reports a stop. It may belong to a process that was still being created, which is not in the
+    // table and so has not been killed yet.
     if (tid > 0 && WIFSTOPPED(status)) kill(tid, SIGKILL);
   }
 }
 
-// Postpones the exit of a main thread while other threads are alive, because the kernel would not report it.
+// Postpones the exit of a main thread while other threads of its process are alive, because the kernel would not report
+// that exit.
 void on_exit_thread(Thread *thread) {
   if (thread->tid != thread->process->pid || count_threads(thread->process) == 1) return;
   const pid_t zero = 0;

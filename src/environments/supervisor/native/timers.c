@@ -85,7 +85,8 @@ static Time time_left(const Timer *timer, Time unit) {
   return remaining > unit ? remaining : unit;
 }
 
-// A setting is an itimerspec or an itimerval: the interval, followed by the first expiration.
+// Writes a timer's setting to the program's memory. A setting is an itimerspec or an itimerval: the interval, followed
+// by the first expiration.
 static bool write_setting(const Thread *thread, const Timer *timer, Address address, Time unit) {
   return address == 0 || (time_write(thread, address, unit, timer->interval) &&
                           time_write(thread, address + sizeof(struct timespec), unit, time_left(timer, unit)));
@@ -152,7 +153,7 @@ void on_timer_create(Thread *thread) {
   call_return_bytes(thread, 0, argument(thread, 2), &id, sizeof id);
 }
 
-// Finds the timer in the first argument. If there is none, fails the call.
+// Finds the timer whose id is the call's first argument. If there is no such timer, fails the call.
 static Timer *find_posix_timer(Thread *thread) {
   Timer *timer = find_timer(thread->process, TIMER_POSIX, (int)argument(thread, 0));
   if (timer == NULL) call_return(thread, -EINVAL);

@@ -57,7 +57,7 @@ bool call_finish(Thread *thread) {
 bool call_succeeds(Thread *thread) { return call_finish(thread) && (long)thread->registers.rax >= 0; }
 
 long call_inject(Thread *thread, long number, const uint64_t arguments[6]) {
-  // Block signals, so that no handler runs in between.
+  // Block signals, so that no signal handler runs during the injected call.
   uint64_t mask = 0;
   const uint64_t all = UINT64_MAX;
   ptrace(PTRACE_GETSIGMASK, thread->tid, sizeof mask, &mask);

@@ -191,7 +191,8 @@ Clocks *vdso_create(void) {
 }
 
 void vdso_map(Thread *thread) {
-  // Pass the path in the unused space below the stack pointer. It contains the real pid, so it is erased afterwards.
+  // Store the path in the unused space below the stack pointer. The path contains the real pid, so it is erased
+  // afterwards.
   char path[64] = {0};
   const char zeros[sizeof path] = {0};
   Address address = thread->registers.rsp - sizeof path;

@@ -10,27 +10,30 @@
 #include <time.h>
 #include <unistd.h>
 
-// The ticks are fast while the program fills its output pipes, and then slow down again.
+// The range of the interval between ticks. The interval is short while the program fills its output pipes, and then
+// grows again.
 #define MIN_TICK (100 * MICROSECOND)
 #define MAX_TICK (50 * MILLISECOND)
 #define MAX_BLOCKED_TIME (2 * SECOND)
-// Each full pipe of output raises the CPU limit by this much, so that an endless writer hits the output limit first.
+// Each time the program fills an output pipe, its CPU limit grows by this much. A program that writes endlessly thus
+// hits the output limit before the CPU limit.
 #define OUTPUT_ALLOWANCE (100 * MILLISECOND)
-// A program that stops at system calls but never waits, like a starting JVM, may use this multiple of a thread's CPU
+// A program that makes system calls but never waits, like a starting JVM, may use this multiple of a thread's CPU
 // limit.
 #define BUSY_FACTOR 2
 
 static Time cpu_limit;
 static long memory_limit_mib;
 static Time tick;
-// The CPU time of the process at which the running thread exceeds the limit. NEVER until the first tick.
+// The running thread exceeds its limit when the CPU time of its process reaches this value. NEVER until the first tick.
 static Time cpu_deadline = NEVER;
 static Time blocked_time;
 
 static volatile sig_atomic_t has_ticked;
 // The CPU time that the program and the supervisor have used since the program was last idle, sampled at the ticks.
 static Time busy_time;
-// Counts the times that the program was idle. Starts at 1, so that a new CpuSample is out of date.
+// Numbers the periods in which the program is busy: it increases each time the program is idle. It starts at 1, so that
+// a zero-initialized CpuSample counts as out of date.
 static uint64_t busy_period = 1;
 
 static void on_tick(int signal) {
@@ -64,7 +67,7 @@ void watchdog_idle(void) {
   busy_period++;
 }
 
-// 0 stands for the supervisor.
+// Returns the CPU time of a process. A `pid` of 0 means the supervisor itself.
 static Time read_cpu_time(pid_t pid) {
   clockid_t clock = 0;
   struct timespec time = {0};
@@ -108,7 +111,8 @@ static const char *read_name(const Thread *thread) {
   return name;
 }
 
-// Writes to standard output and standard error do not stop a thread, so it blocks in the kernel if their pipe is full.
+// Handles a thread that is blocked in the kernel. That happens if the pipe of standard output or standard error is
+// full, because the supervisor does not intercept writes to these pipes.
 static void handle_blocked(const Thread *thread) {
   char call[64];
   read_proc_file(thread->tid, "syscall", call, sizeof call);

@@ -14,7 +14,10 @@ import type { Runner } from './supervisor-suite.ts';
 
 const event = (kind: number, number: number, data: string | Buffer = ''): RequestEvent => ({ kind, number, data });
 
-/** Returns a network that connects a program to itself, as a function from an event to its consequences. */
+/**
+ * Returns a fake network that connects a program to itself. It is a function that maps each event from the program to
+ * the events that the program receives as a result.
+ */
 function loopback(): (sent: ResponseEvent) => RequestEvent[] {
   const listeners = new Map<string | undefined, number>();
   const peers = new Map<number, number>();

@@ -24,7 +24,7 @@ export function describeServers(runner: Runner): void {
   describe('a server', () => {
     beforeAll(() => void execFileSync('cc', [probeSource, '-pthread', '-o', probe()]));
 
-    // The second run would find anything that the first has left on the machine.
+    // Each scenario runs twice, so that the second run would expose anything that the first has left on the machine.
     it.each(Object.entries(scenarios))('waits on virtual time in the scenario %s', (scenario, lines) => {
       const outputs = [1, 2].map((random) => run([probe(), scenario], { random }).stdout.trim().split('\n'));
       expect(outputs).toEqual([lines, lines]);

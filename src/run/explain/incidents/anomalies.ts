@@ -63,8 +63,8 @@ function classifyRegister(offending: Operation, { operations, finalValues }: Key
   const isUnique = others.filter((one) => written(one) === seen).length + Number(isInitial) === 1;
   if (isUnique && isUpdate(offending) && others.some((one) => isUpdate(one) && one.called < offending.returned))
     return 'lost update';
-  // A write has taken effect by the time it returns. If no other write has its value, it has also taken effect once
-  // that value is read.
+  // Find the time by which the observed value had certainly been written. A write has taken effect by the time it
+  // returns. If no other write has the same value, it has also taken effect once that value is read.
   const readers = isUnique && !isInitial ? others.filter((one) => observed(one) === seen) : [];
   const effective = readers.reduce(
     (first, { returned }) => Math.min(first, returned),
@@ -74,14 +74,15 @@ function classifyRegister(offending: Operation, { operations, finalValues }: Key
     (one) => one.called > effective && one.returned < offending.called && (held(one) ?? seen) !== seen,
   );
   if (newer.length === 0) return undefined;
-  // The write is lost if it never reappears and the store continued from the old value, or ended with it.
+  // The newer write is lost if its value never reappears, and the store either continued from the old value or ended
+  // with it.
   const newerValues = new Set(newer.map(held));
   const reappears =
     finalValues.some((value) => newerValues.has(valueId(value))) ||
     others.some((one) => one.type === 'ok' && one.returned > offending.called && newerValues.has(observed(one)));
   const isContinued = operations.some((one) => one.called >= offending.called && isUpdate(one));
   const isFinal = finalValues.length > 0 && finalValues.every((value) => valueId(value) === seen);
-  // If the old value was written again, ending with it shows nothing.
+  // If the old value was written again, finding it at the end does not prove a lost write.
   const isRewritten = others.some((one) => written(one) === seen && one.called > offending.returned);
   const lost = newer.filter((one) => written(one) !== undefined);
   if (!reappears && !isRewritten && lost.length > 0 && (isFinal || isContinued)) return { lost };

@@ -14,8 +14,8 @@ import type { LoggedFault } from '../../judge/fault-log.ts';
 const maxFaults = 2;
 
 /**
- * Adds a clause about the first of `faults` that are still active at time `at`. Packet faults are often active for most
- * of a run, so they are named only if there is no other fault, and at the end of the sentence.
+ * Adds a clause that describes the first few `faults` that are still active at time `at`. Packet faults are often
+ * active for most of a run, so they are named only if there is no other fault, and then at the end of the sentence.
  */
 export function withCircumstances(sentence: string, faults: readonly LoggedFault[], at: number): string {
   const active = faults.filter(({ endedAt }) => endedAt === null || endedAt > at);
@@ -31,8 +31,8 @@ export function withCircumstances(sentence: string, faults: readonly LoggedFault
 const minSlowLatency = 1e8;
 
 /**
- * Appends a sentence on when a slow operation returned, and whether one of `faults` ended while it was pending. The
- * checker's sentence measures time only up to the invocation.
+ * If the offending operation was slow, appends a sentence that says when it returned, and whether one of `faults` ended
+ * while it was pending. The checker's own sentence gives times only up to the invocation.
  */
 export function withLateReturn(sentence: string, offending: Operation, faults: readonly LoggedFault[]): string {
   const { f, invokedAt, completedAt } = offending;
@@ -51,8 +51,8 @@ export function withLateReturn(sentence: string, offending: Operation, faults: r
 }
 
 /**
- * Describes a fault that is active at time `at`, in nanoseconds since the start of the run. Returns null for a request
- * to the system that has no lasting effect to describe.
+ * Describes a fault that is active at time `at`, in nanoseconds since the start of the run. Returns null if the fault
+ * is only a request to the system, with no lasting effect to describe.
  */
 export function describeFault(fault: LoggedFault, at: number): string | null {
   const { begin } = fault;

@@ -9,8 +9,9 @@ import type { TermWarning } from '../../../report/run-report.ts';
 import type { LoggedFault } from '../../judge/fault-log.ts';
 
 /**
- * How far to look back for a fault that has already ended, in nanoseconds, tried in this order. Elections and data
- * transfers take time, and some stores replace or demote a primary only seconds after the fault.
+ * How far to look back for a fault that has already ended, in nanoseconds. The distances are tried in this order. A
+ * fault's effects can outlast it: elections and data transfers take time, and some stores replace or demote a primary
+ * only seconds later.
  */
 const lookbacks = [0, 2e9, 10e9];
 
@@ -46,7 +47,10 @@ export function findNearbyFaults(
 export const affectsAny = (nodes: readonly string[], { begin }: LoggedFault): boolean =>
   affectedNodes(begin.fault).some((node) => nodes.includes(node));
 
-/** The roles that are recorded for a service node whose real role is unknown. Such a node may still be the leader. */
+/**
+ * The placeholder roles that are recorded when the real role of a store's node is unknown. Such a node may still be the
+ * leader.
+ */
 const unknownRoles: ReadonlySet<string> = new Set(['', 'up']);
 
 /**
@@ -64,7 +68,7 @@ export function findDeposed(served: readonly Operation[], roles: readonly RoleCh
     const since = tenures.get(change.node)?.since;
     if (change.leads) {
       const isNew = since === undefined || since.term !== change.term;
-      // Inspections may report the old leader after the new leader.
+      // Compare terms, because inspections may report the old leader after the new one.
       if (isNew && (change.term ?? 0) >= (latest?.term ?? 0)) latest = change;
       tenures.set(change.node, { since: isNew ? change : since, leads: true });
     } else if (since !== undefined && unknownRoles.has(change.role)) tenures.set(change.node, { since, leads: false });
@@ -96,7 +100,7 @@ const explanations: { readonly [kind in TermWarning['kind']]: string } = {
   'term-regression': 'A node that forgets its term can vote twice or follow a deposed leader.',
 };
 
-/** Suggests the last term warning before time `at` as the cause of a failure. Ignores warnings about other groups. */
+/** Suggests the last `TermWarning` before time `at` as the cause of a failure. Ignores warnings about other groups. */
 export function suggestWarning(
   warnings: readonly TermWarning[],
   at: number,

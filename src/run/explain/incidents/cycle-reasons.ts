@@ -5,13 +5,16 @@ import type { Refutation } from '../../../report/run-report.ts';
 
 type AnyEdge = Refutation['cycle'][number];
 
-/** With more arrows than this, the underlying facts are harder to follow than the cycle itself. */
+/**
+ * The maximum number of facts to draw in place of a cycle. More arrows than this are harder to follow than the cycle
+ * itself.
+ */
 const maxFacts = 10;
 
 /**
- * Returns the ordering constraints that explain a cycle. An inferred edge points backward in time and hides the
- * relevant read. So when the counterexample sentence is a chronological account, this returns the underlying facts in
- * time order. Otherwise it returns the edges of the cycle.
+ * Returns the ordering constraints that explain a cycle. Normally these are the edges of the cycle. But an inferred
+ * edge points backward in time and hides the read that it was inferred from. So if the counterexample's sentence is
+ * chronological, this returns the underlying facts in time order instead.
  */
 export function explainCycle({ cycle, operations }: Pick<Refutation, 'cycle' | 'operations'>): readonly Reason[] {
   const inferred = cycle.filter(isInferred);
@@ -34,7 +37,10 @@ const isInferred = (edge: AnyEdge): edge is Edge =>
 
 const toReason = ({ from, to, why, rule }: AnyEdge): Reason => ({ before: from, after: to, why, rule });
 
-/** Replaces each inferred edge with its premises and the reads-from edge of its read. */
+/**
+ * Replaces each inferred edge with the facts that it was inferred from: its premises, and the reads-from edge of its
+ * read.
+ */
 function expandInferredEdges(cycle: readonly AnyEdge[]): readonly Reason[] {
   const all = new Set(cycle);
   for (const edge of all) if (isInferred(edge)) for (const premise of edge.because) all.add(premise);

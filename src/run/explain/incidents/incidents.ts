@@ -54,7 +54,8 @@ export interface Failures {
   readonly models: readonly ModelReport[];
   readonly findings: readonly FindingReport[];
   /**
-   * Omits violations of unclaimed models. If the run's actual failure has no incident, they would be mistaken for it.
+   * Whether to omit violations of unclaimed models. If the run's actual failure has no incident, readers would mistake
+   * these violations for that failure.
    */
   readonly onlyClaims?: boolean;
   readonly faults: readonly LoggedFault[];
@@ -144,7 +145,10 @@ async function readKeyLogs(
   );
 }
 
-/** Returns the symptoms on the other keys of an episode. A report stores only the first counterexamples of a model. */
+/**
+ * Returns the symptoms on the other keys of an episode. Considers only the first few counterexamples of each model,
+ * because a report stores no others.
+ */
 function findOtherKeys({ group, later }: Episode, models: readonly ModelReport[]): readonly Symptom[] {
   const stored = new Set(models.flatMap(({ counterexamples }) => counterexamples.slice(0, limits.keyLogs)));
   return [...group.slice(1), ...later].filter(
@@ -153,8 +157,8 @@ function findOtherKeys({ group, later }: Episode, models: readonly ModelReport[]
 }
 
 /**
- * Extends a window to at least 100 ms. The log lines just before a failure matter even if the state was still correct
- * then.
+ * Extends a window backward until it is at least 100 ms long. The log lines just before a failure matter even if the
+ * state was still correct then.
  */
 const withLeadTime = ({ from, to }: Interval): Interval => ({ from: Math.min(from, to - 1e8), to });
 
@@ -234,7 +238,7 @@ export type Group = readonly [Symptom, ...Symptom[]];
 /**
  * Groups symptoms by possible common cause, using as few groups as possible. The cause of a symptom lies within its
  * window, so symptoms with overlapping windows may share a cause. This is the greedy algorithm for interval stabbing:
- * all windows that contain the earliest end form one group. Symptoms in different shards stay apart.
+ * take the window that ends first, and group all windows that contain its end. Symptoms in different shards stay apart.
  */
 export function groupByOverlap(symptoms: readonly Symptom[]): readonly Group[] {
   const groups: [Symptom, ...Symptom[]][] = [];
@@ -286,7 +290,7 @@ function buildEpisodes(groups: readonly Group[], context: RunContext, limit: num
   return episodes;
 }
 
-/** Builds the incident of an episode. `shrunk` is set if shrinking established what this incident needs. */
+/** Builds the incident of an episode. `shrunk` is set if shrinking established which faults cause this incident. */
 function buildIncident(
   { group, later, deposed }: Episode,
   context: RunContext,
@@ -348,7 +352,10 @@ function listLostWrites(symptoms: readonly Symptom[]): Pick<Incident, 'lostWrite
   return unique.size === 0 ? {} : { lostWrites: { count: unique.size, operations } };
 }
 
-/** Shrinking keeps the Byzantine nodes, so a cause that lists only faults would be misleading. */
+/**
+ * Names the Byzantine nodes for the description of a cause. Shrinking never removes them, so listing only the faults
+ * would be misleading.
+ */
 const describeByzantine = ({ byzantine = [] }: RunContext): string =>
   byzantine.length === 0
     ? ''
@@ -365,7 +372,7 @@ function nameGroup([{ anomaly }, ...others]: Group): string | undefined {
 
 function describeSymptom(symptom: Symptom, faults: readonly LoggedFault[]): string {
   const { sentence, evidence, at } = symptom;
-  // A liveness error already states which nodes were healthy.
+  // Add no circumstances to a lack of progress. Its sentence already states which nodes were healthy.
   if (evidence.kind === 'progress') return sentence;
   const own = faults.filter((fault) => affectsAny(involvedNodes(symptom), fault));
   const placed = withCircumstances(sentence, own, symptomTime(symptom));
@@ -384,7 +391,8 @@ function findDeposedLeader(
     ({ type, node = '', completedAt }) =>
       type === 'ok' && nodes.has(node) && completedAt >= window.from && completedAt <= window.to,
   );
-  // If the cluster has shards and the key's shard is unknown, its leader is unknown too.
+  // If the cluster has shards and the key's shard is unknown, the lookup finds no roles, so no leader counts as
+  // deposed.
   return findDeposed(served, rolesByGroup(roles).get(symptom.shard) ?? []);
 }
 
@@ -426,7 +434,7 @@ function toViolation(
   };
 }
 
-/** A torn write is caused by a power loss. */
+/** Returns the nemeses that a fault stands for. A torn write also counts as `power`, because a power loss causes it. */
 const nemesesOf = ({ begin: { nemesis, fault } }: LoggedFault): readonly string[] =>
   fault.kind === 'disk' && fault.trouble.type === 'torn' ? [nemesis, 'power'] : [nemesis];
 

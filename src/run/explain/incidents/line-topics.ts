@@ -22,8 +22,9 @@ export const templateOf = (text: string): string =>
     .replaceAll(/#(?: #)+/g, '#');
 
 /**
- * Returns a function that creates a classifier for the given keys. A line without a key inherits the topic of an
- * identifier that an earlier line named together with a key, so the lines of each node must be classified in order.
+ * Returns a function that creates a line classifier for the given keys. If a line names an identifier together with a
+ * key, later lines that name that identifier but no key get the same topic. The lines of each node must therefore be
+ * classified in order.
  */
 export function lineClassifier(operations: readonly Operation[]): (keys: readonly Value[]) => Classify {
   const all = new Set<string>();

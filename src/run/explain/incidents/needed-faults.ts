@@ -20,9 +20,12 @@ interface Need {
   readonly detail: string;
 }
 
-/** With more different needs than this, the sentence only counts them by kind. */
+/**
+ * The maximum number of distinct faults and disturbances to describe in detail. If there are more, the sentence only
+ * counts them by kind.
+ */
 const maxDetailed = 4;
-/** With more links than this, the sentence only counts them. */
+/** The maximum number of links to list. If there are more, the sentence only counts them. */
 const maxLinks = 3;
 
 /**
@@ -53,11 +56,11 @@ export function describeCause(shrunk: Shrinkage, faults: readonly LoggedFault[])
 function listNeeds(needs: readonly Need[]): string {
   const detailed = countNeeds(needs);
   if (detailed.length > maxDetailed) return joinNames(countNeeds(needs.map(({ noun }) => ({ noun, detail: '' }))));
-  // The details contain lists of their own, so a comma sets off the last need.
+  // Put a comma before the final "and", because the items contain lists of their own.
   return detailed.length === 1 ? detailed.join('') : `${detailed.slice(0, -1).join(', ')}, and ${detailed.at(-1)}`;
 }
 
-/** Merges equal needs: `a kill of n1`, `2 kills of n2`. */
+/** Merges identical faults and disturbances, and counts them: `a kill of n1`, `2 kills of n2`. */
 function countNeeds(needs: readonly Need[]): readonly string[] {
   const counts = new Map<string, readonly [Need, number]>();
   for (const need of needs) {

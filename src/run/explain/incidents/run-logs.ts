@@ -61,7 +61,10 @@ interface ClassifiedLine extends LogLine {
 /** The number of lines per node from which an excerpt is chosen. */
 const minTailLength = 2_000;
 
-/** The relative cost of repeating a kind of line: an excerpt has four related lines for each general one. */
+/**
+ * The cost of including one more line of the same kind, by topic. The cheapest lines are kept, so an excerpt has four
+ * related lines for each general one.
+ */
 const repetitionCost: { readonly [topic in Topic]: number } = { related: 1, general: 4, unrelated: 16 };
 
 /**

@@ -23,7 +23,7 @@ export function findStall(all: readonly Operation[], phase: Interval): Stall | n
     ({ invokedAt, completedAt }) => completedAt - invokedAt,
   ).toSorted();
   const typical = latencies[latencies.length >> 1] ?? 0;
-  // Workloads retire keys, so a key counts as stalled only if it was tried in the phase.
+  // Workloads stop using old keys, so a key counts as stalled only if it was tried during the phase.
   const tried = groupBy(operations, ({ f, key }) => `${f} ${valueId(key)}`).filter(
     (group) => (group.at(-1)?.invokedAt ?? 0) >= phase.from,
   );

@@ -65,9 +65,10 @@ export function keySymptoms(
 }
 
 /**
- * Returns the last time the state was known to be correct, in nanoseconds. If later operations still see the newer
- * values, only the responding node was stale, and the result is the time of that node's previous response. Otherwise
- * the newer values were lost, and the result is the last time an operation wrote or read them.
+ * Returns the last time the state was known to be correct, in nanoseconds. The offending operation missed some newer
+ * values. If later operations still see them, only the responding node was stale, and the result is the time of that
+ * node's previous response. Otherwise the newer values were lost, and the result is the last time an operation wrote or
+ * read them.
  */
 function lastCorrectTime({ operations }: Counterexample, offending: Operation, all: readonly Operation[]): number {
   const seen = new Set(effectsOf(offending).elementsRead.map(keyedValueId));
@@ -126,9 +127,9 @@ export function cycleSymptom(
 }
 
 /**
- * Returns the earliest time at which the violation of a workload's own property may have started. Other successful
- * operations do not prove that the state was still correct, so if a wrong final read is the only evidence, this is the
- * start of the run.
+ * Returns the earliest time at which the violation of a workload's own property may have started. If the only evidence
+ * is a wrong final read, this is the start of the run, because earlier successful operations do not prove that the
+ * state was still correct.
  */
 const earliestCause = ({ operations, needsFinalPhase }: Refutation, all: readonly Operation[]): number =>
   (needsFinalPhase === true && operations.length === 1 ? all : operations)[0]?.invokedAt ?? 0;
@@ -242,8 +243,9 @@ const findingNames: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Returns one symptom for all repeats of a crash or an unexpected exit. A cluster that did not stabilize is
- * shown from `lastFaultAt`, the start of the last fault, because nothing happens just before its deadline.
+ * Returns one symptom per distinct crash or unexpected exit, however often it recurred. If the cluster did not
+ * stabilize, the symptom's window starts at `lastFaultAt`, the start of the last fault, because nothing of interest
+ * happens just before the deadline.
  */
 export const crashSymptoms = (findings: readonly FindingReport[], lastFaultAt: number): readonly Symptom[] =>
   groupFindings(findings.filter((finding) => !isStall(finding))).map((repeats) => crashSymptom(repeats, lastFaultAt));
@@ -268,7 +270,7 @@ function crashSymptom(repeats: Repeats, lastFaultAt: number): Symptom {
 
 const isStall = ({ kind }: FindingReport): boolean => kind === 'liveness';
 
-/** Returns one symptom per stall. A stall may miss several deadlines, each of which is a finding. */
+/** Returns one symptom per stall. One stall may have several findings, one for each deadline that it missed. */
 export function stallSymptoms(
   findings: readonly FindingReport[],
   marks: readonly MarkEvent[],
@@ -299,9 +301,9 @@ export function stallSymptoms(
 }
 
 /**
- * Corrects the onset of a stall, which cannot precede a fault that the stall needs. If the estimated onset is that
- * early, uses the time of detection instead, and adds the last success to the sentence. `causes` are the times of the
- * needed faults and disturbances.
+ * Corrects the estimated onset of a stall. `causes` are the times of the faults and disturbances that the stall needs,
+ * so it cannot have started before them. If the estimate is earlier, this uses the time of detection instead, and adds
+ * the time of the last success to the sentence.
  */
 export function withKnownOnset(symptom: Symptom, causes: readonly number[]): Symptom {
   const { stalled, onset, window, sentence } = symptom;
@@ -310,7 +312,10 @@ export function withKnownOnset(symptom: Symptom, causes: readonly number[]): Sym
   return { ...symptom, onset: window.to, sentence: `${sentence} No ${stalled} has succeeded since ${since}.` };
 }
 
-/** Returns the nodes that a liveness error names, except those that it only lists as healthy or quotes in an error. */
+/**
+ * Returns the nodes that the text of a liveness finding names. Ignores nodes that appear only in its list of healthy
+ * nodes or in a quoted error.
+ */
 function stalledNodes(text: string, all: readonly string[]): readonly string[] {
   const words = new Set(
     firstLine(text)

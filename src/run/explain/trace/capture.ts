@@ -1,6 +1,6 @@
 /**
- * Captures the messages of a failed simulation by rerunning it. The window and the keys are known by then, so memory
- * stays bounded however long the run is, and passing runs have no overhead.
+ * Captures the messages of a failed simulation by rerunning it. The rerun knows the failure's time window and keys, so
+ * memory stays bounded however long the run is. Passing runs have no overhead.
  */
 import type { HistoryEvent } from 'knossos-ts';
 import { HarnessError } from '../../../core/errors.ts';
@@ -14,13 +14,16 @@ export interface Repeatable {
   readonly signal: AbortSignal;
   /** The history of the original run. */
   readonly events: readonly HistoryEvent[];
-  /** What to do if the run does not repeat, in full sentences. Defaults to the advice for a protocol. */
+  /**
+   * Advice for the user if the rerun differs from the original run, in full sentences. Defaults to the advice for a
+   * protocol.
+   */
   readonly advice?: string | null;
   /** Runs the test again without saving it, and returns its history. */
   readonly repeat: (environment: Environment, signal: AbortSignal) => Promise<readonly HistoryEvent[]>;
 }
 
-/** Returns null if the user interrupts the run. Throws if the run does not repeat. */
+/** Returns null if the user interrupts the rerun. Throws if the rerun differs from the original run. */
 export async function captureMessages(
   { environment, signal, events, advice, repeat }: Repeatable,
   focus: Focus,

@@ -10,15 +10,15 @@ import { type StoryEvent, scores, shorten } from './story-event.ts';
 interface Wording {
   readonly subject: string;
   readonly start: string;
-  /** Null if healing the fault changes nothing. */
+  /** The text for the end of the fault. Null if healing it changes nothing. */
   readonly end: string | null;
   /** A shorter form of `end`, for the sentence that contains `start`. */
   readonly shortEnd?: string;
 }
 
 /**
- * Before the last few faults, the score drops by this much per fault, so that many faults do not crowd out their
- * effects.
+ * The score of older faults drops by this much per fault; only the last few keep their full score. This keeps many
+ * faults from crowding their own effects out of the story.
  */
 const decay = 6;
 
@@ -65,7 +65,8 @@ function startAndEnd(fault: LoggedFault, score: number, sources: StepSources): r
   } = describe(begin.fault, begin.nodes, proof.held, sources.focus.isStore === true);
   const stopsNodes = kind === 'kill' || kind === 'pause';
   const common = { subject, isPlural: stopsNodes && begin.nodes.length > 1, actors: begin.nodes, faults: [begin.id] };
-  // Postdate the fault so that it follows the step that may have triggered it. Log times are rounded to microseconds.
+  // Shift the fault slightly later, so that it sorts after the step that may have triggered it. Log times are rounded
+  // to microseconds.
   const started = {
     ...common,
     at: Math.min(begunAt + 501, sources.focus.window.to),
@@ -80,7 +81,7 @@ function startAndEnd(fault: LoggedFault, score: number, sources: StepSources): r
   return [started, { ...common, at: Math.max(endedAt, started.at), score: endScore, action: end, sequel }];
 }
 
-/** Quotes the clauses of a fault's evidence that say which unsynced data a server lost. */
+/** Returns the clauses of a fault's evidence that describe the unsynced data that a server lost. */
 function describeLoss(evidence: string): string {
   const clauses = evidence
     .split('; ')
@@ -90,7 +91,7 @@ function describeLoss(evidence: string): string {
 
 /**
  * Returns when a fault ceased to have an effect, or Infinity if it never did. This is some time after the request to
- * heal it, because the harness first checks that the fault has lasted.
+ * heal it, because the harness first confirms that the fault is still in effect.
  */
 function findEnd({ begin, active, endedAt }: LoggedFault, { log, roles, messages }: StepSources): number {
   const { fault, nodes } = begin;
@@ -151,7 +152,7 @@ function describe(fault: Fault, nodes: readonly string[], isConfirmed: boolean, 
 
 type Links = readonly (readonly [string, string])[];
 
-/** More groups of links than this are counted instead of listed. */
+/** The maximum number of link groups to list. If there are more, the links are only counted. */
 const maxGroups = 2;
 
 function describePartition(cut: Links): Pick<Wording, 'start' | 'end'> {

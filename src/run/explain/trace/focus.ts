@@ -15,11 +15,14 @@ export interface Focus {
   readonly hasUntestedCauses?: boolean;
   readonly window: Interval;
   readonly keys: readonly string[];
-  /** When the first operation that matters was invoked. In a shrunk run, every operation matters. */
+  /**
+   * The invocation time of the first operation that is relevant to the failure. In a shrunk run, every operation is
+   * relevant.
+   */
   readonly firstInvocation: number;
   /** The operations that prove the failure, sorted by invocation. */
   readonly evidence: readonly Operation[];
-  /** The faults that the shrunk run needs, or else those of the incident. */
+  /** For a shrunk run, the faults that the failure needs. Otherwise, the faults of the incident. */
   readonly faults: readonly LoggedFault[];
   readonly disturbances: readonly Disturbance[];
 }
@@ -63,8 +66,8 @@ export function findFocus(
 }
 
 /**
- * Returns the end of the trace. A stall is detected long after its onset, so its trace ends before the next fault,
- * which cannot have caused it.
+ * Returns the end time of the trace. A stall is detected long after its onset, so its trace ends early: just before the
+ * next fault that follows both the onset and the incident's own faults. That fault cannot have caused the stall.
  */
 function findEnd(
   { evidence, window, onset = window.to }: Incident,
@@ -125,7 +128,10 @@ function findEvidence({ evidence }: Incident, operations: readonly Operation[]):
   );
 }
 
-/** Returns the first key of the focus that occurs in a message body as a JSON string, or in the data of a segment. */
+/**
+ * Returns the first of the focus's keys that a message contains, either as a JSON string in its body or in the data of
+ * a TCP segment.
+ */
 export const findKeyIn = (
   { body, segment }: Pick<TracedMessage, 'body' | 'segment'>,
   { keys }: Pick<Focus, 'keys'>,

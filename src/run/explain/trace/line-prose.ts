@@ -1,4 +1,4 @@
-/** Turns log lines into predicates in the past tense. It relies on English grammar only, and on no protocol. */
+/** Turns log lines into verb phrases in the past tense. It relies only on English grammar, and knows no protocol. */
 import { joinNames } from '../incidents/circumstances.ts';
 import { shorten } from './story-event.ts';
 
@@ -15,8 +15,8 @@ const progressive = /^(?![a-z]*thing |during |incoming |missing |outgoing |pendi
 export const isProgressive = (line: string): boolean => progressive.test(line);
 
 /**
- * Returns a line such as `stored k1 = 7; copies on n1 n2` as `stored k1 = 7 (copies on n1 and n2)`. A line that does not
- * start with a verb is quoted.
+ * Turns a log line into a verb phrase: `stored k1 = 7; copies on n1 n2` becomes `stored k1 = 7 (copies on n1 and n2)`.
+ * A line that does not start with a verb is quoted.
  */
 export function toPredicate(line: string, isPlural: boolean): string {
   const text = shorten(line, maxLength);

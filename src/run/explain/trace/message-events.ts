@@ -11,8 +11,8 @@ import { type StoryEvent, scores, shorten } from './story-event.ts';
 type Group = readonly [TracedMessage, ...TracedMessage[]];
 
 /**
- * `nodes` are the names of the nodes. Delivered messages are described only if no log line names the key. The arrival of
- * late and duplicated messages is described by `stepEvents`.
+ * Returns the story events for messages. `nodes` are the node names. Delivered messages are described only if no log
+ * line names the failure's key. The arrival of late and duplicated messages is left to `stepEvents`.
  */
 export function messageEvents(
   focus: Focus,
@@ -45,7 +45,8 @@ export const isNeeded = (message: TracedMessage, { disturbances }: Focus): boole
   disturbances.some((one) => isDisturbed(message, one));
 
 /**
- * Up to four needed disturbances are all included. More would fill the story, so they compete with the other events.
+ * Returns the score of a disturbance that the failure needs. If there are at most four, the score ensures that all are
+ * included. More would fill the story, so they get a lower score and compete with other events.
  */
 const disturbanceScore = ({ disturbances }: Focus): number =>
   disturbances.length <= 4 ? scores.disturbance : scores.oneOfManyDisturbances;
@@ -64,8 +65,9 @@ export function isIrregular(message: TracedMessage | undefined, { isShrunk }: Fo
 const maxUntestedArrivals = 5;
 
 /**
- * Returns the messages whose arrival matters even if the recipient logged nothing: the needed disturbances, and the
- * duplicates and old messages that a node received while it served an operation of the evidence.
+ * Scores the messages whose arrival is worth mentioning even if the recipient logged nothing. These are the disturbed
+ * messages that the failure needs, and any duplicate or old message that a node received while it served an operation
+ * in the evidence.
  */
 export function scoreArrivals(focus: Focus, messages: readonly TracedMessage[]): ReadonlyMap<TracedMessage, number> {
   const unusual = messages.filter(({ fate }) => fate === 'late' || fate === 'duplicate');
@@ -134,7 +136,10 @@ const dropReasons: { readonly [fate: string]: string } = {
   down: 'not running',
 };
 
-/** Describes the first message of each sender, type and fate that names the key. Dropped messages rank higher. */
+/**
+ * Describes the messages that name the failure's key: the first for each combination of sender, type and fate. Dropped
+ * messages score higher.
+ */
 function keyedEvents(keyed: readonly TracedMessage[], focus: Focus): readonly StoryEvent[] {
   const since = focus.isShrunk ? 0 : (focus.evidence[0]?.invokedAt ?? 0);
   const relevant = keyed.filter(({ fate, sentAt }) => sentAt >= since && (fate === 'delivered' || fate in dropReasons));

@@ -15,17 +15,21 @@ const maxBodyLength = 600;
 
 interface Candidate {
   readonly message: Omit<TracedMessage, 'id'>;
-  /** 0: a needed disturbance. 1: concerns a key of the failure. 2: any other message. */
+  /**
+   * The message's priority, highest first. 0: a disturbed message that the failure needs. 1: a message about a key of
+   * the failure. 2: any other message.
+   */
   readonly tier: 0 | 1 | 2;
-  /** Periodic messages, such as heartbeats, share a signature. */
+  /** Identifies similar messages. Periodic messages, such as heartbeats, share a signature. */
   readonly signature: string;
   /** Nanoseconds to the nearest operation, fault or role change that matters. */
   readonly distance: number;
 }
 
 /**
- * Collects messages in bounded memory. If there are too many, it first drops those that do not concern the failure's
- * keys. Within each tier it drops frequent messages before rare ones, and distant messages before close ones.
+ * Collects messages in bounded memory. If there are too many, it first drops the messages that do not concern the
+ * failure's keys. Within each tier, it drops frequent messages before rare ones, and prefers to keep messages that are
+ * close in time to a relevant event.
  */
 export class MessageSample {
   readonly #focus: Focus;

@@ -36,7 +36,8 @@ export async function buildMessageTrace(
   const { plan, outcome, incidents = [], roles = [] } = report;
   const [incident] = incidents;
   if (plan.environment !== 'sim' || outcome.exitCode !== 1 || incident === undefined) return null;
-  // Do not rerun a runaway: the rerun would stop at a different step, and its messages may be what filled the memory.
+  // Do not rerun a simulation that was stopped as a runaway. The rerun would stop at a different step, and the messages
+  // themselves may have exhausted the memory.
   if (report.findings.some(({ kind, node }) => kind === 'runaway' && node === '')) return null;
   const operations = operationsIn(events);
   const marks = marksOf(events);

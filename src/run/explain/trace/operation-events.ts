@@ -10,7 +10,7 @@ import { type Focus, findKeyIn } from './focus.ts';
 import { errorText } from './message-events.ts';
 import { type StoryEvent, scores, shorten } from './story-event.ts';
 
-/** The number of operations in the evidence that outrank every other event. */
+/** The maximum number of operations in the evidence that score higher than every other event. */
 const maxEvidence = 5;
 
 /**
@@ -32,7 +32,7 @@ export function operationEvents(
   operations: readonly Operation[],
   messages: readonly TracedMessage[],
 ): readonly StoryEvent[] {
-  // The sentence of a key's counterexample already describes the offending operation.
+  // Skip the offending operation if the failure is on a single key. The counterexample's sentence already describes it.
   const described = incident.evidence.kind === 'key' ? incident.evidence.impossible : null;
   const ids = new Set(evidence.map(({ id }) => id));
   const all = isShrunk ? operations.filter(({ id, invokedAt }) => !ids.has(id) && invokedAt <= window.to) : [];
@@ -107,8 +107,8 @@ function describeOverlap({ process, invokedAt, completedAt }: Operation, include
 }
 
 /**
- * Describes the slowest error response to a request for the key. Such a request may have had an effect. The final error
- * of a failed operation is excluded, because it is part of the operation's own event.
+ * Describes the slowest error response to a request for the key, because such a request may have had an effect. Skips
+ * the final error of a failed operation, which the event of that operation already mentions.
  */
 function lateErrorEvents(operation: Operation, all: readonly TracedMessage[]): readonly StoryEvent[] {
   const messages = messagesOf(operation, all);

@@ -13,16 +13,19 @@ export interface NodeLine {
 /** A line counts as a repetition only within this many nanoseconds of the earlier line. */
 const repeatWindow = 1e9;
 
-/** `lines` must be sorted by time. Until `startUpEnd`, nothing has gone wrong and no operation has succeeded. */
+/**
+ * Finds the lines that add nothing to a story. `lines` must be sorted by time. `startUpEnd` is the end of startup:
+ * until then, nothing has gone wrong and no operation has succeeded.
+ */
 export function findRoutineLines<T extends NodeLine>(lines: readonly T[], startUpEnd: number): ReadonlySet<T> {
   const keyedOpenings = new Set(lines.filter(({ topic }) => topic !== 'general').map(({ text }) => opening(text)));
   const mentions = new Map<string, T>();
   const decisions = new Map<string, T>();
-  // An announcement such as `preparing t1` is omitted if a later line has the same object.
+  // An announcement such as `preparing t1` is omitted if a later line is about the same object, here `t1`.
   const lastMentions = new Map(lines.map((line) => [object(head(line.text)), line]));
   const isRoutine = (line: T): boolean => {
     const { at, text, topic } = line;
-    // The story already shows the response to a client, as the result of its operation.
+    // Omit responses to clients. The story already shows them as the results of operations.
     if (/^replied to |\w_ok\b/.test(text)) return true;
     if (topic === 'general')
       return at < startUpEnd || (!listsNodes(text) && (namesOnlyTerm(line) || keyedOpenings.has(opening(text))));
@@ -30,7 +33,7 @@ export function findRoutineLines<T extends NodeLine>(lines: readonly T[], startU
     if (earlier === undefined || at - earlier.at > repeatWindow)
       mentions.set(object(text), line).set(object(mainClause(text)), line);
     else if (!earlier.text.startsWith(opening(text))) return true;
-    // Among lines that differ only after their parentheses, the first states the decision and the others are
+    // If several lines are equal up to their closing parenthesis, the first one states a decision and the others are
     // follow-ups.
     const first = decisions.get(head(text)) ?? line;
     decisions.set(head(text), first);
@@ -52,7 +55,10 @@ const mainClause = (text: string): string => text.split('; ', 1)[0] ?? '';
 /** Returns the main clause up to its first closing parenthesis, or else the whole line. */
 const head = (text: string): string => /^[^;)]*\)/.exec(text)?.[0] ?? text;
 
-/** Returns the first two words, such as `committed entry`. A line with such an opening but no key is bookkeeping. */
+/**
+ * Returns the first two words of a line, such as `committed entry`. A line that names no key, but starts like a line
+ * that does, counts as bookkeeping.
+ */
 const opening = (text: string): string => text.split(' ', 2).join(' ');
 
 /**
@@ -64,14 +70,15 @@ const object = (text: string): string => text.replace(/^(?:[^\d ]+ )+/, '');
 const listsNodes = (text: string): boolean => /\bn\d+ n\d+\b/.test(mainClause(text));
 
 /**
- * Whether the only number in the line is the node's current or next term, as in the steps of an election. A component
- * has its own terms, so in its lines any single number qualifies.
+ * Whether the only number in the line is the node's current or next term, as in lines about an election. A component of
+ * a node has its own terms, so in a component's lines any single number counts as a term.
  */
 function namesOnlyTerm({ text, term }: NodeLine): boolean {
   const words = wordsOf(text.replaceAll(/\([^()]*\)|\b[\d.]+ m?s\b/g, ''));
   const [number, ...others] = new Set(words.filter((word) => /^\d+$/.test(word)).map(Number));
   if (number === undefined || others.length > 0) return false;
-  // In a line such as `truncated the log at entry 2`, the number may equal the term by chance.
+  // Require a word such as "term". In a line such as `truncated the log at entry 2`, the number may equal the term by
+  // chance.
   if (!/\b(?:term|epoch|view|ballot) \d/.test(text)) return false;
   return componentPrefix.test(text) || (term !== null && (number === term || number === term + 1));
 }

@@ -19,12 +19,12 @@ const outcomes: { readonly [fate in TracedMessage['fate']]?: string } = {
   down: ' (not running)',
 };
 
-/** Data that a node sends to its peers within this many nanoseconds shares an event. */
+/** Data segments that a node sends to its peers within this many nanoseconds are described as one event. */
 const broadcastWindow = 1e6;
 
 /**
- * For each sender and fate, describes the first data segment that names the key, starting at the first operation of the
- * evidence.
+ * For each sender and fate, describes the first data segment that names the failure's key. Ignores segments from before
+ * the first operation in the evidence.
  */
 function dataEvents(focus: Focus, segments: readonly SegmentMessage[]): readonly StoryEvent[] {
   const since = focus.evidence[0]?.invokedAt ?? focus.firstInvocation;

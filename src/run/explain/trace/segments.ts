@@ -14,18 +14,22 @@ interface SegmentBody extends Body {
 
 const maxTextLength = 200;
 
-/** Matches strings of at least eight characters. Shorter ones occur in binary data by chance. */
+/** Matches readable strings of at least eight characters. Shorter strings occur in binary data by chance. */
 const longString = /[\w/][\w ./:=-]{7,}/g;
 
 /** The number of bytes after a key that are shown, because they often hold its value. */
 const bytesAfterKey = 10;
 
-/** Returns null for the calls of clients and their results. The data is searched for the `keys`. */
+/**
+ * Converts a frame's body to a TCP segment, and searches its data for the `keys`. Returns null for the calls of clients
+ * and their results.
+ */
 export function toSegment(body: Body, keys: readonly string[]): Segment | null {
   if (!('port' in body && 'connection' in body)) return null;
   const { port, connection, bytes = 0, text: data = '' } = body as SegmentBody;
   const isTruncated = data.length < bytes;
-  // Streaming ignores an incomplete character at the end.
+  // Truncated data may end in the middle of a character. In streaming mode, the decoder ignores such an incomplete
+  // character.
   const decoded = new TextDecoder().decode(Buffer.from(data, 'latin1'), { stream: isTruncated });
   const isBinary = /\uFFFD|[^\P{C}\t\r\n]/u.test(decoded);
   const found = findKey(isTruncated ? data.replace(/\w+$/, '') : data, keys);

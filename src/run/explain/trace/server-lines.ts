@@ -5,7 +5,7 @@ import { type StoryEvent, lineScores } from './story-event.ts';
 const damage = /truncat|corrupt|repair|discard|flushing|\btorn|fatal|panic|no space|i\/o error|input\/output error/i;
 const replication = /leader|master|primary|elect|vote|quorum|failover|resync|recover|restor|keys loaded/i;
 
-/** Returns the part of a line's score that its words determine. */
+/** Returns the part of a line's score that depends on its keywords. */
 export function scoreServerLine(text: string): number {
   if (damage.test(text)) return lineScores.damage;
   return replication.test(text) ? lineScores.replication : -lineScores.replication;
@@ -16,7 +16,9 @@ const maxQuotations = { perNode: 2, total: 5 };
 const isQuotation = ({ action, result }: StoryEvent): boolean => (action ?? result) === undefined;
 const byScore = (one: StoryEvent, other: StoryEvent): number => other.score - one.score;
 
-/** Keeps only the best few quotation-only events, so that log quotations do not fill the story. */
+/**
+ * Limits the events that only quote a log line to the few with the highest scores, so that they do not fill the story.
+ */
 export function limitQuotations(events: readonly StoryEvent[]): readonly StoryEvent[] {
   const byNode = groupBy(events.filter(isQuotation).toSorted(byScore), ({ actors }) => actors?.[0]);
   const best = [...byNode.values()].flatMap((own) => own.slice(0, maxQuotations.perNode));

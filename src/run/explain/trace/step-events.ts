@@ -25,7 +25,7 @@ interface Step {
   message?: TracedMessage;
   /** Set if the node became a leader in this step, or ceased to be one. */
   role?: RoleChange;
-  /** Set if the arrival of the message is an event by itself. */
+  /** The score of the message's arrival. Set only if the arrival is worth mentioning even without a log line. */
   arrivalScore?: number;
   isRestart: boolean;
 }
@@ -44,7 +44,7 @@ const maxScoreGap = 22;
 /** Nodes that log the same lines within this many nanoseconds share an event. */
 const mergeWindow = 5e7;
 
-/** Logs have a resolution of one microsecond. */
+/** Identifies a step by its node and time. The time is rounded to microseconds, the resolution of the logs. */
 const stepId = (node: string, at: number): string => `${node} ${(at / 1e9).toFixed(6)}`;
 
 export interface StepSources {
@@ -77,7 +77,10 @@ function findStartUpEnd({ focus, operations, messages }: StepSources): number {
   return Math.min(...times);
 }
 
-/** Returns the changes in which a node starts or stops leading, unless the last leader merely keeps its role. */
+/**
+ * Returns the role changes in which a node starts or stops leading. Omits those in which the current leader merely
+ * reports the same role again.
+ */
 function leaderChanges(roles: readonly RoleChange[]): readonly RoleChange[] {
   const latest = new Map<string, RoleChange>();
   let leader: string | undefined;
@@ -113,7 +116,8 @@ function collectSteps(
   for (const change of leaderChanges(roles))
     if (change.at >= focus.window.from && change.at <= focus.window.to) getStep(change.node, change.at).role = change;
   const notable = scoreArrivals(focus, messages);
-  // A resumed node handles many messages at one instant, so its lines cannot be attributed to one of them.
+  // A resumed node handles many messages at one instant, so its log lines cannot always be attributed to a single
+  // message.
   const arrivals = groupBy(messages, ({ to, receivedAt }) => (receivedAt === null ? '' : stepId(to, receivedAt)));
   for (const [id, arrived] of arrivals) {
     const message = arrived.length === 1 ? arrived[0] : arrived.find((one) => isNeeded(one, focus));
@@ -127,11 +131,14 @@ function collectSteps(
     .toSorted((one, other) => one.at - other.at);
 }
 
-/** Whether the line reports the false suspicion of the incident, which is an event by itself. */
+/** Whether the line reports the incident's false suspicion, which already has its own story event. */
 const isIncidentSuspicion = ({ node, at, text }: LogLine, { incident: { falseSuspicion: own } }: Focus): boolean =>
   own !== undefined && stepId(node, at) === stepId(own.node, own.at) && text === formatSuspicion(own.suspect, own.life);
 
-/** Whether a fault in the story explains a restart. Other restarts are omitted, as are the faults that caused them. */
+/**
+ * Whether one of the story's faults affected the node at time `at`, and so explains a restart. Other restarts are left
+ * out of the story, as are the faults that caused them.
+ */
 const isUnderFault = (node: string, at: number, { faults }: Focus): boolean =>
   faults.some(
     ({ begin, begunAt, endedAt }) => begin.nodes.includes(node) && at >= begunAt && at <= (endedAt ?? Infinity) + 1e3,
@@ -172,7 +179,7 @@ function scoreLines(steps: readonly Step[], sources: StepSources, startUpEnd: nu
         (isIrregular(step.message, focus) ? lineScores.irregular : 0);
       return { step, text, score };
     });
-  // A stall is explained by its first lines, and other failures by their last.
+  // Prefer the earliest lines for a stall, and the latest lines for any other failure.
   const ordered = incident.evidence.kind === 'progress' ? lines : lines.toReversed();
   const { from, to } = incident.window;
   for (const similar of groupBy(ordered, ({ text }) => templateOf(text)).values()) {
@@ -186,7 +193,8 @@ function scoreLines(steps: readonly Step[], sources: StepSources, startUpEnd: nu
 
 /** Raises the scores of rare lines and lowers those of repetitions. `similar` are the lines of one template. */
 function adjustForFrequency(similar: readonly ScoredLine[]): void {
-  // Several nodes that log the same text at about the same time count once, because they share an event.
+  // If several nodes log the same text at about the same time, count it once, because their lines are merged into one
+  // event.
   const occurrences = groupBy(
     similar.toSorted((one, other) => other.score - one.score),
     ({ text, step }) => `${Math.floor(step.at / mergeWindow)} ${text}`,
@@ -201,7 +209,7 @@ function adjustForFrequency(similar: readonly ScoredLine[]): void {
     }
 }
 
-/** Whether one of the values is next to one of the keys. */
+/** Whether the text has one of `values` next to one of `keys`. */
 function namesValue(text: string, keys: readonly string[], values: ReadonlySet<string>): boolean {
   const words = wordsOf(text);
   return words.some(
@@ -210,7 +218,10 @@ function namesValue(text: string, keys: readonly string[], values: ReadonlySet<s
   );
 }
 
-/** Returns, for each response to an operation in the evidence, the sender's last logged step during the operation. */
+/**
+ * Finds the step that decided each response to an operation in the evidence: the last step that the responding node
+ * logged during the operation.
+ */
 function findDecidingSteps(
   { evidence }: Focus,
   steps: readonly Step[],

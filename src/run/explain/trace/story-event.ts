@@ -1,7 +1,10 @@
 /** The events from which the sentences of a story are chosen. */
 import type { StorySentence } from '../../../report/message-trace.ts';
 
-/** An event reads as its subject, followed by its action, its lines and its result. All are in the past tense. */
+/**
+ * One event of a story. Its text consists of `subject`, `action`, `lines` and `result`, in that order and in the past
+ * tense.
+ */
 export interface StoryEvent extends Partial<Omit<StorySentence, 'text' | 'at' | 'during'>> {
   /** The time by which events are ordered, in nanoseconds. */
   readonly at: number;
@@ -15,7 +18,10 @@ export interface StoryEvent extends Partial<Omit<StorySentence, 'text' | 'at' | 
   readonly sequel?: string;
   /** Lines that the subject logged. */
   readonly lines?: readonly string[];
-  /** Set if the lines must be quoted, because a server's log lines do not read as predicates about the server. */
+  /**
+   * Set if the lines must be quoted. The log lines of a store's server cannot be turned into sentences about that
+   * server.
+   */
   readonly isQuoted?: boolean;
   /** The change of role that ended the step. */
   readonly result?: string;
@@ -63,7 +69,7 @@ export const lineScores = {
   restart: 22,
   /** A server's line contains a word that suggests data loss or a failure. */
   damage: 24,
-  /** Added if a server's line contains a word about replication or recovery, and subtracted otherwise. */
+  /** Added if a server's line contains a word about replication or recovery. Subtracted if it contains no such word. */
   replication: 10,
   /** The line is the last of its kind, and was logged in the second half of a stall. */
   persistent: 40,
@@ -77,7 +83,7 @@ export const lineScores = {
   irregular: 20,
   /** Subtracted for each similar line with a higher score. */
   repetition: 8,
-  /** Subtracted if the node logged the very same line with a higher score. */
+  /** Subtracted if the node also logged an identical line that has a higher score. */
   duplicate: 55,
 } as const;
 

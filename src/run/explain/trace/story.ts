@@ -28,7 +28,10 @@ const maxSharedLength = 180;
 /** Events share a sentence only if they are at most this many nanoseconds apart, or belong to one fault. */
 const maxSharedGap = 1e9;
 
-/** Once an event does not fit in the story, further events are accepted only if they score at most this much less. */
+/**
+ * After an event has been rejected for lack of room, later candidates are accepted only if their score is at most this
+ * much below the rejected event's.
+ */
 const maxScoreGap = 12;
 
 type Sentence = readonly [StoryEvent, ...StoryEvent[]];
@@ -87,7 +90,7 @@ function formatSentence(events: Sentence): string {
     const { lines = [], isQuoted = false } = event;
     const own = isQuoted && lines.length > 0 ? [quoteLines(lines)] : lines.map((line) => toPredicate(line, isPlural));
     for (const predicate of own) {
-      // Merge the node's own log line about its restart with the end of the kill.
+      // The end of a kill and the node's own log line both say "restarted". Merge them into one phrase.
       const isRestart = /^restarted(?: .* later)?$/.test(predicates.at(-1) ?? '') && predicate.startsWith('restarted ');
       predicates.push(isRestart ? `${predicates.pop()}${predicate.slice('restarted'.length)}` : predicate);
     }
@@ -115,7 +118,7 @@ function toStorySentence(events: Sentence): StorySentence {
   };
 }
 
-/** States what is wrong. */
+/** Returns the last sentence of the story, which states the failure. */
 function conclusion({ incident, window }: Focus, messages: readonly TracedMessage[]): StorySentence {
   const { evidence, sentence, nodes } = incident;
   const offending = 'operations' in evidence ? evidence.operations.filter(({ id }) => id === evidence.impossible) : [];

@@ -1,6 +1,7 @@
 /**
- * Directs the clients during quorum churn. Operations account for most of a run's CPU time, so clients stay paused and
- * send requests only where those can expose a bug: at a new leader, a deposed leader or a sidelined node.
+ * Directs the clients during quorum churn. Operations account for most of a run's CPU time, so clients stay paused.
+ * They send requests only to nodes where a request can expose a bug: a new leader, a deposed leader or a sidelined node
+ * (one outside the working majority).
  */
 import type { NodeId } from '../../../core/ids.ts';
 import type { Random } from '../../../core/random.ts';
@@ -86,7 +87,8 @@ export class ChurnClients {
   }
 
   /**
-   * In a leaderless system, sometimes reads the key again, because the second read may miss a value that the first saw.
+   * In a leaderless system, sometimes reads the key again. The second read may expose a bug by missing a value that the
+   * first read saw.
    */
   maybeReadAgain(effects: ClientEffects, { key }: CompletedOperation): void {
     if (!this.#cluster.hasLeaders && this.#random.chance(this.#profile.readAfterWrite / 2)) this.sendRead(effects, key);

@@ -1,7 +1,7 @@
 /**
- * Runs the transitions of quorum churn and reacts to the cluster between them. The cluster sets the speed: the next
- * transition happens after a few acknowledged writes, or at a trigger. Delays are counted in node steps, so a
- * transition can fall between any two messages, however fast the network is.
+ * Runs the transitions of quorum churn, and reacts to cluster events between them. The timing follows the cluster's
+ * progress: the next transition happens after a few acknowledged writes, or at a trigger. Delays are counted in node
+ * steps, so a transition can fall between any two messages, however fast the network is.
  */
 import type { NodeId } from '../../../core/ids.ts';
 import { isLeading } from '../../../core/inspection.ts';
@@ -42,8 +42,8 @@ type ControllerPlan = ChurnFaultsPlan &
   Pick<ChurnState, 'hasByzantineQuorums'> & { readonly transitions: number; readonly preset?: ChurnPreset | undefined };
 
 /**
- * The condition that starts the next transition early, before `due`. `batches` is the number of further batches that
- * may be sent to reach the required number of writes.
+ * The condition that starts the next transition early, before `due`. `batches` is how many more batches of operations
+ * the clients may send to reach the required number of writes.
  */
 type WaitCondition =
   | ({ readonly kind: 'progress'; readonly batches: number } & Pick<WaitPlan, 'writes' | 'onNewLeader' | 'onNewTerm'>)
@@ -141,7 +141,8 @@ export class ChurnController {
       !isInScenario && !this.#wasRequestOnly && leader !== null && random.chance(0.7 * this.#profile.request);
     this.#wasRequestOnly = triesRequest && faults.request(now, effects) && random.chance(0.7);
     if (this.#wasRequestOnly) return this.#interruptRequest(now, effects);
-    // Some faults, such as membership changes, need a working cluster. Let it recover before they time out.
+    // If a fault is slow to complete, let the cluster recover before that fault times out. Some faults, such as
+    // membership changes, need a working cluster.
     const transition = faults.tracker.isResultLate(now) ? fullRecovery : drawTransition(state);
     this.#apply(now, transition, leader !== null && state.triggerNodes.includes(leader), effects);
     this.#scheduleReads(now);
@@ -235,8 +236,8 @@ export class ChurnController {
   }
 
   /**
-   * Injects a transition's faults. `hasPendingRequest` means that a request may be in flight to the leader, which
-   * should receive it before being frozen.
+   * Injects a transition's faults. `hasPendingRequest` means that a request may be on its way to the leader. The leader
+   * should then not be frozen until the request has arrived.
    */
   #apply(now: Instant, transition: Transition, hasPendingRequest: boolean, effects: ScheduleEffects): void {
     const faults = this.#faults;
@@ -259,7 +260,10 @@ export class ChurnController {
     if (mayRequest && random.chance(this.#profile.request)) this.#faults.request(now, effects);
   }
 
-  /** Sometimes schedules the next transition without any write before it. Returns whether it did. */
+  /**
+   * Sometimes schedules the next transition so that only reads, and no writes, happen before it. Returns whether it
+   * did.
+   */
   #maybeAwaitReads(now: Instant): boolean {
     if (!this.#chance(this.#profile.onlyReads)) return false;
     this.#awaited = { kind: 'nothing' };
@@ -280,7 +284,8 @@ export class ChurnController {
   }
 
   /**
-   * Draws no random number at probability 0, so that adding a profile field does not change the runs of other profiles.
+   * Returns true with the given probability. At probability 0 it draws no random number, so that adding a profile field
+   * does not change the runs of profiles that leave it at 0.
    */
   #chance(probability: number): boolean {
     return probability > 0 && this.#random.chance(probability);
@@ -305,7 +310,8 @@ export class ChurnController {
     if (random.chance(profile.writeToNewLeader)) this.#clients.sendToNewLeader(effects, leader);
     else this.#nextBatchAt = this.#after(now, 0.05 + 0.2 * random.unit());
     if (random.chance(profile.request)) this.#faults.request(now, effects);
-    // If this term already had another leader, let the new one accept writes, so that clients can observe the damage.
+    // If this term already had another leader, do not interrupt the new leader. It should accept writes, so that
+    // clients can observe the damage.
     if (awaited.kind !== 'progress' || !awaited.onNewLeader || this.#cluster.isSecondLeader(leader)) return;
     if (random.chance(profile.immediate)) return this.#scheduleTransition(now, noDelay, [leader]);
     if (random.chance(0.6)) return this.#countSteps(3, effects);
@@ -314,7 +320,8 @@ export class ChurnController {
   }
 
   /**
-   * Schedules the next transition either for a quiet moment, or in the middle of a heartbeat, a read or further writes.
+   * Called when the awaited writes have succeeded. Schedules the next transition either for a quiet moment, or for the
+   * middle of a heartbeat, a read or further writes.
    */
   #onWritesDone(now: Instant, effects: ScheduleEffects): void {
     const random = this.#random;
@@ -342,8 +349,8 @@ export class ChurnController {
   }
 
   /**
-   * Restarts the nodes, usually after the step's messages have left, so that they forget state that their peers rely
-   * on.
+   * Restarts the nodes, usually just after the messages of the current step have left. The nodes then lose any
+   * unpersisted state that their peers already rely on.
    */
   #restart(now: Instant, nodes: readonly NodeId[]): void {
     this.#timers.add(plus(now, this.#random.chance(0.8) ? maxLatency.sync : noDelay), (at, effects) => {

@@ -1,21 +1,24 @@
 /**
  * The churn profile holds the probabilities that a run uses for all of its transitions. A bug usually needs several
- * conditions at once, which independent draws rarely produce. Each run therefore picks a preset of settings that work
- * together, and randomizes only the details.
+ * conditions at once, and independent random choices rarely produce them all. Each run therefore picks a preset of
+ * settings that work together, and randomizes only the details.
  */
 import type { Random } from '../../../core/random.ts';
 
 /** Unless noted otherwise, each field is a probability per transition. */
 export interface ChurnProfile {
-  /** Probability of changing the set of sidelined nodes. */
+  /** Probability of changing the set of sidelined nodes, that is, the nodes outside the working majority. */
   readonly sideline: number;
-  /** Probability that such a change brings all nodes back. */
+  /** Probability that a change of the sidelined nodes brings all nodes back. */
   readonly healAll: number;
   /** Probability that a new set of sidelined nodes includes the leader. */
   readonly targetLeader: number;
-  /** Probability that a new set of sidelined nodes is exactly half of an even number of nodes. */
+  /** Probability of sidelining exactly half of the nodes, if their number is even. */
   readonly evenSplit: number;
-  /** Probability of each additional fault, named after the `Nemesis` hook that plans it. */
+  /**
+   * Probabilities of additional faults. This field and the next three are each named after the `Nemesis` hook that
+   * plans the fault.
+   */
   readonly freeze: number;
   readonly restart: number;
   readonly stall: number;
@@ -27,22 +30,31 @@ export interface ChurnProfile {
 
   /** Probability that the next leader election starts the next transition. */
   readonly onNewLeader: number;
-  /** Probability that such a transition happens before any node has heard from the new leader. */
+  /** Probability that a transition triggered by an election happens before any node has heard from the new leader. */
   readonly immediate: number;
   /** Probability that the next transition happens as soon as a node starts a new term. */
   readonly onNewTerm: number;
   /** Probability that clients stay idle for one election timeout after a transition. */
   readonly idleClients: number;
-  /** Probabilities that a quiescent transition starts the scenario of the same name. */
+  /**
+   * Probabilities of starting a scenario at a transition with no operation in flight. This field and the next are each
+   * named after their scenario.
+   */
   readonly deposeLeader: number;
   readonly competingReconfigurations: number;
   /** Probability that the cluster gets no time to recover before the next transition. */
   readonly skipRecovery: number;
   /** Maximum number of successful writes to wait for between two transitions. */
   readonly maxWrites: number;
-  /** Probability that the transition after those writes waits until no operation is in flight. */
+  /**
+   * Probability that, once the awaited writes have succeeded, the transition also waits until no operation is in
+   * flight.
+   */
   readonly quiescent: number;
-  /** Fraction of step kinds that trigger a restart or a transition whenever they occur. */
+  /**
+   * The fraction of the kinds of node steps that act as triggers. A step of such a kind causes a restart or a
+   * transition whenever it occurs.
+   */
   readonly triggerFraction: number;
 
   /** Maximum number of operations that are sent together. */
@@ -61,7 +73,7 @@ export interface ChurnProfile {
    * lost.
    */
   readonly readsPerTransition: number;
-  /** Probability that only those reads, and no writes, happen before the next transition. */
+  /** Probability that only the reads of `readsPerTransition`, and no writes, happen before the next transition. */
   readonly onlyReads: number;
   /** Whether a node receives a read as soon as it takes a new role. */
   readonly readsOnNewRole: boolean;
@@ -70,7 +82,7 @@ export interface ChurnProfile {
 }
 
 /**
- * The candidate values of each field. A run picks one at random; the order of the fields fixes the order of the draws.
+ * The candidate values of each profile field. A run picks one value per field at random, in the order of the fields.
  */
 type Choices = { readonly [Field in keyof ChurnProfile]: readonly ChurnProfile[Field][] };
 
@@ -107,7 +119,7 @@ const defaults: Choices = {
 };
 
 const presets: { readonly [name in ChurnPreset]: Partial<Choices> } = {
-  /** Several candidates in one term, and voters that restart between their vote requests. */
+  /** Several candidates in one term, and voters that restart between the candidates' vote requests. */
   elections: {
     onNewTerm: [0.4, 0.8],
     onNewLeader: [0.6],
@@ -268,8 +280,8 @@ export type ChurnPreset =
 export const churnPresets = Object.keys(presets) as readonly ChurnPreset[];
 
 /**
- * `reconfiguring` is a leader-based cluster that also receives membership changes. `store` is a leader-based store or
- * cluster of real nodes. Its roles are polled, so its candidates are rarely seen.
+ * The kind of cluster. `reconfiguring` is a leader-based cluster that also receives membership changes. `store` is a
+ * leader-based store or cluster of real nodes. Its roles are polled, so a node is rarely observed as a candidate.
  */
 export type ClusterKind = 'leaderless' | 'leaderBased' | 'reconfiguring' | 'store';
 
@@ -332,9 +344,9 @@ const sidelineOnly = {
 };
 
 /**
- * Freezes followers past their election timeouts while clients are idle. They resume just as the leader is sidelined,
- * and often the other nodes restart at the same time and forget the leader. The leader is thus replaced long before it
- * can notice.
+ * Replaces the leader long before it can notice. First, followers are frozen past their election timeouts while clients
+ * are idle. They resume just as the leader is sidelined. Often the other nodes restart at the same moment, and so
+ * forget the leader.
  */
 export const deposeLeader: Scenario = [
   { ...sidelineOnly, targetLeader: 0, freeze: 1, idleClients: 1 },

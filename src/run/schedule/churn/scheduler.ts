@@ -35,13 +35,13 @@ type Stage =
   /** Clients run at their normal rate, without faults. */
   | { readonly kind: 'warmup'; readonly until: Instant }
   | { readonly kind: 'inspecting'; readonly until: Instant; readonly controller: ChurnController | null }
-  /** `until` follows the controller's next deadline. */
+  /** Quorum churn is in progress. `until` mirrors the controller's next deadline. */
   | { readonly kind: 'running'; readonly until: Instant | null; readonly controller: ChurnController };
 
 /**
- * The warmup ends after `writes` writes if every function has succeeded. Otherwise it ends after `maxWrites`, because
- * some functions are used only in the final phase. `timeout` bounds its duration, in multiples of the system's longest
- * timeout.
+ * The warmup ends after `writes` writes if every function has succeeded. Otherwise it ends after `maxWrites` writes; it
+ * cannot wait for all functions, because some are used only in the final phase. `timeout` bounds its duration, in
+ * multiples of the system's longest timeout.
  */
 const warmup = { writes: 6, maxWrites: 40, timeout: 15 };
 
@@ -77,8 +77,8 @@ export class ChurnScheduler extends FaultScheduler<Stage> {
     if (stage.kind === 'inspecting') return this.#advance(now, stage.controller, effects);
     stage.controller.expire(now, effects);
     if (stage.controller.due > now) return;
-    // Continue until a write has succeeded. A simulated store has few transitions, which may all pass before it
-    // recovers and so test nothing.
+    // For a simulated store, continue until a write has succeeded. Its run has few transitions, and would test nothing
+    // if they all passed before the store had recovered.
     const needsWrite = this.#plan.isStore === true && this.#plan.isReal !== true && !this.#hasWritten;
     if (needsWrite || stage.controller.transitionCount < this.#plan.transitions)
       return this.#inspect(now, stage.controller, effects);

@@ -26,9 +26,9 @@ export interface ChurnFault extends PlannedFault {
 }
 
 export interface Transition {
-  /** The new fault that sidelines nodes. Null heals the current one; if absent, the current one stays. */
+  /** The new fault that sidelines nodes. Null heals the current sideline fault, and omitting the field keeps it. */
   readonly sideline?: ChurnFault | null;
-  /** The new fault that delays messages. Null heals the current one; if absent, the current one stays. */
+  /** The new fault that delays messages. Null heals the current lag fault, and omitting the field keeps it. */
   readonly lag?: ChurnFault | null;
   /** The fault that freezes the sidelined nodes until the next transition, if any. */
   readonly freeze: ChurnFault | null;
@@ -53,7 +53,7 @@ export interface ChurnState extends PlanningContext {
   readonly hasByzantineQuorums?: boolean | undefined;
   /** The number of earlier transitions. */
   readonly transitionCount: number;
-  /** Nemeses that have not injected a fault yet and must do so now, so that the run covers them. */
+  /** Nemeses that have not injected a fault yet. They must do so now, so that the run covers every nemesis. */
   readonly overdue: readonly NemesisSelection[];
   /**
    * `noWrites`: no write has succeeded since the last transition. `stuck`: no write has succeeded for a long time,
@@ -89,7 +89,7 @@ export function drawTransition(state: ChurnState): Transition {
   const sideline = changesSides && !healsAll ? planChurnFault('sideline', drawSidelined(state), state) : null;
   const nextSidelined = changesSides ? (sideline?.nodes ?? []) : sidelined;
   const working = others(nodes, nextSidelined);
-  // These nodes belong to both majorities, so only they carry state from the old one to the new one.
+  // These nodes belong to both the old and the new majority, so only they can carry state from one to the other.
   const intersection = others(working, sidelined);
   const groups = [
     triggerNodes.slice(0, 1).filter((node) => state.groupNodes?.includes(node) ?? true),
@@ -133,7 +133,10 @@ export function drawTransition(state: ChurnState): Transition {
   };
 }
 
-/** Plans a fault with a random nemesis that implements the hook. Returns null if there is none or it plans nothing. */
+/**
+ * Plans a fault with a random nemesis that implements the hook. Returns null if no nemesis implements it, or if the
+ * chosen nemesis plans no fault.
+ */
 export function planChurnFault(
   hook: HookName,
   nodes: readonly NodeId[],
@@ -148,8 +151,8 @@ export function planChurnFault(
   const { nemesis, variants } = view.random.pick(
     preferred.length > 0 && view.random.chance(probability) ? preferred : capable,
   );
-  // Limit the view to the group, because a short fault may spread to any node in it. A partition needs the full view to
-  // cut the links to other groups too.
+  // Show the nemesis only the group's nodes, because a short fault may spread to any node in its view. A partition
+  // needs all nodes, so that it also cuts the links to other groups.
   const scope = groupNodes === undefined || nemesis.needs.includes('partition') ? view : { ...view, nodes: groupNodes };
   const planned =
     hook === 'shortFault'
@@ -161,8 +164,9 @@ export function planChurnFault(
 
 /**
  * Chooses the nodes to sideline: the largest minority, mostly from the previous working majority. With an even number
- * of nodes, it sometimes takes half, which leaves no majority. That matters most at a trigger, when the nodes may
- * disagree about the membership. With Byzantine quorums, it takes f of 3f + 1 nodes, and sometimes one more.
+ * of nodes, it sometimes takes half, which leaves no majority. An even split matters most when a trigger started the
+ * transition, because the nodes may then disagree about the membership. With Byzantine quorums, it takes f of 3f + 1
+ * nodes, and sometimes one more.
  */
 function drawSidelined(state: ChurnState): readonly NodeId[] {
   const { view, profile, sidelined, members, triggerNodes, hasByzantineQuorums = false } = state;
@@ -290,8 +294,8 @@ export class ChurnFaults {
   }
 
   /**
-   * Injects a fault that lasts until `until`. Returns null if it would exceed the assumptions; at the limit, the
-   * sidelined nodes have to come back first.
+   * Injects a fault that lasts until `until`. Returns null if the fault would exceed the claims' assumptions. If the
+   * sidelined nodes already use up that limit, they must come back first.
    */
   start(now: Instant, planned: ChurnFault, until: Instant, effects: ScheduleEffects): FaultId | null {
     const { active, nodes, assumes } = this.#context;

@@ -7,8 +7,8 @@ export const faultPatterns = ['long', 'bursts', 'churn', 'mixed'] as const;
 export type FaultPattern = (typeof faultPatterns)[number];
 
 /**
- * The fault kinds that real nodes confirm quickly. Others take seconds, and need running nodes and open links
- * meanwhile.
+ * The fault kinds that can be confirmed quickly on real nodes. Confirming other kinds takes seconds, during which nodes
+ * must be running and links must be open.
  */
 const quickKinds: ReadonlySet<FaultKind> = new Set(['partition', 'kill', 'pause']);
 

@@ -5,7 +5,9 @@ import { type Duration, type Instant, instant, plus } from '../../../core/time.t
 import type { Result } from '../../../environments/faults.ts';
 import type { ScheduleEffects } from '../fault-record.ts';
 
-/** The `round` of the poller's inspections. Those of a schedule start at 1. */
+/**
+ * The `round` number of the poller's inspections. It cannot collide with a schedule's round numbers, which start at 1.
+ */
 export const pollingRound = 0;
 
 export class RolePoller {

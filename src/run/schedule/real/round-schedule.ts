@@ -33,7 +33,10 @@ type Stage =
    */
   | { readonly kind: 'idle' | 'done' };
 
-/** In multiples of the pace. `rest` is the fault-free time once all nodes respond and a write has succeeded. */
+/**
+ * Durations in multiples of the pace. `rest` is how long the cluster stays free of faults after all nodes have
+ * responded and a write has succeeded.
+ */
 const times = { poll: 0.1, rest: 1, maxRecovery: 10, bursts: 8, maxChurn: 60 };
 const minPollInterval = milliseconds(50);
 const transitionsPerRound = 6;
@@ -128,8 +131,8 @@ export class RoundSchedule implements FaultSchedule {
   }
 
   /**
-   * Replication groups take turns, in shorter rounds. A mixed run switches between churn and bursts once every group
-   * has had a turn.
+   * Creates the next round of short faults. If there are several replication groups, each gets its own, shorter round
+   * in turn. With the `mixed` pattern, the run switches between churn and bursts once every group has had a round.
    */
   #createShortRound(now: Instant): ShortRound {
     const { pattern, pace, isStore, hasByzantineQuorums } = this.#options;

@@ -14,10 +14,16 @@ import { type FaultId, failure, stoppedNodes, success } from '../../../environme
 import type { FaultRecord, ScheduleEffects } from '../fault-record.ts';
 import { Schedule, type ScheduleInput, type SchedulePlan, type ShortFaultOptions } from '../schedule.ts';
 
-/** If the environment does not respond for this long, the clock resumes, so that the request can time out. */
+/**
+ * The longest time for which the schedule's clock stands still. If the environment has not responded by then, the clock
+ * resumes, so that the request can time out.
+ */
 const maxStandstill = seconds(25);
 
-/** How long to wait for a restarted node, in multiples of the pace. Some stores do not respond without a quorum. */
+/**
+ * How long to wait for a restarted node to respond, in multiples of the pace. The wait is limited because some stores
+ * do not respond without a quorum.
+ */
 const maxStartPaces = 10;
 
 interface Request {
@@ -36,12 +42,12 @@ export class ShortRound {
   readonly #inspections: Map<NodeId, Inspection>;
   /** The nodes that each active fault kills or pauses. */
   readonly #stopped = new Map<FaultId, readonly NodeId[]>();
-  /** The restarted nodes that have not responded yet, each with the end of the wait for it. */
+  /** The restarted nodes that have not responded yet, each with its deadline. */
   readonly #starting = new Map<NodeId, Instant>();
   #requests: readonly Request[] = [];
   /** The schedule's time, which starts at 0. */
   #clock = instant(0);
-  /** The real time from which the clock advances. It is in the future while the clock stands still. */
+  /** The real time from which the schedule's clock advances. While that clock stands still, this lies in the future. */
   #runsFrom: Instant;
   #wakeAt: Instant | null = null;
   #awaitsStep = false;
@@ -87,7 +93,8 @@ export class ShortRound {
       return isSame ? [] : [{ kind: 'triggered', trigger: { kind: 'turn', node, before, after } }];
     }
     if (input.kind !== 'completed') return [input];
-    // The operation may have preceded the fault, so it is no sign of progress.
+    // Ignore operations while a fault request is pending. They may have run before the fault took effect, so they are
+    // no sign of progress.
     if (this.#requests.length > 0) return [];
     // Ignore operations in other groups. Their writes would end a fault before the targeted group has failed over.
     if (this.#options.churn !== undefined && this.#schedule.active > 0 && this.#otherGroups.has(input.node)) return [];
@@ -119,7 +126,8 @@ export class ShortRound {
       },
       watchTriggers: () => {},
       countSteps: () => void (this.#awaitsStep = true),
-      // Ignore the client pauses of quorum churn. They only save CPU time, which does not shorten a real run.
+      // Ignore the client pauses of quorum churn. They exist only to save CPU time in simulation, and would not shorten
+      // a real run.
       pauseClients: (until) =>
         host.pauseClients(this.#options.churn === undefined && until > this.#clock ? plus(now, maxStandstill) : now),
       finished: () => step({ kind: 'stop' }),
@@ -140,7 +148,10 @@ export class ShortRound {
     return [...this.#stopped.values()].some((nodes) => nodes.includes(node));
   }
 
-  /** Sends each request that shares no node with an earlier one, and decides when the clock resumes. */
+  /**
+   * Sends each queued request that shares no node with an earlier request in the queue. Also decides when the
+   * schedule's clock resumes.
+   */
   #sendRequests(now: Instant): void {
     const waits = [...this.#starting].flatMap(([node, until]) => (this.#isStopped(node) ? [] : until));
     if (this.#requests.length === 0) this.#runsFrom = instant(Math.max(now, ...waits));

@@ -68,7 +68,7 @@ export function judgeLists(
 export const isolationAnalysis = (history: ListHistory, { levels, proofs }: JudgedLists): IsolationAnalysis =>
   withLevels(levels, verifyProofs(history, proofs));
 
-/** Verifies proofs, and returns them as anomalies in the same order. */
+/** Verifies each proof independently, and converts it to an anomaly. The order is preserved. */
 export function verifyProofs({ lists, operation }: ListHistory, proofs: readonly Proof[]): readonly IsolationAnomaly[] {
   if (proofs.length === 0) return [];
   const shown = proofs.flatMap(({ transactions }) => transactions);
@@ -142,13 +142,19 @@ function listVerdict(
 }
 
 export interface Offense extends IsolationAnomaly {
-  /** The id of the first offending operation. May be a later operation if the search timed out. */
+  /**
+   * The id of the earliest offending operation that the search found. If the search timed out, an earlier one may
+   * exist.
+   */
   readonly impossible: number;
   /** The index of the key, if the proof involves a single key. */
   readonly key: number | undefined;
 }
 
-/** Caches the proofs of each prefix of a history, for all levels. A prefix ends with the return of a transaction. */
+/**
+ * Caches the proofs of violations in each prefix of a history, for all levels. A prefix ends with the return of a
+ * transaction.
+ */
 export class JudgedPrefixes {
   readonly history: ListHistory;
   #ends: Int32Array | undefined;
@@ -172,7 +178,8 @@ export class JudgedPrefixes {
 }
 
 /**
- * Finds the first offending transaction, whose return ends the shortest prefix of the history that violates a level.
+ * Finds the first offending transaction. Its return ends the shortest prefix of the history that violates a given
+ * level.
  */
 export class OffenderSearch {
   readonly #prefixes: JudgedPrefixes;

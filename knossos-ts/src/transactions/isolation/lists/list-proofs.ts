@@ -77,15 +77,15 @@ export class ListProofs {
     keys: readonly number[],
   ): Anomaly {
     const rules = cycle.map(({ rule }) => rule);
-    // A ww edge from an unobserved append is known only because the appending transaction read the list and missed the
-    // next append. That is an anti-dependency, so the edge counts as rw when the cycle is named.
+    // Count a ww edge from an unobserved append as rw when naming the cycle. Such an edge is known only because the
+    // appending transaction read the list and missed the next append, which is an anti-dependency.
     const { isUnread } = this.#found.versions;
     const observed = rules.map((rule, index) => (rule === 'ww' && isUnread[steps[index]!.version] === 1 ? 'rw' : rule));
     const isOnOneKey = steps.length === 2 && keys[0] === keys[1];
     if (isOnOneKey && observed.includes('rw') && rules.includes('ww')) return 'lost-update';
     if (classifyCycle(observed) !== 'G2-item' || isSerializable(level)) return nameCycle(observed);
-    // Snapshot isolation allows write skew, so this cycle is a violation only because two transactions wrote the same
-    // key.
+    // The cycle looks like write skew, which snapshot isolation allows. It is a violation only because two of its
+    // transactions wrote the same key.
     return conflictingWriters === undefined ? nameCycle(rules) : 'no-order';
   }
 

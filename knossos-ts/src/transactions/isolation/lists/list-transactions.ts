@@ -20,12 +20,16 @@ export interface Fork {
 const empty: readonly Value[] = [];
 
 /**
- * Encodes the length of a read whose result follows from the transaction's own earlier reads and appends. Such a read
- * adds no dependency, and is marked by a stored value below `missing`. Other reads store their length directly.
+ * Encodes the length of a repeated read, whose result follows from the transaction's own earlier reads and appends.
+ * Such a read adds no dependency. To mark it, its length is stored as a number below `missing`, whereas other reads
+ * store their length directly.
  */
 const repeated = (length: number): number => missing - 1 - length;
 
-/** Decodes the stored length of a read. Returns `missing` if the read is a fork or its result is unknown. */
+/**
+ * Decodes the stored length of a read. Returns `missing` if the result is unknown or diverges from the longest read
+ * (see `Fork`).
+ */
 export const lengthOf = (value: number): number => (value < missing ? missing - 1 - value : value);
 
 export class ListTransactions extends TransactionReader {
@@ -36,9 +40,9 @@ export class ListTransactions extends TransactionReader {
   readonly contradictions: number[] = [];
   /** For each key, the last transaction that accessed the key. */
   readonly #touchedBy: number[] = [];
-  /** For each key, the length of the list that the `#touchedBy` transaction last read, or `missing`. */
+  /** For each key, the length of the list when the transaction in `#touchedBy` last read it, or `missing`. */
   readonly #known: number[] = [];
-  /** For each key, the number of appends that the `#touchedBy` transaction has made since its last read. */
+  /** For each key, the number of appends that the transaction in `#touchedBy` has made since its last read. */
   readonly #own: number[] = [];
 
   constructor() {
@@ -136,7 +140,8 @@ export function buildListHistory(operations: readonly Operation[]): ListHistory 
 }
 
 /**
- * Restricts a history to the given transactions, without renumbering. They must share no key with other transactions.
+ * Restricts a history to the given transactions, which keep their numbers. They must share no key with the other
+ * transactions.
  */
 export function restrictLists(history: ListHistory, transactions: Int32Array): ListHistory {
   const isJudged = new Uint8Array(history.lists.columns.size);

@@ -21,7 +21,10 @@ export interface ListVersions {
   readonly findings: readonly Finding[];
   /** Whether some key was skipped because an element was appended to it twice. */
   readonly isAmbiguous: boolean;
-  /** The append that created each version, or `missing` for initial versions and groups. */
+  /**
+   * For each version, the append that created it. `missing` for initial versions, and for versions that stand for a
+   * group of unobserved appends.
+   */
   readonly createdBy: Int32Array;
   /** The first version of each key. */
   readonly base: Int32Array;
@@ -119,7 +122,7 @@ class Numbering {
       else if (at === 0 && happened[owner.cells[write] as number] === 1) unread.push(write);
     }
     const aborted: number[] = [];
-    /** The length of the longest read up to and including its last version, which excludes trailing failed appends. */
+    /** The length of the longest read, not counting trailing elements of failed appends, which create no versions. */
     let whole = 0;
     for (let at = 0; at < end; at++) {
       const write = ordered[at] as number;
@@ -147,7 +150,8 @@ class Numbering {
       else if (this.#hasRead(writer, key, (length) => length >= whole)) updates.push(write);
       else others.push(write);
     }
-    // Match the length exactly: a longer read contains elements of failed appends, so it saw a different version.
+    // Only reads of exactly `whole` elements saw the last observed version. A longer read also contains elements of
+    // failed appends, so it saw a different version.
     const conflictingWriters = [...new Set(updates.map((write) => owner.cells[write] as number))].filter((writer) =>
       this.#hasRead(writer, key, (length) => length === whole),
     );
@@ -194,7 +198,8 @@ class Numbering {
       const write = this.#createdBy[version] as number;
       const transactions = [writer, reader];
       if (writer === reader) {
-        // If the append came before the read, any mismatch was already reported as an internal anomaly.
+        // The transaction saw its own append, which is a future read if the append comes after the read. Otherwise any
+        // mismatch was already reported as an internal anomaly.
         if (write > part) this.#findings.add({ anomaly: 'future-read', key: number, transactions: [reader] });
       } else if (this.#isIntermediate(write))
         this.#findings.add({ anomaly: 'G1b', key: number, transactions, element: this.#elementOf(write) });
@@ -202,8 +207,8 @@ class Numbering {
   }
 
   /**
-   * Whether the append is intermediate, meaning that a read ending at this append misses a later append by the same
-   * transaction.
+   * Whether the append is intermediate: its transaction appends to the key again later, so a list that ends at this
+   * append shows only part of that transaction.
    */
   #isIntermediate(write: number): boolean {
     const next = this.#lists.columns.later.cells[write] as number;
@@ -381,7 +386,7 @@ class ListOrder {
       isClean = false;
       this.#report(write < 0 ? 'garbage' : 'duplicate', part, [], element);
     }
-    // In a prefix of the history, the key may have no longest read yet.
+    // `reader` may be `missing`, because in a prefix of the history the key may have no longest read yet.
     const reader = this.reader[key] as number;
     if (isClean && reader !== missing) this.#report('incompatible-order', part, [reader]);
   }

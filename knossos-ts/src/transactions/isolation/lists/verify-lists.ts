@@ -1,7 +1,7 @@
 /**
  * Verifies anomalies of list-append transactions from the operations alone, sharing no code with the checker. Each
- * cycle edge and each direct anomaly must follow from two or three operations, together with the writers of the
- * elements that those operations read.
+ * cycle edge and each direct anomaly must follow from two or three operations, plus the writers of the elements that
+ * they read.
  */
 import type { Operation, Value } from '../../../history/operation.ts';
 import { isList, sameValue, valueKey, type ValueKey } from '../../../history/value.ts';
@@ -103,7 +103,7 @@ export class ListVerifier {
     }
   }
 
-  /** Returns the elements that this operation, and no other, appended to the key. */
+  /** Returns the elements that only this operation appended to the key. */
   #ownedBy(operation: Operation, key: ValueKey): readonly Value[] {
     const all = (this.#appends.get(key) ?? []).filter(({ by }) => by.type !== 'fail');
     return all.flatMap(({ element, by }) =>

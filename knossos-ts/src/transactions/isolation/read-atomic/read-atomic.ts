@@ -42,7 +42,8 @@ export function withReadAtomic(analysis: IsolationAnalysis, input: AtomicityInpu
   );
   const decide = (): LevelVerdict => {
     if (anomalies.some((one) => one.level === level)) return false;
-    // The search relies on read committed, which holds only if values are unique.
+    // Search for fractured reads only if read committed holds. The search needs unique values, and read committed is
+    // confirmed only if they are unique.
     const committed = analysis.levels.get('read-committed') ?? 'unknown';
     if (committed !== true || analysis.levels.get('snapshot-isolation') === true) return committed;
     const found = new FracturedReadSearch(input).run();
@@ -56,14 +57,19 @@ export function withReadAtomic(analysis: IsolationAnalysis, input: AtomicityInpu
   return withLevels(levels, anomalies);
 }
 
-/** A read of another transaction's write. Of a list, `value` is the last element that the reader did not append. */
+/**
+ * A read of another transaction's write. For a list, `value` is the last element that the reader did not append itself.
+ */
 interface Read extends KeyedValue {
   readonly reader: number;
-  /** `missing` for the initial version. */
+  /** The transaction whose write was read, or `missing` for the initial version. */
   readonly writer: number;
 }
 
-/** The reads behind an edge: `seen` alone for a read dependency, and `later` too for a constraint on the writers. */
+/**
+ * The reads that justify an edge. A read dependency needs only `seen`. An edge that orders two writers needs both
+ * `seen` and `later`.
+ */
 interface Cause {
   readonly seen: Read;
   readonly later?: Read;
@@ -113,7 +119,10 @@ class FracturedReadSearch {
     return value === undefined ? missing : (this.#writers.get(valueKey(key))?.get(valueKey(value)) ?? missing);
   }
 
-  /** Adds the edges that the reads of a transaction imply. Returns a fractured read that needs no cycle search. */
+  /**
+   * Adds the edges that the reads of a transaction imply. Returns a fractured read if those reads reveal one directly,
+   * without a cycle search.
+   */
   #addReads(reader: number): IsolationAnomaly | undefined {
     const { isOfLists, operation } = this.#input;
     const effects = effectsOf(operation(reader));

@@ -11,8 +11,8 @@ interface Part {
 }
 
 /**
- * Whether `cycle` rules out read atomic. `operations` must include the transactions of the cycle and the readers that
- * order them. Written values must be unique per key.
+ * Whether `cycle` rules out read atomic. `operations` must include the transactions of the cycle, and the transactions
+ * whose reads force their order. Written values must be unique per key.
  */
 export function isFracturedRead(
   cycle: readonly TransactionEdge[],
@@ -28,7 +28,8 @@ export function isFracturedRead(
     reader !== writer && reads(reader).some((read) => shows(read, writer));
   const holds = ({ from, to, rule }: TransactionEdge): boolean => {
     if (rule === 'wr') return hasSeen(to, from);
-    // A transaction may miss any write of a transaction that it has not seen.
+    // An rw edge is a violation only if the reader saw another write of the same writer. A reader that saw none of them
+    // may miss them all.
     if (rule === 'rw')
       return (
         hasSeen(from, to) &&
@@ -42,7 +43,7 @@ export function isFracturedRead(
 
 const has = ({ values }: Part, value: Value): boolean => values.some((one) => sameValue(one, value));
 
-/** Only an acknowledged transaction has reads. */
+/** Parses the micro-operations of a transaction. Reads are included only if the transaction was acknowledged. */
 function parseParts({ f, type, key, input, output }: Operation, isOfLists: boolean): readonly Part[] {
   const result = typeof output === 'object' && output !== null && !isList(output) ? (output['parts'] ?? null) : output;
   const hasResult = type === 'ok' && (f !== 'txn' || isList(result));

@@ -22,7 +22,7 @@ import { RegisterOrders } from './register-orders.ts';
 import { RegisterSources } from './register-sources.ts';
 import type { RegisterHistory, RegisterTransactions } from './register-transactions.ts';
 
-/** The levels for which the checker searches for a version order, and until when. */
+/** The scope of the search for a version order: its deadline, and the levels for which it runs. */
 interface Search {
   readonly deadline: number;
   readonly levels: readonly IsolationLevel[];

@@ -19,7 +19,7 @@ export interface RegisterProof {
   readonly level: IsolationLevel;
   /** Transactions that have no legal order. */
   readonly transactions: readonly number[];
-  /** A cycle through the transactions that exists in every version order, if such a cycle was found. */
+  /** A cycle through these transactions that every version order contains. Absent if none was found. */
   readonly steps?: readonly Step[];
 }
 
@@ -80,7 +80,10 @@ class LevelJudge {
       if (holds ? impliesLevel(level, other) : impliesLevel(other, level)) this.#verdicts.set(other, holds);
   }
 
-  /** Decides a form of read uncommitted. It is already known to hold if the same form of read committed does. */
+  /**
+   * Decides one form of read uncommitted (see levels.ts). There is nothing to do if the same form of read committed
+   * holds, because that implies it.
+   */
   #judgeUncommitted(form: number): void {
     const level = levelAt({ form, base: 0 });
     if (this.#verdicts.has(level)) return;
@@ -124,8 +127,7 @@ class LevelJudge {
 
 /**
  * Guesses the version order again before the weaker levels are checked. The new guess ignores the timestamps of the
- * transactions that violate real time. Those timestamps would distort the estimated commit times of nearby
- * transactions.
+ * transactions that violate real time, because those would distort the estimated commit times of nearby transactions.
  */
 function guessWithoutOffenders(orders: RegisterOrders, first: readonly number[]): void {
   const strictest = strictestRules(orders.known);

@@ -30,7 +30,10 @@ const realTimeOrder: Precedence = { kind: Dependency.realtime, precedes: (one, o
 /** The maximum number of transactions to search for a cycle. */
 const maxCycleCandidates = 50;
 
-/** For each form of a level, the order that the form adds and the phrase that describes that order. */
+/**
+ * For each form of a level (plain, strong-session and strong), the additional order that it must respect, and a phrase
+ * for that order.
+ */
 const forms = [
   { premises: [], why: '' },
   { premises: ['process'], why: ' while respecting process order' },
@@ -95,8 +98,8 @@ export class RegisterAnomalies {
       ({ kind }) => (formDependencies(this.#known)[form]! & kind) !== 0,
     );
     const precedes: Precedes = (one, other) => orders.some((order) => order.precedes(one, other));
-    // If the transactions alone do not confirm the anomaly, add the writers that they read from and retry. Those
-    // writers must have committed, and their position in the order decides whether each read is legal.
+    // If the transactions alone do not confirm the anomaly, retry with the writers that they read from. Those writers
+    // must have committed, and where they fall in the serial order decides whether each read is legal.
     const related = this.#sources.withWriters(transactions).map((one) => this.#operation(one));
     const verified = [operations, related].some((some) => hasNoOrder(this.#initial, some, precedes));
     const cycles = new RegisterCycles(this.#sources, orders, this.#operation);
@@ -145,7 +148,7 @@ function describeParts(operation: Operation): string {
 /** An order (process order or real time) that a level enforces in addition to the data dependencies. */
 export interface Precedence {
   readonly precedes: Precedes;
-  /** One bit of `Dependency`. */
+  /** The kind of edge that this order adds, as a single `Dependency` bit. */
   readonly kind: number;
 }
 
@@ -211,9 +214,9 @@ class RegisterCycles {
   }
 
   /**
-   * Looks for two writers of one key that lead to a cycle in either order. Returns the two cycles, or an empty list if
-   * there is no such pair. The less severe cycle comes first, because the history does not prove the more severe
-   * anomaly. If the cycles are equally severe, the first cycle has the writers in invocation order.
+   * Looks for two writers of one key that lead to a cycle whichever of them wrote first. Returns the two cycles, or an
+   * empty list if there is no such pair. The less severe cycle comes first, because the history proves only the less
+   * severe anomaly. If both are equally severe, the first cycle assumes that the writers wrote in invocation order.
    */
   byFirstWriter(transactions: readonly number[], level: IsolationLevel): readonly RegisterCycle[] {
     if (transactions.length > maxForCases) return [];

@@ -1,7 +1,7 @@
 /**
  * Groups versions that must be adjacent in the version order. Under snapshot isolation and stronger levels, a
  * transaction that reads a version and then writes the same key creates the very next version. A block is a sequence of
- * versions that are linked in this way, together with their writers and readers.
+ * versions linked in this way, together with the transactions that wrote or read them.
  */
 import { IntColumn } from '../../../intake/columns.ts';
 import { missing } from '../../graph/dependency-graph.ts';
@@ -29,7 +29,7 @@ export class RegisterBlocks {
   readonly #sources: RegisterSources;
   /** The write that overwrote the initial value of each key, or `missing`. */
   readonly #onInitial: Int32Array;
-  /** 1 for each write whose transaction read the version before overwriting it. */
+  /** 1 for each write whose transaction first read the version that the write replaces. */
   readonly #follows: Uint8Array;
   /** 1 for each internally inconsistent read. Such reads reveal nothing about the version order. */
   readonly #isContradiction: Uint8Array;

@@ -33,7 +33,7 @@ class Guess {
   /** For each key, the number of readers of the initial value that have not run yet. */
   readonly #pendingInitialReads: Int32Array;
   readonly #isDone: Uint8Array;
-  /** For each key, the index in `byEarly` of the first block that has not started. */
+  /** For each key, the index in `BlockTimes.byEarly` of the first block whose first write has not run yet. */
   readonly #firstUnstarted: Int32Array;
   /** The transactions that may run next, ordered by the end of their windows. */
   readonly #active: number[] = [];
@@ -64,7 +64,8 @@ class Guess {
     let [started, ended] = [0, 0];
     for (;;) {
       while (ended < byEnd.length && this.#isDone[byEnd[ended]!] === 1) ended++;
-      // A transaction cannot run yet if another remaining transaction's window ends before its own window starts.
+      // `horizon` is the earliest window end among the remaining transactions. A transaction whose window starts later
+      // than that cannot run yet.
       const horizon = ended < byEnd.length ? to[byEnd[ended]!]! : Infinity;
       while (started < byStart.length && (from[byStart[started]!]! < horizon || this.#active.length === 0))
         this.#activate(byStart[started++]!);
@@ -73,7 +74,10 @@ class Guess {
     }
   }
 
-  /** Removes and returns the first active transaction that can run. Falls back to the first active transaction. */
+  /**
+   * Removes and returns the first active transaction that can run. If all would have to wait, takes the first active
+   * transaction anyway.
+   */
   #next(): number {
     const active = this.#active;
     let index = 0;
@@ -137,8 +141,8 @@ class Guess {
   }
 
   /**
-   * Whether the block that starts with this write may start now. All blocks of the key that must precede this block
-   * have to start first.
+   * Whether the block that starts with this write may start now. That requires every block of the key that must precede
+   * it to have started.
    */
   #isFree(write: number, key: number): boolean {
     const block = this.#blocks.startedBy[write]!;
@@ -256,8 +260,8 @@ class Narrowing implements BlockTimes {
   }
 
   /**
-   * Propagates bounds between blocks. Block A must precede block B if the earliest window end in A is not after the
-   * latest window start in B.
+   * Propagates window bounds between the blocks of a key. Block A must precede block B if some window in A ends before
+   * or when some window in B starts.
    */
   #between(firstBlock: number, end: number): void {
     const { members, start, isFirst } = this.#blocks;
@@ -277,7 +281,9 @@ class Narrowing implements BlockTimes {
     this.#pushEnds(firstBlock, end);
   }
 
-  /** Delays the window starts in each block to the latest window start of any preceding block. */
+  /**
+   * Moves each window start in a block forward, so that it is no earlier than any window start in a preceding block.
+   */
   #pushStarts(firstBlock: number, end: number): void {
     const { members, start } = this.#blocks;
     let [next, top, second, boundingBlock] = [firstBlock, -1, -1, -1];
@@ -293,7 +299,7 @@ class Narrowing implements BlockTimes {
     }
   }
 
-  /** Caps the window ends in each block at the earliest window end of any following block. */
+  /** Moves each window end in a block back, so that it is no later than any window end in a following block. */
   #pushEnds(firstBlock: number, end: number): void {
     const { members, start } = this.#blocks;
     let [next, low, second, boundingBlock] = [end - 1, never, never, -1];

@@ -22,7 +22,10 @@ const maxRounds = 40;
 const maxRepairSize = 1_500;
 /** The work limit for a search without a deadline. This much work takes about a second. */
 const maxWork = 50_000_000;
-/** After a repair, the search for new cycles covers this many transactions on each side of a moved transaction. */
+/**
+ * After a repair has moved a transaction, the search for new cycles covers this many transactions before it and after
+ * it.
+ */
 const nearby = 50;
 
 export class RegisterOrders {
@@ -97,8 +100,9 @@ export class RegisterOrders {
   }
 
   /**
-   * Solves the whole history at once. Process order prunes most choices, so the first attempt enforces process order
-   * even if the rules do not. A failed first attempt still provides an estimate of when each transaction committed.
+   * Searches for a version order of the whole history at once. The first attempt enforces process order even if the
+   * rules do not, because process order prunes most choices. If that attempt fails, it still gives the second attempt
+   * an estimate of when each transaction committed.
    */
   #solveWhole(rules: Rules): Repair {
     const name = `${rules.kinds} ${rules.isSnapshot}`;
@@ -126,8 +130,8 @@ export class RegisterOrders {
       repaired.add(one).add(other);
       ties.tie([one, other]);
     };
-    // The vertices to search for cycles, or undefined for all vertices. A restricted round may miss a cycle, but a
-    // later round over all vertices will find it.
+    // The vertices to search for cycles, or undefined for all vertices. A round that searches only some vertices may
+    // miss a cycle, but a later round over all vertices will find it.
     let among: Int32Array | undefined;
     for (let round = 0; round < maxRounds; round++) {
       if (among === undefined && this.isAcyclic(rules)) return true;
@@ -166,7 +170,7 @@ export class RegisterOrders {
     return 2 * near.length < size ? Int32Array.from(near) : undefined;
   }
 
-  /** Merges connected suspects into one region, and returns all suspects. */
+  /** Merges connected suspects (transactions that may lie on a cycle) into one region, and returns all suspects. */
   #joinSuspects(
     { kinds }: Rules,
     join: (one: number, other: number) => void,
@@ -211,8 +215,8 @@ function findSessions({ size, previous }: TransactionColumns): Int32Array {
 
 const maxTransactions = 1_200;
 /**
- * A contradictory set with more transactions than this is first reduced to the solver's unsatisfiable core. That
- * shortcut is faster, but may miss a smaller contradiction.
+ * If a set without a legal order has more transactions than this, it is first reduced to the solver's unsatisfiable
+ * core. That speeds up minimization, but may miss a smaller set without a legal order.
  */
 const maxWithoutCore = 100;
 

@@ -1,7 +1,7 @@
 /**
  * An exact search for a version order of a subset of the transactions. The search prunes the subset's polygraph and
- * then explores the remaining choices. Only necessary constraints are used, so if the subset has no legal order, the
- * whole history has none either.
+ * then explores the remaining choices. It uses only constraints that every legal order must satisfy, so if the subset
+ * has no legal order, the whole history has none either.
  */
 import { ChainSearch, type Pair } from './polygraph/chain-search.ts';
 import { Polygraph, type Chain, type Problem } from './polygraph/polygraph.ts';
@@ -15,8 +15,8 @@ export type Repair =
   | {
       readonly kind: 'impossible';
       /**
-       * Returns the unsatisfiable core: a subset of the transactions that, together with the writers that they read
-       * from, has no legal order.
+       * Returns the unsatisfiable core: a subset of the transactions that has no legal order once the writers that they
+       * read from are added.
        */
       readonly core: () => readonly number[];
       readonly estimate: Estimate;
@@ -102,8 +102,9 @@ const neighbors = ({ keys }: Polygraph, position: Int32Array): readonly Pair[] =
   });
 
 /**
- * Applies a repair to the version order. Returns the transactions whose writes were moved, or were overtaken by a moved
- * write. The caller needs this list because other repairs may move the same writes.
+ * Applies a repair to the version order. Returns the transactions whose writes changed order, either because they were
+ * moved or because another write was moved past them. The caller needs this list because other repairs may move the
+ * same writes.
  */
 export function applyRepair(
   found: ReadonlyMap<number, readonly number[]>,

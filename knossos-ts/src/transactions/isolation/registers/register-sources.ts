@@ -71,7 +71,8 @@ export class RegisterSources {
     else {
       this.happened[writer] = 1;
       if (writer === reader) {
-        // If the write came before the read, the mismatch is an internal anomaly.
+        // A read of the transaction's own later write is a future read. If the write came first, the mismatch is
+        // reported as an internal anomaly instead.
         if (write > read) this.#report('future-read', read);
       } else if (later.cells[write]! >= 0) this.#report('G1b', read, writer);
       else this.from[read] = write;
@@ -132,7 +133,7 @@ export class RegisterSources {
 }
 
 export interface WrittenValues {
-  /** For each read, the write that stored the returned value in that key, or `missing`. */
+  /** For each read, the write that produced its result, or `missing`. */
   readonly write: Int32Array;
   /** 1 for each key with duplicate values: either a value was written twice, or the initial value was written. */
   readonly isAmbiguous: Uint8Array;

@@ -20,7 +20,7 @@ export class RegisterTransactions extends TransactionReader {
   isIncomplete = false;
   /** For each key, the last transaction that accessed the key. */
   readonly #touchedBy: number[] = [];
-  /** For each key, the code of the value that the `#touchedBy` transaction last read or wrote. */
+  /** For each key, the code of the value that the transaction in `#touchedBy` last read or wrote. */
   readonly #known: number[] = [];
 
   constructor(initial: Value) {

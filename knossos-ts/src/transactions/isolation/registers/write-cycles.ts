@@ -6,7 +6,10 @@ import { findShortestCycle, findSuspects, type Step } from '../../graph/cycles.t
 import { Dependency, type DependencyGraph } from '../../graph/dependency-graph.ts';
 import type { RegisterSources } from './register-sources.ts';
 
-/** Returns the read, if any, in which `second` saw a write of `first` before overwriting it. */
+/**
+ * Returns the read, if any, in which transaction `second` saw a value that `first` wrote, before overwriting that value
+ * itself.
+ */
 export function findOverwrittenRead(sources: RegisterSources, first: number, second: number): number | undefined {
   const { owner, key } = sources.registers.columns;
   let found: number | undefined;
@@ -17,7 +20,10 @@ export function findOverwrittenRead(sources: RegisterSources, first: number, sec
   return found;
 }
 
-/** Returns a shortest cycle that consists of known write dependencies and the `Dependency` kinds in `orders`. */
+/**
+ * Returns a shortest cycle whose edges are known write dependencies, or have one of the `Dependency` kinds in the mask
+ * `orders`.
+ */
 export function findWriteCycle(
   graph: DependencyGraph,
   sources: RegisterSources,
@@ -34,7 +40,8 @@ export function findWriteCycle(
     kind,
     over,
     isVertex: (vertex) => graph.isVertex(vertex),
-    // Each known write dependency is also a read dependency, so this graph only filters the edges of `graph`.
+    // Every known write dependency is also a wr edge of `graph`. It is therefore enough to drop the wr edges whose
+    // reader did not overwrite the value.
     edgesFrom(vertex, kinds) {
       let kept = 0;
       for (let edge = 0, edges = graph.edgesFrom(vertex, kinds); edge < edges; edge++) {

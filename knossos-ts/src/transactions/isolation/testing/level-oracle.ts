@@ -85,7 +85,7 @@ export function isSnapshotIsolated({ transactions, keys }: TinyHistory, before: 
 interface Query {
   readonly before: Before;
   readonly shape: Shape;
-  /** Whether wr dependencies count. */
+  /** Whether wr dependencies are part of the graph that must be acyclic. */
   readonly withReads: boolean;
 }
 
@@ -135,8 +135,8 @@ function agrees(transactions: readonly TinyTransaction[], key: number, order: re
         if (list.length === 0) return true;
         const source = elements.indexOf(list.at(-1)!);
         if (source < 0) return false;
-        // If a transaction reads another transaction's final write and then writes the same key, its write must come
-        // later in the version order.
+        // If a transaction reads another transaction's final write and then writes the same key, the reader's write
+        // must come later in the version order.
         const { by } = order[source]!;
         const overwrites = parts.slice(position).some((later) => later.isWrite && later.key === key);
         return (
@@ -207,9 +207,9 @@ const permutations = <T>(all: readonly T[]): readonly (readonly T[])[] =>
     : all.flatMap((first) => permutations(all.filter((one) => one !== first)).map((rest) => [first, ...rest]));
 
 /**
- * Decides read atomic for a history that satisfies read committed, by the axioms of Cerone et al. (2015): in some order,
- * each transaction reads from a set of earlier transactions, with all their writes. A list also shows the earlier
- * appends of transactions outside that set.
+ * Decides read atomic for a history that satisfies read committed, by the axioms of Cerone et al. (2015). There must be
+ * an order in which each transaction sees some set of earlier transactions, and sees all of their writes. A list read
+ * also shows earlier appends by transactions outside that set.
  */
 export function isReadAtomic({ transactions, keys }: TinyHistory, shape: Shape): boolean {
   const needed = certain(transactions);

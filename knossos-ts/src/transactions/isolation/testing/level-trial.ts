@@ -43,7 +43,10 @@ export function isAllowed(
   return isOpen ? undefined : isCommitted(history, before, { shape, withReads: base === 1 });
 }
 
-/** Whether the history violates the level once the offending transaction has returned, but not before. */
+/**
+ * Whether the offending transaction is the first: the history must violate the level after that transaction has
+ * returned, but not before.
+ */
 function isFirst({ impossible }: Offense, history: TinyHistory, form: number): boolean {
   const last = history.transactions.find(({ called }) => called === impossible)!;
   const isAllowedWithout = (isOpen: (one: TinyTransaction) => boolean): boolean => {

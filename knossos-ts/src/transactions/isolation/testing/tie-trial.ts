@@ -1,6 +1,6 @@
 /**
- * Compares the isolation levels of a tiny history that has tied timestamps with brute force, and with the
- * linearizability verdict.
+ * Checks the isolation levels of a tiny history with tied timestamps. The verdicts must agree with brute force and with
+ * the linearizability verdict.
  */
 import { checkModelsSync } from '../../../consistency/check-models.ts';
 import { pick, type Random } from '../../../testing/seeded.ts';

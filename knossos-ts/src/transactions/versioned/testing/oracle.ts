@@ -45,8 +45,8 @@ const isIn = (set: number, position: number): boolean => (set & (1 << position))
 
 /** Whether running `next` now would violate its required order relative to `other`. */
 function violatesOrder(model: TransactionModel, other: Operation, next: Operation, isDone: boolean): boolean {
-  // An indeterminate transaction may be omitted, so `next` need not wait for it. An indeterminate transaction that does
-  // run must still respect the required order.
+  // `next` need not wait for an indeterminate transaction, because that transaction may never run. But once it has run,
+  // it must respect the required order like any other.
   return isDone ? mustPrecede(model, next, other) : other.type !== 'info' && mustPrecede(model, other, next);
 }
 

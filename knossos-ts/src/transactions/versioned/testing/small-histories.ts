@@ -130,7 +130,9 @@ class Store {
     return { f: 'txn', key: null, input, type: 'ok', output: { committed: true, parts } };
   }
 
-  /** Returns a new value, or occasionally a repeated value whose writer is ambiguous. */
+  /**
+   * Returns a new value. Occasionally repeats an earlier value instead, so that reads of it have an ambiguous writer.
+   */
   #value(): Value {
     return this.#random() < 0.04 ? 1 : ++this.#unique;
   }

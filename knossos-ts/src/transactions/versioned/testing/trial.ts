@@ -35,7 +35,10 @@ export function tryTransactions(random: Random): string {
   return labelOutcome(verdictsInOrder);
 }
 
-/** Asserts that the history violates the model once the offending transaction has returned, but not before. */
+/**
+ * Asserts that the offending transaction is the first: the history must violate the model after that transaction has
+ * returned, but not before.
+ */
 function mustBeFirst(
   model: TransactionModel,
   { impossible, operations: shown, verified }: TransactionCounterexample,

@@ -36,7 +36,7 @@ static long execute(const char *name, const char *a, const char *b,
 #define IS(text) (strcmp(name, text) == 0)
   static _Alignas(4096) char bytes[1 << 24];
   int *file = &files[abs(atoi(a)) % 10];
-  // Writes take a character, a length and an offset.
+  // The arguments of a write are the character to write, a length and an offset.
   size_t length = atol(c);
   if (strstr(name, "write") != NULL)
     memset(bytes, b[0], length);

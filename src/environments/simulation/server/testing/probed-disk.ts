@@ -31,7 +31,7 @@ export class ProbedDisk {
     this.disk = new ServerDisk({ node: 'n1', folder, timeline, random, send, onActivity: () => {} });
   }
 
-  /** Executes operations, which are separated by commas. Returns their results, or the negated errnos. */
+  /** Executes a comma-separated list of operations. Returns the result of each, or its negated errno if it failed. */
   run(script: string): readonly number[] {
     return this.#converse(this.#probe, script.replaceAll(',', '\n')).split('\n').slice(0, -1).map(Number);
   }

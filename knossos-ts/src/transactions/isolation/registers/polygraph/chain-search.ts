@@ -1,15 +1,16 @@
 /**
- * Orders the chains of writes (see `Chain`) that pruning left unordered. The search uses conflict-driven clause
- * learning (Marques-Silva & Sakallah 1999), with cycles as conflicts. A literal states that one chain precedes another.
- * A pair of chains gets a variable only if the chains overlap in the current topological order, which avoids listing a
- * quadratic number of pairs. If no chains overlap, the topological order is a solution.
+ * Orders the chains of writes (see `Chain`) that pruning left unordered. The search works like a SAT solver with
+ * conflict-driven clause learning (Marques-Silva & Sakallah 1999). A literal states that one chain precedes another,
+ * and a cycle in the graph is a conflict. To avoid listing a quadratic number of pairs, a pair of chains gets a
+ * variable only once the two chains overlap in the current topological order. If no chains overlap, the topological
+ * order is a solution.
  */
 import { everyEdge, type Chain, type Polygraph } from './polygraph.ts';
 
 /** A disjunction of literals. The literals of variable v are 2v and 2v + 1. */
 interface Clause {
   readonly literals: number[];
-  /** The edges of the cycle that produced the clause. Includes only edges of the pruned graph. */
+  /** The edges of the cycle that produced the clause, without the edges that the search added after pruning. */
   readonly edges: readonly number[];
   /** The clauses from which this clause was learned. */
   readonly parents: readonly Clause[];
@@ -21,7 +22,7 @@ const unassigned = -1;
 
 export class ChainSearch {
   readonly #polygraph: Polygraph;
-  /** The number of edges of the pruned graph. */
+  /** The number of edges that the graph had after pruning, before the search added any. */
   readonly #fixed: number;
   /** For each edge added since pruning, the literal whose assignment added the edge. */
   readonly #addedBy: number[] = [];
@@ -41,7 +42,7 @@ export class ChainSearch {
   #propagated = 0;
   /** The trail length and the edge count before each decision. */
   readonly #decisions: { readonly trail: number; readonly edges: number }[] = [];
-  /** A stack of pairs that may overlap. */
+  /** A stack of chain pairs that may overlap in the topological order, and still have to be checked. */
   #suspects: Pair[] = [];
   #refutation: Clause | undefined;
 
@@ -78,8 +79,8 @@ export class ChainSearch {
   }
 
   /**
-   * Returns the unsatisfiable core: the edges of the pruned graph and the chain pairs that the refutation used. Call
-   * this only after `run` has returned `impossible`.
+   * Returns the unsatisfiable core: the edges of the pruned graph and the chain pairs that were needed to prove that no
+   * solution exists. Call this only after `run` has returned `impossible`.
    */
   core(): { readonly edges: readonly number[]; readonly pairs: readonly Pair[] } {
     const clauses = new Set([this.#refutation!]);
@@ -97,7 +98,10 @@ export class ChainSearch {
     };
   }
 
-  /** Returns two overlapping chains, in the order that is closer to the current topological order. */
+  /**
+   * Returns two chains that overlap in the current topological order, or undefined if there are none. The chain that
+   * lies earlier on average comes first.
+   */
   #overlapping(): Pair | undefined {
     const { position } = this.#polygraph.graph;
     const isForward = (from: number, to: number): boolean => position[from]! < position[to]!;
@@ -208,8 +212,8 @@ export class ChainSearch {
       this.#trail.length === this.#decisions.at(-1)!.trail + 1 &&
       conflict.literals[0] === (this.#trail.at(-1)! ^ 1)
     ) {
-      // The latest decision alone closed a cycle. Such a conflict is cheap to rediscover, so undo only that decision
-      // and keep the earlier decisions.
+      // The latest decision closed a cycle directly, without any propagation. Undo only that decision and keep the
+      // earlier ones, because such a conflict is cheap to rediscover.
       this.#backtrack(level - 1);
       this.#assign(conflict.literals[0], conflict);
       return;

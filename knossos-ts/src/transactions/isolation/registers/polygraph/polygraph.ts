@@ -16,7 +16,7 @@ import { PrecedenceGraph } from './precedence-graph.ts';
 export interface Problem {
   readonly rules: Rules;
   readonly windows: Windows;
-  /** For each transaction, the first transaction of its process. */
+  /** For each transaction, its session, which is identified by the first transaction of its process. */
   readonly session: Int32Array;
   readonly isOk: Uint8Array;
 }
@@ -56,11 +56,14 @@ export class Polygraph {
   readonly graph: PrecedenceGraph;
   readonly keys: KeyChains[] = [];
   /**
-   * The number of ordering edges, which come first in the edge list. An ordering edge represents process order or real
-   * time, or links a transaction's start to its commit.
+   * The number of ordering edges. These come first in the edge list, and represent process order, real time, or the
+   * order of a transaction's start and commit.
    */
   readonly orderEdges: number;
-  /** The number of vertices per transaction. Auxiliary vertices for points in time follow the transaction vertices. */
+  /**
+   * The number of vertices per transaction: 2 if start and commit are separate, and otherwise 1. Auxiliary vertices for
+   * points in time are numbered after all transaction vertices.
+   */
   readonly #width: 1 | 2;
 
   /** Reads whose writer is not among `transactions` are ignored. */
@@ -96,8 +99,9 @@ export class Polygraph {
   }
 
   /**
-   * Builds the real-time edges. To keep the number of edges linear, consecutive returns lead to a shared auxiliary
-   * vertex that represents a point in time. That vertex leads to the invocations that follow.
+   * Builds the real-time edges. To keep their number linear, they pass through auxiliary vertices that represent points
+   * in time. Each run of consecutive returns has edges to one such vertex, which has edges to the invocations that
+   * follow.
    */
   #realTime(windows: Windows | undefined): { vertices: number; edges: readonly (readonly [number, number])[] } {
     const first = this.#width * this.transactions.length;

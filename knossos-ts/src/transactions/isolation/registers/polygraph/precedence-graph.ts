@@ -62,8 +62,8 @@ export class PrecedenceGraph {
   }
 
   /**
-   * Returns the vertices in topological order, or undefined if there is a cycle. Vertices are sorted by `time`, except
-   * that a vertex moves earlier if one of its successors has an earlier time.
+   * Returns the vertices in topological order, or undefined if there is a cycle. The order follows `time` where
+   * possible. If a vertex has a successor with an earlier time, the vertex moves ahead of that successor.
    */
   sortBy(time: Float64Array): Int32Array | undefined {
     const successors = new Int32Array(this.vertices);
@@ -84,7 +84,7 @@ export class PrecedenceGraph {
 
   /**
    * Adds an edge and updates the order. If the edge would close a cycle, leaves the graph unchanged and returns the
-   * other edges of that cycle. See `path` for `free` and the order of the returned edges.
+   * other edges of that cycle. `path` documents the parameter `free` and the order of the returned edges.
    */
   insert(from: number, to: number, free: number): readonly number[] | undefined {
     const { position } = this;
@@ -105,9 +105,9 @@ export class PrecedenceGraph {
   }
 
   /**
-   * Finds a path and returns its edges in reverse order. Edges numbered below `free` cost nothing, and the search
-   * minimizes the number of other edges. The path uses only the first `edges` edges, and no vertex after position
-   * `last`.
+   * Finds a path and returns its edges in reverse order. The search minimizes the number of edges, not counting those
+   * numbered below `free`. The path may use only edges numbered below `edges`, and only vertices up to position `last`
+   * in the topological order.
    */
   path(
     from: number,

@@ -89,8 +89,8 @@ export class Pruning {
     for (const first of [initial, ...sorted]) {
       if (isExhausted()) return false;
       graph.work += sorted.length;
-      // The chains that this loop has already linked after `first`. A chain that follows a linked chain is ordered
-      // transitively, and needs no edges of its own.
+      // The chains to which this loop has already added edges from `first`. A chain that follows one of them also
+      // follows `first` by transitivity, and needs no edges of its own.
       const linked: Chain[] = [];
       for (const second of sorted) {
         if (second === first || everyEdge(first, second, this.#leads)) continue;
@@ -144,8 +144,8 @@ export class Pruning {
   }
 
   /**
-   * Returns the vertices needed to derive these edges. The caller must add the writers that the vertices' transactions
-   * read from.
+   * Returns the vertices that are needed to derive these edges. The result omits the writers that those vertices'
+   * transactions read from, so the caller must add them.
    */
   premises(edges: Iterable<number>): ReadonlySet<number> {
     const { graph, orderEdges } = this.#polygraph;
