@@ -127,18 +127,22 @@ export class ModelsCheck {
         this.#verdicts.put(model, { valid: false, counterexample });
       }
     }
-    if (indexed.kind !== 'indexed') return;
-    const deciders = this.#deciders(indexed.index);
+    // With deletes, these models need a search that could use up the time of the much faster linearizability check.
+    if (indexed.kind === 'indexed' && !indexed.index.isPartial) yield* this.#judgeSessionsAndCausality(indexed.index);
+  }
+
+  *#judgeSessionsAndCausality(index: HistoryIndex): Generator<void> {
+    const deciders = this.#deciders(index);
     const causalModels = modelsInStage('causal').filter((model) => this.#wanted.has(model));
     for (const model of modelsInStage('sessions')) {
       if (!this.#wanted.has(model)) continue;
-      this.#decide(model, deciders, indexed.index);
+      this.#decide(model, deciders, index);
       yield;
     }
     if (causalModels.length > 0) this.#tryOrder(deciders);
     yield;
     for (const model of causalModels) {
-      this.#decide(model, deciders, indexed.index);
+      this.#decide(model, deciders, index);
       yield;
     }
   }
@@ -275,6 +279,7 @@ export class ModelsCheck {
   /** Checks the remaining models and refines the counterexamples. Yields between steps. Call `finish` afterward. */
   *judgeRest(): Generator<void> {
     const indexed = this.#indexed;
+    if (indexed?.kind === 'indexed' && indexed.index.isPartial) yield* this.#judgeSessionsAndCausality(indexed.index);
     // A violation of sequential consistency also refutes linearizability. So if linearizability is undecided, check
     // sequential consistency even if it was not requested.
     const isOpen = this.#wanted.has('linearizable') && typeof this.#verdicts.get('linearizable')?.valid !== 'boolean';

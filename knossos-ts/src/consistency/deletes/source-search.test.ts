@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { checkSync } from '../../check-history.ts';
 import type { HistoryEvent, Value } from '../../history/operation.ts';
+import { ModelsCheck } from '../check-models.ts';
 
 type Step = readonly [process: number, f: string, value: Value];
 
@@ -35,4 +36,10 @@ test('a read of null violates a model if none of its possible sources explains i
       "verified": true,
     }
   `);
+});
+
+test('linearizability is checked before the search for sources can use up the time', () => {
+  const check = new ModelsCheck({ models: ['linearizable', 'monotonic-reads'] });
+  for (const _ of check.judgeWeakest(historyOf([...writes, [1, 'read', 2], [1, 'read', null]])));
+  expect(check.wantsLinearizability()).toBe(true);
 });
