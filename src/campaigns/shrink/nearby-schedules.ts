@@ -52,6 +52,8 @@ const maxLength = seconds(3_600);
  * to hit messages in flight, so it need not scale with the timeouts.
  */
 const latenciesPerShortGap = 5;
+/** The shortest gap between a fault and the action before it. */
+const minGap = milliseconds(1);
 const defaultLatency = milliseconds(2);
 
 export async function searchNearby(
@@ -88,8 +90,12 @@ function* nearbySchedules({ plan, system }: Test, script: Script, count: number)
     const swapsNodes = uniform === undefined && system.roleOf === undefined && random.chance(0.5);
     const keepsShortGaps = uniform === undefined ? random.chance(0.7) : index % 4 === 0;
     const jitter = uniform === undefined ? random.pick([0.1, 0.3, 1]) : 0;
-    const factorOf = (length: number, isFirst: boolean): number => {
+    const early = random.fork(`early faults ${index}`);
+    const advancesFaults = uniform === undefined && early.chance(0.3);
+    const factorOf = (length: number, isFirst: boolean, endsWithFault: boolean): number => {
       const factor = (keepsShortGaps && length < shortGap ? 1 : scale) * 2 ** (jitter * (2 * random.unit() - 0.75));
+      // A partial fix often only shortens the time after a call in which a fault does harm. The new gap is log-uniform.
+      if (advancesFaults && endsWithFault && !isFirst && length > minGap) return (minGap / length) ** early.unit();
       // Never shorten the first gap for a node program or a store, which must be ready before its first call or fault.
       return isFirst && !isProtocol ? Math.max(1, factor) : factor;
     };
@@ -128,10 +134,12 @@ function swapNodes(candidate: Candidate, random: Random): Candidate {
  */
 function scaleGaps(
   { actions, end }: Script,
-  factorOf: (length: number, isFirst: boolean) => number,
+  factorOf: (length: number, isFirst: boolean, endsWithFault: boolean) => number,
 ): (at: number) => Instant {
   const times = [0, ...actions.filter(({ at }) => at < end.at).map(({ at }) => at), end.at];
-  const factors = times.slice(1).map((to, gap) => factorOf(to - (times[gap] ?? 0), gap === 0));
+  const factors = times
+    .slice(1)
+    .map((to, gap) => factorOf(to - (times[gap] ?? 0), gap === 0, actions[gap]?.type === 'inject'));
   const moved = [0];
   const move = (at: number, gap: number): number =>
     (moved[gap] ?? 0) + Math.round((at - (times[gap] ?? 0)) * (factors[gap] ?? 1));
