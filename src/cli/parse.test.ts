@@ -41,6 +41,7 @@ test.each([
   ['test -5x', 'Unknown flag of harness test "-5".'],
   ['test --constructor', 'Unknown flag of harness test "--constructor".'],
   ['runs --json=yes', '--json takes no value. Write --json or --no-json.'],
+  ['test --json out.json', 'Unexpected argument "out.json". To name a file, write --json=out.json.'],
   ['replay a b', 'Unexpected argument "b". See harness replay --help.'],
 ])('harness %s is rejected', async (line, message) => {
   await expect(parse(line)).rejects.toThrow(message);

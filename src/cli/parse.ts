@@ -31,7 +31,12 @@ export function parseFlags(args: readonly string[], syntax: Syntax): FlagValues 
   const unknown = Object.keys(values).find((key) => !Object.hasOwn(accepted, key));
   if (unknown !== undefined) throw unknownFlag(`-${unknown}`, syntax);
   const [extra] = positional?.isVariadic === true ? [] : rest.slice(positional === undefined ? 0 : 1);
-  if (extra !== undefined) throw new UsageError(`Unexpected argument "${extra}". See harness ${name} --help.`);
+  if (extra !== undefined) {
+    const before = words[words.indexOf(String(extra)) - 1] ?? '';
+    const takesFile = before.startsWith('--') && flags[before.slice(2)]?.takesFile === true;
+    const advice = takesFile ? `To name a file, write ${before}=${extra}` : `See harness ${name} --help`;
+    throw new UsageError(`Unexpected argument "${extra}". ${advice}.`);
+  }
   if (positional === undefined) return values;
   return { ...values, [positional.name]: positional.isVariadic === true ? rest : rest[0] };
 }

@@ -9,7 +9,7 @@ export const historyFileFlags: Flags = inGroup('History files', {
   model: withValue('NAME', `data type or invariant: ${fileModels.join(', ')} (default: detected from the operations)`),
   models: withValue(
     'NAMES',
-    `instead of --model, check these consistency models: ${consistencyModels.join(', ')}, isolation levels such as snapshot-isolation and serializable, or all (every model except regular)`,
+    `instead of --model, check these consistency models: ${consistencyModels.join(', ')}, isolation levels such as read-atomic, snapshot-isolation and serializable, or all (all but regular and read-atomic)`,
   ),
   format: withValue('NAME', `file format: ${formatNames.join(', ')} (default: detected from the first lines)`),
   init: withValue('JSON', 'initial value (default null)'),

@@ -1,4 +1,4 @@
-/** The exit codes that a node process uses deliberately. Any other code, or a signal, has an external cause. */
+/** The exit codes that a node process uses deliberately. `../exit.ts` interprets all other codes and signals. */
 export const exitCodes = {
   /** Standard input was closed, which means that the harness has exited. */
   orphaned: 0,
