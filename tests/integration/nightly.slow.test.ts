@@ -111,11 +111,11 @@ describe('the script', () => {
     for (const [command, record] of Object.entries(records))
       writeFileSync(project.path(`${command}.json`), JSON.stringify(record));
     const program =
-      '#!/bin/sh\necho "calls: $*"\nfor word; do :; done\ncp "$1.json" "${word#json=}"\n' +
+      '#!/bin/sh\necho "calls: $*"\nfor word; do :; done\ncp "$1.json" "${word#--json=}"\n' +
       '[ "$1" != matrix ] || exit "${MATRIX_EXIT:-0}"\n';
     writeFileSync(project.path('bin/harness'), program, { mode: 0o755 });
     const { exitCode, stdout } = execaSync(project.path('.ci/nightly'), words, { reject: false, env });
-    return { exitCode, calls: stdout.match(/(?<=^calls: ).*(?= --reporter)/gm), total: stdout.split('\n').at(-1) };
+    return { exitCode, calls: stdout.match(/(?<=^calls: ).*(?= --json=)/gm), total: stdout.split('\n').at(-1) };
   }
 
   const cells = (codes: readonly number[], skipped: number, left: number) => ({
