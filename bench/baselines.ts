@@ -8,9 +8,9 @@ export const baselines: {
     readonly target: number;
   };
 } = {
-  driver: { perCpuSecond: 163_400, target: 50_000 },
-  client: { perCpuSecond: 45_900, target: 5_000 },
-  simulator: { perCpuSecond: 212_800, target: 100_000 },
-  realtime: { perCpuSecond: 299, target: 100 },
-  explore: { perCpuSecond: 6.1, target: 5 },
+  driver: { perCpuSecond: 40_500, target: 50_000 },
+  client: { perCpuSecond: 20_500, target: 5_000 },
+  simulator: { perCpuSecond: 59_200, target: 100_000 },
+  realtime: { perCpuSecond: 92, target: 100 },
+  explore: { perCpuSecond: 4.8, target: 5 },
 };
