@@ -12,8 +12,8 @@ export const mutation: Mutation<TestCluster> = {
     },
     {
       file: 'systems/quorum/replica.ts',
-      from: "this.#write({ kind: 'version', ...version }, disk);",
-      to: "this.#write({ kind: 'version', ...version }, disk);\n    this.#versions.set(version.key, version);",
+      from: 'else this.#write(record, disk);',
+      to: 'else this.#write(record, disk);\n    this.#versions.set(version.key, version);',
     },
   ],
   needs: ['compactEvery=5'],

@@ -9,8 +9,8 @@ export const mutation: Mutation<TestCluster> = {
   edits: [
     {
       file: 'systems/quorum/protocol.ts',
-      from: 'onWrite(request: RequestId, version: Version, step: Step): void {',
-      to: `onWrite(request: RequestId, given: Version, step: Step): void {
+      from: 'onWrite(request: RequestId, version: Version, answer: ResponseBody, step: Step): void {',
+      to: `onWrite(request: RequestId, given: Version, answer: ResponseBody, step: Step): void {
     const held = this.#node.replica.get(given.key);
     const isLate = held !== null && isNewer(held, given);
     const version = isLate ? { ...given, stamp: stampAfter(held.stamp, this.#nextStampId()) } : given;`,

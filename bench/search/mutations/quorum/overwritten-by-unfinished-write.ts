@@ -9,10 +9,10 @@ export const mutation: Mutation<TestCluster> = {
   edits: [
     {
       file: 'systems/quorum/protocol.ts',
-      from: 'onWrite(request: RequestId, version: Version, step: Step): void {',
-      to: `onWrite(request: RequestId, version: Version, step: Step): void {
+      from: 'onWrite(request: RequestId, version: Version, answer: ResponseBody, step: Step): void {',
+      to: `onWrite(request: RequestId, version: Version, answer: ResponseBody, step: Step): void {
     if (isNewer(this.#node.replica.get(version.key), version))
-      return step.effects.reply(request, { type: 'write_ok' });`,
+      return step.effects.reply(request, answer);`,
     },
   ],
   script(cluster) {

@@ -9,11 +9,11 @@ export const mutation: Mutation<TestCluster> = {
   edits: [
     {
       file: 'systems/quorum/protocol.ts',
-      from: 'onWrite(request: RequestId, version: Version, step: Step): void {',
-      to: `onWrite(request: RequestId, version: Version, step: Step): void {
+      from: 'onWrite(request: RequestId, version: Version, answer: ResponseBody, step: Step): void {',
+      to: `onWrite(request: RequestId, version: Version, answer: ResponseBody, step: Step): void {
     const held = this.#node.replica.get(version.key);
     if (held !== null && compareStamps(held.stamp, version.stamp) === 0)
-      return step.effects.reply(request, { type: 'write_ok' });`,
+      return step.effects.reply(request, answer);`,
     },
   ],
   script(cluster) {
