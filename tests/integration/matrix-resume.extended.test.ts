@@ -49,15 +49,16 @@ describe('an interrupted matrix', () => {
       reject: false,
       timeout: 280_000,
     });
+    // The folder exists before the first record has its final name.
     await expect
-      .poll(() => readdirSync(project.folder).includes('dead') && readdirSync(project.path('dead')))
-      .toContain('records');
+      .poll(() => readdirSync(project.path('dead', 'records')))
+      .toContainEqual(expect.stringMatching(/^[^.].*\.json$/));
     running.kill('SIGKILL');
     await running;
     const before = readRecord('dead');
     expect(before.rows.length).toBeGreaterThan(0);
-    const { code } = await project.harness('matrix', '--resume', '--store', 'dead');
-    expect(code).toBe(0);
+    const { code, err } = await project.harness('matrix', '--resume', '--store', 'dead');
+    expect([code, err]).toEqual([0, expect.any(String)]);
     expect(readRecord('dead').rows.slice(0, before.rows.length)).toEqual(before.rows);
     expect(titles(readRecord('dead'))).toHaveLength(3);
     expect(readdirSync(join(project.folder, 'dead', 'records'))).toHaveLength(1);
