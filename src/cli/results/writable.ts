@@ -14,7 +14,7 @@ export function requireFolder(path: string, flag: string): void {
 
 /** @throws UsageError if a file cannot be created or replaced at this path. */
 export function requireFile(path: string, flag: string): void {
-  if (path === '') throw new UsageError(`${flag} needs the name of a file; got an empty name.`);
+  if (path === '') throw new UsageError(`${flag} must be a file; got an empty name.`);
   const absolute = resolve(path);
   if (existsSync(absolute) && !statSync(absolute).isFile())
     throw new UsageError(`Cannot write ${path}: it is not a file. Choose another one with ${flag}.`);
