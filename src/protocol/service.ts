@@ -75,6 +75,11 @@ export interface ServiceLaunch {
   readonly image?: string;
   /** The user that runs the command in a container. Default: the image's user. */
   readonly user?: string;
+  /** The absolute path of a folder with a Dockerfile, from which the image is built. */
+  readonly build?: string;
+  /** The absolute paths of the image's folders that hold the node's data. */
+  readonly data?: readonly string[];
+  /** The program and its arguments. If it is empty, the node runs the image's entry point. */
   readonly command: readonly string[];
   readonly environment?: { readonly [name: string]: string };
   /** Files to write before the first start, keyed by their path within the directory. */

@@ -13,6 +13,7 @@ import type { Inspection, RingNode } from '../core/inspection.ts';
 import type { Json } from '../core/json.ts';
 import { type Duration, milliseconds } from '../core/time.ts';
 import type { Call, ClientContext, ClientMachine } from './client.ts';
+import type { ComposeProject } from './compose-project.ts';
 import type { ProtocolTypes, Protocol, SystemOptions } from './protocol.ts';
 import type {
   ConnectionContext,
@@ -309,6 +310,8 @@ export interface ServiceSystem extends SystemBase {
   portsOf?(node: NodeId): ServicePorts;
   /** The Debian packages that contain the service. An image is built from them if no other is available. */
   readonly packages?: readonly string[];
+  /** The Compose project that describes the nodes. If it is set, `launch` must not be called. */
+  readonly project?: ComposeProject;
   /** How long a node may take to start. Default 30 s. */
   readonly startWithin?: Duration;
   launch(context: LaunchContext): ServiceLaunch;
