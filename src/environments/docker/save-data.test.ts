@@ -1,7 +1,8 @@
-import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { pack } from 'tar-stream';
+import { Readable } from 'node:stream';
+import { Header, Pack, ReadEntry } from 'tar';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { NodeId } from '../../core/ids.ts';
 import { nodeNames } from '../../core/ids.ts';
@@ -12,15 +13,17 @@ let folder: string;
 beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'kept-'))));
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-const container = {
-  async getArchive() {
-    const archive = pack();
-    archive.entry({ name: 'data/link', type: 'symlink', linkname: 'logs' }, () => {});
-    for (const name of ['data/../outside', 'data/logs/server']) archive.entry({ name }, Buffer.from('text'), () => {});
-    archive.finalize();
-    return archive;
-  },
-};
+function pack(): Promise<Buffer> {
+  const archive = new Pack({ preservePaths: true });
+  archive.add(new ReadEntry(new Header({ path: 'data/link', type: 'SymbolicLink', linkpath: 'logs', size: 0 })).end());
+  for (const path of ['data/../outside', 'data/logs/server'])
+    archive.add(
+      new ReadEntry(new Header({ path, type: 'File', size: 4, mode: 0o4711, uid: 999 })).end(Buffer.from('text')),
+    );
+  return archive.end().concat();
+}
+
+const container = { getArchive: async () => Readable.from([await pack()]) };
 
 const failing = (message: string): typeof container => ({ getArchive: () => Promise.reject(new Error(message)) });
 
@@ -39,4 +42,26 @@ test('saves the data of the other nodes if one sidecar is gone, and reports the 
 test('saves only regular files inside the data folder', async () => {
   await saveData(new Map([[n1, container]]), '/data', folder);
   expect(readdirSync(join(folder, n1), { recursive: true })).toEqual(['data', 'data/logs', 'data/logs/server']);
+});
+
+test('saved files belong to the user and are not executable', async () => {
+  await saveData(new Map([[n1, container]]), '/data', folder);
+  expect(statSync(join(folder, n1, 'data/logs/server'))).toMatchObject({ mode: 0o100600, uid: statSync(folder).uid });
+});
+
+test('reports a file that cannot be written', async () => {
+  mkdirSync(join(folder, n1, 'data/logs/server/taken'), { recursive: true });
+  await expect(saveData(new Map([[n1, container]]), '/data', folder)).rejects.toThrow(
+    /n1 could not be saved: ENOTEMPTY/,
+  );
+});
+
+async function* dropConnection(): AsyncGenerator<Buffer> {
+  yield (await pack()).subarray(0, 4 * 512 + 2);
+  throw new Error('aborted');
+}
+
+test('reports a connection that is lost in the middle of a file', async () => {
+  const containers = new Map([[n1, { getArchive: async () => Readable.from(dropConnection()) }]]);
+  await expect(saveData(containers, '/data', folder)).rejects.toThrow(/^the data of n1 could not be saved: aborted$/);
 });

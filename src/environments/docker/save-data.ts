@@ -1,9 +1,8 @@
 /** Copies the nodes' data from their volumes to the run's folder. */
-import { createWriteStream, mkdirSync } from 'node:fs';
-import { dirname, join, sep } from 'node:path';
-import type { Readable } from 'node:stream';
-import { finished, pipeline } from 'node:stream/promises';
-import { type Header, extract } from 'tar-stream';
+import { mkdirSync, readdirSync, rmdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { extract } from 'tar';
 import { HarnessError, clauseOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { inResultsFolder, machineError } from '../../core/machine-error.ts';
@@ -39,21 +38,17 @@ export async function saveData(
 
 async function saveNodeData(container: Container, path: string, folder: string): Promise<void> {
   const archive = await container.getArchive({ path });
-  const entries = extract();
-  entries.on('entry', (header: Header, content: Readable, next: (error?: unknown) => void) => {
-    saveEntry(header, content, folder).then(() => next(), next);
+  mkdirSync(folder, { recursive: true });
+  const files = extract({
+    cwd: folder,
+    // The first part of each path is the name of the archived folder.
+    strip: 1,
+    strict: true,
+    preserveOwner: false,
+    // Links are skipped, because they would point to the host's files.
+    filter: (name, entry) => 'type' in entry && entry.type === 'File' && !name.split('/').includes('..'),
+    onReadEntry: (entry) => (entry.mode = 0o600 | ((entry.mode ?? 0) & 0o044)),
   });
-  await pipeline(archive, entries, { signal: AbortSignal.timeout(timeoutMs) });
-}
-
-/**
- * Saves one entry of the archive if it is a regular file. Links are skipped, because they would point to the host's
- * files.
- */
-async function saveEntry({ name, type, mode = 0 }: Header, content: Readable, folder: string): Promise<void> {
-  // Drop the first part of the path, which is always the name of the archived folder.
-  const path = join(folder, ...name.split('/').slice(1));
-  if (type !== 'file' || !path.startsWith(folder + sep)) return await finished(content.resume());
-  mkdirSync(dirname(path), { recursive: true });
-  await pipeline(content, createWriteStream(path, { mode: 0o600 | (mode & 0o044) }));
+  await pipeline(archive, files, { signal: AbortSignal.timeout(timeoutMs) });
+  if (readdirSync(folder).length === 0) rmdirSync(folder);
 }

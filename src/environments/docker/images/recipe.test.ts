@@ -82,6 +82,15 @@ describe('the context of a build', () => {
     ]);
   });
 
+  it('keeps empty files, large files and long paths', async () => {
+    const files = ['', 'x'.repeat(1_000_001), 'end'].map(
+      (text, index) => ({ kind: 'text', path: `${'e'.repeat(120)}${index}`, text, executable: false }) as const,
+    );
+    const input = await buildContext(recipe({ entries: files }));
+    const { stdout } = await execa('tar', ['-xOf', '-', ...files.map(({ path }) => path)], { input });
+    expect(stdout).toBe(files.map(({ text }) => text).join(''));
+  });
+
   it('rejects with the cause if a file cannot be read', async () => {
     await rm(file);
     await expect(buildContext(recipe())).rejects.toThrow(/ENOENT/);

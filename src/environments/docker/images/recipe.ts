@@ -4,8 +4,8 @@
  */
 import { type Hash, createHash } from 'node:crypto';
 import { open, readFile } from 'node:fs/promises';
-import { PassThrough, type Readable } from 'node:stream';
-import { type Pack, pack } from 'tar-stream';
+import { Readable } from 'node:stream';
+import { Header, Pax } from 'tar';
 import { HarnessError } from '../../../core/errors.ts';
 
 /** An entry of the build context. `path` is relative to the context and uses forward slashes. */
@@ -97,42 +97,29 @@ async function addFileTo(hash: Hash, path: string, buffer: Buffer): Promise<void
  * error in the middle of the stream would go unnoticed.
  */
 export async function buildContext({ entries, dockerfile }: Recipe): Promise<Readable> {
-  const sorted = sortEntries(entries);
-  const contents = await Promise.all(sorted.map(readContent));
-  const tar = pack();
-  void fill(tar, dockerfile, sorted, contents).catch((error: unknown) => tar.destroy(error as Error));
-  // Convert to a Node stream, because other libraries do not recognize tar-stream's stream class.
-  return tar.pipe(new PassThrough());
+  const first = { kind: 'text', path: 'Dockerfile', text: dockerfile, executable: false } as const;
+  const parts = await Promise.all([first, ...sortEntries(entries)].map(encodeEntry));
+  // Two empty blocks end an archive.
+  return Readable.from([...parts.flat(), Buffer.alloc(2 * blockBytes)], { objectMode: false });
 }
 
-async function fill(
-  tar: Pack,
-  dockerfile: string,
-  entries: readonly ContextEntry[],
-  contents: readonly Buffer[],
-): Promise<void> {
-  await addFile(tar, 'Dockerfile', Buffer.from(dockerfile), false);
-  for (const [index, entry] of entries.entries())
-    if (entry.kind === 'link') await addLink(tar, entry.path, entry.to);
-    else if (entry.kind === 'folder') await addFolder(tar, entry.path);
-    else await addFile(tar, entry.path, contents[index] ?? Buffer.alloc(0), entry.executable);
-  tar.finalize();
-}
+const blockBytes = 512;
+const tarTypes = { copy: 'File', text: 'File', link: 'SymbolicLink', folder: 'Directory' } as const;
 
 /** A fixed timestamp, so that the classic builder's cache depends only on the content. */
 const mtime = new Date(0);
 
-const addFile = (tar: Pack, name: string, content: Buffer, executable: boolean): Promise<void> =>
-  settled((done) => tar.entry({ name, mode: executable ? 0o755 : 0o644, mtime }, content, done));
-
-const addLink = (tar: Pack, name: string, linkname: string): Promise<void> =>
-  settled((done) => tar.entry({ name, linkname, type: 'symlink', mtime }, done));
-
-const addFolder = (tar: Pack, name: string): Promise<void> =>
-  settled((done) => tar.entry({ name, type: 'directory', mode: 0o755, mtime }, done));
-
-const settled = (act: (done: (error?: Error | null) => void) => void): Promise<void> =>
-  new Promise((resolve, reject) => act((error) => (error === undefined || error === null ? resolve() : reject(error))));
+/** Encodes one entry. tar's `Pack` is unsuitable, because it can drop an in-memory entry without content. */
+async function encodeEntry(entry: ContextEntry): Promise<readonly Buffer[]> {
+  const type = tarTypes[entry.kind];
+  const content = type === 'File' ? await readContent(entry) : Buffer.alloc(0);
+  const mode = entry.kind === 'folder' || (entry.kind !== 'link' && entry.executable) ? 0o755 : 0o644;
+  const names = { path: entry.path, ...(entry.kind === 'link' && { linkpath: entry.to }) };
+  const header = Buffer.alloc(blockBytes);
+  const needsPax = new Header({ ...names, type, mode, mtime, uid: 0, gid: 0, size: content.length }).encode(header);
+  const padding = Buffer.alloc((blockBytes - (content.length % blockBytes)) % blockBytes);
+  return [...(needsPax ? [new Pax(names).encode()] : []), header, content, padding];
+}
 
 async function readContent(entry: ContextEntry): Promise<Buffer> {
   if (entry.kind === 'copy') return readFile(entry.from);
