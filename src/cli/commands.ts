@@ -64,7 +64,7 @@ const testing: Commands = {
     flags: testFlags,
     shortHelp: {
       flags:
-        'system bin workload set bug claim nemesis time-limit concurrency rate env node-count seeds seed store json',
+        'system compose client bin workload set bug claim nemesis time-limit concurrency rate env node-count seeds seed store json',
       others: [
         'fault timing and schedules, such as --nemesis-interval TIME or --liveness checks',
         'client timeouts: --attempt-timeout TIME and --operation-timeout TIME',
@@ -83,7 +83,8 @@ const testing: Commands = {
     summary: 'simulate many seeds, each with random faults, cluster size, network and load',
     flags: exploreFlags,
     shortHelp: {
-      flags: 'system bin workload set bug claim nemesis node-count seeds for seed jobs keep-going store json',
+      flags:
+        'system compose client bin workload set bug claim nemesis node-count seeds for seed jobs keep-going store json',
       others: [
         'fixed faults, such as --nemesis-interval TIME, or no --liveness phase',
         'a fixed load: --time-limit TIME, --concurrency N and --rate N',
@@ -255,7 +256,7 @@ const setup: Commands = {
       ['doctor --system etcd', 'Whether a store repeats in simulation'],
     ],
     run: async (flags, terminal) =>
-      flags['system'] === undefined && flags['config'] === undefined
+      ['system', 'config', 'compose', 'client'].every((flag) => flags[flag] === undefined)
         ? (await import('./commands/doctor.ts')).doctorCommand(flags, terminal)
         : (await import('./commands/doctor-system.ts')).doctorSystemCommand(flags, terminal),
   },

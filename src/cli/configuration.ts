@@ -12,6 +12,7 @@ import type { Reporter } from '../report/reporter.ts';
 import { isolated } from '../store-api/isolation.ts';
 import { type Configuration, type MatrixDefaults, defineConfig } from '../store-api/define-config.ts';
 import { programCatalogue } from './catalogue.ts';
+import { type ComposeSource, defineComposeStore, readComposeFlags, withProject } from './compose-store.ts';
 import { type FlagValues, readString } from './flag-values.ts';
 import { locateProgram } from './node-program-file.ts';
 
@@ -27,22 +28,31 @@ export interface Configured {
 
 /**
  * Loads the file given with `--config`, or else the configuration in the current folder. `--system ./FILE` loads a
- * single store, and the returned flags contain that store's name. `--bin FILE` selects a node program instead.
+ * single store, as does `--compose`, and the returned flags contain that store's name. `--bin FILE` selects a node program instead.
  */
 export async function configure(given: FlagValues, own: Catalogue): Promise<Configured> {
+  const loaded = await loadFiles(given, own);
+  return loaded.flags['nodes'] === undefined ? await withProjects(loaded) : loaded;
+}
+
+async function withProjects({ catalogue, ...configured }: Configured): Promise<Configured> {
+  const systems = await Promise.all(Object.values(catalogue.systems).map(withProject));
+  return { ...configured, catalogue: { ...catalogue, systems: byName(systems) } };
+}
+
+async function loadFiles(given: FlagValues, own: Catalogue, compose = readComposeFlags(given)): Promise<Configured> {
   const bin = readString(given, 'bin');
   const args = (given['bin-arg'] ?? []) as readonly string[];
   if (bin === undefined && args.length > 0) throw new UsageError('--bin-arg needs a program. Add --bin FILE.');
-  const conflict = ['system', 'config', 'bug'].find((flag) => given[flag] !== undefined);
+  const conflict = ['system', 'config', 'bug', 'compose'].find((flag) => given[flag] !== undefined);
   if (bin !== undefined && conflict !== undefined)
     throw new UsageError(`--bin selects the program to test. Remove --${conflict}.`);
   if (bin !== undefined) return configureProgram(given, locateProgram(bin, args));
   const found = readString(given, 'config') ?? defaultConfigFiles.find((name) => existsSync(name));
   const config = found === undefined ? {} : await loadConfiguration(found);
   const flags = withDefaults(given, config);
-  const system = readString(flags, 'system');
-  const store = system !== undefined && isFile(system) ? await loadStore(system) : undefined;
-  const source = describeSource(store === undefined ? undefined : system, found, config);
+  const { store, file } = (await loadSelectedStore(readString(flags, 'system'), compose)) ?? {};
+  const source = describeSource(file, found, config);
   return {
     ...(source === undefined ? {} : { source }),
     catalogue: {
@@ -58,6 +68,21 @@ export async function configure(given: FlagValues, own: Catalogue): Promise<Conf
     matrix: config.matrix ?? {},
     flags: store === undefined ? flags : { ...flags, system: store.name },
   };
+}
+
+type StoreFile = Omit<Source, 'config' | 'defaults'>;
+
+async function loadSelectedStore(
+  system: string | undefined,
+  compose: ComposeSource | undefined,
+): Promise<{ readonly store: System; readonly file: StoreFile } | null> {
+  if (compose !== undefined) {
+    const { client, files, name } = compose;
+    const store = defineComposeStore(compose, await loadDefaultExport(client));
+    return { store, file: { flag: 'client', path: resolve(client), compose: files, name } };
+  }
+  if (system === undefined || !isFile(system)) return null;
+  return { store: await loadStore(system), file: { flag: 'system', path: resolve(system) } };
 }
 
 /** For an interpreted program, the system is named after the script rather than the interpreter. */
@@ -79,22 +104,32 @@ function configureProgram(flags: FlagValues, command: ProgramSystem['command']):
 export const isFile = (system: string): boolean => /^\.{0,2}\/|\.[cm]?[jt]s$/.test(system);
 
 /**
- * Loads the user's definitions that a plan refers to. Used for saved runs, worker threads and the clients of a
- * simulated store. `config` is the value of `--config`, which overrides a saved path.
+ * Loads the user's definitions that a plan refers to. Used for saved runs and worker threads.
+ * `config` is the value of `--config`, which overrides a saved path.
  */
 export async function configureForSavedRun(
   source: Source | null,
   own: Catalogue,
   config?: string,
 ): Promise<Configured> {
-  if (config !== undefined) return await configure(await replaceFile(source, config), own);
-  if (source === null) return await configure({}, own);
+  return await withProjects(await loadSavedFiles(source, own, config));
+}
+
+/** Like `configureForSavedRun`, but does not run Compose, which the clients of a simulated store cannot do. */
+export async function loadSavedFiles(source: Source | null, own: Catalogue, config?: string): Promise<Configured> {
+  if (source?.flag === 'client') {
+    const { path, compose: files = [], name = '' } = source;
+    if (config === undefined) requireSavedFile(path);
+    return await loadFiles({ config: findSavedConfig(source) }, own, { files, client: config ?? path, name });
+  }
+  if (config !== undefined) return await loadFiles(await replaceFile(source, config), own);
+  if (source === null) return await loadFiles({}, own);
   // Do not require the node program to exist, because its history can be analyzed without it.
   if (source.flag === 'bin') return configureProgram({}, { path: source.path, args: source.args ?? [] });
   requireSavedFile(source.path);
   // Clear the configuration's default system. The run did not use that default, and it may name a file.
-  if (source.flag === 'config') return await configure({ config: source.path, system: '' }, own);
-  return await configure({ system: source.path, config: findSavedConfig(source) }, own);
+  if (source.flag === 'config') return await loadFiles({ config: source.path, system: '' }, own);
+  return await loadFiles({ system: source.path, config: findSavedConfig(source) }, own);
 }
 
 /**
@@ -128,13 +163,13 @@ function requireSavedFile(path: string): void {
 }
 
 function describeSource(
-  system: string | undefined,
+  file: StoreFile | undefined,
   config: string | undefined,
   parts: Configuration,
 ): Source | undefined {
   const defaults = Object.keys(parts.defaults ?? {}).map(currentFlagName);
   const beside = config === undefined ? {} : { config: resolve(config) };
-  if (system !== undefined) return { flag: 'system', path: resolve(system), ...beside, defaults };
+  if (file !== undefined) return { ...file, ...beside, defaults };
   return config === undefined ? undefined : { flag: 'config', path: resolve(config), defaults };
 }
 
@@ -143,6 +178,7 @@ function describeSource(
  */
 function isReplaced(flag: string, given: FlagValues): boolean {
   if (faultPatternSettings.has(flag)) return readString(given, 'fault-pattern')?.includes('=') === true;
+  if (given['compose'] !== undefined) return ['node-count', 'nodes'].includes(flag);
   return given['nodes'] !== undefined && ['node-count', 'env'].includes(flag);
 }
 

@@ -92,6 +92,13 @@ const config = withValue(
   'FILE',
   'configuration with your own stores and defaults (default harness.config.ts, .mts, .js or .mjs)',
 );
+const compose: Flags = {
+  compose: withValue(
+    'FILE',
+    'test the store in this Compose file; separate several files with commas (docs/compose.md)',
+  ),
+  client: withValue('FILE', "with --compose: module that exports the store's client and claim"),
+};
 /** The flags that select a node program. */
 const program: Flags = {
   bin: withValue(
@@ -226,6 +233,7 @@ export const testFlags = ({ systems, stores, workloads, nemeses }: Choices): Fla
     assertions,
     claim,
     availability,
+    ...compose,
     config,
   }),
   ...inGroup('Faults', {
@@ -265,6 +273,7 @@ export const exploreFlags = ({ systems, workloads, nemeses }: Choices): Flags =>
     assertions,
     claim,
     availability,
+    ...compose,
     config: withValue(
       'FILE',
       'configuration with your own protocols, workloads and nemeses; of its defaults, only system, workload, reporter and keep-data apply',
@@ -337,6 +346,7 @@ export const matrixFlags = ({ systems, stores, workloads, nemeses }: Choices): F
     bug: withValue('SYSTEM:BUG', 'enable a planted bug in the cells whose faults reveal it, to see a matrix fail'),
     claim,
     availability,
+    ...compose,
     config,
   }),
   ...inGroup('Faults', {
@@ -420,6 +430,7 @@ export const doctorFlags: Flags = {
   json,
   ...inGroup('Trying a store', {
     system: withValue('NAME', 'run this store twice in simulation, and say whether it repeats; a name or ./FILE'),
+    ...compose,
     config,
     workload: withValue('NAME', "the workload (default: the store's usual one)"),
     'node-count': withValue('N', 'number of nodes (default 3)'),

@@ -8,14 +8,14 @@ import { reportToOwner } from '../store-api/isolation.ts';
 async function loadSystems({ source }: HostSettings): Promise<{ readonly [name: string]: System }> {
   if (source === undefined) return stores;
   // Import lazily, because this process starts once per run and should start fast.
-  const { configureForSavedRun } = await import('./configuration.ts');
-  return (await configureForSavedRun({ ...source, defaults: [] }, { systems: {}, workloads: {}, nemeses: {} }))
-    .catalogue.systems;
+  const { loadSavedFiles } = await import('./configuration.ts');
+  return (await loadSavedFiles({ ...source, defaults: [] }, { systems: {}, workloads: {}, nemeses: {} })).catalogue
+    .systems;
 }
 
 async function loadStore(settings: HostSettings): Promise<ServiceSystem> {
   const system = (await loadSystems(settings))[settings.system];
-  if (system?.kind === 'service') return system;
+  if (system?.kind === 'service') return (settings.project && system.compose?.bind(settings.project)) ?? system;
   throw new UsageError(`The simulation loads ${settings.system} from its file, but found no store with that name.`);
 }
 

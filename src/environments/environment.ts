@@ -56,7 +56,11 @@ export interface Deployment {
    * simulation loads this file again.
    */
   readonly source?:
-    | { readonly flag: 'system' | 'config' | 'bin'; readonly path: string; readonly config?: string | undefined }
+    | {
+        readonly flag: 'system' | 'config' | 'bin' | 'client';
+        readonly path: string;
+        readonly config?: string | undefined;
+      }
     | undefined;
   readonly options: SystemOptions;
   readonly bug: Bug | null;

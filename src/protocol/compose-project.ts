@@ -1,18 +1,27 @@
 /** A store's Compose project, after Compose has interpreted its files. It is plain JSON. */
 import type { NodeId } from '../core/ids.ts';
+import type { AddressMap, Endpoint } from './service.ts';
 
 export interface ComposeProject {
   /** The absolute paths of the Compose files. */
   readonly files: readonly string[];
   /** One entry per container, so a service with three replicas has three. The nodes come first, in their order. */
   readonly services: readonly ComposeService[];
+  /** The services that are not started. */
+  readonly skipped: readonly ComposeService[];
   /** The subnet of the services' static addresses, in CIDR notation. Null if no service has one. */
   readonly subnet: string | null;
+  /** Everything that Compose printed. Only the Docker environment reads it. */
+  readonly model: object;
 }
 
 export interface ComposeService {
   /** The service's name, followed by `-1`, `-2`, ... if it has several replicas. */
   readonly name: string;
+  /** The service's name in the file. */
+  readonly service: string;
+  /** Identifies the image's repository or Dockerfile. Services with the same origin run the same software. */
+  readonly origin: string;
   /** Null for a service that gets neither operations nor faults. */
   readonly node: NodeId | null;
   readonly hostname: string;
@@ -20,6 +29,10 @@ export interface ComposeService {
   readonly aliases: readonly string[];
   /** The static IPv4 address, if the file assigns one. */
   readonly address: string | null;
+  /** The TCP ports that the file publishes or exposes, as numbered inside the container. */
+  readonly ports: readonly number[];
+  /** Maps each port that the file publishes on the host to the container's port. */
+  readonly published: { readonly [port: string]: number };
   /** Replaces the image's ENTRYPOINT and discards its CMD, unless it is null. */
   readonly entrypoint: readonly string[] | null;
   /** Replaces the image's CMD, unless it is null. */
@@ -44,4 +57,41 @@ export interface ComposeDependency {
   /** The `name` of another service. */
   readonly service: string;
   readonly condition: 'service_started' | 'service_healthy' | 'service_completed_successfully';
+}
+
+const jobName =
+  /(?:^|[_.-])(?:init\w*|set-?up|bootstrap|creat(?:e|or)|configure|migrat\w+|cli|client|tests?|bench\w*)(?:[_.-]\D+)?$|(?:init|setup)$/i;
+
+/** Whether a service is expected to exit: another one waits for that, or it has no ports and is named like a job. */
+export const isJob = ({ name, ports }: ComposeService, all: readonly ComposeService[]): boolean =>
+  (ports.length === 0 && jobName.test(name)) ||
+  all.some(({ dependencies }) =>
+    dependencies.some(({ service, condition }) => service === name && condition === 'service_completed_successfully'),
+  );
+
+/** A port on which nothing listens. */
+const unreachable: Endpoint = { host: '127.0.0.1', port: 1 };
+
+/**
+ * Maps each `name:port` of the project, and each published port on localhost, to the endpoint that clients must use.
+ * `locate` returns null for a port that clients cannot reach. Connections to it fail, so that they never reach the
+ * user's own project.
+ */
+export function projectAddresses(
+  { services, skipped }: ComposeProject,
+  clientPort: (node: NodeId) => number,
+  locate: (service: ComposeService, port: number) => Endpoint | null,
+): AddressMap {
+  const addresses: { [address: string]: Endpoint } = {};
+  for (const service of [...services, ...skipped]) {
+    const add = (hosts: readonly string[], outer: number | string, inner: number): void => {
+      const endpoint = skipped.includes(service) ? null : locate(service, inner);
+      for (const host of hosts) addresses[`${host.toLowerCase()}:${outer}`] ??= endpoint ?? unreachable;
+    };
+    const { node, aliases, ports, published } = service;
+    for (const port of node === null ? ports : [clientPort(node), ...ports]) add(aliases, port, port);
+    for (const [outer, inner] of Object.entries(published))
+      add(['localhost', '127.0.0.1', '::1', '0.0.0.0'], outer, inner);
+  }
+  return addresses;
 }

@@ -310,7 +310,14 @@ export interface ServiceSystem extends SystemBase {
   portsOf?(node: NodeId): ServicePorts;
   /** The Debian packages that contain the service. An image is built from them if no other is available. */
   readonly packages?: readonly string[];
-  /** The Compose project that describes the nodes. If it is set, `launch` must not be called. */
+  /** Set if Compose files describe the nodes. Such a system can start only after `bind`. */
+  readonly compose?: {
+    /** The absolute paths of the files. */
+    readonly files: readonly string[];
+    /** Returns the system with its `project`, given the contents of the files. */
+    bind(project: ComposeProject): ServiceSystem;
+  };
+  /** The Compose project that describes the nodes. If it is set, `launch` throws. */
   readonly project?: ComposeProject;
   /** How long a node may take to start. Default 30 s. */
   readonly startWithin?: Duration;

@@ -1,9 +1,11 @@
 /** Adapts a user's store definition to the `ServiceSystem` interface. */
+import { posix, resolve } from 'node:path';
 import { UsageError, isUsageError, messageOf } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import { seconds } from '../core/time.ts';
 import type { ConnectionContext, Endpoint, ServiceLaunch, LaunchContext } from '../protocol/service.ts';
 import { type Claim, type ServiceSystem, type Violation, plainClaim } from '../protocol/system.ts';
+import { type ComposeFields, assignNodes } from './compose-nodes.ts';
 import type {
   StartedNode,
   StoreAddress,
@@ -30,6 +32,10 @@ import { validateDefinition } from './validate-definition.ts';
  */
 export function defineStore<C extends StoreClient>(store: StoreDefinition<C>): ServiceSystem {
   validateDefinition(store);
+  return adaptStore(store);
+}
+
+function adaptStore<C extends StoreClient>(store: StoreDefinition<C> & ComposeFields): ServiceSystem {
   // If the definition does not list the client's functions, assume all of them until a client has connected to a
   // running node and they can be detected.
   let operations: readonly string[] = store.functions ?? functionNames;
@@ -40,6 +46,7 @@ export function defineStore<C extends StoreClient>(store: StoreDefinition<C>): S
     kind: 'service',
     ...describeStore(store),
     ...roles,
+    ...adaptCompose(store),
     ...(store.failoverWithin === undefined ? {} : { failoverWithin: seconds(store.failoverWithin) }),
     ...(store.setup === undefined || store.status === undefined ? {} : { inspectsAfterSetUp: true }),
     ...(store.packages === undefined ? {} : { packages: store.packages }),
@@ -95,6 +102,15 @@ export function defineStore<C extends StoreClient>(store: StoreDefinition<C>): S
     },
     transactions: store.transactions ?? ['list-append'],
   };
+}
+
+function adaptCompose<C extends StoreClient>(
+  store: StoreDefinition<C> & ComposeFields,
+): Pick<ServiceSystem, 'compose' | 'project'> {
+  if (store.project !== undefined) return { project: store.project };
+  if (store.compose === undefined) return {};
+  const files = [store.compose].flat().map((file) => resolve(file));
+  return { compose: { files, bind: (project) => adaptStore({ ...store, ...assignNodes(store, project) }) } };
 }
 
 function describeStore<C extends StoreClient>(
@@ -200,6 +216,10 @@ function validateClock(result: unknown): number {
 
 function buildLaunch<C extends StoreClient>(store: StoreDefinition<C>, place: LaunchContext): ServiceLaunch {
   const { self, nodes, clientOf, peerOf, directory: folder, life, joins, options } = place;
+  if (store.compose !== undefined)
+    throw new UsageError(
+      `The store ${store.name} is a Compose project, which needs Docker. Use --env docker or --env sim.`,
+    );
   const describe = (name: NodeId): StoreNode => ({
     name,
     client: clientOf(name),
@@ -207,10 +227,14 @@ function buildLaunch<C extends StoreClient>(store: StoreDefinition<C>, place: La
     ...locateNode(store, name),
   });
   const role = roleFields(store, self);
-  const { image = store.image, user = store.user } = role;
-  if (role.command === undefined && store.command === undefined)
+  const { user = store.user, data = store.data } = role;
+  const { image, build } = (role.image ?? role.build) === undefined ? store : role;
+  const hasCommand = role.command !== undefined || store.command !== undefined;
+  if (!hasCommand && (role.ports ?? store.ports) === undefined && (image ?? build) !== undefined)
+    throw new UsageError(`The field ports of the store ${store.name} is missing.`);
+  if (!hasCommand && (image ?? build) === undefined)
     throw new UsageError(
-      `The store ${store.name} has no command${store.roles === undefined ? '' : ` for the role ${locateNode(store, self).role}`}, so harness cannot start it. Add one, or pass the addresses of a running cluster with --nodes.`,
+      `The store ${store.name} has no command${store.roles === undefined ? '' : ` for the role ${locateNode(store, self).role}`}, so harness cannot start it. Add command, image, build or compose, or pass the addresses of a running cluster with --nodes.`,
     );
   const me: StartedNode = { ...describe(self), folder, life, joins, options: options.values };
   const all = nodes.map(describe);
@@ -227,10 +251,14 @@ function buildLaunch<C extends StoreClient>(store: StoreDefinition<C>, place: La
   return {
     ...(image === undefined ? {} : { image }),
     ...(user === undefined ? {} : { user }),
-    command: nodeCommand(
-      store.name,
-      call('command', (owner) => owner.command?.(me, all) as NodeCommand),
-    ),
+    ...(build === undefined ? {} : { build: resolve(build) }),
+    ...(data === undefined ? {} : { data: data.map((path) => posix.resolve(path)) }),
+    command: hasCommand
+      ? nodeCommand(
+          store.name,
+          call('command', (owner) => owner.command?.(me, all) as NodeCommand),
+        )
+      : [],
     environment: call('environment', (owner) => owner.environment?.(me, all)) ?? {},
     files: call('files', (owner) => owner.files?.(me, all)) ?? {},
   };
@@ -244,7 +272,9 @@ async function isReady<C extends StoreClient>(
   const { client, address } = connection;
   const answer = await connection.runHook('ready', async () => await store.ready?.(client, address));
   if (answer !== undefined) return answer;
-  if (client.read === undefined) await reach(address);
+  // A Compose service that gets no operations may not speak the client's protocol.
+  const isAuxiliary = address.service !== undefined && roleFields(store, address.node).serves === false;
+  if (client.read === undefined || isAuxiliary) await reach(address);
   else
     await connection
       .runHook('read', async () => await client.read?.(connection.keyOf('ready')))
@@ -286,12 +316,13 @@ function toStoreAddress(
   endpoint: Endpoint,
   { node, nodes, options, log, addresses }: ConnectionContext,
 ): StoreAddress {
-  const { role } = locateNode(store, node);
+  const { role, service } = locateNode(store, node);
   return {
     ...withUrl(endpoint),
     node,
     options: options.values,
     ...(role === undefined ? {} : { role }),
+    ...(service === undefined ? {} : { service }),
     ...(nodes === undefined ? {} : { nodes: withRoles(store, nodes).map(withUrl) }),
     ...(log === undefined ? {} : { log }),
     ...(addresses === undefined ? {} : { addresses }),

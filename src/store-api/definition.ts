@@ -27,6 +27,8 @@ export interface StoreNode {
   readonly peer: string;
   /** The node's key in `roles`. Undefined for a store without roles. */
   readonly role?: string;
+  /** The node's service in the Compose file. Undefined for a store without `compose`. */
+  readonly service?: string;
   /** The node's position among the nodes of its role, from 0. The harness always sets it. */
   readonly index?: number;
 }
@@ -45,7 +47,7 @@ export interface ReachableNode extends StoreNode {
 /** A kind of node, such as a router or an arbiter. Fields that it omits are taken from the store. */
 export interface StoreRole extends Pick<
   StoreDefinition,
-  'ports' | 'command' | 'environment' | 'files' | 'image' | 'user'
+  'ports' | 'command' | 'environment' | 'files' | 'image' | 'build' | 'data' | 'user' | 'services'
 > {
   /** The number of nodes. The last role may omit it, and then gets the remaining nodes of `--node-count`. */
   readonly count?: number;
@@ -97,6 +99,8 @@ export interface StoreAddress {
   readonly node: string;
   /** The node's key in `roles`. Undefined for a store without roles. */
   readonly role?: string;
+  /** The node's service in the Compose file. Undefined for a store without `compose`. */
+  readonly service?: string;
   /** All nodes of the cluster, including this one. The harness always sets it. */
   readonly nodes?: readonly ReachableNode[];
   readonly options: Options;
@@ -161,11 +165,23 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
   /** The name shown in reports. Default: `name`, capitalized. */
   readonly title?: string;
   readonly summary?: string;
-  /** The ports to listen on when each node has its own IP address. Otherwise, the harness assigns free ports. */
+  /** The Compose file that describes the nodes, or several files to merge. Relative to the working directory. */
+  readonly compose?: string | readonly string[];
+  /**
+   * The Compose services that are nodes, such as `['kv*']`. The other services run without faults. Default: the
+   * services that share an image, except for jobs.
+   */
+  readonly services?: readonly string[];
+  /** The Compose services that are not started, such as a dashboard. */
+  readonly skipServices?: readonly string[];
+  /**
+   * The ports to listen on when each node has its own IP address. Otherwise, the harness assigns free ports. With
+   * `compose`, the default is the first port of each service.
+   */
   readonly ports?: { readonly client: number; readonly peer?: number };
   /**
-   * Returns the program and arguments that start a node. Requires `ports`. Without a command, the harness can only test
-   * a cluster that is already running (`--nodes`).
+   * Returns the program and arguments that start a node. Requires `ports`. Default: the entry point of `image` or
+   * `build`.
    *
    * Several programs start together under `sh`. Faults affect all of them, and the node stops when any of them exits.
    * Programs should listen only on `me.client` and `me.peer`.
@@ -180,6 +196,10 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
   readonly nodeCount?: number;
   /** The container image that provides the program. Default: the image used for the built-in systems. */
   readonly image?: string;
+  /** A folder with a Dockerfile, from which the image is built. Relative to the working directory. */
+  readonly build?: string;
+  /** The image's folders that are writable and survive a restart, such as `['/var/lib/kv']`. */
+  readonly data?: readonly string[];
   /**
    * The Debian packages that provide the program. If `image` is not set or cannot be pulled, the harness builds an
    * image from them, which requires root and a Debian mirror.

@@ -5,6 +5,7 @@ import { codes } from '../protocol/outcomes.ts';
 import type { ServiceConnection } from '../protocol/service.ts';
 import { parseParts, parseTransactionPart, type TransactionPart } from '../protocol/transactions.ts';
 import { type RequestBody, type ResponseBody, errorBody } from '../protocol/wire.ts';
+import { withTranslation } from './address-translation.ts';
 import { isolated } from './isolation.ts';
 import type { StoreAddress, StoreClient } from './definition.ts';
 import { httpFailure, countRequests, formatErrorChain, isDefiniteFailure, isRedirect } from './failures.ts';
@@ -157,7 +158,7 @@ export class StoreConnection<C extends StoreClient = StoreClient> implements Ser
     let connection: StoreConnection<C> | null = null;
     const client = await new Promise<C>((resolve, reject) => {
       const owner = (error: unknown): void => (connection === null ? reject(error) : connection.#lose(error));
-      isolated(owner, async () => await make(address)).then(resolve, reject);
+      isolated(owner, () => withTranslation(address, async () => await make(address))).then(resolve, reject);
     });
     return (connection = new StoreConnection(client, address, prefix, numbers));
   }
@@ -191,7 +192,10 @@ export class StoreConnection<C extends StoreClient = StoreClient> implements Ser
   async run<T>(code: () => Promise<T>): Promise<T> {
     return await new Promise<T>((resolve, reject) => {
       this.#pendingRejects.add(reject);
-      isolated((error) => this.#lose(error), code)
+      isolated(
+        (error) => this.#lose(error),
+        () => withTranslation(this.address, code),
+      )
         .then(resolve, reject)
         .finally(() => this.#pendingRejects.delete(reject));
     });
@@ -216,8 +220,11 @@ export class StoreConnection<C extends StoreClient = StoreClient> implements Ser
   /** Returns the name of the node with this name or address, or null if there is none. */
   #findNode(to: string | null): string | null {
     const wanted = String(to).replace(/^\w+:\/\/([^/]*).*/s, '$1');
-    const found = this.address.nodes?.find(({ name, client, peer, host, port }) =>
-      [name, client, peer, `${host}:${port}`].includes(wanted),
+    const alias = this.address.addresses?.[wanted];
+    const found = this.address.nodes?.find(
+      ({ name, service, client, peer, host, port }) =>
+        [service, name, client, peer, `${host}:${port}`].includes(wanted) ||
+        (alias?.host === host && alias.port === port),
     );
     return found?.name ?? null;
   }

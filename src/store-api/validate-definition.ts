@@ -17,7 +17,12 @@ const kinds: { readonly [field in keyof Required<StoreDefinition>]: string } = {
   roles: 'object',
   nodeCount: 'number',
   failoverWithin: 'number',
+  compose: 'string or list',
+  services: 'list',
+  skipServices: 'list',
   image: 'string',
+  build: 'string',
+  data: 'list',
   packages: 'list',
   user: 'string',
   environment: 'function',
@@ -53,6 +58,9 @@ const roleKinds: { readonly [field in keyof Required<StoreRole>]: string } = {
   environment: kinds.environment,
   files: kinds.files,
   image: kinds.image,
+  build: kinds.build,
+  data: kinds.data,
+  services: kinds.services,
   user: kinds.user,
 };
 
@@ -94,6 +102,7 @@ export function validateDefinition(given: object): void {
   if (!word.test(name))
     throw new UsageError(`The name of a store must be a word such as my-store; got ${formatValue(name)}.`);
   validatePorts(ports, title);
+  validateOrigin(store, store.compose !== undefined, title);
   validateCount(store.nodeCount, `nodeCount of ${title}`);
   if (store.roles !== undefined) validateRoles(given as StoreDefinition, title);
   const { failoverWithin = 1 } = store;
@@ -116,6 +125,42 @@ function validateFields(fields: object, allowed: { readonly [field: string]: str
     if (value !== undefined && !kind.split(' or ').includes(typeName(value)))
       throw new UsageError(`The field ${field} of ${title} must be ${article(kind)}; got ${formatValue(value)}.`);
   }
+}
+
+/** The fields that would contradict a Compose file. */
+const describedByCompose = [
+  'command',
+  'environment',
+  'files',
+  'image',
+  'build',
+  'data',
+  'user',
+  'packages',
+  'order',
+  'nodeCount',
+  'count',
+  'members',
+];
+
+/** Validates the fields that say where the nodes of a store or role come from. */
+function validateOrigin(owner: StoreRole, hasCompose: boolean, title: string): void {
+  const fields = owner as { readonly [field: string]: unknown };
+  const stray = (hasCompose ? describedByCompose : ['services', 'skipServices']).find(
+    (field) => fields[field] !== undefined,
+  );
+  if (stray !== undefined)
+    throw new UsageError(
+      `The field ${stray} of ${title} ${hasCompose ? 'cannot be combined with' : 'needs'} a Compose file. Remove it.`,
+    );
+  if (owner.image !== undefined && owner.build !== undefined)
+    throw new UsageError(`The fields image and build of ${title} exclude each other. Remove one of them.`);
+  for (const field of ['compose', 'services', 'skipServices', 'data'])
+    for (const entry of [fields[field] ?? []].flat())
+      if (typeof entry !== 'string' || !(field === 'data' ? /^\/[^/]/ : /./).test(entry))
+        throw new UsageError(
+          `The field ${field} of ${title} must list ${field === 'data' ? 'absolute paths of folders' : 'names'}; got ${formatValue(entry)}.`,
+        );
 }
 
 function validatePorts(ports: StoreDefinition['ports'], title: string): void {
@@ -147,11 +192,16 @@ function validateRoles(store: StoreDefinition, storeTitle: string): void {
     validateFields(role, roleKinds, title);
     validatePorts(role.ports, title);
     validateCount(role.count, `count of ${title}`);
-    if (role.count === undefined && index < roles.length - 1)
+    validateOrigin(role, store.compose !== undefined, title);
+    if (store.compose !== undefined && (role.services ?? []).length === 0)
+      throw new UsageError(`List the Compose services of ${title}, as in services: ['${name}*'].`);
+    if (store.compose === undefined && role.count === undefined && index < roles.length - 1)
       throw new UsageError(`The field count of ${title} is missing. Only the last role may omit it.`);
     if ((role.command !== undefined || store.command !== undefined) && (role.ports ?? store.ports) === undefined)
       throw new UsageError(`The field ports of ${title} is missing.`);
   }
+  if (store.services !== undefined)
+    throw new UsageError(`The roles of ${storeTitle} already list its nodes. Remove the field services.`);
   if (roles.every(([, { serves }]) => serves === false))
     throw new UsageError(`At least one role of ${storeTitle} must serve clients.`);
   if (roles.every(([, { afterSetup }]) => afterSetup === true))

@@ -28,6 +28,7 @@ import {
 } from '../execution/campaign-text.ts';
 import { catalogue as own } from '../catalogue.ts';
 import { type Configured, configure } from '../configuration.ts';
+import { describeServices } from '../compose-store.ts';
 import { simulated } from '../execution/environments.ts';
 import { readFaultPattern } from '../execution/fault-pattern-flag.ts';
 import { readNetwork } from '../execution/latency.ts';
@@ -83,6 +84,7 @@ export async function exploreCommand(given: FlagValues, terminal: Terminal): Pro
   const uncalibrated = swarmFor(request);
   const announce = json ? terminal.note : (text: string) => rows.print(text);
   announce(`Exploring ${request.system} in simulation: ${describeSeeds(flags, { first, count, shard, budget })}.`);
+  for (const line of system === undefined ? [] : describeServices(system)) announce(line);
   const omitted = describeOmittedFaults(command);
   if (omitted !== null) announce(omitted);
   if (system?.leadership === 'leaderless')

@@ -95,7 +95,7 @@ const withPluralAxes = ({ system, workload, nemesis, ...others }: FlagValues): F
  */
 function fileFlags(source: Source | undefined): FlagValues {
   if (source?.flag === 'system') return { system: undefined, systems: `./${relative('.', source.path)}` };
-  return source?.flag === 'bin' ? { system: undefined } : {};
+  return source?.flag === 'bin' || source?.flag === 'client' ? { system: undefined } : {};
 }
 
 interface MatrixSettings extends Configured {

@@ -13,6 +13,7 @@ import type { System } from '../../protocol/system.ts';
 import type { Reporter } from '../../report/reporter.ts';
 import { batchCommand } from './batch.ts';
 import { catalogue as own } from '../catalogue.ts';
+import { describeServices } from '../compose-store.ts';
 import { configure } from '../configuration.ts';
 import { chooseEnvironment, environmentNames } from '../execution/environments.ts';
 import { GracePeriod } from '../execution/grace-period.ts';
@@ -61,6 +62,7 @@ export async function testCommand(
   const rows = createCommandRows('test', flags, terminal);
   const announce = json ? terminal.note : (text: string) => rows.print(text);
   announce(`Environment: ${choice.name}, because ${choice.reason}. Seed: ${request.seed}.`);
+  for (const line of describeServices(planned.system)) announce(line);
   if (source?.flag === 'bin' && request.workload === undefined)
     announce(`Workload: ${plan.workload}, because no --workload was given.`);
   if (request.nemesis?.trim() === 'all') announce(describeSelection(plan, catalogue));
@@ -133,6 +135,10 @@ export function rejectCustomProtocolOnRealNodes(system: System | undefined, envi
 /** @throws UsageError if a default in the configuration is not a flag, and so would have no effect. */
 export function checkDefaults(defaults: readonly string[]): void {
   const known = Object.keys(testFlags(noChoices));
+  if (defaults.includes('compose') || defaults.includes('client'))
+    throw new UsageError(
+      'compose and client cannot be defaults. Add defineStore({ compose, client }) to systems instead.',
+    );
   const unknown = defaults.find((flag) => !known.includes(flag));
   if (unknown !== undefined) throw unknownName('flag in the defaults of the configuration', unknown, known);
 }

@@ -1,7 +1,9 @@
 import type Docker from 'dockerode';
 import { expect, test } from 'vitest';
 import { nodeNames } from '../../core/ids.ts';
-import { ContainerFactory, type FactoryOptions } from './container-factory.ts';
+import { ContainerFactory } from './container-factory.ts';
+import type { RunContext } from './node-containers.ts';
+import { createSidecar } from './sidecar/create-sidecar.ts';
 
 test("creates a node's volume explicitly before mounting it, so that its labels are not dropped", async () => {
   const orders: unknown[] = [];
@@ -14,14 +16,11 @@ test("creates a node's volume explicitly before mounting it, so that its labels 
   };
   const labels = { 'harness.run': 'r' };
   const parts = { engine: { docker }, images: { holder: 'holder', faketime: null } };
-  const factory = new ContainerFactory({
-    parts,
-    launch: { portsOf: () => ({ clients: 7001 }), sidecarCapabilities: [] },
-    run: 'r',
-    labels,
-  } as unknown as FactoryOptions);
+  const deployment = { system: { kind: 'protocol' }, nodes: nodeNames(1) };
+  const network = { name: 'network', address: () => '10.0.0.2' };
+  const context = { parts, deployment, network: () => network, run: 'r', labels } as unknown as RunContext;
   const [n1 = expect.fail()] = nodeNames(1);
-  await expect(factory.createSidecar(n1, 'network', '10.0.0.2', 'addresses')).rejects.toThrow('enough');
+  await expect(createSidecar(context, new ContainerFactory(context), n1, 'addresses')).rejects.toThrow('enough');
   expect(orders).toEqual([
     { Name: 'harness-r-n1', Labels: labels },
     [{ Type: 'volume', Source: 'harness-r-n1', Target: '/data' }],

@@ -1,82 +1,120 @@
-/** Creates the two containers of a node, and the volume that they share. */
+/** Creates the containers and volumes of nodes that the harness or a store's definition describes. */
 import type Docker from 'dockerode';
 import type { NodeId } from '../../core/ids.ts';
+import { ContainerLauncher } from './container-launcher.ts';
 import { confinement, attachedStdio } from './container-streams.ts';
-import { type Launch, clockFile, volume } from './launch.ts';
-import type { Labels } from './leftovers.ts';
-import type { DockerParts, Reach } from './parts.ts';
-import { Sidecar, sidecarEntrypoint } from './sidecar/sidecar.ts';
+import { type Launch, createLaunch, recordsFolder, volume } from './launch.ts';
+import type { LauncherOptions, NodeContainers, RunContext, SidecarSettings } from './node-containers.ts';
+import type { DataFolder } from './save-data.ts';
+import type { Sidecar } from './sidecar/sidecar.ts';
 
-export interface FactoryOptions {
-  readonly parts: DockerParts;
-  readonly launch: Launch;
-  /** The run's name, which appears in the names of its containers and volumes. */
-  readonly run: string;
-  readonly labels: Labels;
+interface Created {
+  readonly container: Docker.Container;
+  readonly settings: ReturnType<Launch['containerSettings']>;
 }
 
-/** Creates containers without starting them. */
-export class ContainerFactory {
-  readonly #options: FactoryOptions;
-  /** The serialized launch settings of each node's current container. */
-  readonly #settings = new Map<NodeId, string>();
+export class ContainerFactory implements NodeContainers {
+  readonly portsOf: Launch['portsOf'];
+  readonly members: Launch['members'];
+  readonly linkPorts: Launch['linkPorts'];
+  readonly #context: RunContext;
+  readonly #launch: Launch;
+  /** The current container of each node. */
+  readonly #created = new Map<NodeId, Created>();
 
-  constructor(options: FactoryOptions) {
-    this.#options = options;
+  constructor(context: RunContext) {
+    this.#context = context;
+    this.#launch = createLaunch({ ...context, addressOf: (node) => this.#address(node) });
+    this.portsOf = (node) => this.#launch.portsOf(node);
+    this.members = this.#launch.members;
+    this.linkPorts = this.#launch.linkPorts;
   }
 
-  async createSidecar(node: NodeId, network: string, address: string, reach: Reach): Promise<Sidecar> {
-    const { parts, launch, run, labels } = this.#options;
-    const port = `${launch.portsOf(node).clients}/tcp`;
-    // Create the volume explicitly, because Podman drops the labels of volumes that are created along with a container.
-    await parts.engine.docker.createVolume({ Name: this.#volume(node), Driver: 'local', Labels: { ...labels } });
-    return await Sidecar.create(parts.engine.docker, `harness-${run}-${node}-net`, address, {
-      ...attachedStdio,
-      Image: parts.images.holder,
-      Entrypoint: [...sidecarEntrypoint],
-      Cmd: [clockFile, parts.images.faketime ?? ''],
-      Hostname: node,
-      Labels: labels,
-      ExposedPorts: { [port]: {} },
-      HostConfig: {
-        ...confinement(launch.sidecarCapabilities),
-        NetworkMode: network,
-        Mounts: [this.#mount(node)],
-        ...(reach === 'published' ? { PortBindings: { [port]: [{ HostIp: '127.0.0.1', HostPort: '' }] } } : {}),
+  async prepare(signal: AbortSignal): ReturnType<NodeContainers['prepare']> {
+    await this.#launch.prepare(signal);
+    return { internal: true };
+  }
+
+  async prepareSidecar(node: NodeId): Promise<SidecarSettings> {
+    return {
+      address: this.#address(node),
+      hostname: node,
+      aliases: [node],
+      capabilities: this.#launch.sidecarCapabilities,
+      hostConfig: { Mounts: [await this.#createVolume(this.#mount(node, volume))] },
+    };
+  }
+
+  async create(node: NodeId, sidecars: ReadonlyMap<NodeId, Promise<Sidecar>>): Promise<void> {
+    await this.#provide(node, (await sidecars.get(node)) as Sidecar, 1);
+  }
+
+  createLauncher(node: NodeId, options: LauncherOptions): ContainerLauncher {
+    return new ContainerLauncher({
+      ...options,
+      container: () => (this.#created.get(node) as Created).container,
+      prepare: async (incarnation) => {
+        const sidecar = options.sidecar();
+        await this.#provide(node, sidecar, incarnation);
+        return await this.#launch.provide(node, incarnation, sidecar);
       },
-      NetworkingConfig: { EndpointsConfig: { [network]: { IPAMConfig: { IPv4Address: address } } } },
     });
   }
 
-  async createNode(node: NodeId, sidecar: Sidecar, incarnation: number = 1): Promise<Docker.Container> {
-    const { parts, launch, run, labels } = this.#options;
+  dataFolders(node: NodeId, { id }: Sidecar): readonly DataFolder[] {
+    const { parts, deployment } = this.#context;
+    const own = deployment.system.kind === 'service' ? volume : recordsFolder;
+    const { container, settings } = this.#created.get(node) ?? {};
+    const more = Object.values(settings?.volumes ?? {});
+    return [
+      { node, container: parts.engine.docker.getContainer(id), path: own, savedAs: '.' },
+      ...(container === undefined ? [] : more.map((path) => ({ node, container, path, savedAs: path }))),
+    ];
+  }
+
+  /**
+   * Creates the container for an incarnation, unless the existing one has the right settings. A service may need a
+   * different command on restart, and the command of an existing container cannot be changed.
+   */
+  async #provide(node: NodeId, sidecar: Sidecar, incarnation: number): Promise<void> {
+    const { parts, run, labels } = this.#context;
     const { limits } = parts;
-    this.#settings.set(node, JSON.stringify(launch.containerSettings(node, incarnation)));
-    return await parts.engine.docker.createContainer({
+    const [existing, settings] = [this.#created.get(node), this.#launch.containerSettings(node, incarnation)];
+    if (JSON.stringify(existing?.settings) === JSON.stringify(settings)) return;
+    await existing?.container.remove({ force: true, v: true });
+    const { volumes = {}, permissions, ...program } = settings;
+    const mounts = [this.#mount(node, volume)];
+    for (const [name, path] of Object.entries(volumes))
+      mounts.push(await this.#createVolume(this.#mount(`${node}-${name}`, path)));
+    const container = await parts.engine.docker.createContainer({
       ...attachedStdio,
-      ...launch.containerSettings(node, incarnation),
+      ...program,
       name: `harness-${run}-${node}`,
       Labels: labels,
       HostConfig: {
         ...confinement([]),
+        ...permissions,
         NetworkMode: `container:${sidecar.id}`,
-        Mounts: [this.#mount(node)],
+        Mounts: mounts,
         ...(limits.memory === null ? {} : { Memory: limits.memory, MemorySwap: limits.memory }),
         ...(limits.cpus === null ? {} : { NanoCpus: Math.round(limits.cpus * 1e9) }),
       },
     });
+    this.#created.set(node, { container, settings });
   }
 
-  /** Reports whether the node's existing container has the right settings for this incarnation. */
-  canReuse(node: NodeId, incarnation: number): boolean {
-    return this.#settings.get(node) === JSON.stringify(this.#options.launch.containerSettings(node, incarnation));
+  /** Volumes are created explicitly, because Podman drops the labels of those that are created with a container. */
+  async #createVolume(mount: Docker.MountSettings): Promise<Docker.MountSettings> {
+    const { parts, labels } = this.#context;
+    await parts.engine.docker.createVolume({ Name: mount.Source, Driver: 'local', Labels: { ...labels } });
+    return mount;
   }
 
-  #mount(node: NodeId): Docker.MountSettings {
-    return { Type: 'volume', Source: this.#volume(node), Target: volume };
+  #mount(name: string, path: string): Docker.MountSettings {
+    return { Type: 'volume', Source: `harness-${this.#context.run}-${name}`, Target: path };
   }
 
-  #volume(node: NodeId): string {
-    return `harness-${this.#options.run}-${node}`;
+  #address(node: NodeId): string {
+    return this.#context.network().address(this.#context.deployment.nodes.indexOf(node));
   }
 }

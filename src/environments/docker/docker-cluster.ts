@@ -6,10 +6,13 @@ import { randomBytes } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type Docker from 'dockerode';
 import pLimit, { type LimitFunction } from 'p-limit';
 import { HarnessError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
+import { projectAddresses } from '../../protocol/compose-project.ts';
+import type { AddressMap } from '../../protocol/service.ts';
+import type { NodeLauncher } from '../real/real-node.ts';
+import { requireTcp } from '../real/service-channel.ts';
 import type { Address } from '../real/node/address.ts';
 import type { Deployment } from '../environment.ts';
 import type { FaultKind } from '../faults.ts';
@@ -20,8 +23,10 @@ import type { FaultHandler } from '../real/real-faults.ts';
 import { Janitor } from '../janitor/janitor.ts';
 import { withTimeout } from '../real/timeouts.ts';
 import { ContainerFactory } from './container-factory.ts';
-import { ContainerLauncher } from './container-launcher.ts';
-import { type Launch, createLaunch, recordsFolder, volume } from './launch.ts';
+import { ComposeContainers } from './compose/compose-containers.ts';
+import { serviceAddress } from './compose/run-model.ts';
+import type { NodeContainers, RunContext } from './node-containers.ts';
+import { createSidecar } from './sidecar/create-sidecar.ts';
 import { type Labels, runLabels, currentOwner, removeRun, temporaryFolder } from './leftovers.ts';
 import { type RunNetwork, createNetwork, isOwnAddress } from './network.ts';
 import { PacketFaults } from '../real/packet-faults.ts';
@@ -49,14 +54,14 @@ export class ContainerPlatform implements NodePlatform {
   readonly janitor: Janitor;
   readonly #parts: DockerParts;
   readonly #deployment: Deployment;
-  readonly #launch: Launch;
+  readonly #context: RunContext;
   readonly #labels: Labels = runLabels(this.run, currentOwner());
-  readonly #factory: ContainerFactory;
   readonly #sidecars = new Map<NodeId, Sidecar>();
-  readonly #containers = new Map<NodeId, Docker.Container>();
+  readonly #containers: NodeContainers;
   readonly #addresses = new Map<NodeId, Address>();
   readonly #listeners: TunnelListener[] = [];
-  #network: RunNetwork | null = null;
+  #network: RunNetwork = { name: '', gateway: '', address: () => '' };
+  #reach: Reach = 'addresses';
   /** For each node, resolves when its sidecar and container are ready. */
   #ready: ReadonlyMap<NodeId, Promise<void>> = new Map();
   /** Resolves when all pending resource creation has finished. */
@@ -76,21 +81,23 @@ export class ContainerPlatform implements NodePlatform {
     this.#deployment = deployment;
     // Lift the limit on listeners, because every incarnation of every node temporarily adds two to this signal.
     setMaxListeners(0, this.#closed.signal);
-    this.#launch = createLaunch({
-      deployment,
-      parts,
-      epoch: this.epoch,
-      addressOf: (node) => this.#network?.address(deployment.nodes.indexOf(node)) ?? '',
-    });
-    this.#factory = new ContainerFactory({ parts, launch: this.#launch, run: this.run, labels: this.#labels });
-    this.members = this.#launch.members;
-    this.links = new FirewalledLinks(this.#sidecars, this.#launch.linkPorts);
     this.janitor = new Janitor();
+    const { run, epoch, folder, janitor } = this;
+    const [labels, closed] = [this.#labels, this.#closed.signal];
+    this.#context = { deployment, parts, run, labels, epoch, folder, janitor, closed, network: () => this.#network };
+    const { system } = deployment;
+    this.#containers =
+      system.kind === 'service' && system.project !== undefined
+        ? new ComposeContainers(this.#context, system, system.project)
+        : new ContainerFactory(this.#context);
+    this.members = this.#containers.members;
+    this.links = new FirewalledLinks(this.#sidecars, this.#containers.linkPorts);
     this.janitor.register(this.run, { kind: 'containers', run: this.run, location: parts.engine.location });
     this.janitor.register(this.folder, { kind: 'path', path: this.folder });
     this.cleanupSteps = [
       // Set the flag first, so that no more sidecars start while the nodes' data is saved.
       () => (this.#closing = true),
+      () => this.#containers.stop?.(),
       () => (deployment.directory === null ? null : this.#saveData(deployment.directory)),
       () => this.#disconnect(),
       () => this.#remove(),
@@ -104,21 +111,44 @@ export class ContainerPlatform implements NodePlatform {
     return this.#addresses.get(node) ?? { kind: 'tcp', host: '127.0.0.1', port: 1 };
   }
 
-  failures(): readonly string[] {
-    return this.#failures;
+  aliases(): AddressMap {
+    const { system } = this.#deployment;
+    const project = system.kind === 'service' ? system.project : undefined;
+    if (project === undefined) return {};
+    const clientPort = (node: NodeId): number => this.#containers.portsOf(node).clients;
+    return projectAddresses(project, clientPort, (service, inner) => {
+      if (this.#reach === 'addresses') return { host: serviceAddress(this.#context, project, service), port: inner };
+      if (service.node === null || inner !== clientPort(service.node)) return null;
+      const { host, port } = requireTcp(this.addressOf(service.node));
+      return { host, port };
+    });
   }
 
-  createLauncher(node: NodeId, folder: string): ContainerLauncher {
-    return new ContainerLauncher({
+  failures(): readonly string[] {
+    return [...this.#failures, ...(this.#containers.failures?.() ?? [])];
+  }
+
+  warnings(): readonly string[] {
+    return this.#containers.warnings?.() ?? [];
+  }
+
+  async startInOrder(node: NodeId, start: () => Promise<void>): Promise<void> {
+    await (this.#containers.startInOrder?.(node, start) ?? start());
+  }
+
+  async findCrashLoop(node: NodeId): Promise<string | null> {
+    return (await this.#containers.findCrashLoop?.(node)) ?? null;
+  }
+
+  createLauncher(node: NodeId, folder: string): NodeLauncher {
+    return this.#containers.createLauncher(node, {
       docker: this.#parts.engine.docker,
       folder,
-      container: () => this.#containers.get(node) as Docker.Container,
-      prepare: async (incarnation) => {
+      sidecar: () => {
         const sidecar = this.#sidecars.get(node);
         if (sidecar === undefined) throw new HarnessError(`${node} has no network to join`);
         sidecar.assertConnected();
-        if (!this.#factory.canReuse(node, incarnation)) await this.#replaceContainer(node, incarnation, sidecar);
-        return await this.#launch.provide(node, incarnation, sidecar);
+        return sidecar;
       },
       isBuiltIn: this.#deployment.system.kind === 'protocol',
       memory: this.#parts.limits.memory,
@@ -127,20 +157,11 @@ export class ContainerPlatform implements NodePlatform {
     });
   }
 
-  /**
-   * Replaces the node's container. A service may need a different command on restart, and the command of an existing
-   * container cannot be changed.
-   */
-  async #replaceContainer(node: NodeId, incarnation: number, sidecar: Sidecar): Promise<void> {
-    await this.#containers.get(node)?.remove({ force: true, v: true });
-    this.#containers.set(node, await this.#factory.createNode(node, sidecar, incarnation));
-  }
-
   extraHandlers(parts: CommonParts): ReadonlyMap<FaultKind, FaultHandler> {
     const common = { ...parts, sidecars: this.#sidecars };
     const all = new Map<FaultKind, FaultHandler>([
       ['clock', new ClockFaults({ ...parts, clocks: this.#sidecars, epoch: this.epoch })],
-      ['packets', new PacketFaults({ ...common, port: this.#launch.linkPorts?.[0] ?? null })],
+      ['packets', new PacketFaults({ ...common, port: this.#containers.linkPorts?.[0] ?? null })],
     ]);
     return new Map([...all].filter(([kind]) => this.#parts.faults.has(kind)));
   }
@@ -178,25 +199,31 @@ export class ContainerPlatform implements NodePlatform {
 
   async #prepare(signal: AbortSignal): Promise<void> {
     const { docker, facts } = this.#parts.engine;
-    await this.#launch.prepare(signal);
+    const wanted = await this.#containers.prepare(signal);
     const isPublished = this.#parts.reach === undefined ? this.#isDesktop : this.#parts.reach === 'published';
     // Do not use an internal network with Podman, which writes no firewall rules for such networks. If Docker runs on
     // the same host and blocks all other forwarding, Podman's containers would be unable to reach each other.
-    const internal = facts.product !== 'Podman' && !isPublished;
-    const network = await createNetwork(docker, { name: `harness-${this.run}`, labels: this.#labels, internal });
+    const internal = wanted.internal && facts.product !== 'Podman' && !isPublished;
+    const network = await createNetwork(docker, {
+      ...wanted,
+      name: `harness-${this.run}`,
+      labels: this.#labels,
+      internal,
+    });
     this.#network = network;
     signal.throwIfAborted();
     const reach = this.#parts.reach ?? (await this.#chooseReach(network));
+    this.#reach = reach;
     const { nodes } = this.#deployment;
-    this.#ready = new Map(nodes.map((node) => [node, this.#createContainers(node, network, reach)]));
+    const sidecars = new Map(nodes.map((node) => [node, createSidecar(this.#context, this.#containers, node, reach)]));
+    this.#ready = new Map(nodes.map((node) => [node, this.#createContainers(node, sidecars, reach)]));
   }
 
-  /** Creates and starts a node's sidecar, and creates the node's container. */
-  async #createContainers(node: NodeId, network: RunNetwork, reach: Reach): Promise<void> {
-    const address = network.address(this.#deployment.nodes.indexOf(node));
-    const sidecar = await this.#factory.createSidecar(node, network.name, address, reach);
+  /** Starts a node's sidecar, and creates the node's container. */
+  async #createContainers(node: NodeId, sidecars: ReadonlyMap<NodeId, Promise<Sidecar>>, reach: Reach): Promise<void> {
+    const sidecar = (await sidecars.get(node)) as Sidecar;
     const parts = [
-      this.#factory.createNode(node, sidecar).then((container) => this.#containers.set(node, container)),
+      this.#containers.create(node, sidecars),
       this.#starts(() => this.#start(node, sidecar))
         .then(() => this.#locate(node, sidecar, reach))
         .then((location) => this.#addresses.set(node, location)),
@@ -235,7 +262,7 @@ export class ContainerPlatform implements NodePlatform {
   }
 
   async #locate(node: NodeId, sidecar: Sidecar, reach: Reach): Promise<Address> {
-    const { clients } = this.#launch.portsOf(node);
+    const { clients } = this.#containers.portsOf(node);
     if (reach === 'tunnels') {
       const listener = await TunnelListener.open(sidecar, clients);
       this.#listeners.push(listener);
@@ -275,9 +302,8 @@ export class ContainerPlatform implements NodePlatform {
   }
 
   async #saveData(directory: string): Promise<void> {
-    const { docker } = this.#parts.engine;
-    const containers = new Map([...this.#sidecars].map(([node, { id }]) => [node, docker.getContainer(id)]));
-    await saveData(containers, this.#deployment.system.kind === 'service' ? volume : recordsFolder, directory);
+    const folders = [...this.#sidecars].flatMap(([node, sidecar]) => this.#containers.dataFolders(node, sidecar));
+    await saveData(folders, directory);
   }
 
   /** Closes all tunnel listeners and all connections to sidecars. */

@@ -72,7 +72,8 @@ export async function openDocker(engine: Engine, nodeProgram: URL, options: Dock
       await awaitEngine(engine, signal);
       await reapDeadRuns(engine);
       return await startCluster(() => new DockerCluster(deployment, parts), signal).catch((error: unknown) => {
-        throw withPermissionAdvice(error);
+        const { system } = deployment;
+        throw system.kind === 'service' && system.project !== undefined ? error : withPermissionAdvice(error);
       });
     },
   };
@@ -83,12 +84,11 @@ export async function openDocker(engine: Engine, nodeProgram: URL, options: Dock
  * That fails in a container without Linux capabilities.
  */
 function withPermissionAdvice(error: unknown): unknown {
-  const isDenied = /not permitted|permission denied|read-only file system/i;
+  const isDenied = /not permitted|permission denied/i;
   if (!(error instanceof UsageError) || !isDenied.test(error.message)) return error;
   const advice =
-    'A node in a container has no Linux capabilities, even as root. It cannot call chown or switch users, and can write ' +
-    "only to me.folder, /tmp, /run and the image's volumes. If the image has its own user, set it in the store " +
-    "definition, as in user: 'redis'.";
+    'A node with a command and without build has no Linux capabilities, even as root, so it cannot call chown or ' +
+    "switch users. Remove command to run the image's entry point, or set the image's user, as in user: 'redis'.";
   return new UsageError(`${error.message}\n${advice}`, { cause: error });
 }
 

@@ -1,7 +1,8 @@
 /** Defines what runs in a node's container: the built-in node program, or the program of an existing service. */
 import { posix } from 'node:path';
+import type Docker from 'dockerode';
 import type { NodeId } from '../../core/ids.ts';
-import { type ServicePorts, peerPort } from '../../protocol/service.ts';
+import { type ServiceLaunch, type ServicePorts, peerPort } from '../../protocol/service.ts';
 import { type ServiceSystem, portsOf } from '../../protocol/system.ts';
 import type { Deployment } from '../environment.ts';
 import { clockVariables } from '../real/faketime.ts';
@@ -23,7 +24,7 @@ const ownPorts = { peers: [7000], clients: 7001 } as const;
 export interface Launch {
   portsOf(node: NodeId): ServicePorts;
   /** Tracks the cluster's members. Set only for services. */
-  readonly members?: ServiceMembers;
+  readonly members?: ServiceMembers | undefined;
   /** The ports that link faults affect. Null means all ports, because a service's nodes may use any of them. */
   readonly linkPorts: readonly number[] | null;
   /** The Linux capabilities of the network sidecar. */
@@ -35,10 +36,14 @@ export interface Launch {
     incarnation: number,
   ): {
     readonly Image: string;
-    readonly Entrypoint: string[];
-    readonly Cmd: string[];
+    readonly Entrypoint?: string[];
+    readonly Cmd?: string[];
     readonly Env: string[];
     readonly User?: string;
+    /** The mount points of further volumes, by a name that is unique within the node. */
+    readonly volumes?: { readonly [name: string]: string };
+    /** Overrides the confinement of the container. */
+    readonly permissions?: Docker.HostConfig;
   };
   /**
    * Writes the files that an incarnation needs to the node's volume. Resolves to the text to write to the incarnation's
@@ -97,8 +102,8 @@ function serviceLaunch({ deployment, parts, addressOf }: LaunchContext, system: 
   const roster = new Roster(nodes);
   const launchNode = (self: NodeId, incarnation: number = 1) =>
     system.launch({ ...roster.placement(self, volume), options, addressOf, clientOf, peerOf, life: incarnation });
-  /** The image of each node. Null stands for the harness's node image. */
-  const images = new Map<NodeId, string | null>();
+  /** The image for each `build` or `image`. Null stands for the harness's node image. */
+  const images = new Map<string | undefined, string | null>();
   return {
     portsOf: (node) => portsOf(system, node),
     linkPorts: null,
@@ -112,19 +117,30 @@ function serviceLaunch({ deployment, parts, addressOf }: LaunchContext, system: 
       const { packages = [] } = system;
       // Resolve each distinct image only once. A slow registry then delays the run only once, and all nodes get the
       // same fallback image.
-      for (const image of new Set(nodes.map((node) => launchNode(node).image))) {
-        const name = await serviceImage(engine, { image, packages }, { pull, progress, signal });
-        for (const node of nodes) if (launchNode(node).image === image) images.set(node, name);
+      for (const node of nodes) {
+        const { image, build } = launchNode(node);
+        if (!images.has(build ?? image))
+          images.set(
+            build ?? image,
+            await serviceImage(engine, { image, build, packages }, { pull, progress, signal }),
+          );
       }
     },
     containerSettings: (node, incarnation) => {
-      const { user, command, environment = {} } = launchNode(node, incarnation);
+      const launch = launchNode(node, incarnation);
+      const { image, build, user, command, data = [], environment = {} } = launch;
+      // The name changes when a removed node rejoins, so that it gets empty volumes.
+      const prefix = posix.basename(roster.placement(node, volume).directory);
+      const paths = [...new Set(data)].filter((path) => path !== volume);
       return {
-        Image: images.get(node) ?? parts.images.node,
-        Entrypoint: command.slice(0, 1),
-        Cmd: command.slice(1),
+        Image: images.get(build ?? image) ?? parts.images.node,
+        ...(command.length === 0 ? {} : { Entrypoint: command.slice(0, 1), Cmd: command.slice(1) }),
         Env: variables(environment),
         ...(user === undefined ? {} : { User: user }),
+        volumes: Object.fromEntries(paths.map((path, index) => [`${prefix}-${index}`, path])),
+        ...(command.length === 0 || build !== undefined
+          ? { permissions: defaultPermissions(launchNode(node, 1), launchNode(node, 2)) }
+          : {}),
       };
     },
     async provide(node, incarnation, sidecar) {
@@ -136,6 +152,15 @@ function serviceLaunch({ deployment, parts, addressOf }: LaunchContext, system: 
       return '';
     },
   };
+}
+
+/**
+ * Returns the permissions of `docker run`, for which Dockerfiles and entry points are written. If a restart needs a new
+ * container and the store names no `data`, the root stays read-only: its files would be lost, and the store blamed.
+ */
+function defaultPermissions(first: ServiceLaunch, second: ServiceLaunch): Docker.HostConfig {
+  const losesFiles = first.data === undefined && JSON.stringify(first) !== JSON.stringify(second);
+  return { CapDrop: [], SecurityOpt: [], ...(losesFiles ? {} : { ReadonlyRootfs: false, Tmpfs: {} }) };
 }
 
 /** Returns all ancestor folders of these relative paths. The first is `.`, and parents precede their children. */

@@ -1,5 +1,5 @@
 import { createSocket } from 'node:dgram';
-import { HarnessError, messageOf } from '../../core/errors.ts';
+import { HarnessError, UsageError, messageOf } from '../../core/errors.ts';
 import { type AddressRange, formatAddress, freeSubnets, hostRanges, parseRange } from '../real/subnet.ts';
 import type { Labels } from './leftovers.ts';
 import type Docker from 'dockerode';
@@ -24,25 +24,31 @@ export interface NetworkOptions {
    * be published.
    */
   readonly internal: boolean;
+  /** The subnet that static addresses require, in CIDR notation. Default: any free subnet. */
+  readonly subnet?: { readonly range: string; readonly gateway: string | undefined };
 }
 
 /** Creates the network of a run, in a subnet that neither the engine nor this machine uses. */
-export async function createNetwork(docker: Docker, { name, labels, internal }: NetworkOptions): Promise<RunNetwork> {
+export async function createNetwork(docker: Docker, options: NetworkOptions): Promise<RunNetwork> {
+  const { name, subnet } = options;
+  const taken = [...hostRanges(), ...(await engineRanges(docker))];
+  if (subnet !== undefined) {
+    const { first, last } = parseRange(subnet.range) as AddressRange;
+    if (taken.some((range) => range.first <= last && first <= range.last))
+      throw new UsageError(
+        `The static addresses of the Compose file need the subnet ${subnet.range}, which is in use. If your own project or another test has it, stop that first (docker compose down).`,
+      );
+    const { gateway = formatAddress(first + 1) } = subnet;
+    await createBridge(docker, options, subnet.range, gateway);
+    return { name, gateway, address: (index) => formatAddress(first + 2 + index) };
+  }
   let tries = 0;
   let last: unknown = new Error('all private subnets are in use');
-  for (const { first } of freeSubnets([...hostRanges(), ...(await engineRanges(docker))], Math.random())) {
+  for (const { first } of freeSubnets(taken, Math.random())) {
     if (tries++ >= maxAttempts) break;
     const gateway = formatAddress(first + 1);
     try {
-      await docker.createNetwork({
-        Name: name,
-        Driver: 'bridge',
-        CheckDuplicate: true,
-        EnableIPv6: false,
-        Internal: internal,
-        Labels: { ...labels },
-        IPAM: { Driver: 'default', Config: [{ Subnet: `${formatAddress(first)}/24`, Gateway: gateway }] },
-      });
+      await createBridge(docker, options, `${formatAddress(first)}/24`, gateway);
       return { name, gateway, address: (index) => formatAddress(first + firstNode + index) };
     } catch (error) {
       last = error;
@@ -50,6 +56,18 @@ export async function createNetwork(docker: Docker, { name, labels, internal }: 
     }
   }
   throw new HarnessError(`Could not create a network for the nodes: ${messageOf(last)}`, { cause: last });
+}
+
+async function createBridge(docker: Docker, options: NetworkOptions, subnet: string, gateway: string): Promise<void> {
+  await docker.createNetwork({
+    Name: options.name,
+    Driver: 'bridge',
+    CheckDuplicate: true,
+    EnableIPv6: false,
+    Internal: options.internal,
+    Labels: { ...options.labels },
+    IPAM: { Driver: 'default', Config: [{ Subnet: subnet, Gateway: gateway }] },
+  });
 }
 
 async function engineRanges(docker: Docker): Promise<readonly AddressRange[]> {

@@ -27,33 +27,35 @@ const container = { getArchive: async () => Readable.from([await pack()]) };
 
 const failing = (message: string): typeof container => ({ getArchive: () => Promise.reject(new Error(message)) });
 
+const save = (containers: ReadonlyMap<NodeId, typeof container>): Promise<void> =>
+  saveData(
+    [...containers].map(([node, one]) => ({ node, container: one, path: '/data', savedAs: '.' })),
+    folder,
+  );
+
 test('saves the data of the other nodes if one sidecar is gone, and reports the affected node', async () => {
   const containers = new Map([
     [n1, failing('it has ended')],
     [n2, container],
     [n3, failing('Could not find the file /data')],
   ]);
-  await expect(saveData(containers, '/data', folder)).rejects.toThrow(
-    /^the data of n1 could not be saved: it has ended$/,
-  );
+  await expect(save(containers)).rejects.toThrow(/^the data of n1 could not be saved: it has ended$/);
   expect(readFileSync(join(folder, n2, 'data/logs/server'), 'utf8')).toBe('text');
 });
 
 test('saves only regular files inside the data folder', async () => {
-  await saveData(new Map([[n1, container]]), '/data', folder);
+  await save(new Map([[n1, container]]));
   expect(readdirSync(join(folder, n1), { recursive: true })).toEqual(['data', 'data/logs', 'data/logs/server']);
 });
 
 test('saved files belong to the user and are not executable', async () => {
-  await saveData(new Map([[n1, container]]), '/data', folder);
+  await save(new Map([[n1, container]]));
   expect(statSync(join(folder, n1, 'data/logs/server'))).toMatchObject({ mode: 0o100600, uid: statSync(folder).uid });
 });
 
 test('reports a file that cannot be written', async () => {
   mkdirSync(join(folder, n1, 'data/logs/server/taken'), { recursive: true });
-  await expect(saveData(new Map([[n1, container]]), '/data', folder)).rejects.toThrow(
-    /n1 could not be saved: ENOTEMPTY/,
-  );
+  await expect(save(new Map([[n1, container]]))).rejects.toThrow(/n1 could not be saved: ENOTEMPTY/);
 });
 
 async function* dropConnection(): AsyncGenerator<Buffer> {
@@ -63,5 +65,5 @@ async function* dropConnection(): AsyncGenerator<Buffer> {
 
 test('reports a connection that is lost in the middle of a file', async () => {
   const containers = new Map([[n1, { getArchive: async () => Readable.from(dropConnection()) }]]);
-  await expect(saveData(containers, '/data', folder)).rejects.toThrow(/^the data of n1 could not be saved: aborted$/);
+  await expect(save(containers)).rejects.toThrow(/^the data of n1 could not be saved: aborted$/);
 });

@@ -1,6 +1,6 @@
 /** Copies the nodes' data from their volumes to the run's folder. */
 import { mkdirSync, readdirSync, rmdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { extract } from 'tar';
 import { HarnessError, clauseOf } from '../../core/errors.ts';
@@ -12,25 +12,29 @@ interface Container {
   getArchive(options: { path: string }): Promise<NodeJS.ReadableStream>;
 }
 
+export interface DataFolder {
+  readonly node: NodeId;
+  readonly container: Container;
+  /** The path in the container. */
+  readonly path: string;
+  /** The path of the copy, within the node's `data` folder. */
+  readonly savedAs: string;
+}
+
 const timeoutMs = 120_000;
 
-/**
- * Copies the folder `path` out of each container. If the copy fails for a node, copies the other nodes' data before
- * rejecting.
- */
-export async function saveData(
-  containers: ReadonlyMap<NodeId, Container>,
-  path: string,
-  directory: string,
-): Promise<void> {
+/** Copies the folders out of their containers. If one copy fails, finishes the others before rejecting. */
+export async function saveData(folders: readonly DataFolder[], directory: string): Promise<void> {
   const failures: string[] = [];
-  const saving = [...containers].map(([node, container]) =>
-    saveNodeData(container, path, join(directory, node, 'data')).catch((error: unknown) => {
-      // A node that never started has no such folder.
-      if (/could not find the file/i.test(clauseOf(error))) return;
-      const why = machineError(error, inResultsFolder(directory)) ?? error;
-      failures.push(`the data of ${node} could not be saved: ${clauseOf(why)}`);
-    }),
+  const saving = folders.map(({ node, container, path, savedAs }) =>
+    saveNodeData(container, path, resolve(directory, node, 'data', `.${join('/', savedAs)}`)).catch(
+      (error: unknown) => {
+        // A node that never started has no such folder.
+        if (/could not find the file/i.test(clauseOf(error))) return;
+        const why = machineError(error, inResultsFolder(directory)) ?? error;
+        failures.push(`the data of ${node} could not be saved: ${clauseOf(why)}`);
+      },
+    ),
   );
   await Promise.all(saving);
   if (failures.length > 0) throw new HarnessError(failures.join('; '));

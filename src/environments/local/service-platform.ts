@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { HarnessError, messageOf } from '../../core/errors.ts';
+import { HarnessError, UsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { peerPort } from '../../protocol/service.ts';
 import { type ServiceSystem, portsOf } from '../../protocol/system.ts';
@@ -86,7 +86,7 @@ export class ServicePlatform extends LocalPlatform {
     return this.launcher(self, folder, (incarnation) => {
       const clock = this.#clockOf(self, folder);
       const placement = this.#roster.placement(self, root);
-      const { command, environment, files } = this.#system.launch({
+      const { command, environment, files, data } = this.#system.launch({
         ...placement,
         options,
         addressOf: (node) => this.#hostOf(node),
@@ -94,6 +94,11 @@ export class ServicePlatform extends LocalPlatform {
         peerOf: (node) => this.#peerOf(node),
         life: incarnation,
       });
+      // On this machine, the nodes would share the folders in `data`, and might overwrite the user's own files there.
+      if (command.length === 0 || data !== undefined)
+        throw new UsageError(
+          `The store ${this.#system.name} runs only in its image, because it has ${data === undefined ? 'no command' : 'data'}. Use --env docker or --env sim.`,
+        );
       if (this.#roster.takeFresh(self)) {
         const content = join(this.#disks.get(self)?.content ?? root, relative(root, placement.directory));
         mkdirSync(content, { recursive: true });

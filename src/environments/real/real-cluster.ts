@@ -4,6 +4,7 @@ import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { HarnessError, UsageError, messageOf, clauseOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { inMilliseconds, inSeconds } from '../../core/time.ts';
+import type { AddressMap } from '../../protocol/service.ts';
 import type { ServiceSystem, System } from '../../protocol/system.ts';
 import type { MessageCounters } from '../../protocol/wire.ts';
 import type { Address } from './node/address.ts';
@@ -35,6 +36,10 @@ export interface NodePlatform {
   readonly folder: string;
   readonly links: RealParts['links'];
   addressOf(node: NodeId): Address;
+  /** Further addresses that clients may use, such as the names of Compose services. */
+  aliases?(): AddressMap;
+  /** Problems that do not end the run, in whole sentences. */
+  warnings?(): readonly string[];
   /** Failures of the platform itself, in whole sentences. */
   failures?(): readonly string[];
   /** `folder` is where the node's log is written. */
@@ -49,6 +54,10 @@ export interface NodePlatform {
   prepare(signal: AbortSignal): Promise<void>;
   /** Resolves when the node can be started. If absent, all nodes can be started once `prepare` has resolved. */
   whenStartable?(node: NodeId): Promise<void>;
+  /** Calls `start` for the node's first start, once its dependencies allow that. */
+  startInOrder?(node: NodeId, start: () => Promise<void>): Promise<void>;
+  /** Called after the run. If the platform keeps restarting the node, resolves to a description of its exits. */
+  findCrashLoop?(node: NodeId): Promise<string | null>;
   /** Called once all nodes have responded, to run deferred work. Must not throw. */
   afterStart?(): void;
   /** Steps to release the platform. All of them are run, even if some fail. */
@@ -160,8 +169,14 @@ export class RealCluster implements Cluster {
   async #locateNodes(signal: AbortSignal): Promise<void> {
     await Promise.all(this.nodes.map(async (node) => await this.#platform.whenStartable?.(node)));
     signal.throwIfAborted();
-    this.#locations = locateNodes(this.#platform.members?.all() ?? [], (node) => this.#platform.addressOf(node));
-    const hosts = this.#locations.nodes.map(({ host }) => host);
+    const aliases = this.#platform.aliases?.() ?? {};
+    this.#locations = locateNodes(
+      this.#platform.members?.all() ?? [],
+      (node) => this.#platform.addressOf(node),
+      aliases,
+    );
+    const names = Object.keys(aliases).map((address) => address.replace(/:\d+$/, ''));
+    const hosts = [...this.#locations.nodes.map(({ host }) => host), ...names];
     this.#restoreProxy = bypassProxy(hosts, process.env);
   }
 
@@ -179,7 +194,8 @@ export class RealCluster implements Cluster {
   async #startNode(node: RealNode, signal: AbortSignal): Promise<void> {
     await this.#platform.whenStartable?.(node.name);
     signal.throwIfAborted();
-    await node.settle().catch((error: unknown) => {
+    const start = async (): Promise<void> => void (await node.settle());
+    await (this.#platform.startInOrder?.(node.name, start) ?? start()).catch((error: unknown) => {
       if (this.#reported.has(node.name) || this.#hasPlatformFailed()) return;
       throw this.#service === null
         ? error
@@ -199,6 +215,10 @@ export class RealCluster implements Cluster {
   failures(): readonly string[] {
     const unread = this.#suspicions?.failure ?? null;
     return [...this.#failures, ...(this.#platform.failures?.() ?? []), ...(unread === null ? [] : [unread])];
+  }
+
+  warnings(): readonly string[] {
+    return this.#platform.warnings?.() ?? [];
   }
 
   falseSuspicions(): readonly Suspicion[] {
@@ -247,6 +267,8 @@ export class RealCluster implements Cluster {
   async #awaitExits(): Promise<void> {
     const noticed = [...this.#nodes.values()].map(async (node) => {
       if (!node.isHealthy) return;
+      const text = (await this.#platform.findCrashLoop?.(node.name)) ?? null;
+      if (text !== null) return void this.#findings.push({ kind: 'exit', node: node.name, at: this.world.now(), text });
       const answers = await this.#control.inspect(node.name).then(
         () => true,
         () => false,

@@ -6,12 +6,13 @@ import { HarnessError, UsageError, clauseOf, messageOf } from '../../core/errors
 import type { NodeId } from '../../core/ids.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type Duration, inMilliseconds, inSeconds, milliseconds, seconds } from '../../core/time.ts';
-import type { ConnectionContext, ServiceNode } from '../../protocol/service.ts';
+import type { AddressMap, ConnectionContext, ServiceNode } from '../../protocol/service.ts';
 import type { ServiceSystem } from '../../protocol/system.ts';
 import type { Address } from './node/address.ts';
 import type { StoreVersion, World } from '../environment.ts';
 import type { Control } from './control.ts';
 import { requireTcp } from './service-channel.ts';
+import { withLikelyCause } from './start-failure.ts';
 
 /** The version is requested up to this many times, because a busy node may miss the deadline of a single request. */
 const versionAttempts = 3;
@@ -24,13 +25,17 @@ export const startTimeoutOf = ({ startWithin = seconds(30) }: ServiceSystem): Du
 export type NodeLocations = Required<Pick<ConnectionContext, 'nodes' | 'addresses'>>;
 
 /** Adds the endpoints at which clients reach the nodes. */
-export function locateNodes(nodes: readonly ServiceNode[], addressOf: (node: NodeId) => Address): NodeLocations {
+export function locateNodes(
+  nodes: readonly ServiceNode[],
+  addressOf: (node: NodeId) => Address,
+  aliases: AddressMap = {},
+): NodeLocations {
   const located = nodes.map((node) => {
     const { host, port } = requireTcp(addressOf(node.name));
     return { ...node, host, port };
   });
   const addresses = Object.fromEntries(located.map(({ client, host, port }) => [client, { host, port }]));
-  return { nodes: located, addresses };
+  return { nodes: located, addresses: { ...aliases, ...addresses } };
 }
 
 export interface ServiceStart {
@@ -115,7 +120,11 @@ export async function queryVersion(
  * Turns a failed start into a UsageError with advice. A store that never starts is usually defined incorrectly, which
  * is neither a finding nor a failure of the harness.
  */
-export function explainStartFailure(error: unknown, address: Address, { name, packages }: ServiceSystem): unknown {
+export function explainStartFailure(
+  error: unknown,
+  address: Address,
+  { name, packages, project }: ServiceSystem,
+): unknown {
   if (!(error instanceof HarnessError)) return error;
   const missing = /code 127: Error(: .* was not found)/.exec(error.message)?.[1] ?? '';
   if (packages !== undefined && /ENOENT|code 127/.test(error.message))
@@ -123,13 +132,17 @@ export function explainStartFailure(error: unknown, address: Address, { name, pa
       `${name} is not installed here${missing}. On Debian, run: apt-get install ${packages.join(' ')}. Or use --env docker to run it in containers.`,
       { cause: error },
     );
-  // Omit the advice if the store is built in, or if a script did not find a program (exit code 127). In those cases the
-  // log shows the cause.
-  if (packages !== undefined || error.message.includes('code 127'))
-    return new UsageError(error.message, { cause: error });
   const place = address.kind === 'tcp' ? `${address.host}:${address.port}` : address.path;
+  const node = /^\S+/.exec(error.message)?.[0] ?? '';
+  const service = project?.services.find((one) => one.node === node);
+  const title = service === undefined ? node : `${node} (${service.name})`;
+  const explained = withLikelyCause(title, error.message, { isCompose: project !== undefined, address: place });
+  if (explained !== null) return new UsageError(explained, { cause: error });
+  const message = title + error.message.slice(node.length);
+  // Omit the advice if the store is built in, or if the node has exited. In those cases the log shows the cause.
+  if (packages !== undefined || !message.includes('did not respond')) return new UsageError(message, { cause: error });
   return new UsageError(
-    `${error.message}\nharness expects this node to accept clients at ${place}. Check command, ports and client in the store's definition. A read of a missing key must return null.`,
+    `${message}\nharness expects this node to accept clients at ${place}. Check ${project === undefined ? 'command, ' : ''}ports and client in the store's definition. A read of a missing key must return null.`,
     { cause: error },
   );
 }

@@ -182,6 +182,10 @@ function systemArgs({ system, source }: Test['plan']): readonly string[] {
   const path = relative('.', source.path);
   const file = quote(path.startsWith('..') ? path : `./${path}`);
   if (source.flag === 'system') return [...configArgs(source.config), '--system', file];
+  if (source.flag === 'client') {
+    const files = (source.compose ?? []).map((compose) => relative('.', compose));
+    return [...configArgs(source.config), '--compose', quote(files.join()), '--client', file];
+  }
   if (source.flag === 'bin')
     return [
       '--bin',

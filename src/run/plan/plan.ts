@@ -22,11 +22,15 @@ export const defaultConfigFiles: readonly string[] = ['ts', 'mts', 'js', 'mjs'].
 /** A user's file that defines parts of the run. */
 export interface Source {
   /** The flag that selects the file. */
-  readonly flag: 'system' | 'config' | 'bin';
+  readonly flag: 'system' | 'config' | 'bin' | 'client';
   /** The absolute path of the file. */
   readonly path: string;
-  /** The absolute path of the configuration that was loaded beside `--system FILE`. */
+  /** The absolute path of the configuration that was loaded beside `--system FILE` or `--client FILE`. */
   readonly config?: string | undefined;
+  /** The absolute paths of the Compose files that belong to `--client FILE`. */
+  readonly compose?: readonly string[] | undefined;
+  /** The name of the store of `--client FILE`, whose folder may have another name in another checkout. */
+  readonly name?: string | undefined;
   /** The arguments of a node program. */
   readonly args?: readonly string[] | undefined;
   /** The flags whose defaults the file overrides. */

@@ -89,9 +89,11 @@ const network = v.pipe(
   v.transform((given) => given as PlannedNetwork),
 );
 const sourceSchema = v.object({
-  flag: v.picklist(['system', 'config', 'bin']),
+  flag: v.picklist(['system', 'config', 'bin', 'client']),
   path: v.string(),
   config: v.optional(v.string()),
+  compose: v.optional(v.array(v.string())),
+  name: v.optional(v.string()),
   args: v.optional(v.array(v.string())),
   startedIn: v.optional(v.string()),
   defaults: v.array(v.string()),
@@ -287,6 +289,7 @@ const toStoredSource = ({ args, ...source }: Source, runFolder: string): StoredS
   ...source,
   path: source.flag === 'bin' ? toLocalPath(source.path) : relative('.', source.path),
   ...(source.config === undefined ? {} : { config: relative('.', source.config) }),
+  ...(source.compose === undefined ? {} : { compose: source.compose.map((file) => relative('.', file)) }),
   ...(args === undefined ? {} : { args: args.map(toLocalPath) }),
   startedIn: relative(realPath(resolve(runFolder)), '.'),
 });
@@ -316,6 +319,7 @@ function locateSource({ startedIn = '', args, ...source }: StoredSource, runFold
     ...source,
     path: (source.flag === 'bin' ? findOnPath(source.path) : undefined) ?? locate(source.path) ?? resolve(source.path),
     ...(source.config === undefined ? {} : { config: locate(source.config) ?? resolve(source.config) }),
+    ...(source.compose === undefined ? {} : { compose: source.compose.map((file) => locate(file) ?? resolve(file)) }),
     ...(args === undefined ? {} : { args: args.map((arg) => (arg.startsWith('./') ? (locate(arg) ?? arg) : arg)) }),
   };
 }

@@ -1,13 +1,17 @@
-/** Provides the image of an existing service: its own image, or one built from Debian packages. */
+/** Provides the image of an existing service: its own image, or one built from its Dockerfile or Debian packages. */
+import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { UsageError } from '../../../core/errors.ts';
+import { runEngineCommand } from '../engine-command.ts';
 import { engineMessage } from '../engine-failure.ts';
 import type { Engine } from '../engine.ts';
 import { type BuildOptions, ensureImage, hashImage, pull, pullAdvice } from './build.ts';
 import { debianImage, ensureDebian } from './debootstrap.ts';
 import { inImage, script } from './host-programs.ts';
 import { packageRoot } from './package-root.ts';
+import { imageLabel } from './recipe.ts';
 
 const registryImage = 'debian:bookworm-slim';
 
@@ -17,6 +21,13 @@ const registryImage = 'debian:bookworm-slim';
  */
 type Attempt = readonly [what: string, make: () => Promise<string>];
 
+interface ImageOrigin {
+  readonly image: string | undefined;
+  /** The absolute path of a folder with a Dockerfile. */
+  readonly build?: string | undefined;
+  readonly packages: readonly string[];
+}
+
 /**
  * Returns the name of an image that contains the service's program. Returns null if the service specifies neither an
  * image nor packages, in which case it runs in the node image. An existing image is preferred, so that offline runs
@@ -24,9 +35,10 @@ type Attempt = readonly [what: string, make: () => Promise<string>];
  */
 export async function serviceImage(
   engine: Engine,
-  { image, packages }: { readonly image: string | undefined; readonly packages: readonly string[] },
+  { image, build, packages }: ImageOrigin,
   buildOptions: BuildOptions,
 ): Promise<string | null> {
+  if (build !== undefined) return await buildFolder(engine, build, buildOptions);
   const made = debianImage(engine, packages);
   for (const name of [image, ...(packages.length === 0 ? [] : [made])])
     if (name !== undefined && (await hashImage(engine.docker, name)) !== null) return name;
@@ -62,6 +74,25 @@ export async function serviceImage(
       'To run the store without containers, use --env local.',
     ].join('\n'),
   );
+}
+
+/** Names the image that is built from these settings. The image is kept, because it is the next build's cache. */
+export const builtImageName = (settings: unknown): string =>
+  `harness-store:${createHash('sha256').update(JSON.stringify(settings)).digest('hex').slice(0, 16)}`;
+
+/** Builds with the engine's own program, which unlike its API supports BuildKit and the user's credentials. */
+async function buildFolder(engine: Engine, folder: string, { progress, signal }: BuildOptions): Promise<string> {
+  if (!['Dockerfile', 'dockerfile'].some((file) => existsSync(join(folder, file))))
+    throw new UsageError(`The field build must name a folder with a Dockerfile, but there is none in ${folder}.`);
+  const name = builtImageName(folder);
+  progress(`building the Dockerfile in ${folder}`);
+  await runEngineCommand({
+    words: [engine.facts.product.toLowerCase(), 'build', '--tag', name, '--label', `${imageLabel}=store`, folder],
+    failure: `The Dockerfile in ${folder} could not be built`,
+    engine,
+    signal,
+  });
+  return name;
 }
 
 async function pullImage(engine: Engine, image: string, buildOptions: BuildOptions): Promise<string> {

@@ -5,6 +5,7 @@
 import { createInterface } from 'node:readline';
 import { isUsageError, messageOf } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/ids.ts';
+import { type ComposeProject, projectAddresses } from '../../../protocol/compose-project.ts';
 import type { SystemOptions } from '../../../protocol/protocol.ts';
 import type { ServiceLaunch, ServiceNode } from '../../../protocol/service.ts';
 import { type ServiceSystem, portsOf } from '../../../protocol/system.ts';
@@ -19,6 +20,7 @@ import { locateNodes } from '../../real/service-start.ts';
 export interface HostSettings {
   readonly system: string;
   readonly source: Deployment['source'];
+  readonly project: ComposeProject | undefined;
   readonly options: SystemOptions;
   /** The IP address of each node. */
   readonly addresses: { readonly [node: NodeId]: string };
@@ -113,7 +115,14 @@ class ClientHost {
       port: portsOf(system, node).clients,
     });
     const described = this.#nodes.map((node) => this.#describe(node));
-    const locations = locateNodes(described, addressOf);
+    const aliases =
+      system.project &&
+      projectAddresses(
+        system.project,
+        (node) => portsOf(system, node).clients,
+        ({ node }, port) => (node === null ? null : { host: this.#ip(node), port }),
+      );
+    const locations = locateNodes(described, addressOf, aliases);
     const channels = serviceChannels(
       system,
       addressOf,

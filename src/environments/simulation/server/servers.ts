@@ -137,7 +137,7 @@ export class Servers {
     const { system, deployment } = this.#options;
     const { nodes, options, source } = deployment;
     const addresses = Object.fromEntries([...this.#servers].map(([node, { host }]) => [node, host.address]));
-    this.#clients.load({ system: system.name, source, options, addresses });
+    this.#clients.load({ system: system.name, source, project: system.project, options, addresses });
     const startNode = (node: NodeId): Promise<void> => this.#startNode(node);
     const first = system.startFirst ?? [];
     await startService({ system, nodes, first, world: this.world, control: this.#control, startNode }, signal);

@@ -1,0 +1,232 @@
+/**
+ * The containers of a Compose project. Compose creates them, and the harness starts them, so that it sees all their
+ * output and every exit.
+ */
+import { once, setMaxListeners } from 'node:events';
+import { join } from 'node:path';
+import type Docker from 'dockerode';
+import type { NodeId } from '../../../core/ids.ts';
+import { inMilliseconds } from '../../../core/time.ts';
+import { type ComposeProject, type ComposeService, isJob } from '../../../protocol/compose-project.ts';
+import type { ServicePorts } from '../../../protocol/service.ts';
+import { type ServiceSystem, portsOf } from '../../../protocol/system.ts';
+import { identify } from '../../real/process-table.ts';
+import type { NodeLauncher } from '../../real/real-node.ts';
+import { Roster, type ServiceMembers } from '../../real/service-membership.ts';
+import { startTimeoutOf } from '../../real/service-start.ts';
+import type { ContainerOptions } from '../container-launcher.ts';
+import type { LauncherOptions, NodeContainers, RunContext, SidecarSettings } from '../node-containers.ts';
+import type { DataFolder } from '../save-data.ts';
+import type { Sidecar } from '../sidecar/sidecar.ts';
+import { projectImages } from './images.ts';
+import { projectModel, serviceModel } from './model.ts';
+import { createMounts } from './mounts.ts';
+import { runGenerated } from './program.ts';
+import { restartPolicy } from './restart-policy.ts';
+import { containerName, runModel, serviceAddress, sidecarSettings } from './run-model.ts';
+import { ServiceContainer } from './service-container.ts';
+
+/** The host names, published ports and subnets of this process's runs, each with the end of the run that has it. */
+const reserved = new Map<string, AbortSignal>();
+
+export class ComposeContainers implements NodeContainers {
+  readonly linkPorts = null;
+  readonly members: ServiceMembers;
+  readonly #context: RunContext;
+  readonly #system: ServiceSystem;
+  readonly #project: ComposeProject;
+  /** The services that are not nodes. */
+  readonly #others: readonly ComposeService[];
+  readonly #containers = new Map<string, ServiceContainer>();
+  readonly #stopped = new AbortController();
+  #images: ReadonlyMap<string, string> = new Map();
+  #created: Promise<void> | null = null;
+  #othersStarted: Promise<unknown> | null = null;
+  /** When the last node became ready. Restarts before that are routine. */
+  #readyAt = Infinity;
+
+  constructor(context: RunContext, system: ServiceSystem, project: ComposeProject) {
+    const { deployment, parts, closed, folder } = context;
+    this.#context = context;
+    this.#system = system;
+    this.#project = project;
+    this.#others = project.services.filter(({ node }) => node === null);
+    setMaxListeners(0, this.#stopped.signal);
+    const describe = (name: NodeId) => {
+      const client = `${serviceAddress(context, project, this.#service(name))}:${this.portsOf(name).clients}`;
+      return { name, client, peer: client };
+    };
+    this.members = { roster: new Roster(deployment.nodes), all: () => deployment.nodes.map(describe) };
+    for (const service of this.#others)
+      this.#add(service, {
+        docker: parts.engine.docker,
+        folder: join(deployment.directory ?? folder, `service-${service.name}`),
+        closed,
+        isBuiltIn: false,
+        memory: null,
+        isSidecarRunning: async () => true,
+        prepare: async () => '',
+      });
+  }
+
+  portsOf(node: NodeId): ServicePorts {
+    return portsOf(this.#system, node);
+  }
+
+  async prepare(signal: AbortSignal): ReturnType<NodeContainers['prepare']> {
+    const { parts } = this.#context;
+    await this.#reserveNames(signal);
+    this.#images = await projectImages(parts.engine, this.#project, { ...parts, signal });
+    const networks = Object.values(projectModel(this.#project).networks ?? {});
+    const declared = networks.flatMap(({ ipam }) => ipam?.config ?? []);
+    const { subnet: range, gateway } = declared.find(({ subnet }) => subnet === this.#project.subnet) ?? {};
+    return {
+      internal: networks.length > 0 && networks.every(({ internal }) => internal === true),
+      ...(range === undefined ? {} : { subnet: { range, gateway } }),
+    };
+  }
+
+  /**
+   * Waits until no other run of this process uses one of the project's names. `fetch` and `http` pool connections by
+   * host name across the process, so the clients of one run would otherwise reach the nodes of the other.
+   */
+  async #reserveNames(signal: AbortSignal): Promise<void> {
+    const { services, subnet } = this.#project;
+    const names = [
+      subnet ?? [],
+      ...services.flatMap(({ aliases, published }) => [aliases, Object.keys(published)]),
+    ].flat();
+    const findOwner = () => names.map((name) => reserved.get(name)).find((closed) => closed?.aborted === false);
+    for (let owner = findOwner(); owner !== undefined; owner = findOwner()) await once(owner, 'abort', { signal });
+    for (const name of names) reserved.set(name, this.#context.closed);
+  }
+
+  async prepareSidecar(node: NodeId): Promise<SidecarSettings> {
+    return sidecarSettings(this.#context, this.#project, this.#service(node));
+  }
+
+  /** The first call creates the containers of all services. */
+  async create(_node: NodeId, sidecars: ReadonlyMap<NodeId, Promise<Sidecar>>): Promise<void> {
+    await (this.#created ??= this.#createAll(sidecars));
+  }
+
+  async #createAll(pending: ReadonlyMap<NodeId, Promise<Sidecar>>): Promise<void> {
+    const { parts, run, janitor } = this.#context;
+    const mounts = await createMounts(this.#context, this.#project);
+    const sidecars = new Map<NodeId, string>();
+    for (const [node, sidecar] of pending) sidecars.set(node, (await sidecar).id);
+    const model = runModel(this.#context, this.#project, { images: this.#images, mounts, sidecars });
+    // The command is never aborted, because the engine would finish creating its containers after the cleanup.
+    await runGenerated(`harness-${run}`, model, {
+      words: ['create'],
+      failure: 'Compose could not create the containers',
+      engine: parts.engine,
+      onSpawn: (pid) => {
+        const process = identify(pid);
+        if (process !== null) janitor.register('compose', { kind: 'process', process });
+      },
+    });
+  }
+
+  createLauncher(node: NodeId, options: LauncherOptions): NodeLauncher {
+    return this.#add(this.#service(node), { ...options, prepare: async () => (options.sidecar(), '') });
+  }
+
+  /** Also waits for the services that are not nodes, so that jobs have finished before the test starts. */
+  async startInOrder(node: NodeId, start: () => Promise<void>): Promise<void> {
+    this.#othersStarted ??= Promise.all(this.#others.map((service) => this.#startOther(service)));
+    await Promise.all([this.#awaitDependencies(this.#service(node)).then(start), this.#othersStarted]);
+    this.#readyAt = performance.now();
+  }
+
+  async #startOther(service: ComposeService): Promise<void> {
+    await this.#awaitDependencies(service);
+    const container = this.#container(service);
+    container.launch(1);
+    const finishes = isJob(service, this.#project.services);
+    await container.reach(
+      finishes ? 'service_completed_successfully' : 'service_started',
+      this.#timeoutMs,
+      this.#stopped.signal,
+    );
+  }
+
+  async #awaitDependencies({ dependencies }: ComposeService): Promise<void> {
+    const { signal } = this.#stopped;
+    await Promise.all(
+      dependencies.map(({ service: name, condition }) =>
+        this.#container({ name }).reach(condition, this.#timeoutMs, signal),
+      ),
+    );
+    signal.throwIfAborted();
+  }
+
+  async findCrashLoop(node: NodeId): Promise<string | null> {
+    const container = this.#container(this.#service(node));
+    return container.describeRestarts(this.#readyAt) === null ? null : await container.findCrashLoop(this.#timeoutMs);
+  }
+
+  /** The store cannot be judged without a service that a node depends on. */
+  failures(): readonly string[] {
+    return this.#readyAt === Infinity
+      ? []
+      : this.#failuresOf(this.#others.filter((service) => this.#isNeeded(service)));
+  }
+
+  warnings(): readonly string[] {
+    return [
+      ...this.#failuresOf(this.#others.filter((service) => !this.#isNeeded(service))),
+      ...[...this.#containers.values()].flatMap((container) => container.describeRestarts(this.#readyAt) ?? []),
+    ];
+  }
+
+  dataFolders(node: NodeId): readonly DataFolder[] {
+    const service = this.#service(node);
+    const container = this.#engineContainer(service);
+    return (this.#othersStarted === null ? [] : service.mounts)
+      .filter((mount) => mount.kind === 'volume' || (mount.kind === 'bind' && !mount.isReadOnly))
+      .map(({ target: path }) => ({ node, container, path, savedAs: path }));
+  }
+
+  stop(): void {
+    this.#stopped.abort();
+    for (const service of this.#others) this.#container(service).kill();
+  }
+
+  get #timeoutMs(): number {
+    return inMilliseconds(startTimeoutOf(this.#system));
+  }
+
+  #isNeeded({ name }: ComposeService): boolean {
+    return this.#project.services.some(
+      ({ node, dependencies }) => node !== null && dependencies.some(({ service }) => service === name),
+    );
+  }
+
+  #failuresOf(services: readonly ComposeService[]): readonly string[] {
+    return this.#stopped.signal.aborted ? [] : services.flatMap((service) => this.#container(service).failure ?? []);
+  }
+
+  #add(service: ComposeService, options: Omit<ContainerOptions, 'container'>): ServiceContainer {
+    const { name, node } = service;
+    const container = new ServiceContainer(
+      node === null ? name : `${node} (${name})`,
+      { ...options, container: () => this.#engineContainer(service) },
+      restartPolicy(serviceModel(this.#project, service)),
+    );
+    this.#containers.set(name, container);
+    return container;
+  }
+
+  #engineContainer(service: ComposeService): Docker.Container {
+    return this.#context.parts.engine.docker.getContainer(containerName(this.#context, service));
+  }
+
+  #container({ name }: Pick<ComposeService, 'name'>): ServiceContainer {
+    return this.#containers.get(name) as ServiceContainer;
+  }
+
+  #service(node: NodeId): ComposeService {
+    return this.#project.services.find((service) => service.node === node) as ComposeService;
+  }
+}

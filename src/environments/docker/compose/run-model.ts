@@ -1,0 +1,136 @@
+/**
+ * Derives the Compose project of one run from the user's. It shares no name, port, network or volume with the user's
+ * project. Each node joins the network namespace of its sidecar, which takes over the node's network settings.
+ */
+import type { NodeId } from '../../../core/ids.ts';
+import type { ComposeProject, ComposeService } from '../../../protocol/compose-project.ts';
+import { volume } from '../launch.ts';
+import type { RunContext, SidecarSettings } from '../node-containers.ts';
+import { type ServiceModel, serviceModel } from './model.ts';
+import type { RunMounts } from './mounts.ts';
+
+/**
+ * The settings that the harness carries out itself or replaces. Labels are dropped because they make the user's
+ * proxies and supervisors act on a container, and `tty` because it changes the framing of the output.
+ */
+const replacedFields = [
+  'build',
+  'configs',
+  'depends_on',
+  'deploy',
+  'develop',
+  'expose',
+  'label_file',
+  'links',
+  'mac_address',
+  'network_mode',
+  'networks',
+  'ports',
+  'profiles',
+  'restart',
+  'scale',
+  'secrets',
+  'tty',
+];
+/** The settings that belong to the owner of a network namespace. */
+const networkFields = ['dns', 'dns_opt', 'dns_search', 'domainname', 'extra_hosts', 'hostname'];
+
+export interface RunResources {
+  readonly images: ReadonlyMap<string, string>;
+  readonly mounts: RunMounts;
+  /** The container ID of each node's sidecar. */
+  readonly sidecars: ReadonlyMap<NodeId, string>;
+}
+
+export const containerName = ({ run }: RunContext, { name }: ComposeService): string => `harness-${run}-${name}`;
+
+/** Returns the service's static address, or else an address that no other service has. */
+export function serviceAddress(
+  { network }: Pick<RunContext, 'network'>,
+  { services, skipped }: ComposeProject,
+  service: ComposeService,
+): string {
+  const taken = [...services, ...skipped].map(({ address }) => address);
+  const free = taken.map((_, index) => network().address(index)).filter((address) => !taken.includes(address));
+  return service.address ?? free[services.filter(({ address }) => address === null).indexOf(service)] ?? '';
+}
+
+export function runModel(context: RunContext, project: ComposeProject, resources: RunResources): object {
+  const { images, mounts, sidecars } = resources;
+  const services = project.services.map((service) => {
+    const { name, node } = service;
+    const own = serviceModel(project, service);
+    const dropped = node === null ? replacedFields : [...replacedFields, ...networkFields];
+    const settings = {
+      ...filterKeys(own, (field) => !dropped.includes(field)),
+      image: images.get(name),
+      pull_policy: 'never',
+      container_name: containerName(context, service),
+      labels: context.labels,
+      // The harness writes the output to the run's folder.
+      logging: { driver: 'none' },
+      volumes: mounts.byService.get(name),
+      deploy: { resources: own.deploy?.resources },
+    };
+    if (node === null) return [name, { ...settings, ...ownNetwork(context, project, service) }];
+    const sysctls = filterKeys(own.sysctls, (key) => !key.startsWith('net.'));
+    return [
+      name,
+      { ...settings, ...nodeLimits(context, own), sysctls, network_mode: `container:${sidecars.get(node)}` },
+    ];
+  });
+  return {
+    services: Object.fromEntries(services),
+    networks: { run: { name: context.network().name, external: true } },
+    volumes: Object.fromEntries(mounts.volumes.map((name) => [name, { name, external: true }])),
+  };
+}
+
+function ownNetwork(context: RunContext, project: ComposeProject, service: ComposeService): object {
+  const { network_mode: mode = '' } = serviceModel(project, service);
+  if (/^(?:none$|service:)/.test(mode)) return { network_mode: mode };
+  return { networks: { run: { aliases: service.aliases, ipv4_address: serviceAddress(context, project, service) } } };
+}
+
+/** Applies `--node-memory` and `--node-cpus`. Compose has two settings for each limit, which must agree. */
+function nodeLimits({ parts }: RunContext, { deploy }: ServiceModel): object {
+  const { memory, cpus } = parts.limits;
+  const cpuLimit = cpus === null ? {} : { cpus };
+  const limits = { ...deploy?.resources?.limits, ...cpuLimit, ...(memory === null ? {} : { memory: String(memory) }) };
+  return {
+    ...cpuLimit,
+    ...(memory === null ? {} : { mem_limit: memory, memswap_limit: memory }),
+    deploy: { resources: { ...deploy?.resources, limits } },
+  };
+}
+
+export function sidecarSettings(
+  context: RunContext,
+  project: ComposeProject,
+  service: ComposeService,
+): SidecarSettings {
+  const own = serviceModel(project, service);
+  const hosts = Array.isArray(own.extra_hosts)
+    ? (own.extra_hosts as readonly string[]).map((entry) => entry.replace('=', ':'))
+    : Object.entries(own.extra_hosts ?? {}).map((entry) => entry.join(':'));
+  return {
+    address: serviceAddress(context, project, service),
+    hostname: service.hostname,
+    aliases: service.aliases,
+    capabilities: ['NET_ADMIN'],
+    hostConfig: {
+      // The sidecar's program writes its clock file here.
+      Mounts: [{ Type: 'tmpfs', Source: '', Target: volume }],
+      ExtraHosts: hosts,
+      Dns: [...(own.dns ?? [])],
+      DnsOptions: [...(own.dns_opt ?? [])],
+      DnsSearch: [...(own.dns_search ?? [])],
+      Sysctls: filterKeys(own.sysctls, (key) => key.startsWith('net.')),
+    },
+  };
+}
+
+const filterKeys = <T>(
+  object: { readonly [key: string]: T } | undefined,
+  keep: (key: string) => boolean,
+): { [key: string]: T } => Object.fromEntries(Object.entries(object ?? {}).filter(([key]) => keep(key)));
