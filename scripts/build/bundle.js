@@ -1,10 +1,11 @@
 /** Bundles the programs, because loading hundreds of modules would take longer than most commands. */
-import { readFileSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { cpSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join, posix, relative, sep } from 'node:path';
 import { listSources } from './inputs.js';
-import { bundles, commandLine, isChunk } from './outputs.js';
+import { bundles, commandLine, dockerode, isChunk, licenses } from './outputs.js';
 
-/** Packages that load data files or native code relative to their own modules, and so cannot be bundled. */
+/** Packages that load data files or native code relative to their own modules, and so stay out of the programs. */
 const unbundledPackages = ['@napi-rs/canvas', 'canvas', 'dockerode', 'jiti'];
 
 /** Output options of the single-file bundles. */
@@ -41,7 +42,7 @@ export async function bundle(root) {
     logLevel: 'silent',
   };
   // The bundles are built one at a time, so that each reuses the memory of the previous one.
-  const others = [];
+  const others = [...(await bundleDockerode(root))];
   for (const { source, file, platform, format, sourcemap } of bundles) {
     const { output } = await build({
       ...common,
@@ -72,6 +73,7 @@ export async function bundle(root) {
     output: {
       dir: folder,
       format: 'es',
+      paths: { dockerode: posix.relative(folder, `${dockerode.folder}/${dockerode.module}`) },
       entryFileNames: '[name].js',
       chunkFileNames: `${chunks}[name]-[hash].js`,
       sourcemap: true,
@@ -80,11 +82,42 @@ export async function bundle(root) {
   });
   const files = parts.map(({ fileName }) => `${folder}/${fileName}`);
   removeOldChunks(root, new Set(files));
+  const packages = listBundledPackages(root, [...parts, ...others]);
+  writeFileSync(join(root, licenses), packages.map((path) => readLicense(join(root, path))).join('\n\n'));
   return [
     ...files.filter((file) => file.endsWith('.js')),
     ...bundles.map(({ file }) => file),
-    ...listBundledPackages(root, [...parts, ...others]),
+    ...packages.map((path) => `${path}/package.json`),
   ];
+}
+
+/** @param {string} root */
+async function bundleDockerode(root) {
+  const { build } = await import('rolldown');
+  const input = createRequire(join(root, 'package.json')).resolve('dockerode');
+  const { folder, module, data } = dockerode;
+  for (const name of data) cpSync(join(input, '..', name), join(root, folder, name));
+  const { output } = await build({
+    cwd: root,
+    input,
+    platform: 'node',
+    // ssh2 falls back to Node's own ciphers if it cannot load these addons.
+    external: ['cpu-features', /\.node$/],
+    logLevel: 'silent',
+    output: { file: `${folder}/${module}`, format: 'cjs', strict: false, minify: formatOptions.cjs.minify },
+  });
+  return output;
+}
+
+/**
+ * Returns a package's name, version and license, followed by its license files.
+ * @param {string} folder
+ */
+function readLicense(folder) {
+  const read = (/** @type {string} */ file) => readFileSync(join(folder, file), 'utf8').trim();
+  const { name, version, license = 'see below' } = JSON.parse(read('package.json'));
+  const files = readdirSync(folder).filter((file) => /^(?:licen[cs]e|notice)/i.test(file));
+  return [`== ${name} ${version} (${license}) ==`, ...files.map(read)].join('\n\n');
 }
 
 /**
@@ -116,26 +149,30 @@ function moduleUrlPlugin(root, folder) {
 }
 
 /**
+ * Removes the expired chunks of earlier builds, and keeps the others out of the package.
  * @param {string} root
  * @param {ReadonlySet<string>} current
  */
 function removeOldChunks(root, current) {
+  const kept = [];
   for (const name of readdirSync(join(root, commandLine.folder))) {
     const path = `${commandLine.folder}/${name}`;
     if (current.has(path) || !isChunk(path)) continue;
     if (Date.now() - statSync(join(root, path)).mtimeMs > chunkRetentionMs) rmSync(join(root, path));
+    else kept.push(name);
   }
+  writeFileSync(join(root, commandLine.folder, '.npmignore'), kept.join('\n'));
 }
 
 /**
- * Returns the package.json path of each package that contributes a module to the bundles.
+ * Returns the folder of each package that contributes a module to the bundles.
  * @param {string} root
  * @param {readonly (import('rolldown').OutputChunk | import('rolldown').OutputAsset)[]} parts
  */
 function listBundledPackages(root, parts) {
   const modules = parts.flatMap((part) => (part.type === 'chunk' ? part.moduleIds : []));
   const folders = modules.flatMap((path) => /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(slashes(path)) ?? []);
-  return [...new Set(folders)].map((path) => `${slashes(relative(root, path))}/package.json`);
+  return [...new Set(folders)].map((path) => slashes(relative(root, path))).toSorted();
 }
 
 /** @param {string} path */

@@ -8,9 +8,15 @@ import { listFiles, listSources, projects } from './inputs.js';
  */
 export const commandLine = {
   folder: 'dist/program',
-  sources: ['main', 'index', 'knossos', 'cli/completion', 'cli/seed-program', 'cli/store-client'].map(
-    (name) => `src/${name}.ts`,
-  ),
+  sources: [
+    'main',
+    'index',
+    'knossos',
+    'cli/completion',
+    'cli/seed-program',
+    'cli/store-client',
+    'environments/janitor/janitor-program',
+  ].map((name) => `src/${name}.ts`),
   chunks: 'chunk-',
 };
 
@@ -44,6 +50,19 @@ export const bundles = /** @type {const} */ ([
   },
 ]);
 
+/**
+ * dockerode is bundled, so that installing harness does not compile the optional native addons of ssh2. It has its own
+ * CommonJS file, because it relies on `__dirname` to find its data files.
+ */
+export const dockerode = {
+  folder: 'dist/dockerode',
+  module: 'index.cjs',
+  data: ['proto/auth.proto', 'proto/buildkit_status.proto'],
+};
+
+/** The licenses of the packages in the bundles. */
+export const licenses = 'dist/THIRD-PARTY-LICENSES.txt';
+
 /** The module of knossos-ts that harness imports. */
 export const library = 'knossos-ts/dist/index.js';
 
@@ -70,7 +89,8 @@ export function compareOutputs(root) {
     module === null ? [] : ['.js', '.js.map', '.d.ts'].map((ending) => module + ending),
   );
   const programs = bundles.flatMap(({ file, sourcemap }) => (sourcemap ? [file, `${file}.map`] : [file]));
-  const wanted = new Set([...compiled, ...programs, ...entries.flatMap((file) => [file, `${file}.map`])]);
+  const others = [licenses, ...[dockerode.module, ...dockerode.data].map((name) => `${dockerode.folder}/${name}`)];
+  const wanted = new Set([...compiled, ...others, ...programs, ...entries.flatMap((file) => [file, `${file}.map`])]);
   const files = projects.flatMap(({ outDir }) => listFiles(root, outDir.slice(0, -1), [foreign]));
   const found = new Set(files.filter((path) => !basename(path).startsWith('.')));
   return {

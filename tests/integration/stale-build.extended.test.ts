@@ -51,7 +51,14 @@ beforeAll(async () => {
   write('src/main.ts', main);
   write('src/word.ts', word('first'));
   write('src/cli/node.ts', "import { word } from '../word.ts';\nconsole.log(word);\n");
-  for (const name of ['index', 'knossos', 'cli/completion', 'cli/seed-program', 'cli/store-client'])
+  for (const name of [
+    'index',
+    'knossos',
+    'cli/completion',
+    'cli/seed-program',
+    'cli/store-client',
+    'environments/janitor/janitor-program',
+  ])
     write(`src/${name}.ts`, word(name));
   for (const page of ['html', 'site']) write(`reports/${page}/client/main.ts`, 'console.log(1);\n');
   write('knossos-ts/src/index.ts', '');

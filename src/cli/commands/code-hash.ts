@@ -1,6 +1,6 @@
 /** Computes a hash of the running code, because measurements of one build do not apply to another. */
 import { createHash } from 'node:crypto';
-import { readFileSync, readdirSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -20,6 +20,9 @@ export function hashCode(folders: readonly string[]): string {
 /** Hashes all code that determines how a simulated run behaves and how it is checked. The reports are not included. */
 export function hashBuiltCode(): string {
   const root = join(dirname(fileURLToPath(new URL('../node.js', import.meta.url))), '..', '..');
+  const library = join(root, '..', 'knossos-ts', 'dist');
+  // An installed package has most modules only in its bundle.
+  if (!existsSync(library)) return hashCode([join(root, 'program')]);
   const folders = ['src', 'systems', 'workloads', 'nemeses'].map((name) => join(root, name));
-  return hashCode([...folders, join(root, '..', 'knossos-ts', 'dist')]);
+  return hashCode([...folders, library]);
 }

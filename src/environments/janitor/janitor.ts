@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
-import { compiledPath } from '../real/compiled-path.ts';
+import { bundledPath } from '../real/compiled-path.ts';
 import type { EngineLocation } from '../docker/engine-location.ts';
 import type { ProcessIdentity } from '../real/process-table.ts';
 
@@ -89,7 +89,7 @@ export class Janitor {
 
 /** Starts the process in a separate process group, so that Ctrl-C in a terminal does not reach it. */
 const spawn = () =>
-  execa(process.execPath, [compiledPath(new URL('./janitor-program.js', import.meta.url))], {
+  execa(process.execPath, [bundledPath('janitor-program')], {
     stdin: 'pipe',
     stdout: 'ignore',
     stderr: 'ignore',

@@ -4,7 +4,6 @@
  * definition that generates a password or reads the clock is therefore deterministic, and its nodes and clients see the
  * same values.
  */
-import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { UnsupportedError, UsageError } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/ids.ts';
@@ -20,7 +19,7 @@ import type { Sockets, StreamHost, Streams } from './streams.ts';
 import type { MessageObserver } from '../runtime/message-observer.ts';
 import type { Timeline } from '../runtime/timeline.ts';
 import type { ClientConnection, ClientReceiver } from '../../environment.ts';
-import { compiledPath } from '../../real/compiled-path.ts';
+import { bundledPath } from '../../real/compiled-path.ts';
 import {
   type HostAnswer,
   type HostMessage,
@@ -45,10 +44,6 @@ export interface StoreClientsOptions {
   /** Called if the process ends, with a whole sentence. */
   readonly onFailure: (text: string) => void;
 }
-
-/** Returns the path of the bundle that is built from `src/cli/store-client.ts`. */
-const clientProgram = (): string =>
-  join(compiledPath(new URL('./client-host.js', import.meta.url)), '../../../../../program/store-client.js');
 
 /**
  * The Node.js flags of the client process. They disable background work, so that the process's timers depend only on
@@ -95,7 +90,7 @@ export class StoreClients {
     this.#sockets = streams.attach(host, (event) => this.#send(event));
     const launch = {
       path: process.execPath,
-      args: [...nodeFlags, clientProgram()],
+      args: [...nodeFlags, bundledPath('store-client')],
       directory,
       hasFreeClock: true,
       onRefusal,
