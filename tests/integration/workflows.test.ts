@@ -1,5 +1,7 @@
 /** Checks the properties of this repository's workflows, and of the example workflows, that a linter cannot. */
-import { readFileSync, readdirSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
@@ -53,5 +55,24 @@ test.for(['github', 'gitlab'])(
     const text = readFileSync(join(root, `examples/ci/${service}.yml`), 'utf8');
     expect(text).toMatch(/npx harness matrix .*--nemesis \S+ --fail-on-skip/);
     expect(text).toContain(' --keep-data never ');
+  },
+);
+
+test.for([
+  ['v1.2.3', '1.2.3', 0, ''],
+  ['v1.2.4', '1.2.4', 1, '::error::The tag is v1.2.4, but package.json has the version 1.2.3.\n'],
+  ['v1.2.3', '1.2.2', 1, '::error::The tag is v1.2.3, but knossos-ts/package.json has the version 1.2.2.\n'],
+] as const)(
+  'a release of harness 1.2.3 compares the tag %s with its version and with knossos-ts %s',
+  ([tag, version, status, stdout], { onTestFinished }) => {
+    const cwd = mkdtempSync(join(tmpdir(), 'release-'));
+    onTestFinished(() => rmSync(cwd, { recursive: true }));
+    mkdirSync(join(cwd, 'knossos-ts'));
+    writeFileSync(join(cwd, 'package.json'), '{ "version": "1.2.3" }');
+    writeFileSync(join(cwd, 'knossos-ts/package.json'), JSON.stringify({ version }));
+    const steps = workflows.get(join(folder, 'release.yml'))?.jobs['packages']?.steps ?? [];
+    const [script = ''] = steps.flatMap(({ run }) => run ?? []);
+    const env = { ...process.env, GITHUB_REF_NAME: tag };
+    expect(spawnSync('bash', ['-ec', script], { cwd, env, encoding: 'utf8' })).toMatchObject({ status, stdout });
   },
 );
