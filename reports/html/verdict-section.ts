@@ -56,16 +56,18 @@ export function verdictSection(run: RunReport): Markup {
   </section>`;
 }
 
-/** Lists the fixed roles, the replication groups and the warnings. */
-function clusterContext({ fixedRoles = [], groups = [], warnings = [] }: RunReport): Content {
-  if (fixedRoles.length + groups.length + warnings.length === 0) return null;
+/** Lists the Compose services, the fixed roles, the replication groups and the warnings. */
+function clusterContext({ services = {}, fixedRoles = [], groups = [], warnings = [] }: RunReport): Content {
+  const serviceItems = Object.entries(services).map(([node, name]) => html`${printable(node)}: ${printable(name)}`);
+  if (serviceItems.length + fixedRoles.length + groups.length + warnings.length === 0) return null;
   const roleItems = fixedRoles.map(({ name, nodes }) => html`${printable(name)}: ${formatNodes(nodes)}`);
   const groupItems = groups.map(
     (group) => html`${groupName(group.name)}: ${formatNodes(group.nodes)}<small>${describeGroup(group)}</small>`,
   );
   const warningItems = warnings.map(({ at, text }) => html`${printable(text)}<small>at ${formatTime(at)}</small>`);
   return html`<dl class="context">
-    ${foldedList('roles', 'Roles', roleItems)} ${foldedList('groups', 'Groups', groupItems)}
+    ${foldedList('services', 'Services', serviceItems)} ${foldedList('roles', 'Roles', roleItems)}
+    ${foldedList('groups', 'Groups', groupItems)}
     ${foldedList('warnings', 'Warnings, which do not affect the verdict', warningItems)}
   </dl>`;
 }

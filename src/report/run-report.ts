@@ -65,6 +65,8 @@ export interface RunReport {
   readonly groups?: readonly GroupReport[];
   /** The nodes of each fixed role, such as `router`. Missing if all nodes run the same program. */
   readonly fixedRoles?: readonly { readonly name: string; readonly nodes: readonly string[] }[];
+  /** The Compose service of each node. Missing if the system is not a Compose project. */
+  readonly services?: { readonly [node: string]: string };
   /** Up to 50 warnings, sorted by time. They never affect the outcome. Missing if there are none. */
   readonly warnings?: readonly TermWarning[];
   /** The role changes of all nodes, sorted by time. Missing in older reports. */

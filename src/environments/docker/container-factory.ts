@@ -5,7 +5,7 @@ import { ContainerLauncher } from './container-launcher.ts';
 import { confinement, attachedStdio } from './container-streams.ts';
 import { type Launch, createLaunch, recordsFolder, volume } from './launch.ts';
 import type { LauncherOptions, NodeContainers, RunContext, SidecarSettings } from './node-containers.ts';
-import type { DataFolder } from './save-data.ts';
+import { type DataFolder, listVolumes } from './save-data.ts';
 import type { Sidecar } from './sidecar/sidecar.ts';
 
 interface Created {
@@ -61,15 +61,13 @@ export class ContainerFactory implements NodeContainers {
     });
   }
 
-  dataFolders(node: NodeId, { id }: Sidecar): readonly DataFolder[] {
+  async dataFolders(node: NodeId, { id }: Sidecar): Promise<readonly DataFolder[]> {
     const { parts, deployment } = this.#context;
-    const own = deployment.system.kind === 'service' ? volume : recordsFolder;
-    const { container, settings } = this.#created.get(node) ?? {};
-    const more = Object.values(settings?.volumes ?? {});
-    return [
-      { node, container: parts.engine.docker.getContainer(id), path: own, savedAs: '.' },
-      ...(container === undefined ? [] : more.map((path) => ({ node, container, path, savedAs: path }))),
-    ];
+    const shared = { node, container: parts.engine.docker.getContainer(id), savedAs: '.' };
+    if (deployment.system.kind !== 'service') return [{ ...shared, path: recordsFolder }];
+    const created = this.#created.get(node);
+    const volumes = created === undefined ? [] : await listVolumes(node, created.container);
+    return [{ ...shared, path: volume }, ...volumes.filter(({ path }) => path !== volume)];
   }
 
   /**

@@ -302,8 +302,8 @@ export class ContainerPlatform implements NodePlatform {
   }
 
   async #saveData(directory: string): Promise<void> {
-    const folders = [...this.#sidecars].flatMap(([node, sidecar]) => this.#containers.dataFolders(node, sidecar));
-    await saveData(folders, directory);
+    const folders = [...this.#sidecars].map(([node, sidecar]) => this.#containers.dataFolders(node, sidecar));
+    await saveData((await Promise.all(folders)).flat(), directory);
   }
 
   /** Closes all tunnel listeners and all connections to sidecars. */

@@ -37,7 +37,7 @@ export async function runEngineCommand(command: EngineCommand): Promise<string> 
     ...(signal === undefined ? {} : { cancelSignal: signal }),
   });
   if (running.pid !== undefined) command.onSpawn?.(running.pid);
-  const { failed, stdout, all = '', code, timedOut } = await running;
+  const { failed, stdout, all, code, timedOut } = await running;
   if (!failed) return stdout;
   if (engine !== undefined) await removeFailedSteps(engine, all);
   signal?.throwIfAborted();

@@ -55,7 +55,7 @@ export interface NodeContainers
   create(node: NodeId, sidecars: ReadonlyMap<NodeId, Promise<Sidecar>>): Promise<void>;
   createLauncher(node: NodeId, options: LauncherOptions): NodeLauncher;
   /** Returns the folders to save with the run. */
-  dataFolders(node: NodeId, sidecar: Sidecar): readonly DataFolder[];
+  dataFolders(node: NodeId, sidecar: Sidecar): Promise<readonly DataFolder[]>;
   /** Stops the containers that are not nodes. */
   stop?(): void;
 }

@@ -2,6 +2,7 @@
 import { mkdirSync, readdirSync, rmdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
+import type Docker from 'dockerode';
 import { extract } from 'tar';
 import { HarnessError, clauseOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -22,6 +23,15 @@ export interface DataFolder {
 }
 
 const timeoutMs = 120_000;
+
+/** Lists the writable volumes of a container, including those of its image. A missing container has none. */
+export async function listVolumes(node: NodeId, container: Docker.Container): Promise<readonly DataFolder[]> {
+  const { Mounts: mounts } = await container.inspect().catch(() => ({ Mounts: [] }));
+  const paths = mounts.filter(({ Type, RW }) => Type === 'volume' && RW).map(({ Destination }) => Destination);
+  return paths
+    .filter((path) => !paths.some((outer) => path.startsWith(`${outer}/`)))
+    .map((path) => ({ node, container, path, savedAs: path }));
+}
 
 /** Copies the folders out of their containers. If one copy fails, finishes the others before rejecting. */
 export async function saveData(folders: readonly DataFolder[], directory: string): Promise<void> {

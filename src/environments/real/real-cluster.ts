@@ -268,7 +268,7 @@ export class RealCluster implements Cluster {
     const noticed = [...this.#nodes.values()].map(async (node) => {
       if (!node.isHealthy) return;
       const text = (await this.#platform.findCrashLoop?.(node.name)) ?? null;
-      if (text !== null) return void this.#findings.push({ kind: 'exit', node: node.name, at: this.world.now(), text });
+      if (text !== null) this.#findings.push({ kind: 'exit', node: node.name, at: this.world.now(), text });
       const answers = await this.#control.inspect(node.name).then(
         () => true,
         () => false,

@@ -142,7 +142,7 @@ export function explainStartFailure(
   // Omit the advice if the store is built in, or if the node has exited. In those cases the log shows the cause.
   if (packages !== undefined || !message.includes('did not respond')) return new UsageError(message, { cause: error });
   return new UsageError(
-    `${message}\nharness expects this node to accept clients at ${place}. Check ${project === undefined ? 'command, ' : ''}ports and client in the store's definition. A read of a missing key must return null.`,
+    `${message}\nharness expects this node to accept clients at ${place}. Check ${project === undefined ? 'command' : 'services'}, ports and client in the store's definition. A read of a missing key must return null.`,
     { cause: error },
   );
 }

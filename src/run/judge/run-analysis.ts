@@ -450,7 +450,7 @@ function describeCluster(
   marks: readonly MarkEvent[],
 ): Pick<
   RunReport,
-  'falseSuspicions' | 'clockError' | 'byzantine' | 'brokenRing' | 'groups' | 'fixedRoles' | 'warnings'
+  'falseSuspicions' | 'clockError' | 'byzantine' | 'brokenRing' | 'groups' | 'fixedRoles' | 'services' | 'warnings'
 > {
   const { system, plan } = test;
   const groups = new GroupHistory(marks).report(plan.nodes, faults);
@@ -458,6 +458,8 @@ function describeCluster(
     name,
     nodes: plan.nodes.filter((node) => system.roleOf?.(node) === name),
   }));
+  const project = system.kind === 'service' ? system.project : undefined;
+  const services = project?.services.flatMap(({ node, name }) => (node === null ? [] : [[node, name] as const]));
   const warnings = warningsIn(marks);
   const [first] = falseSuspicions;
   const byzantine = byzantineNodes(test);
@@ -471,6 +473,7 @@ function describeCluster(
     ...(brokenRing === undefined ? {} : { brokenRing }),
     ...(groups.length === 0 ? {} : { groups }),
     ...(system.roleOf === undefined ? {} : { fixedRoles }),
+    ...(services === undefined ? {} : { services: Object.fromEntries(services) }),
     ...(warnings.length === 0 ? {} : { warnings }),
   };
 }

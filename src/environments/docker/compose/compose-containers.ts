@@ -16,7 +16,7 @@ import { Roster, type ServiceMembers } from '../../real/service-membership.ts';
 import { startTimeoutOf } from '../../real/service-start.ts';
 import type { ContainerOptions } from '../container-launcher.ts';
 import type { LauncherOptions, NodeContainers, RunContext, SidecarSettings } from '../node-containers.ts';
-import type { DataFolder } from '../save-data.ts';
+import { type DataFolder, listVolumes } from '../save-data.ts';
 import type { Sidecar } from '../sidecar/sidecar.ts';
 import { projectImages } from './images.ts';
 import { projectModel, serviceModel } from './model.ts';
@@ -180,12 +180,8 @@ export class ComposeContainers implements NodeContainers {
     ];
   }
 
-  dataFolders(node: NodeId): readonly DataFolder[] {
-    const service = this.#service(node);
-    const container = this.#engineContainer(service);
-    return (this.#othersStarted === null ? [] : service.mounts)
-      .filter((mount) => mount.kind === 'volume' || (mount.kind === 'bind' && !mount.isReadOnly))
-      .map(({ target: path }) => ({ node, container, path, savedAs: path }));
+  dataFolders(node: NodeId): Promise<readonly DataFolder[]> {
+    return listVolumes(node, this.#engineContainer(this.#service(node)));
   }
 
   stop(): void {

@@ -1,0 +1,109 @@
+/** Reads Compose files with the real Compose, which needs no engine for that. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { messageOf } from '../core/errors.ts';
+import { nodeNames } from '../core/ids.ts';
+import { defineComposeStore, describeServices, withProject } from './compose-store.ts';
+
+/** Returns the line that names the nodes, or the error. */
+async function describe(text: string, fields: object = {}): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), 'compose-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, 'compose.yaml');
+  writeFileSync(file, text);
+  try {
+    const store = { claim: 'linearizable', client: () => ({}), ...fields };
+    const system = await withProject(defineComposeStore({ files: [file], client: 'client.mjs', name: 'kv' }, store));
+    system.claims({ bug: null, values: {} }, nodeNames(system.nodeCount ?? 1));
+    return describeServices(system).join();
+  } catch (error) {
+    return messageOf(error).replaceAll(/\S*\/compose\.yaml/g, 'compose.yaml');
+  }
+}
+
+const project = `services:
+  kv10: { image: 'kv:2' }
+  kv2: { image: 'kv:1', ports: ['18080:8080', '9090'] }
+  kv-init: { image: 'kv:1' }
+  watcher: { image: 'kv:1', expose: [7000], deploy: { replicas: 2 } }
+  dashboard: { image: dashboard, ports: ['3000:3000'] }
+  debugger: { image: 'kv:1', profiles: [debug] }
+`;
+
+test('takes the services that share an image for nodes, except for jobs', async () => {
+  expect(await describe(project)).toMatchInlineSnapshot(
+    `"Nodes: n1 is kv2:8080, n2 is kv10:8080, n3 is watcher-1:7000, n4 is watcher-2:7000. Without faults: dashboard, kv-init."`,
+  );
+});
+
+test('follows services, skipServices, ports and roles', async () => {
+  const roles = {
+    watcher: { services: ['watcher'], serves: false },
+    data: { services: ['kv2', 'kv1*'], ports: { client: 1 } },
+  };
+  expect([
+    await describe(project, { services: ['kv10', 'kv2'], skipServices: ['dash*'] }),
+    await describe(project, { ports: { client: 9090 } }),
+    await describe(project, { roles }),
+  ]).toMatchInlineSnapshot(`
+    [
+      "Nodes: n1 is kv10:8080, n2 is kv2:8080. Without faults: kv-init, watcher-1, watcher-2.",
+      "Nodes: n1 is kv2:9090, n2 is kv10:9090, n3 is watcher-1 (no operations), n4 is watcher-2 (no operations). Without faults: dashboard, kv-init.",
+      "Nodes: n1 is watcher-1 (no operations), n2 is watcher-2 (no operations), n3 is kv2:1, n4 is kv10:1. Without faults: dashboard, kv-init.",
+    ]
+  `);
+});
+
+test('explains mistakes in the definition', async () => {
+  expect([
+    await describe(project, { services: ['kv3'] }),
+    await describe(project, { ports: { client: 18_080 } }),
+    await describe(project, { image: 'kv' }),
+    await describe('services: { kv: { image: kv } }'),
+  ]).toMatchInlineSnapshot(`
+    [
+      "Unknown service "kv3". Did you mean kv2? Known: dashboard, kv-init, kv10, kv2, watcher.",
+      "18080 is a published port. Give the port inside the container: ports: { client: 8080 }.",
+      "The field image of the store kv cannot be combined with a Compose file. Remove it.",
+      "The Compose file names no port for kv. Next to the client, add the port on which it accepts clients, as in ports: { client: 8080 }. If it is not a node, list the nodes in services.",
+    ]
+  `);
+});
+
+test('lists every setting that prevents isolation, unless its service is skipped', async () => {
+  const text = `services:
+  kv: { image: kv, expose: [80] }
+  other1: { image: a, network_mode: host, pid: host, volumes: ['mine:/a', 'bound:/b', '/run/none/docker.sock:/s:ro'] }
+  other2: { image: b, extra_hosts: ['outside:host-gateway'], command: --peer outside:80, external_links: [db] }
+volumes:
+  mine: { external: true }
+  bound: { driver_opts: { type: none, o: bind, device: /srv/data } }
+`;
+  expect(await describe(text, { services: ['kv'] })).toMatchInlineSnapshot(`
+    "harness cannot test this Compose project in isolation:
+      other1 has network_mode: host, but needs an address of its own on the test's network.
+      other1 has pid: host, which it would share with processes outside the test.
+      other1 mounts the external volume mine, which holds your data.
+      other1 mounts the volume bound, whose driver keeps its data outside the test.
+      other1 mounts /run/none/docker.sock, which would let it control your other containers.
+      other2 has external_links, which would connect it to containers outside the test.
+      other2 uses outside, which would bypass partitions and reach your own services.
+    Override these settings in a second file (--compose compose.yaml,test.yaml), or list services that the store does not need in skipServices."
+  `);
+  expect(await describe(text, { skipServices: ['other*'] })).toBe('Nodes: n1 is kv:80.');
+});
+
+test("quotes Compose's error for a broken file in one line", async () => {
+  expect(await describe('version: "3"\nservices: { kv: { imge: kv } }')).toMatch(
+    /^Compose cannot read compose.yaml: .*imge.*$/,
+  );
+});
+
+test('says how to get Compose', async () => {
+  vi.stubEnv('PATH', '/nonexistent');
+  expect(await describe(project)).toMatchInlineSnapshot(
+    `"Docker Compose is not installed: neither "docker compose" nor "docker-compose" works. Install version 2 or newer: https://docs.docker.com/compose/install/"`,
+  );
+});

@@ -1,0 +1,32 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { type AddressInfo, Socket, connect } from 'node:net';
+import { expect, onTestFinished, test } from 'vitest';
+import { withTranslation } from './address-translation.ts';
+
+async function serve(name: string): Promise<number> {
+  const server = createServer((_, response) => response.end(name)).listen(0, '127.0.0.1');
+  onTestFinished(() => void server.close().closeAllConnections());
+  await once(server, 'listening');
+  return (server.address() as AddressInfo).port;
+}
+
+async function remotePort(socket: Socket): Promise<number | undefined> {
+  await once(socket, 'connect');
+  const port = socket.remotePort;
+  socket.destroy();
+  return port;
+}
+
+test("sends a client to the test's node, and other code to the user's own server", async () => {
+  const [own, port] = [await serve('own'), await serve('node')];
+  const endpoint = { host: '127.0.0.1', port };
+  const address = { service: 'kv', addresses: { 'kv.invalid:80': endpoint, [`127.0.0.1:${own}`]: endpoint } };
+  const seen = await withTranslation(address, async () => [
+    await (await fetch('http://kv.invalid')).text(),
+    await remotePort(connect(own, '127.0.0.1')),
+    await remotePort(new Socket().connect(80, 'KV.invalid')),
+  ]);
+  expect(seen).toEqual(['node', port, port]);
+  expect(await remotePort(connect(own, '127.0.0.1'))).toBe(own);
+});

@@ -1,0 +1,218 @@
+import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { execa } from 'execa';
+import { describe, expect, test } from 'vitest';
+import { runCompose } from '../../src/environments/docker/compose/program.ts';
+import { requireEngine } from '../../src/environments/docker/engine.ts';
+import { type TempProject, program } from '../integration/temp-project.ts';
+import { composeFlags, copyExample, expectNothingLeft, listResources, testCompose } from './compose-example.ts';
+import { exampleImage } from './compose-images.ts';
+
+const engine = await requireEngine();
+const image = await exampleImage(engine, 'NODE_IMAGE');
+
+const read = (project: TempProject, path: string): string => readFileSync(project.path(path), 'utf8');
+const edit = (project: TempProject, path: string, from: string | RegExp, to: string): void =>
+  writeFileSync(project.path(path), read(project, path).replace(from, to));
+
+/** The example store as one service, which first runs `script`. */
+const kv = (script: string, more: object = {}): object => ({
+  image,
+  command: ['sh', '-c', `${script}; mkdir -p /var/lib/kv; exec node /server.mjs`],
+  configs: ['server.mjs'],
+  expose: [8080],
+  ...more,
+});
+
+async function withServices(services: object, more: object = {}): Promise<TempProject> {
+  const project = await copyExample('kv');
+  const configs = { 'server.mjs': { file: 'server.mjs' }, greeting: { content: 'costs $$5' } };
+  writeFileSync(project.path('compose.yaml'), JSON.stringify({ services, configs, ...more }));
+  edit(project, 'client.mjs', 'claim:', "services: ['kv*'], claim:");
+  return project;
+}
+
+test.each([
+  ['kv', 0, '--nemesis partition,kill,pause --time-limit 30 --nemesis-interval 3'],
+  ['etcd', 0, '--nemesis partition,kill --time-limit 30'],
+  ['etcd', 1, '--nemesis partition --set serializable=true --stop-early'],
+  ['redis-sentinel', 1, '--nemesis partition --time-limit 120 --stop-early'],
+] as const)('the example %s exits with %i under %s', async (name, code, flags) => {
+  using project = await copyExample(name);
+  expect(await testCompose(project, flags)).toMatchObject({ code });
+});
+
+test("leaves the user's running project, image, volume and bind mounts alone", async () => {
+  const service = kv('echo started >>/folder/starts; echo started >>/file; cat /folder/starts', {
+    image: 'harness-test-own-tag',
+    build: { context: '.', args: { NODE_IMAGE: image } },
+    user: 'root',
+    container_name: 'harness-test-own-name',
+    ports: ['127.0.0.1:28731:8080'],
+    volumes: ['data:/var/lib/kv', './folder:/folder', './file:/file'],
+  });
+  using project = await withServices({ kv: service }, { volumes: { data: { name: 'harness-test-own-data' } } });
+  mkdirSync(project.path('folder'));
+  writeFileSync(project.path('file'), '');
+  edit(project, 'client.mjs', /\$\{url\}/g, 'http://127.0.0.1:28731');
+  const compose = (...words: string[]) =>
+    runCompose({ words: ['-f', project.path('compose.yaml'), ...words], failure: 'Failed' });
+  const observe = async () => ({
+    state: (await engine.docker.getContainer('harness-test-own-name').inspect()).State,
+    image: (await engine.docker.getImage('harness-test-own-tag').inspect()).Id,
+    files: [read(project, 'file'), read(project, 'folder/starts')],
+    data: await compose('exec', '-T', 'kv', 'cat', '/var/lib/kv/log'),
+  });
+  try {
+    await compose('up', '--detach');
+    await expect.poll(observe).toMatchObject({ data: '' });
+    const before = await observe();
+    expect(await testCompose(project, '--time-limit 5')).toMatchObject({ code: 0 });
+    expect(read(project, 'store/latest/nodes/n1/node.log')).toContain('started\nstarted\n');
+    expect(await observe()).toEqual(before);
+  } finally {
+    await compose('down', '--volumes', '--timeout', '0', '--rmi', 'all');
+  }
+});
+
+test('honors jobs, health checks, static addresses, aliases, configs and dollar signs', async () => {
+  const volumes = ['./missing:/shared'];
+  const services = {
+    prepare: { image, volumes, command: ['sh', '-c', 'sleep 1; echo prepared >/shared/a; echo done'] },
+    kv1: kv('cat /shared/a /etc/hostname; sleep 1; echo healthy >/shared/b', {
+      volumes,
+      hostname: 'first',
+      depends_on: { prepare: { condition: 'service_completed_successfully' } },
+      healthcheck: { test: 'cat /shared/b', interval: '1s', retries: 60 },
+      networks: { default: { ipv4_address: '198.19.7.2', aliases: ['leader'] } },
+    }),
+    kv2: kv('cat /shared/b /proc/sys/net/core/somaxconn /greeting; echo " $$PRIMARY"', {
+      volumes,
+      tty: true,
+      configs: ['server.mjs', 'greeting'],
+      sysctls: { 'net.core.somaxconn': 777 },
+      environment: { PRIMARY: 'http://leader:8080' },
+      depends_on: { kv1: { condition: 'service_healthy' } },
+    }),
+    kv3: kv('true', { environment: { PRIMARY: 'http://fixed:8080' }, extra_hosts: ['fixed:198.19.7.2'] }),
+  };
+  using project = await withServices(services, {
+    networks: { default: { ipam: { config: [{ subnet: '198.19.7.0/24' }] } } },
+  });
+  expect(await testCompose(project, '--time-limit 5 --node-memory 512m')).toMatchObject({ code: 0 });
+  expect(read(project, 'store/latest/nodes/service-prepare/node.log')).toBe('done\n');
+  expect(read(project, 'store/latest/nodes/n1/node.log')).toContain('prepared\nfirst\n');
+  expect(read(project, 'store/latest/nodes/n2/node.log')).toContain('healthy\n777\ncosts $5 http://leader:8080\n');
+  expect(existsSync(project.path('missing'))).toBe(false);
+});
+
+describe('a node that exits by itself', () => {
+  /** Exits in the nth and all later starts up to the last. */
+  const exits = (last: number): string =>
+    `n=$$(($$(cat /n || echo 0) + 1)); echo $$n >/n; [ $$n -gt 1 ] && [ $$n -le ${last} ] && echo Error: bad log && exit 3`;
+  const run = async (last: number, restart: string) => {
+    using project = await withServices({ kv: kv(exits(last), { restart }) });
+    edit(project, 'client.mjs', 'claim:', 'startWithin: 15, claim:');
+    const { code, out, err } = await testCompose(project, '--nemesis kill --time-limit 15 --nemesis-interval 3');
+    return { code, text: out + err };
+  };
+
+  test('is a finding without a restart policy', async () => {
+    expect(await run(2, 'no')).toEqual({
+      code: 1,
+      text: expect.stringContaining('exited with code 3: Error: bad log'),
+    });
+  });
+
+  test('is only a warning if its policy restarts it', async () => {
+    const { code, text } = await run(2, 'always');
+    expect(text).toContain('The restart policy restarted n1 (kv) 1 time.');
+    expect(code).not.toBe(1);
+  });
+
+  test('is a finding if it never recovers', async () => {
+    expect(await run(999, 'always')).toEqual({ code: 1, text: expect.stringContaining('n1 (kv) keeps exiting') });
+  });
+});
+
+test.each([
+  [
+    { kv: kv('true', { user: 'node', volumes: ['/var/lib/kv'] }) },
+    'n1 (kv) did not start, probably because its user has no permission for /var/lib/kv/log.',
+  ],
+  [
+    { kv: kv('true', { command: 'kvd' }) },
+    'n1 (kv) did not start, probably because its program or interpreter is not in the image.',
+  ],
+  [
+    { kv: kv('true'), init: kv('echo Error: no table; exit 4', { expose: [] }) },
+    'init exited with code 4: Error: no table',
+  ],
+  [
+    {
+      kv: kv('true', { depends_on: { db: { condition: 'service_healthy' } } }),
+      db: kv('true', { healthcheck: { test: 'echo not yet; exit 1', interval: '1s', retries: 1 } }),
+    },
+    'db is unhealthy: its health check exited with code 1 and printed "not yet".',
+  ],
+])('explains failed start %#', async (services, message) => {
+  using project = await withServices(services);
+  expect(await testCompose(project, '--time-limit 1')).toMatchObject({
+    code: 254,
+    err: expect.stringContaining(message),
+  });
+});
+
+test('publishes no port, and removes everything after SIGKILL', async () => {
+  const volumes = ['/anonymous', './client.mjs:/file', './folder:/folder'];
+  using project = await withServices({
+    kv: kv('true', { volumes, ports: ['8080'] }),
+    other: kv('true', { ports: ['8080'] }),
+  });
+  mkdirSync(project.path('tmp'));
+  const before = await listResources();
+  const options = { cwd: project.folder, reject: false, env: { TMPDIR: project.path('tmp') } };
+  const running = execa(process.execPath, [program, 'test', ...composeFlags], options);
+  const own = () => engine.docker.listContainers({ filters: { label: [`harness.owner.pid=${running.pid}`] } });
+  await expect.poll(own).toHaveLength(3);
+  const published = (await own()).flatMap(({ Ports }) => Ports.filter(({ PublicPort }) => PublicPort));
+  running.kill('SIGKILL');
+  await expectNothingLeft(before);
+  expect(published).toEqual([]);
+  expect(readdirSync(project.path('tmp')).filter((name) => name.startsWith('harness-docker'))).toEqual([]);
+});
+
+describe('a store with build and no command', () => {
+  const run = async (fields: string, flags: string) => {
+    using project = await copyExample('kv');
+    edit(project, 'Dockerfile', 'node:22-slim', image);
+    edit(project, 'Dockerfile', 'VOLUME /var/lib/kv', '');
+    const store = `import { defineStore } from 'harness-ts';
+      import fields from './client.mjs';
+      export default defineStore({
+        ...fields, name: 'kv', build: '.', ports: { client: 8080 }, nodeCount: 3, ${fields}
+        environment: (me) => ({ STARTS: String(me.life), PRIMARY: me.name === 'n1' ? '' : 'http://n1:8080' }),
+      });`;
+    writeFileSync(project.path('kv.mjs'), store);
+    return await project.harness('test', '--system', './kv.mjs', '--seed', '1', ...flags.split(' '));
+  };
+
+  test('keeps its data although each restart needs a new container', async () => {
+    expect(await run("data: ['/var/lib/kv'],", '--nemesis kill:n1 --time-limit 15 --nemesis-interval 2')).toMatchObject(
+      { code: 0 },
+    );
+  });
+
+  test('is asked for its data folder instead of losing it', async () => {
+    expect(await run('', '--time-limit 1')).toMatchObject({
+      code: 254,
+      err: expect.stringContaining("data: ['/var/lib/kv']"),
+    });
+  });
+
+  test('is refused as a local process', async () => {
+    expect(await run('', '--env local')).toMatchObject({
+      code: 254,
+      err: expect.stringContaining('runs only in its image'),
+    });
+  });
+});
