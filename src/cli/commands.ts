@@ -242,7 +242,7 @@ const setup: Commands = {
     run: async (flags, terminal) => (await import('./commands/list.ts')).listCommand(flags, terminal),
   },
   init: {
-    summary: 'create a configuration for your own store, with a small example',
+    summary: 'create a configuration for your Compose file or Dockerfile, or an example',
     flags: () => ({}),
     examples: [['init', 'Run this in the folder of your project']],
     run: async (_flags, terminal) => (await import('./commands/init.ts')).initCommand(terminal),

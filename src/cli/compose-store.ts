@@ -26,11 +26,14 @@ export function readComposeFlags(flags: FlagValues): ComposeSource | undefined {
   if (client === undefined)
     throw new UsageError(`--compose needs a client. Add --client FILE, and write in that file: ${example}`);
   const paths = files.split(',').map((file) => resolve(file));
-  const name = basename(dirname(paths[0] ?? ''))
-    .replace(/^[^a-z]+/i, '')
-    .replaceAll(/[^\w-]+/g, '-');
-  return { files: paths, client, name: name || 'store' };
+  return { files: paths, client, name: nameAfterFolder(dirname(paths[0] ?? '')) };
 }
+
+/** Returns a valid name for the store in this folder. */
+export const nameAfterFolder = (folder: string): string =>
+  basename(folder)
+    .replace(/^[^a-z]+/i, '')
+    .replaceAll(/[^\w-]+/g, '-') || 'store';
 
 /** `fields` is the default export of the client's file. */
 export function defineComposeStore({ files, client, name }: ComposeSource, fields: unknown): ServiceSystem {
