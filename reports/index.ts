@@ -11,6 +11,7 @@ import { plotsReport } from './plots/report.ts';
 
 export { summaryText } from './console.ts';
 export { resultsText } from './json.ts';
+export { readFindings } from './html/file/findings.ts';
 export { filePage } from './html/file/page.ts';
 export { briefLine, briefText, statusMark, formatSentence } from './rows/brief.ts';
 export { describeChanges } from './rows/describe-changes.ts';

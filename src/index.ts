@@ -1,4 +1,4 @@
-/** The public API, for configuration files and for systems, workloads, nemeses and reports in other repositories. */
+/** The public API, for configuration files, test suites, and the plugins of other repositories. */
 
 // Testing your own store.
 export { defineConfig, type Configuration } from './store-api/define-config.ts';
@@ -18,6 +18,12 @@ export type { Violation } from './protocol/system.ts';
 export { program } from './store-api/program.ts';
 export { Redirect, Refused } from './store-api/failures.ts';
 export { translateAddress } from './protocol/service.ts';
+
+// Running the commands from a test suite.
+export { assertPassed } from './api/assert-passed.ts';
+export { check, explore, replay, test } from './api/commands.ts';
+export type { CheckOptions, ExploreOptions, ReplayOptions, TestOptions } from './api/options.ts';
+export type { Result, ResultIncident } from './api/result.ts';
 
 // Recording a history from existing tests.
 export { type Recorder, recorder } from './store-api/recorder.ts';

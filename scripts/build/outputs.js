@@ -16,6 +16,7 @@ export const commandLine = {
     'cli/seed-program',
     'cli/store-client',
     'environments/janitor/janitor-program',
+    'cli/api/call-program',
   ].map((name) => `src/${name}.ts`),
   chunks: 'chunk-',
 };

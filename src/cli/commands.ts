@@ -26,6 +26,8 @@ import {
 } from './flag-definitions.ts';
 import type { FlagValues } from './flag-values.ts';
 import type { Terminal } from './terminal.ts';
+import type { CallRequest } from '../api/call-thread.ts';
+import type { Result } from '../api/result.ts';
 
 export interface Command {
   readonly summary: string;
@@ -58,6 +60,21 @@ interface Positional {
 
 type Commands = { readonly [name: string]: Command };
 
+type ResultCommand = (flags: FlagValues, terminal: Terminal) => Promise<Result>;
+
+/** The commands that the API exports too. The API returns their result, and the command line exits with its code. */
+export const resultCommands: { readonly [Name in CallRequest['command']]: ResultCommand } = {
+  test: async (flags, terminal) => (await import('./commands/test.ts')).testCommand(flags, terminal),
+  explore: async (flags, terminal) => (await import('./commands/explore.ts')).exploreCommand(flags, terminal),
+  replay: async (flags, terminal) => (await import('./commands/replay.ts')).replayCommand(flags, terminal),
+  check: async (flags, terminal) => (await import('./commands/check.ts')).checkCommand(flags, terminal),
+};
+
+const toExitCode =
+  (run: ResultCommand): Command['run'] =>
+  async (flags, terminal) =>
+    (await run(flags, terminal)).exitCode;
+
 const testing: Commands = {
   test: {
     summary: 'run a system under faults and check its history',
@@ -77,7 +94,7 @@ const testing: Commands = {
       ['test --system raft --nemesis partition,kill --env sim --seeds 500 --seed 1', '500 simulated runs'],
       ['test --system raft --bug stale-read --nemesis partition', 'Watch the checker find a planted bug'],
     ],
-    run: async (flags, terminal) => (await import('./commands/test.ts')).testCommand(flags, terminal),
+    run: toExitCode(resultCommands.test),
   },
   explore: {
     summary: 'simulate many seeds, each with random faults, cluster size, network and load',
@@ -100,7 +117,7 @@ const testing: Commands = {
       ['explore --system etcd --nemesis all', 'Search for a bug in the installed etcd'],
       ['explore --system raft --seeds 100 --check-determinism 100', 'Run each seed twice and compare the steps'],
     ],
-    run: async (flags, terminal) => (await import('./commands/explore.ts')).exploreCommand(flags, terminal),
+    run: toExitCode(resultCommands.explore),
   },
   matrix: {
     summary: 'run every combination of systems, options and faults, and print one table',
@@ -169,7 +186,7 @@ const results: Commands = {
       ['check history.edn --model cas-register --init 0', 'The same, with a data type and an initial value'],
       ['check history.edn --workload broadcast', 'A history that Maelstrom recorded'],
     ],
-    run: async (flags, terminal) => (await import('./commands/check.ts')).checkCommand(flags, terminal),
+    run: toExitCode(resultCommands.check),
   },
   replay: {
     summary: 'repeat a saved run or a script: step for step in simulation, with the same faults on real nodes',
@@ -184,7 +201,7 @@ const results: Commands = {
       ['replay tests/stale-read.json', 'A regression test: exit code 1 with the bug, 0 after the fix'],
       ['replay --repeat 10', 'Count how often a failure on real nodes recurs'],
     ],
-    run: async (flags, terminal) => (await import('./commands/replay.ts')).replayCommand(flags, terminal),
+    run: toExitCode(resultCommands.replay),
   },
   shrink: {
     summary: 'reduce a failed run to a smaller run with the same kind of failure',

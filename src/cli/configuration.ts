@@ -240,7 +240,7 @@ async function loadIsolated(path: string, load: () => Promise<unknown>): Promise
   });
 }
 
-async function loadDefaultExport(path: string): Promise<unknown> {
+export async function loadDefaultExport(path: string): Promise<unknown> {
   const file = resolve(path);
   if (!existsSync(file))
     throw new UsageError(`The file ${path} does not exist. Run harness init to create a configuration.`);

@@ -4,11 +4,9 @@
  * Exit codes: 0 passed; 1 a violation or another failure of the system; 2 unknown, inconclusive or interrupted; 254 bad
  * arguments; 255 the harness itself failed.
  */
-import { tmpdir } from 'node:os';
-import { Interruption, UnsupportedError, UsageError, messageOf } from '../core/errors.ts';
-import { MachineError, type ErrorLocation, isExhausted, machineError } from '../core/machine-error.ts';
+import { Interruption, UsageError, messageOf } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
-import { reportToOwner } from '../store-api/isolation.ts';
+import { onUnownedError } from '../store-api/isolation.ts';
 import { mapStackToSources } from '../environments/source-positions.ts';
 import { terminalWidth } from './columns.ts';
 import { commands, findCommand } from './commands.ts';
@@ -16,6 +14,7 @@ import { loadChoices, noChoices } from './flag-definitions.ts';
 import { beforeSeparator, parseFlags } from './parse.ts';
 import { isWindows, platformNote, harnessVersion } from './program.ts';
 import { type Terminal, terminal } from './terminal.ts';
+import { describeUserError, toUserError } from './user-error.ts';
 
 export const exitCodes = { interrupted: 2, badArguments: 254, failed: 255 } as const;
 
@@ -42,11 +41,7 @@ export async function main(argv: readonly string[], screen: Terminal = terminal)
  * janitor process cleans up any nodes that are still running.
  */
 export function guardProcess(argv: readonly string[], screen: Terminal = terminal): void {
-  const fail = (error: unknown): void => {
-    if (!reportToOwner(error)) process.exit(reportError(error, screen, isVerbose(argv)));
-  };
-  process.on('uncaughtException', fail);
-  process.on('unhandledRejection', fail);
+  onUnownedError((error) => process.exit(reportError(error, screen, isVerbose(argv))));
 }
 
 const isVerbose = (argv: readonly string[]): boolean =>
@@ -82,30 +77,7 @@ async function dispatch(argv: readonly string[], screen: Terminal): Promise<numb
   return await run(parseFlags(args, { name, flags: await flags(noChoices), positional }), screen);
 }
 
-/**
- * Returns the location to report for an error: the file that it names or, if it names none, the disks that every
- * command writes to.
- */
-const locateError = (error: unknown): ErrorLocation => ({
-  path:
-    error instanceof Error && 'path' in error
-      ? String(error.path)
-      : `the disk that holds the results folder or ${tmpdir()}`,
-  alternative: 'choose other folders with --store and TMPDIR',
-});
-
-/** Returns the error if it is up to the user to fix it, and null if the harness itself failed. */
-function toUserError(error: unknown): Error | null {
-  if (error instanceof UsageError || error instanceof MachineError) return error;
-  if (error instanceof Error && 'syscall' in error && error.syscall === 'uv_cwd')
-    return new MachineError('The current folder was deleted. Change to another one.', { cause: error });
-  return isExhausted(error) ? machineError(error, locateError(error)) : null;
-}
-
-const formatErrorJson = (error: Error): string => {
-  const kind = error instanceof UnsupportedError ? 'unsupported' : error instanceof MachineError ? 'machine' : 'usage';
-  return JSON.stringify({ error: { kind, message: error.message } }, null, 2);
-};
+const formatErrorJson = (error: Error): string => JSON.stringify({ error: describeUserError(error) }, null, 2);
 
 function reportError(error: unknown, { note }: Terminal, verbose: boolean): number {
   if (error instanceof Interruption) {

@@ -1,6 +1,6 @@
 /** Facts about the running program: its name, location, version and platform. */
-import { readFileSync } from 'node:fs';
-import { basename, delimiter, dirname, isAbsolute, join, relative } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { basename, delimiter, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** The root of the package, three levels above the compiled module. */
@@ -23,6 +23,12 @@ export function programName(
   if (path.startsWith(join('node_modules', '.bin'))) return `npx ${basename(invokedPath)}`;
   if (!path.startsWith('..') && !isAbsolute(path)) return `./${path}`;
   return searchPath.split(delimiter).includes(dirname(invokedPath)) ? basename(invokedPath) : path;
+}
+
+/** Returns the path by which the user would start harness from the current folder. */
+export function locateExecutable(): string {
+  const installed = resolve('node_modules', '.bin', 'harness');
+  return existsSync(installed) ? installed : join(packageRoot, 'bin', 'harness');
 }
 
 /** Reads the version from package.json, three levels above the compiled module. */

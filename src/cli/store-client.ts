@@ -3,7 +3,7 @@ import { stores } from '../../systems/stores/index.ts';
 import { UsageError } from '../core/errors.ts';
 import { type HostSettings, serveClients } from '../environments/simulation/server/client-host.ts';
 import type { ServiceSystem, System } from '../protocol/system.ts';
-import { reportToOwner } from '../store-api/isolation.ts';
+import { onUnownedError } from '../store-api/isolation.ts';
 
 async function loadSystems({ source }: HostSettings): Promise<{ readonly [name: string]: System }> {
   if (source === undefined) return stores;
@@ -19,12 +19,8 @@ async function loadStore(settings: HostSettings): Promise<ServiceSystem> {
   throw new UsageError(`The simulation loads ${settings.system} from its file, but found no store with that name.`);
 }
 
-function fail(error: unknown): void {
-  if (reportToOwner(error)) return;
+onUnownedError((error) => {
   console.error(error);
   process.exit(1);
-}
-
-process.on('uncaughtException', fail);
-process.on('unhandledRejection', fail);
+});
 serveClients(loadStore);

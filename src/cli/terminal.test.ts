@@ -17,7 +17,7 @@ afterEach(() => void vi.restoreAllMocks());
 /** Sends each signal after its delay in milliseconds, and returns the abort reason. */
 const sendSignals = (...signals: readonly (readonly [signal: NodeJS.Signals, wait: number])[]): Promise<unknown> =>
   interruptible(
-    (text) => void notes.push(text),
+    { note: (text) => void notes.push(text) },
     async (abort) => {
       for (const [signal, wait] of signals) {
         now += wait;
@@ -48,13 +48,10 @@ describe('an interruptible command', () => {
 
   it('counts as interrupted, not failed, if it rejects because of the signal', async () => {
     const giveUp = (why: (abort: AbortSignal) => unknown): Promise<never> =>
-      interruptible(
-        () => undefined,
-        async (abort) => {
-          process.emit('SIGTERM', 'SIGTERM');
-          throw why(abort);
-        },
-      );
+      interruptible({ note: () => undefined }, async (abort) => {
+        process.emit('SIGTERM', 'SIGTERM');
+        throw why(abort);
+      });
     await expect(giveUp(({ reason }) => reason)).rejects.toThrow(Interruption);
     await expect(giveUp(() => new DOMException('aborted', 'AbortError'))).rejects.toThrow(Interruption);
     await expect(giveUp(() => new Error('a bug'))).rejects.toThrow('a bug');

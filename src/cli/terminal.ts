@@ -9,6 +9,8 @@ export interface Terminal {
   /** Writes progress, warnings and errors to standard error. */
   readonly note: (text: string) => void;
   readonly colour: boolean;
+  /** Interrupts the command. An API call sets it, because its thread receives no signals from the process. */
+  readonly signal?: AbortSignal;
 }
 
 /**
@@ -59,7 +61,7 @@ const debounceMs = 500;
  * because of the abort.
  */
 export async function interruptible<T>(
-  note: (text: string) => void,
+  { note, signal: callerSignal }: Pick<Terminal, 'note' | 'signal'>,
   work: (signal: AbortSignal) => Promise<T>,
   message: string = 'Interrupted: healing the faults, stopping the nodes, then checking the history so far.',
 ): Promise<T> {
@@ -76,11 +78,12 @@ export async function interruptible<T>(
     note(`${event === null ? '' : `${event} `}${message} Interrupt again to exit immediately.`);
     controller.abort(event === null ? undefined : new Interruption(event));
   };
-  for (const signal of signals) process.on(signal, interrupt);
+  const abort = callerSignal ?? controller.signal;
+  if (callerSignal === undefined) for (const signal of signals) process.on(signal, interrupt);
   try {
-    return await work(controller.signal);
+    return await work(abort);
   } catch (error) {
-    if (!isAbort(error, controller.signal)) throw error;
+    if (!isAbort(error, abort)) throw error;
     throw new Interruption('Interrupted before there was a result.', { cause: error });
   } finally {
     for (const signal of signals) process.off(signal, interrupt);

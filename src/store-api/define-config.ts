@@ -5,6 +5,7 @@ import type { Workload } from '../generators/workload.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import type { System } from '../protocol/system.ts';
 import type { Reporter } from '../report/reporter.ts';
+import { recordDefinition } from './defining-files.ts';
 
 /** Defaults for the flags of `harness matrix`. Flags on the command line take precedence. */
 export interface MatrixDefaults {
@@ -57,6 +58,7 @@ export function defineConfig(config: Configuration): Configuration {
       throw new UsageError(`The field ${field} of the configuration must be an object: ${example}.`);
   }
   checkMatrix(config.matrix ?? {});
+  for (const system of config.systems ?? []) recordDefinition(system, defineConfig);
   return config;
 }
 

@@ -16,6 +16,7 @@ import type {
   NodeCommand,
   Options,
 } from './definition.ts';
+import { recordDefinition } from './defining-files.ts';
 import { isRedirect } from './failures.ts';
 import { nodeCommand } from './node-command.ts';
 import { claimedModels, normalizeOptions, resolveField } from './options.ts';
@@ -32,7 +33,7 @@ import { validateDefinition } from './validate-definition.ts';
  */
 export function defineStore<C extends StoreClient>(store: StoreDefinition<C>): ServiceSystem {
   validateDefinition(store);
-  return adaptStore(store);
+  return recordDefinition(adaptStore(store), defineStore);
 }
 
 function adaptStore<C extends StoreClient>(store: StoreDefinition<C> & ComposeFields): ServiceSystem {

@@ -19,3 +19,12 @@ export function reportToOwner(error: unknown): boolean {
   owner?.(error);
   return owner !== undefined;
 }
+
+/** Handles the uncaught errors of this thread: each goes to its owner, or to `fail` if it has none. */
+export function onUnownedError(fail: (error: unknown) => void): void {
+  const handle = (error: unknown): void => {
+    if (!reportToOwner(error)) fail(error);
+  };
+  process.on('uncaughtException', handle);
+  process.on('unhandledRejection', handle);
+}

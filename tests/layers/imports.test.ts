@@ -22,10 +22,10 @@ describe('the sources', () => {
     expect(paths.filter((path) => !isTest(path) && findLayer(path) === null)).toEqual(['vitest.config.ts']);
   });
 
-  it('include every TypeScript file outside compat/', () => {
+  it('include every TypeScript file outside compat/ and examples/', () => {
     const seen = new Set(program.sources.map(({ path }) => path));
     const uncompiled = listFiles()
-      .filter((path) => path.endsWith('.ts') && !/(^|\/)(store|coverage)\/|^compat\//.test(path))
+      .filter((path) => path.endsWith('.ts') && !/(^|\/)(store|coverage)\/|^(compat|examples)\//.test(path))
       .filter((path) => !seen.has(path));
     expect(uncompiled).toEqual([]);
   });
@@ -36,6 +36,7 @@ const canaries: readonly (readonly [path: string, code: string, expected: string
   ['canvas/x.ts', "import { a } from '../src/core/a.ts';", 'canvas may not import src/core/a.ts'],
   ['scripts/x.ts', "import { a } from '../src/core/a.ts';", 'scripts may not import src/core/a.ts'],
   ['src/store-api/x.ts', "import { a } from '../run/a.ts';", 'src/store-api may not import src/run/a.ts'],
+  ['src/api/x.ts', "import { a } from '../cli/a.ts';", 'src/api may not import src/cli/a.ts'],
   ['src/knossos.ts', "import { a } from './core/a.ts';", 'src/knossos.ts may not import src/core/a.ts'],
   ['src/index.ts', "import { a } from './run/a.ts';", 'src/index.ts may not import src/run/a.ts'],
   ['src/core/x.ts', "import { a } from '../protocol/a.ts';", 'src/core may not import src/protocol/a.ts'],

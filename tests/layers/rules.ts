@@ -135,6 +135,7 @@ export const layers: readonly Layer[] = [
       `${real}/process-table.ts`,
       supervisor,
       'src/store-api',
+      'src/api',
       reported,
       existingStores,
       'src/index.ts',
@@ -167,6 +168,13 @@ export const layers: readonly Layer[] = [
     ],
     external: true,
   },
+  // The API reaches the engine only through a thread, so importing it stays cheap.
+  {
+    path: 'src/api',
+    allowed: ['src/core', 'src/store-api', 'knossos-ts'],
+    types: ['src/protocol', 'src/report'],
+    external: true,
+  },
   { path: 'src/main.ts', allowed: ['src/core', 'src/cli'], external: true },
   {
     path: 'src/index.ts',
@@ -177,6 +185,7 @@ export const layers: readonly Layer[] = [
       'src/nemesis',
       'src/report',
       'src/store-api',
+      'src/api',
       'systems/shared',
     ],
     external: false,

@@ -57,6 +57,8 @@ export interface CheckResult {
   readonly output: string;
   /** Warnings for standard error. They may quote the history, so escape them with `printable`. */
   readonly notes: readonly string[];
+  /** The analysis that `output` describes. */
+  readonly analysis: CheckedHistory['analysis'];
   /** The merged verdict of all keys. Absent with `--models`. */
   readonly verdict?: Verdict;
   /** The data type that was detected. Present only if the model was detected automatically. */
@@ -82,6 +84,7 @@ export async function checkCommand(path: string, flags: CheckFlags, context: Che
       exitCode: toExitCode(valid),
       output: isJson ? analysisJson(analysis) : modelsText(analysis),
       notes: [...readingNotes(analysis, valid === true || analysis.holds.length > 0, options.ties), ...advice],
+      analysis,
       ...loaded,
     };
   }
@@ -92,6 +95,7 @@ export async function checkCommand(path: string, flags: CheckFlags, context: Che
     exitCode: toExitCode(verdict.valid),
     output: isJson ? analysisJson(analysis) : analysisText(analysis, { model, ...optional('width', width) }),
     notes: [...readingNotes(analysis, verdict.valid === true, options.ties), ...advice],
+    analysis,
     verdict,
     ...optional('detected', analysis.detected),
     ...loaded,

@@ -10,6 +10,7 @@ import {
   type ModelVerdict,
   type Value,
   type Verdict,
+  dataTypes,
   overallVerdict,
   weakestAnomalies,
 } from 'knossos-ts';
@@ -37,14 +38,18 @@ export interface Findings {
   readonly isConfirmed: (key: Value, valid: boolean, isWhole: boolean) => boolean;
 }
 
-export const readFindings = ({ analysis, dataType }: CheckedHistory): Findings =>
-  'model' in analysis ? ofModel(analysis, dataType === null) : ofModels(analysis);
+export const readFindings = ({ analysis }: Pick<CheckedHistory, 'analysis'>): Findings =>
+  'model' in analysis ? ofModel(analysis, !Object.hasOwn(dataTypes, analysis.model)) : ofModels(analysis);
 
 const keyId = (key: Value): string => formatValue(key, Infinity);
 
 function keyVerdicts({ keys, verdict }: FileAnalysis): Findings['isConfirmed'] {
-  const byKey = new Map(keys.map((one) => [keyId(one.key), one.verdict.valid]));
-  return (key, valid, isWhole) => valid === (isWhole ? verdict.valid : byKey.get(keyId(key)));
+  let byKey: ReadonlyMap<string, Verdict['valid']> | undefined;
+  return (key, valid, isWhole) => {
+    // Built on first use, because a check without a page needs only the violations.
+    byKey ??= new Map(keys.map((one) => [keyId(one.key), one.verdict.valid]));
+    return valid === (isWhole ? verdict.valid : byKey.get(keyId(key)));
+  };
 }
 
 function ofModel(analysis: FileAnalysis, isInvariant: boolean): Findings {

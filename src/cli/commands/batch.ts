@@ -18,6 +18,8 @@ import {
   planTest,
 } from '../execution/run-test.ts';
 import { requireFolder } from '../results/writable.ts';
+import type { Result } from '../../api/result.ts';
+import { recordedOutcome, runResult } from '../results/run-result.ts';
 
 export interface BatchOptions extends Pick<Campaign<BatchReport>, 'onResult' | 'printSummary'> {
   readonly count: number;
@@ -81,8 +83,8 @@ function remainingSeeds(command: RunCommand, { count: done }: SeedTotals, total:
   return { count, why: '', repeat: count === 1 ? next : `${next} --seeds ${count}` };
 }
 
-/** Runs `test --seeds` and resolves to the exit code. */
-export async function batchCommand(command: TestCommand, count: number, signal: AbortSignal): Promise<number> {
+/** Runs `test --seeds`. */
+export async function batchCommand(command: TestCommand, count: number, signal: AbortSignal): Promise<Result> {
   const { request, terminal, json, rows } = command;
   requireFolder(command.store, '--store');
   const print = json ? terminal.note : (text: string) => rows.print(text);
@@ -98,7 +100,12 @@ export async function batchCommand(command: TestCommand, count: number, signal: 
   const identity = identifyTest(test, repeat);
   rows.add(campaignRow({ ...batch, identity, kept: savedRunRow(run) }));
   if (saveError !== null) rows.lose(`run of seed ${test.plan.seed}`, saveError);
-  return (await rows.end(report.outcome.exitCode)).exitCode;
+  const outcome = recordedOutcome(report.outcome, await rows.end(report.outcome.exitCode));
+  const first = repeatCommand(planTest(command, request.seed), programName(), customResultsFolder(command));
+  return {
+    ...runResult(outcome, run, command.store),
+    repeatCommand: report.failing === null ? `${first} --seeds ${count}` : repeat,
+  };
 }
 
 async function runWithProgress(

@@ -114,7 +114,7 @@ export async function bugsCommand(flags: FlagValues, terminal: Terminal): Promis
       terminal.note(`The scoreboard could not be saved: ${message}`);
     }
   };
-  const all = await interruptible(terminal.note, (signal) =>
+  const all = await interruptible(terminal, (signal) =>
     runScoreboard({
       targets,
       campaigns,

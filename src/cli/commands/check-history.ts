@@ -1,4 +1,5 @@
 /** Checks a history file that does not belong to a run, with the same code as `knossos-ts check`. */
+import { resolve } from 'node:path';
 import {
   type CheckFlags,
   TemporaryFileError,
@@ -9,20 +10,23 @@ import {
 import { UsageError } from '../../core/errors.ts';
 import { type FlagValues, readSeconds, readString } from '../flag-values.ts';
 import type { Terminal } from '../terminal.ts';
+import { readFindings } from '../../../reports/index.ts';
+import { type Result, bareResult } from '../../api/result.ts';
 
-/** Prints the result and returns the exit code. A `path` of `-` means standard input. */
-export async function checkHistory(path: string, flags: FlagValues, terminal: Terminal): Promise<number> {
+/** Prints and returns the result. A `path` of `-` means standard input. */
+export async function checkHistory(path: string, flags: FlagValues, terminal: Terminal): Promise<Result> {
   const pagePath = readString(flags, 'html');
   // Import the HTML page's code only if a page was requested, because loading it takes longer than most checks.
   const page = pagePath === undefined ? undefined : { path: pagePath, ...(await import('./check-page.ts')) };
   page?.requirePageFile(page.path, path);
   const context = {
+    signal: terminal.signal,
     maxEvents: page?.maxPageEvents,
     // Accessing process.stdin opens it, so defer the access until the input is read.
     input: { [Symbol.asyncIterator]: () => process.stdin[Symbol.asyncIterator]() },
   };
   try {
-    const { exitCode, output, notes, verdict, detected, history } = await checkCommand(
+    const { exitCode, output, notes, verdict, detected, history, analysis } = await checkCommand(
       path,
       toCheckFlags(flags),
       context,
@@ -36,7 +40,12 @@ export async function checkHistory(path: string, flags: FlagValues, terminal: Te
       page.writePage(page.path, path, history, notes);
       terminal.note(`Wrote ${printable(page.path)}.`);
     }
-    return exitCode;
+    const { headline, summary, violations } = readFindings({ analysis });
+    return {
+      ...bareResult({ exitCode, headline, reasons: [summary, ...notes] }),
+      incidents: exitCode === 1 ? violations.map(({ sentence, evidence }) => ({ sentence, evidence })) : [],
+      report: page === undefined ? null : resolve(page.path),
+    };
   } catch (error) {
     const isUsage = error instanceof CheckUsageError || error instanceof TemporaryFileError;
     throw isUsage ? new UsageError(error.message, { cause: error }) : error;

@@ -20,7 +20,7 @@ async function check(workload: string, events: readonly string[], flags: FlagVal
   writeFileSync(join(path, 'history.edn'), lines.join(''));
   let output = '';
   const terminal = { print: (text: string) => void (output += text), note: () => {}, colour: false };
-  const exitCode = await checkCommand({ path, json: true, ...flags }, terminal);
+  const { exitCode } = await checkCommand({ path, json: true, ...flags }, terminal);
   return { exitCode, ...(JSON.parse(output) as Partial<RunReport>) };
 }
 
@@ -149,7 +149,7 @@ test('history.txt is read with --workload, and that flag is suggested if no mode
   const notes: string[] = [];
   const terminal = { print: () => {}, note: (text: string) => void notes.push(text), colour: false };
 
-  expect(await checkCommand({ path }, terminal)).toBe(2);
+  expect(await checkCommand({ path }, terminal)).toMatchObject({ exitCode: 2 });
   expect(notes.at(-1)).toBe('If Maelstrom recorded this history, use --workload unique-ids.');
-  expect(await checkCommand({ path, workload: 'unique-ids' }, terminal)).toBe(1);
+  expect(await checkCommand({ path, workload: 'unique-ids' }, terminal)).toMatchObject({ exitCode: 1 });
 });

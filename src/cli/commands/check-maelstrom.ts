@@ -6,17 +6,19 @@ import { find } from '../../run/plan/catalogue.ts';
 import { quote } from '../../run/plan/command.ts';
 import { toUsageError } from '../../run/results/history-errors.ts';
 import { catalogue, maelstromWorkloads } from '../catalogue.ts';
-import { type FlagValues, readSeconds, readString } from '../flag-values.ts';
+import { type FlagValues, defaultResultsFolder, readSeconds, readString } from '../flag-values.ts';
 import { programName } from '../program.ts';
 import type { Terminal } from '../terminal.ts';
+import type { Result } from '../../api/result.ts';
+import { runResult } from '../results/run-result.ts';
 
-/** Prints the result and returns the exit code. A `path` of `-` means standard input. */
+/** Prints and returns the result. A `path` of `-` means standard input. */
 export async function checkMaelstrom(
   path: string,
   name: string,
   flags: FlagValues,
   terminal: Terminal,
-): Promise<number> {
+): Promise<Result> {
   const workload = find('workload', name, maelstromWorkloads);
   const claim = readString(flags, 'claim');
   const timeLimit = readSeconds(flags, 'time-limit');
@@ -32,7 +34,7 @@ export async function checkMaelstrom(
         ? resultsText({ ...known, command }).trimEnd()
         : summaryText({ ...found, command }, { folder: null, colour: terminal.colour }),
     );
-    return found.outcome.exitCode;
+    return runResult(found.outcome, { report: found, folder: null }, defaultResultsFolder);
   } catch (error) {
     throw toUsageError(path === '-' ? 'standard input' : path, error);
   }

@@ -17,8 +17,10 @@ import { updateVerdict } from '../results/update-verdict.ts';
 import { programName } from '../program.ts';
 import type { Terminal } from '../terminal.ts';
 import { customResultsFolder, showRun } from '../execution/run-test.ts';
+import type { Result } from '../../api/result.ts';
+import { runResult } from '../results/run-result.ts';
 
-export async function checkRun(path: string, flags: FlagValues, terminal: Terminal): Promise<number> {
+export async function checkRun(path: string, flags: FlagValues, terminal: Terminal): Promise<Result> {
   if (flags['html'] !== undefined && existsSync(path))
     throw new UsageError(
       `--html applies only to a history file. Remove it: ${path} is a run, and its page is index.html.`,
@@ -36,11 +38,15 @@ export async function checkRun(path: string, flags: FlagValues, terminal: Termin
   const { recording, folder } = readRecording(path, catalogue, programName(), source);
   if (recording.torn) terminal.note('Warning: the last line of the history is incomplete and was ignored.');
   try {
-    const store = customResultsFolder({ store: readString(flags, 'store') ?? defaultResultsFolder });
-    const finished = await finish({ ...recording, customResultsFolder: store }, defaultCheckLimits, folder);
+    const store = readString(flags, 'store') ?? defaultResultsFolder;
+    const finished = await finish(
+      { ...recording, customResultsFolder: customResultsFolder({ store }) },
+      defaultCheckLimits,
+      folder,
+    );
     await showRun({ terminal, reports, json: flags['json'] === true }, finished);
     updateResultsIndex(folder, finished.report, terminal.note);
-    return finished.report.outcome.exitCode;
+    return runResult(finished.report.outcome, finished, store);
   } catch (error) {
     throw toUsageError(join(path, 'history.jsonl'), error);
   }

@@ -8,12 +8,13 @@ import { latestRun } from '../../run/results/run-folders.ts';
 import { type FlagValues, defaultResultsFolder, readString } from '../flag-values.ts';
 import type { Terminal } from '../terminal.ts';
 import { historyFileFlags, maelstromFlags } from './check-flags.ts';
+import type { Result } from '../../api/result.ts';
 
 /**
  * Runs `harness check`. The code for saved runs is imported lazily, because loading it takes longer than checking most
  * history files.
  */
-export async function checkCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
+export async function checkCommand(flags: FlagValues, terminal: Terminal): Promise<Result> {
   const given = readString(flags, 'path');
   const isLatest = given === undefined || (given === 'latest' && !existsSync(given));
   const path = isLatest ? latestRun(readString(flags, 'store') ?? defaultResultsFolder) : given;

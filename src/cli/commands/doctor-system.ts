@@ -65,7 +65,7 @@ export async function doctorSystemCommand(given: FlagValues, { print, note }: Te
   const seed = readNumber(given, 'seed') ?? 1;
   const request = { system, workload, nodeCount, set, seed, source, nemesis: 'all', timeLimit: 10, rate: 25 };
   const diagnosis = await interruptible(
-    note,
+    { note },
     (signal) => diagnose(request, catalogue, note, signal),
     'Interrupted: stopping the nodes.',
   );

@@ -42,7 +42,7 @@ export async function doctorCommand(flags: FlagValues, { print, note }: Terminal
     throw unknownName('environment', wanted, Object.keys(probes));
   const pull = resolvePullPolicy(readString(flags, 'pull'));
   const found = await interruptible(
-    note,
+    { note },
     async (signal) => {
       const all: Capabilities[] = [];
       for (const [name, probe] of Object.entries(probes))

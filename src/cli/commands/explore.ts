@@ -56,6 +56,8 @@ import {
 import { type Terminal, interruptible } from '../terminal.ts';
 import { type TestCommand, campaignRemarks, formatRunCommand, identifyTest, planTest } from '../execution/run-test.ts';
 import { requireFolder } from '../results/writable.ts';
+import type { Result } from '../../api/result.ts';
+import { recordedOutcome, runResult } from '../results/run-result.ts';
 
 /** The maximum number of failed runs that are saved to the results folder. */
 const maxSavedRuns = 3;
@@ -63,7 +65,7 @@ const maxSavedRuns = 3;
 /** The default of `--seeds`. It is lower for node programs and stores, where one seed takes seconds. */
 const defaultSeeds = { protocol: 1000, program: 200, service: 100 };
 
-export async function exploreCommand(given: FlagValues, terminal: Terminal): Promise<number> {
+export async function exploreCommand(given: FlagValues, terminal: Terminal): Promise<Result> {
   const { catalogue, reports, source, flags } = await configureExploration(given);
   const asked = readRequest(flags, suggestedSystems(catalogue));
   const request = { ...asked, source, nemesis: asked.nemesis ?? 'all', liveness: flags['liveness'] !== false };
@@ -104,7 +106,7 @@ export async function exploreCommand(given: FlagValues, terminal: Terminal): Pro
     shrinks: flags['shrink'] !== false,
     verbose: flags['verbose'] === true || rows.isQuiet,
   };
-  const work = async (signal: AbortSignal): Promise<number> => {
+  const work = async (signal: AbortSignal): Promise<Result> => {
     if (kind === 'protocol') return await explore(command, { ...options, draw: uncalibrated }, signal);
     const calibrated = await calibrateTimeout(command, announce, signal);
     const seeds = { ...options.seeds, looksPastExits: kind === 'program' && !calibrated.hasFailed };
@@ -114,7 +116,7 @@ export async function exploreCommand(given: FlagValues, terminal: Terminal): Pro
       signal,
     );
   };
-  return interruptible(terminal.note, work, 'Interrupted: reporting the results so far.');
+  return interruptible(terminal, work, 'Interrupted: reporting the results so far.');
 }
 
 interface SeedRange extends Pick<ExploreOptions, 'shard' | 'budget'>, Pick<Seeds, 'first' | 'count'> {}
@@ -195,7 +197,7 @@ interface ExploreOptions {
   readonly verbose: boolean;
 }
 
-async function explore(command: TestCommand, options: ExploreOptions, signal: AbortSignal): Promise<number> {
+async function explore(command: TestCommand, options: ExploreOptions, signal: AbortSignal): Promise<Result> {
   const { terminal, json, chosen, rows } = command;
   const { seeds, shard, budget, determinismSeeds, draw, workFlags, shrinks, verbose } = options;
   const fullCommand = (seed: number): string =>
@@ -259,8 +261,20 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
   rows.add(summarize(command, options, { ...result, shrunk: shrunk?.summary }, fullCommand));
   if (shard !== null) saveShardResult(command, options, { seconds, totals, isOutOfTime }, fullCommand);
   const record = await rows.end(report.outcome.exitCode, (whole) => (shard === null ? whole : { ...whole, shard }));
-  return record.exitCode;
+  const run = shrunk?.run ?? result.saved[0]?.run ?? null;
+  const repeat = formatRepeat(command, options, report);
+  return { ...runResult(recordedOutcome(report.outcome, record), run, command.store), repeatCommand: repeat };
 }
+
+/** Returns the command that repeats the first failing seed, or else the whole exploration. */
+const formatRepeat = (
+  { request }: TestCommand,
+  { workFlags, shard }: ExploreOptions,
+  { failing }: Exploration,
+): string =>
+  failing === null
+    ? formatCommand('explore', workFlags, { seed: request.seed, shard: shard && formatShard(shard) })
+    : singleSeedCommand(workFlags, failing.seed);
 
 /**
  * Returns an `onResult` callback that logs progress. If a seed fails only because a node exited, the callback also

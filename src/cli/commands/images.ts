@@ -17,7 +17,7 @@ export async function imagesCommand(flags: FlagValues, { print, note }: Terminal
   const engine = await requireEngine();
   const start = performance.now();
   const images = await interruptible(
-    note,
+    { note },
     (signal) => ensureImages(engine, { pull, progress: note, signal, ...(base === undefined ? {} : { base }) }),
     'Interrupted. Docker removes the unfinished images.',
   );

@@ -80,7 +80,7 @@ async function publish<Row extends Pick<Measurement, 'system' | 'set' | 'accusat
   if (output !== undefined) requireFile(output, '--output');
   const { environment, reason } = simulated();
   const all = await interruptible(
-    note,
+    { note },
     (signal) => page.measure({ catalogue, environment, reason, seed, note, signal }),
     'Interrupted: nothing will be written.',
   );

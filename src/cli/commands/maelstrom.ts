@@ -29,8 +29,8 @@ export async function maelstromCommand(flags: FlagValues, terminal: Terminal): P
   };
   const { testCommand } = await import('./test.ts');
   try {
-    const code = await testCommand(toTestFlags({ ...flags, args }, terminal.note), terminal, [findDeadNodes]);
-    return hasDeadNode ? deadNodeCode : code;
+    const { exitCode } = await testCommand(toTestFlags({ ...flags, args }, terminal.note), terminal, [findDeadNodes]);
+    return hasDeadNode ? deadNodeCode : exitCode;
   } catch (error) {
     if (!(error instanceof StartupError)) throw error;
     terminal.note(error.message);

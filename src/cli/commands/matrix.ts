@@ -72,7 +72,7 @@ export async function matrixCommand(given: FlagValues, terminal: Terminal): Prom
   const command = { catalogue, reports, store, keepData, json, terminal };
   terminal.note(`Environment: ${choice.name}, because ${choice.reason}. Seed: ${shared.seed}.`);
   return await interruptible(
-    terminal.note,
+    terminal,
     (signal) => runMatrix({ cells, titles, progress, rows, seeds, jobs, shrinks, choice, pull, command, signal }),
     'Interrupted: stopping the current cell.',
   );

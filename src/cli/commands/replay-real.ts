@@ -9,6 +9,8 @@ import type { FlagValues } from '../flag-values.ts';
 import { type Terminal, interruptible } from '../terminal.ts';
 import { describeTargets, displayPath, openEnvironment, readFaultSchedule, rerun, scheduleFile } from './real-runs.ts';
 import type { SavedRun } from './saved-run.ts';
+import type { Result } from '../../api/result.ts';
+import { type ReportedRun, runResult } from '../results/run-result.ts';
 
 export interface ReplayedRun {
   /** Null if the run could not be saved. */
@@ -29,13 +31,12 @@ export interface ReplaySummary {
   readonly headline: string;
 }
 
-/** Resolves to the exit code. */
 export async function replayOnRealNodes(
   saved: SavedRun,
   count: number,
   flags: FlagValues,
   terminal: Terminal,
-): Promise<number> {
+): Promise<Result> {
   const json = flags['json'] === true;
   const print = json ? terminal.note : terminal.print;
   const schedule = readFaultSchedule(saved);
@@ -46,9 +47,10 @@ export async function replayOnRealNodes(
   for (const line of describeTargets(schedule)) print(line);
   if (failure !== null) print(`Looking for ${describeFailure(failure)}.`);
   const runs: ReplayedRun[] = [];
+  const firstByExitCode = new Map<number, ReportedRun>();
   // Print the full summary only if there is a single run. With several runs, the reports are only saved.
   const output = { ...terminal, print: count === 1 && !json ? terminal.print : () => {} };
-  await interruptible(terminal.note, async (signal) => {
+  await interruptible(terminal, async (signal) => {
     const chosen = await openEnvironment(saved, flags, terminal, signal);
     while (runs.length < count && !signal.aborted) {
       const finished = await rerun({ saved, chosen, plan, resultsFolder: saved.store }, signal).catch(
@@ -61,6 +63,9 @@ export async function replayOnRealNodes(
       if (signal.aborted && finished.report.outcome.exitCode !== 1) return;
       const replayed = toReplayedRun(finished, failure);
       runs.push(replayed);
+      const { report, folder } = finished;
+      if (!firstByExitCode.has(report.outcome.exitCode))
+        firstByExitCode.set(report.outcome.exitCode, { report, folder });
       if (count > 1) print(`Run ${runs.length} of ${count}: ${describeRun(replayed, failure)}`);
     }
   });
@@ -68,7 +73,8 @@ export async function replayOnRealNodes(
   terminal.print(json ? JSON.stringify(summary, null, 2) : `\n${summary.headline}`);
   if (summary.recurred > 0 && saved.plan.shrunk === undefined && !json)
     print(`To find the faults that it needs: ${formatRunCommand('shrink', displayPath(saved), saved)}`);
-  return summary.exitCode;
+  const shown = firstByExitCode.get(summary.exitCode) ?? null;
+  return runResult({ ...summary, reasons: shown?.report.outcome.reasons ?? [] }, shown, saved.store);
 }
 
 const toReplayedRun = ({ report, folder }: FinishedRun, failure: Failure | null): ReplayedRun => ({

@@ -27,8 +27,10 @@ import { GracePeriod } from '../execution/grace-period.ts';
 import { savingSettings, showRun } from '../execution/run-test.ts';
 import { findChangedBinaries, formatBinariesRow } from './changed-binaries.ts';
 import { type SavedRun, findOriginal, openSavedRun, resolveSimulated } from './saved-run.ts';
+import type { Result } from '../../api/result.ts';
+import { runResult } from '../results/run-result.ts';
 
-export async function replayCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
+export async function replayCommand(flags: FlagValues, terminal: Terminal): Promise<Result> {
   const count = readCount(flags, 'repeat', 1);
   const original = await openSavedRun(flags);
   const saved = { ...original, plan: planReplay(original, readString(flags, 'bug')) };
@@ -59,13 +61,13 @@ async function replaySimulation(
   before: RunPlan,
   flags: FlagValues,
   terminal: Terminal,
-): Promise<number> {
+): Promise<Result> {
   const json = flags['json'] === true;
   const print = json ? terminal.note : terminal.print;
   const file = readString(flags, 'record');
   if (file !== undefined) requireFile(file, '--record');
   const test = resolveSimulated(saved);
-  return interruptible(terminal.note, async (signal) => {
+  return interruptible(terminal, async (signal) => {
     using grace = new GracePeriod(signal, test.system);
     const runPlan = async (plan: RunPlan): Promise<Replayed> => {
       const recorder = file === undefined ? undefined : new ScriptRecorder(plan);
@@ -87,7 +89,8 @@ async function replaySimulation(
     const { plan, recorder, finished } = shown === undefined ? exact : await runPlan(shown);
     const { report } = finished;
     await showRun({ terminal, reports: saved.reports, json }, finished);
-    if (signal.aborted) return report.outcome.exitCode;
+    const result = runResult(report.outcome, finished, saved.store);
+    if (signal.aborted) return result;
     const changed = findChangedBinaries(saved.versions, report.versions);
     for (const line of formatBinariesRow(changed?.length === 0 ? ['the same as before'] : (changed ?? []))) print(line);
     print(`  steps       ${compareSteps({ ...saved, plan: before }, report, test.system.kind, changed)}`);
@@ -96,7 +99,7 @@ async function replaySimulation(
       writeScript(file, plan, recorder, report);
       print(`  script      ${file}`);
     }
-    return report.outcome.exitCode;
+    return result;
   });
 }
 

@@ -44,7 +44,7 @@ export interface FailedRun extends SavedRun {
 export async function openSavedRun(flags: FlagValues): Promise<SavedRun> {
   const store = readString(flags, 'store') ?? defaultResultsFolder;
   const path = locateRun(readString(flags, 'path'), store);
-  const { plan, ...stored } = isScriptFile(path) ? readScriptFile(path) : readStoredPlan(path);
+  const { plan, ...stored } = readPlan(path);
   requireFolder(store, '--store');
   const folder = realpathSync(path);
   const { catalogue, reports, source, flags: configured } = await configureAgain(plan, flags, path);
@@ -101,6 +101,10 @@ export function locateRun(given: string | undefined, store: string): string {
     : `The results folder ${store} has no runs. Pass a run folder, or choose another results folder with --store.`;
   throw new UsageError(`${problem} ${advice}`);
 }
+
+/** Reads the plan of a run folder or a script file. */
+export const readPlan = (path: string): StoredPlan =>
+  isScriptFile(path) ? readScriptFile(path) : readStoredPlan(path);
 
 const isScriptFile = (path: string): boolean =>
   existsSync(path) ? !statSync(path).isDirectory() : path.endsWith('.json');

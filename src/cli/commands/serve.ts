@@ -29,7 +29,7 @@ export async function serveCommand(flags: FlagValues, { print, note }: Terminal)
   });
   await listen(server, port);
   print(`Serving ${store} at http://127.0.0.1:${(server.address() as AddressInfo).port}/ (press Ctrl-C to stop)`);
-  await interruptible(note, waitForAbort, 'Stopping the server.');
+  await interruptible({ note }, waitForAbort, 'Stopping the server.');
   server.closeAllConnections();
   server.close();
   return 0;

@@ -73,7 +73,7 @@ export async function shrinkOnRealNodes(
     (json ? note : terminal.print)(lines.join('\n'));
     return saved.report.outcome.exitCode;
   };
-  return await interruptible(note, work, interruptionMessage);
+  return await interruptible({ note }, work, interruptionMessage);
 }
 
 /**

@@ -79,5 +79,5 @@ export async function shrinkSimulatedRun(
     for (const line of describeNextSteps(result.run, store)) (json ? terminal.note : terminal.print)(line);
     return result.run.report.outcome.exitCode;
   };
-  return await interruptible(terminal.note, work, 'Interrupted: saving the smallest failing run so far.');
+  return await interruptible(terminal, work, 'Interrupted: saving the smallest failing run so far.');
 }

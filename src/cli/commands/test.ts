@@ -33,6 +33,8 @@ import {
   showRun,
   planTest,
 } from '../execution/run-test.ts';
+import { type Result, interruptedResult } from '../../api/result.ts';
+import { recordedOutcome, runResult } from '../results/run-result.ts';
 
 /**
  * Runs `harness test`. `moreReports` are additional reporters, which run after those of the configuration for each
@@ -42,7 +44,7 @@ export async function testCommand(
   given: FlagValues,
   terminal: Terminal,
   moreReports: readonly Reporter[] = [],
-): Promise<number> {
+): Promise<Result> {
   const { catalogue, reports: configured, flags, source } = await configure(given, own);
   checkDefaults(source?.defaults ?? []);
   const schedule = readScheduleFlags(flags);
@@ -71,7 +73,7 @@ export async function testCommand(
   if (count > 1 && planned.system.leadership === 'leaderless')
     for (const remark of randomPrimaryRemarks(plan.system, primaryTargets(planned))) announce(remark);
   for (const warning of scheduleWarnings(plan)) terminal.note(warning);
-  return interruptible(terminal.note, async (signal) => {
+  return interruptible(terminal, async (signal) => {
     const environment = await unlessAborted(
       () =>
         choice.open({
@@ -82,7 +84,7 @@ export async function testCommand(
         }),
       signal,
     );
-    if (environment === null) return interruptedCode;
+    if (environment === null) return interruptedResult();
     const chosen = { environment, reason: choice.reason };
     const store = readString(flags, 'store') ?? defaultResultsFolder;
     const reports = [...configured, ...moreReports];
@@ -153,8 +155,6 @@ function describeSelection({ nemeses: selected, environment, source }: RunPlan, 
   return `Faults in the environment ${environment}: ${selected.join(', ')}.${rest}`;
 }
 
-const interruptedCode = 2;
-
 /** Resolves to null if `open` fails after the signal has been aborted. */
 export async function unlessAborted<T>(open: () => Promise<T>, signal: AbortSignal): Promise<T | null> {
   try {
@@ -171,7 +171,7 @@ export async function unlessAborted<T>(open: () => Promise<T>, signal: AbortSign
  */
 const maxEventsAfterSignal = 50_000;
 
-async function runSingle(command: TestCommand, test: Test, signal: AbortSignal): Promise<number> {
+async function runSingle(command: TestCommand, test: Test, signal: AbortSignal): Promise<Result> {
   const view = await progressView(process.stderr, () => performance.now(), command.rows.progressEvery);
   const start = performance.now();
   using grace = test.plan.environment === 'sim' ? new GracePeriod(signal, test.system) : null;
@@ -191,11 +191,12 @@ async function runSingle(command: TestCommand, test: Test, signal: AbortSignal):
       );
     command.rows.add({ ...summarizeRun(report, folder?.name ?? null), seconds: (performance.now() - start) / 1000 });
     if (finished.saveError !== null) command.rows.lose('run', finished.saveError);
-    return (await command.rows.end(report.outcome.exitCode)).exitCode;
+    const outcome = recordedOutcome(report.outcome, await command.rows.end(report.outcome.exitCode));
+    return { ...runResult(outcome, finished, command.store), repeatCommand: report.command };
   } catch (error) {
     if (!signal.aborted) throw error;
     command.terminal.note('Interrupted before there was anything to check.');
-    return interruptedCode;
+    return interruptedResult();
   } finally {
     view.end();
   }

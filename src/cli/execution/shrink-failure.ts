@@ -21,6 +21,7 @@ export interface FoundFailure extends Pick<ShrinkSettings, 'plan' | 'pool' | 'ti
 }
 
 export interface ShrunkFailure {
+  readonly run: FinishedRun;
   readonly summary: ShrunkSummary;
   /** The console summary of the shrunk run. */
   readonly text: string;
@@ -57,7 +58,7 @@ export async function shrinkFailure(
     if (summary === undefined) return giveUp(run.saveError ?? 'The shrunk run could not be saved.');
     const texts: string[] = [];
     await showRun({ ...command, json: false, rows: { print: (text) => void texts.push(text) } }, run);
-    return { summary, text: texts.join('\n') };
+    return { run, summary, text: texts.join('\n') };
   } catch (error) {
     return giveUp(messageOf(error));
   }

@@ -3,6 +3,7 @@
  * network namespace and the node only joins it. Both containers carry the labels of a run, so if the harness is killed,
  * its next start removes them. Their programs are JavaScript strings, which the image's Node.js evaluates.
  */
+import { threadId } from 'node:worker_threads';
 import type Docker from 'dockerode';
 import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
@@ -47,7 +48,7 @@ export class Trial implements AsyncDisposable {
 
   /** Starts both containers. On failure, removes them and rejects. */
   static async start(engine: Engine, images: Images, signal: AbortSignal): Promise<Trial> {
-    const run = `doctor-${process.pid}-${Date.now().toString(36)}`;
+    const run = `doctor-${process.pid}-${threadId}-${Date.now().toString(36)}`;
     try {
       const sidecar = await abortable(createSidecar(engine.docker, images, run), signal);
       await abortable(sidecar.start(), signal);

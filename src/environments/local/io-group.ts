@@ -5,6 +5,7 @@
  */
 import { existsSync, mkdirSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { threadId } from 'node:worker_threads';
 import { messageOf } from '../../core/errors.ts';
 
 /** Uses cgroup v1, because its limits were observed to slow down syncs. */
@@ -18,7 +19,7 @@ export function whyNoIoLimits(): string | null {
   if (cachedReason !== undefined) return cachedReason;
   const needs = 'Slow disks require the blkio controller of cgroup v1';
   try {
-    new IoGroup(`harness-trial-${process.pid}`).remove();
+    new IoGroup(`harness-trial-${process.pid}-${threadId}`).remove();
     cachedReason = null;
   } catch (error) {
     cachedReason = `${needs}, which is not usable here (${messageOf(error)}). Use disk:full instead.`;

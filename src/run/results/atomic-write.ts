@@ -1,9 +1,13 @@
 /** Writes files atomically, and creates their folders. */
 import { closeSync, existsSync, mkdirSync, openSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { threadId } from 'node:worker_threads';
 
 /** The content of a file: either all of it, or its lines without line terminators. */
 export type Content = string | Uint8Array | Iterable<string>;
+
+/** Returns a path beside `path` that no other process or thread uses. */
+export const temporaryPath = (path: string): string => `${path}.${process.pid}-${threadId}.part`;
 
 /**
  * Writes to a temporary file and renames it. A crash may leave the temporary file behind, but never a partial file at
@@ -11,7 +15,7 @@ export type Content = string | Uint8Array | Iterable<string>;
  */
 export function writeAtomically(path: string, content: Content): void {
   makeFolder(dirname(path));
-  const temporary = `${path}.${process.pid}.part`;
+  const temporary = temporaryPath(path);
   try {
     if (typeof content === 'string' || content instanceof Uint8Array) writeFileSync(temporary, content);
     else writeLines(temporary, content);

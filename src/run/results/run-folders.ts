@@ -23,7 +23,7 @@ import {
   inResultsFolder,
   machineError,
 } from '../../core/machine-error.ts';
-import { type Content, makeFolder, writeAtomically } from './atomic-write.ts';
+import { type Content, makeFolder, temporaryPath, writeAtomically } from './atomic-write.ts';
 
 export interface RunFolder {
   /** Absolute or relative to the working directory, like the path of the results folder. */
@@ -183,7 +183,7 @@ function tryMakeFolder(path: string): boolean {
  * systems do not support them. A run is complete without its links, and `latestRun` still finds it.
  */
 function link(path: string, target: string): void {
-  const temporary = `${path}.${process.pid}`;
+  const temporary = temporaryPath(path);
   try {
     rmSync(temporary, { force: true });
     symlinkSync(target, temporary);

@@ -1,0 +1,44 @@
+/** Finds the flags that load the definition that was passed to an API call. */
+import { relative, resolve } from 'node:path';
+import type { CallRequest } from '../../api/call-thread.ts';
+import { UsageError } from '../../core/errors.ts';
+import type { Configuration } from '../../store-api/define-config.ts';
+import { listDefinitions } from '../../store-api/defining-files.ts';
+import { locateRun, readPlan } from '../commands/saved-run.ts';
+import { loadDefaultExport } from '../configuration.ts';
+import { type FlagValues, defaultResultsFolder, readString } from '../flag-values.ts';
+
+type Definition = NonNullable<CallRequest['definition']>;
+
+/** `path` is the saved run of `replay` or `check`. Throws a UsageError unless the flags would load this very system. */
+export async function definitionFlags(
+  definition: Definition,
+  path: string | undefined,
+  flags: FlagValues,
+): Promise<FlagValues> {
+  const { name } = definition;
+  if (flags['compose'] !== undefined)
+    throw new UsageError('The options system and compose both select a store. Keep one.');
+  const { file, isConfiguration } = await findExport(definition);
+  if (path === undefined && !isConfiguration) return { system: file };
+  if (resolve(readString(flags, 'config') ?? file) !== resolve(file))
+    throw new UsageError(`The option system already selects ${file}. Remove the option config.`);
+  if (path === undefined) return { config: file, system: name };
+  const { system } = readPlan(locateRun(path, readString(flags, 'store') ?? defaultResultsFolder)).plan;
+  if (system === name) return { config: file };
+  throw new UsageError(`${path} tests ${system}, not ${name}. Pass the definition of ${system}, or none.`);
+}
+
+async function findExport({ name, files }: Definition): Promise<{ file: string; isConfiguration: boolean }> {
+  for (const path of files) {
+    const file = `./${relative('.', path)}`;
+    const exported = await loadDefaultExport(file);
+    const [system] = listDefinitions(path, name);
+    if (system === undefined) continue;
+    const isConfiguration = (exported as Configuration | undefined)?.systems?.includes(system) === true;
+    if (isConfiguration || exported === system) return { file, isConfiguration };
+  }
+  throw new UsageError(
+    `harness loads ${name} again for each run and replay, but found no file that exports it. Put it in a file of its own, as "export default defineStore({ ... })" or "export default defineConfig({ systems: [...] })", and pass it unchanged.`,
+  );
+}
