@@ -70,14 +70,17 @@ it('an abort ends a call as undecided', async () => {
 });
 
 it("a client's uncaught errors, output and open timers do not reach the caller", async () => {
-  const noise = `console.log('noise'), setInterval(() => {}, 1000), setTimeout(() => { throw new Error('stray') }, 1000)`;
+  const misbehave = `new Promise(() => { console.log('noise'); setInterval(() => { throw new Error('stray') }, 50); })`;
   using project = new ApiProject({
-    'example/mykv.ts': read('../../examples/vitest/mykv.ts').replace('({ url }) => (', `$&${noise}, `),
+    'example/mykv.ts': read('../../examples/vitest/mykv.ts').replace(
+      '(key, value) => ',
+      `$&value === 1 ? ${misbehave} : `,
+    ),
   });
   const { folder } = await project.evaluate<Result>(
     `return await test({ system: './example/mykv.ts', env: 'local', nodeCount: 1, timeLimit: 3 });`,
   );
-  expect(await project.shell(`grep -rq stray ${folder}`)).toMatchObject({ code: 0 });
+  expect(await project.shell(`grep -q stray ${folder}/history.jsonl`)).toMatchObject({ code: 0 });
 });
 
 it('an endless loop fails only the call that runs it', async () => {
