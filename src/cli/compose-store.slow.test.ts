@@ -38,6 +38,17 @@ test('takes the services that share an image for nodes, except for jobs', async 
   );
 });
 
+test('includes a primary that has its own image, but not a shell', async () => {
+  const text = `services:
+  db-master: { image: db, expose: [1] }
+  monitor: { image: monitor, expose: [2], scale: 2 }
+  shell: { image: monitor }
+`;
+  expect(await describe(text)).toBe(
+    'Nodes: n1 is db-master:1, n2 is monitor-1:2, n3 is monitor-2:2. Without faults: shell.',
+  );
+});
+
 test('follows services, skipServices, ports and roles', async () => {
   const roles = {
     watcher: { services: ['watcher'], serves: false },
@@ -89,7 +100,7 @@ volumes:
       other1 mounts the volume bound, whose driver keeps its data outside the test.
       other1 mounts /run/none/docker.sock, which would let it control your other containers.
       other2 has external_links, which would connect it to containers outside the test.
-      other2 uses outside, which would bypass partitions and reach your own services.
+      other2 connects to this machine as outside, which would bypass partitions and reach your own services.
     Override these settings in a second file (--compose compose.yaml,test.yaml), or list services that the store does not need in skipServices."
   `);
   expect(await describe(text, { skipServices: ['other*'] })).toBe('Nodes: n1 is kv:80.');

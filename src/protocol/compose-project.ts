@@ -60,7 +60,7 @@ export interface ComposeDependency {
 }
 
 const jobName =
-  /(?:^|[_.-])(?:init\w*|set-?up|bootstrap|creat(?:e|or)|configure|migrat\w+|cli|client|tests?|bench\w*)(?:[_.-]\D+)?$|(?:init|setup)$/i;
+  /(?:^|[_.-])(?:init\w*|set-?up|bootstrap|creat(?:e|or)|configure|migrat\w+)(?:[_.-]\D+)?$|(?:init|setup)$/i;
 
 /** Whether a service is expected to exit: another one waits for that, or it has no ports and is named like a job. */
 export const isJob = ({ name, ports }: ComposeService, all: readonly ComposeService[]): boolean =>

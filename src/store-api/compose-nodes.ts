@@ -73,17 +73,22 @@ function select(all: readonly ComposeService[], names: readonly string[]): reado
   return [...new Set(found)];
 }
 
+const toolName = /(?:^|[_.-])(?:cli|client|shell|tests?|bench\w*)$/i;
+const replicaName = /master|primary|leader|replica|slave|secondary|follower|standby|arbiter/i;
+
 /**
- * Returns the services that are not jobs and share their image with another one. Such services are usually the store,
- * whereas a proxy or a dashboard runs once. A service whose name starts like theirs and that declares the same port,
- * such as a primary with its own image, is included. If no image is shared, all services are.
+ * Returns the servers that share their image with another one. They are usually the store, whereas a proxy or a
+ * dashboard runs once. A server with an image of its own is included if its name suggests a replica, or if it starts
+ * with the same word and has the same port as a node. If no image is shared, all servers are nodes.
  */
 function guessNodes(all: readonly ComposeService[]): readonly ComposeService[] {
-  const servers = all.filter((service) => !isJob(service, all));
+  const servers = all.filter((one) => !isJob(one, all) && (one.ports.length > 0 || !toolName.test(one.service)));
   const replicated = servers.filter((one) => servers.some((other) => other !== one && other.origin === one.origin));
   if (replicated.length === 0) return servers;
-  return servers.filter((one) =>
-    replicated.some((other) => firstWord(other) === firstWord(one) && other.ports[0] === one.ports[0]),
+  return servers.filter(
+    (one) =>
+      replicaName.test(one.name) ||
+      replicated.some((other) => firstWord(other) === firstWord(one) && other.ports[0] === one.ports[0]),
   );
 }
 

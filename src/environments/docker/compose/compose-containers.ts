@@ -5,6 +5,7 @@
 import { once, setMaxListeners } from 'node:events';
 import { join } from 'node:path';
 import type Docker from 'dockerode';
+import { UsageError } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import { inMilliseconds } from '../../../core/time.ts';
 import { type ComposeProject, type ComposeService, isJob } from '../../../protocol/compose-project.ts';
@@ -24,7 +25,7 @@ import { createMounts } from './mounts.ts';
 import { runGenerated } from './program.ts';
 import { restartPolicy } from './restart-policy.ts';
 import { containerName, runModel, serviceAddress, sidecarSettings } from './run-model.ts';
-import { ServiceContainer } from './service-container.ts';
+import { ServiceContainer, firstLine } from './service-container.ts';
 
 /** The host names, published ports and subnets of this process's runs, each with the end of the run that has it. */
 const reserved = new Map<string, AbortSignal>();
@@ -39,6 +40,8 @@ export class ComposeContainers implements NodeContainers {
   readonly #others: readonly ComposeService[];
   readonly #containers = new Map<string, ServiceContainer>();
   readonly #stopped = new AbortController();
+  /** The warnings about jobs that were still running when the test started. */
+  readonly #unfinished: string[] = [];
   #images: ReadonlyMap<string, string> = new Map();
   #created: Promise<void> | null = null;
   #othersStarted: Promise<unknown> | null = null;
@@ -144,19 +147,22 @@ export class ComposeContainers implements NodeContainers {
     const container = this.#container(service);
     container.launch(1);
     const finishes = isJob(service, this.#project.services);
-    await container.reach(
+    const late = await container.reach(
       finishes ? 'service_completed_successfully' : 'service_started',
       this.#timeoutMs,
       this.#stopped.signal,
     );
+    // Some jobs idle after their work.
+    if (late !== null) this.#unfinished.push(firstLine(late));
   }
 
   async #awaitDependencies({ dependencies }: ComposeService): Promise<void> {
     const { signal } = this.#stopped;
     await Promise.all(
-      dependencies.map(({ service: name, condition }) =>
-        this.#container({ name }).reach(condition, this.#timeoutMs, signal),
-      ),
+      dependencies.map(async ({ service: name, condition }) => {
+        const late = await this.#container({ name }).reach(condition, this.#timeoutMs, signal);
+        if (late !== null) throw new UsageError(late);
+      }),
     );
     signal.throwIfAborted();
   }
@@ -175,6 +181,7 @@ export class ComposeContainers implements NodeContainers {
 
   warnings(): readonly string[] {
     return [
+      ...this.#unfinished,
       ...this.#failuresOf(this.#others.filter((service) => !this.#isNeeded(service))),
       ...[...this.#containers.values()].flatMap((container) => container.describeRestarts(this.#readyAt) ?? []),
     ];

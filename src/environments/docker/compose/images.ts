@@ -46,7 +46,7 @@ async function provideImages(
       progress(`building the image of ${service.service}`);
       await run('build', `The image of ${service.service} could not be built`);
     } else if ((await hashImage(engine.docker, image)) === null) {
-      if (pull === 'never')
+      if (pull === 'never' || serviceModel(project, service)['pull_policy'] === 'never')
         throw new UsageError(
           `The engine has no image ${image} for ${service.service}. ${pullAdvice(engine, image, pull)}`,
         );

@@ -1,8 +1,9 @@
 /** Refuses Compose projects that a run could not keep apart from the user's own containers and data. */
-import { existsSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { UsageError } from '../../../core/errors.ts';
-import type { ComposeProject, ComposeService } from '../../../protocol/compose-project.ts';
+import type { ComposeMount, ComposeProject, ComposeService } from '../../../protocol/compose-project.ts';
 import { type Model, type MountModel, projectModel, serviceModel } from './model.ts';
 
 /** The settings that are refused whatever their value, each with the reason. */
@@ -46,13 +47,39 @@ function findReasons(project: ComposeProject, service: ComposeService): readonly
   if (volumesFrom.some((source) => source.startsWith('container:')))
     reasons.push('has volumes_from a container outside the test');
   const hosts = JSON.stringify(own.extra_hosts ?? '').matchAll(/([\w.-]+)["=:]+host-gateway/g);
-  const settings = JSON.stringify([service.entrypoint, service.command, service.environment]);
-  const host = ['host.docker.internal', ...Array.from(hosts, ([, name = '']) => name)].find((name) =>
-    settings.includes(name),
-  );
-  if (host !== undefined) reasons.push(`uses ${host}, which would bypass partitions and reach your own services`);
+  const files = service.mounts.map(readSettings);
+  const words = [service.entrypoint, service.command, Object.values(service.environment), files]
+    .join()
+    .split(/[^\w.-]+/);
+  const host = [...hostAddresses(), ...Array.from(hosts, ([, name = '']) => name)].find((name) => words.includes(name));
+  if (host !== undefined)
+    reasons.push(`connects to this machine as ${host}, which would bypass partitions and reach your own services`);
   return [...reasons, ...volumes.flatMap((mount) => findMountReason(projectModel(project), mount) ?? [])];
 }
+
+const maxSettingsBytes = 2 ** 18;
+
+/** Returns the text of a mounted configuration file, without its comments. */
+function readSettings(mount: ComposeMount): string {
+  if (mount.kind !== 'bind') return mount.kind === 'text' ? mount.text : '';
+  try {
+    const stats = statSync(mount.source);
+    return stats.isFile() && stats.size < maxSettingsBytes
+      ? readFileSync(mount.source, 'utf8').replaceAll(/#.*/g, '')
+      : '';
+  } catch {
+    // The engine may be able to mount a file that this user cannot read.
+    return '';
+  }
+}
+
+/** Returns the addresses through which a container reaches the ports that this machine publishes. */
+const hostAddresses = (): readonly string[] => [
+  'host.docker.internal',
+  ...Object.values(networkInterfaces())
+    .flatMap((addresses) => addresses ?? [])
+    .flatMap(({ address, internal }) => (internal ? [] : address)),
+];
 
 function findMountReason({ volumes = {} }: Model, { type, source = '' }: MountModel): string | null {
   if (type === 'bind') {

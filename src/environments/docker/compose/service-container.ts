@@ -28,7 +28,7 @@ export class ServiceContainer implements NodeLauncher {
   /** The exit of the current incarnation. */
   #exit: Exit | null = null;
   /** The exits that the restart policy covered. */
-  readonly #restarts: { readonly at: number; readonly text: string }[] = [];
+  readonly #restarts: { readonly at: number; readonly code: Exit['code']; readonly text: string }[] = [];
 
   /** `title` names the service in messages. */
   constructor(title: string, options: ContainerOptions, policy: RestartPolicy) {
@@ -41,7 +41,7 @@ export class ServiceContainer implements NodeLauncher {
 
   launch(incarnation: number): Incarnation {
     const onRestart = (exit: Exit): void =>
-      void this.#restarts.push({ at: performance.now(), text: firstLine(this.#describe(exit)) });
+      void this.#restarts.push({ at: performance.now(), code: exit.code, text: firstLine(this.#describe(exit)) });
     this.#exit = null;
     this.#current = new RestartingIncarnation(() => this.#launcher.launch(incarnation), this.#policy, onRestart);
     void this.#current.exited.then((exit) => (this.#exit = exit));
@@ -80,26 +80,30 @@ export class ServiceContainer implements NodeLauncher {
   }
 
   /**
-   * Resolves when the condition holds. The timeout starts with the container.
-   * @throws UsageError if the container fails, is unhealthy, or takes too long.
+   * Resolves to null when the condition holds, and to a message after the timeout, which starts with the container.
+   * @throws UsageError if the container fails or is unhealthy.
    */
-  async reach(condition: ComposeDependency['condition'], timeoutMs: number, signal: AbortSignal): Promise<void> {
+  async reach(
+    condition: ComposeDependency['condition'],
+    timeoutMs: number,
+    signal: AbortSignal,
+  ): Promise<string | null> {
     while (this.#current === null) await sleep(pollIntervalMs, null, { signal });
     await this.#current.started;
-    if (condition === 'service_started') return;
+    if (condition === 'service_started') return null;
     const deadline = performance.now() + timeoutMs;
     const isJob = condition === 'service_completed_successfully';
     for (;;) {
-      if (this.#exit?.code === 0 && isJob) return;
+      if (isJob && [this.#exit, ...this.#restarts].some((exit) => exit?.code === 0)) return null;
       if (this.#exit !== null) {
         const text = this.#describe(this.#exit);
         throw new UsageError(withLikelyCause(this.#title, text, { isCompose: true }) ?? text);
       }
       const { State: state } = await this.#options.container().inspect();
-      if (!isJob && this.#isHealthy(state)) return;
+      if (!isJob && this.#isHealthy(state)) return null;
       if (performance.now() > deadline) {
         const late = `${this.#title} did not ${isJob ? 'finish' : 'become healthy'} within ${timeoutMs / 1000} s (startWithin)`;
-        throw new UsageError(withLog(late + describeHealthCheck(state), this.#options.folder, true));
+        return withLog(late + describeHealthCheck(state), this.#options.folder, true);
       }
       await sleep(pollIntervalMs, null, { signal });
     }
@@ -129,4 +133,4 @@ function describeHealthCheck({ Health: health }: State): string {
   return `: its health check exited with code ${last.ExitCode}${output === '' ? '' : ` and printed ${JSON.stringify(output)}`}`;
 }
 
-const firstLine = (text: string): string => text.replace(/\n.*/s, '');
+export const firstLine = (text: string): string => text.replace(/\n.*/s, '');
