@@ -35,6 +35,7 @@ export async function exampleImage(engine: Engine, variable: keyof typeof images
       entries: [
         ...new Map(entries.map((entry) => [entry.path, entry])).values(),
         { kind: 'text', path: inImage('/etc/passwd'), text: users, executable: false },
+        { kind: 'text', path: inImage('/etc/group'), text: 'root:x:0:\nnode:x:1000:\n', executable: false },
       ],
       architecture: engine.facts.architecture,
       parent: null,

@@ -1,6 +1,10 @@
 import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
+import { defineComposeStore, withProject } from '../../src/cli/compose-store.ts';
+import { nodeNames } from '../../src/core/ids.ts';
+import { openDocker } from '../../src/environments/docker/docker.ts';
+import { ledgerNode } from '../local/programs.ts';
 import { runCompose } from '../../src/environments/docker/compose/program.ts';
 import { requireEngine } from '../../src/environments/docker/engine.ts';
 import { type TempProject, program } from '../integration/temp-project.ts';
@@ -103,6 +107,25 @@ test('honors jobs, health checks, static addresses, aliases, configs and dollar 
   expect(read(project, 'store/latest/nodes/n1/node.log')).toContain('prepared\nfirst\n');
   expect(read(project, 'store/latest/nodes/n2/node.log')).toContain('healthy\n777\ncosts $5 http://leader:8080\n');
   expect(existsSync(project.path('missing'))).toBe(false);
+});
+
+test.each(['published', 'tunnels'] as const)('a client reaches a service by name with reach %s', async (reach) => {
+  using project = await withServices({ kv: kv('true') });
+  const answers = new Set<string>();
+  const client = () => ({ read: async () => void answers.add(await (await fetch('http://kv:8080/key')).text()) });
+  const source = { files: [project.path('compose.yaml')], client: '', name: 'kv' };
+  const system = await withProject(defineComposeStore(source, { claim: 'linearizable', client }));
+  const environment = await openDocker(engine, ledgerNode, { reach });
+  const deployment = {
+    system,
+    options: { bug: null, values: {} },
+    bug: null,
+    nodes: nodeNames(1),
+    seed: 1,
+    directory: null,
+  };
+  await using cluster = await environment.deploy(deployment, new AbortController().signal);
+  expect({ answers: [...answers], findings: cluster.findings() }).toEqual({ answers: ['null'], findings: [] });
 });
 
 describe('a node that exits by itself', () => {

@@ -18,11 +18,11 @@ export interface EngineCommand {
 
 /** The timeout is generous because a store may be compiled from source. */
 const timeoutMs = 3_600_000;
-const tailLines = 15;
+const tailLines = 20;
 
 /** Matches warnings and progress lines, which do not explain a failure. */
 const noise =
-  /^(?:$|time=.* level=warning|WARN\[|--->|Sending build context|Remov\w+ intermediate|DEPRECATED: |Install the buildx|\S+go\/buildx\/$|(?:Image|Service|Container|Volume) \S+ +(?:Build|Creat|Pull)\w+$)/;
+  /^(?:-*$|time=.* level=warning|WARN\[|--->|Sending build context|Remov\w+ intermediate|DEPRECATED: |Install the buildx|\S+go\/buildx\/$|(?:Image|Service|Container|Volume) \S+ +(?:Build|Creat|Pull)\w+$)/;
 
 /** Returns the command's standard output. If it fails, rejects with a UsageError that quotes the end of its output. */
 export async function runEngineCommand(command: EngineCommand): Promise<string> {
@@ -46,7 +46,7 @@ export async function runEngineCommand(command: EngineCommand): Promise<string> 
   const lines = stripVTControlCharacters(all)
     .split(/[\r\n]+/)
     .filter((line) => !noise.test(line.trim()));
-  const lastStep = lines.findLastIndex((line) => /^Step \d+\/\d+ : /.test(line));
+  const lastStep = lines.findLastIndex((line) => /^(?:Step \d+\/\d+ : | > \[)/.test(line));
   const tail = lines.slice(Math.max(0, lastStep)).slice(-tailLines);
   throw new UsageError([`${command.failure}:`, ...tail].join(tail.length === 1 ? ' ' : '\n    '));
 }
