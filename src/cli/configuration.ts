@@ -136,7 +136,7 @@ export async function loadSavedFiles(source: Source | null, own: Catalogue, conf
  * Returns the flags that load `file` in place of a saved run's configuration or store file. If the run used both files,
  * the flags keep the one that is not replaced.
  */
-async function replaceFile(source: Source | null, file: string): Promise<FlagValues> {
+export async function replaceFile(source: Source | null, file: string): Promise<FlagValues> {
   if (source?.flag !== 'system') return { config: file };
   const { systems = [], ...others } = await loadConfiguration(file);
   const isOnlyStore = systems.length === 1 && Object.keys(others).length === 0;

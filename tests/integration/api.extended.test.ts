@@ -16,6 +16,7 @@ it('the vitest example passes, and its script fails once the bug is back', async
   const { code, err } = await project.shell(`${vitest} --pool threads -t lost-write`);
   expect([code, err]).toEqual([1, expect.stringContaining('Mykv violated linearizability')]);
   const [, repeat] = /^ {2}repeat +(.*)/m.exec(err) ?? [];
+  expect(repeat).toMatch(/ replay \.\/regressions\/lost-write\.json --config \.\/mykv\.ts$/);
   expect(await project.shell(`cd example && rm -r store && ${repeat}`)).toMatchObject({
     code: 1,
     out: expect.stringContaining('Mykv violated linearizability'),
@@ -35,6 +36,22 @@ it('explore returns the shrunk run, which replay and check judge again', async (
   expect(found.cause).toBe(found.incidents[0]?.cause ?? null);
   expect(found.repeatCommand).toBe('npx harness explore --system raft --bug stale-read --seed 1 --seeds 1');
   expect(others).toMatchObject([failed, failed, expect.stringContaining('tests raft, not lonely')]);
+});
+
+it('replay refuses a definition that would not replace the store of the script', async () => {
+  using project = new ApiProject({
+    'example/other.mjs': `import { defineConfig, defineStore } from 'harness-ts';
+      const systems = [defineStore({ name: 'mykv', claim: 'linearizable', client: () => ({}) })];
+      export default defineConfig({ systems, defaults: {} });`,
+  });
+  const message = await project.evaluate(`
+    const [system] = (await import('./example/other.mjs')).default.systems;
+    process.chdir('example');
+    return await replay('regressions/lost-write.json', { system }).catch(String);`);
+
+  expect(message).toBe(
+    'UsageError: regressions/lost-write.json loads mykv from mykv.ts, which ./other.mjs cannot replace. Remove the option system.',
+  );
 });
 
 it('check returns the incidents and the page of a history file', async () => {

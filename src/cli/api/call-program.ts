@@ -6,6 +6,7 @@ import { type Result, interruptedResult } from '../../api/result.ts';
 import { Interruption, messageOf } from '../../core/errors.ts';
 import { mapStackToSources } from '../../environments/source-positions.ts';
 import { quote } from '../../run/plan/command.ts';
+import { toLocalPath } from '../../run/results/stored-plan.ts';
 import { onUnownedError } from '../../store-api/isolation.ts';
 import { type Command, commands, resultCommands } from '../commands.ts';
 import { formatCommand } from '../execution/work-flags.ts';
@@ -27,7 +28,10 @@ async function runCall(request: CallRequest, signal: AbortSignal): Promise<Resul
   const output = { print: terminal.note, note: terminal.note, colour: false, signal };
   if (path === undefined) return await resultCommands[command](withConsoleLog(flags), output);
   const result = await resultCommands[command]({ ...flags, path }, output);
-  return { ...result, repeatCommand: formatCommand(`${command} ${quote(path)}`, flags, { record: undefined }) };
+  return {
+    ...result,
+    repeatCommand: formatCommand(`${command} ${quote(toLocalPath(path))}`, flags, { record: undefined }),
+  };
 }
 
 /** Keeps a CI service and the configuration from choosing the log format, which could write a job summary. */

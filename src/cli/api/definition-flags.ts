@@ -2,10 +2,11 @@
 import { relative, resolve } from 'node:path';
 import type { CallRequest } from '../../api/call-thread.ts';
 import { UsageError } from '../../core/errors.ts';
+import type { Source } from '../../run/plan/plan.ts';
 import type { Configuration } from '../../store-api/define-config.ts';
 import { listDefinitions } from '../../store-api/defining-files.ts';
 import { locateRun, readPlan } from '../commands/saved-run.ts';
-import { loadDefaultExport } from '../configuration.ts';
+import { loadDefaultExport, replaceFile } from '../configuration.ts';
 import { type FlagValues, defaultResultsFolder, readString } from '../flag-values.ts';
 
 type Definition = NonNullable<CallRequest['definition']>;
@@ -24,9 +25,19 @@ export async function definitionFlags(
   if (resolve(readString(flags, 'config') ?? file) !== resolve(file))
     throw new UsageError(`The option system already selects ${file}. Remove the option config.`);
   if (path === undefined) return { config: file, system: name };
-  const { system } = readPlan(locateRun(path, readString(flags, 'store') ?? defaultResultsFolder)).plan;
-  if (system === name) return { config: file };
-  throw new UsageError(`${path} tests ${system}, not ${name}. Pass the definition of ${system}, or none.`);
+  const { system, source } = readPlan(locateRun(path, readString(flags, 'store') ?? defaultResultsFolder)).plan;
+  if (system !== name)
+    throw new UsageError(`${path} tests ${system}, not ${name}. Pass the definition of ${system}, or none.`);
+  if (source === null || (await replacesSystem(source, file))) return { config: file };
+  throw new UsageError(
+    `${path} loads ${name} from ${relative('.', source.path)}, which ${file} cannot replace. Remove the option system.`,
+  );
+}
+
+/** Whether `--config FILE` replaces the system of a saved run, rather than its client or the configuration beside it. */
+async function replacesSystem(source: Source, file: string): Promise<boolean> {
+  if (source.flag !== 'system') return source.flag === 'config';
+  return resolve(readString(await replaceFile(source, file), 'system') ?? file) === resolve(file);
 }
 
 async function findExport({ name, files }: Definition): Promise<{ file: string; isConfiguration: boolean }> {
