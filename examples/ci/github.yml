@@ -1,5 +1,6 @@
-# Tests your store every night, and shows the results on the page of the workflow run.
+# Builds and tests your store every night, and shows the results on the page of the workflow run.
 # Copy this file to .github/workflows/harness.yml in the repository of your store.
+# The job builds the Compose file or Dockerfile that harness.config.mjs names; "npx harness init" drafts that file.
 name: harness
 
 on:
@@ -16,6 +17,7 @@ env:
 
 jobs:
   nightly:
+    # This runner has Docker and Compose.
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:

@@ -1,20 +1,31 @@
-# Tests your store in scheduled pipelines, and shows the results in the pipeline's Tests tab.
+# Builds and tests your store in scheduled pipelines, and shows the results in the pipeline's Tests tab.
 # Copy this job to .gitlab-ci.yml in the repository of your store.
-# Partitions use network namespaces, so the runner must be privileged, like GitLab.com's Linux runners.
-# For your own runner, set privileged = true under [runners.docker] in its config.toml.
+# The job builds the Compose file or Dockerfile that harness.config.mjs names; "npx harness init" drafts that file.
+# Docker-in-Docker needs a privileged runner, like GitLab.com's Linux runners.
+# For your own runner, set privileged = true and add "/certs/client" to volumes, under [runners.docker].
 harness:
-  image: node:24
+  # Debian releases before trixie have only Compose 1.
+  image: node:24-trixie
+  services:
+    - docker:28-dind
+  variables:
+    DOCKER_HOST: tcp://docker:2376
+    DOCKER_TLS_CERTDIR: /certs
+    DOCKER_TLS_VERIFY: '1'
+    DOCKER_CERT_PATH: /certs/client
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
   timeout: 90 minutes
   script:
     - apt-get update
-    - apt-get install -y --no-install-recommends iproute2 iptables
+    - apt-get install -y --no-install-recommends docker-cli docker-buildx docker-compose
     - npm ci
+    # The engine can mount only files in the builds folder, so harness must keep its copies of mounted files there.
+    - export TMPDIR="$CI_PROJECT_DIR.tmp/harness" && mkdir -p "$TMPDIR"
     # List the faults that your store supports. The job fails if one of them cannot be injected.
     # Remove --keep-data to upload the data files of failed runs too, which can take hundreds of MB each.
     - >-
-      npx harness matrix --env local --nemesis partition,kill,pause --fail-on-skip
+      npx harness matrix --env docker --nemesis partition,kill,pause --fail-on-skip
       --time-limit 30 --keep-data never --past-results harness-history --reporter junit
   # Keep the results of earlier nights for comparison.
   cache:
