@@ -46,8 +46,8 @@ async function buildOnce(root) {
   // Remove the stamp first, so that an interrupted build counts as unfinished.
   rmSync(stamp, { force: true });
   const inputs = hashInputs(root);
-  const results = await compile(root);
+  const results = (await compile(root)).map((path) => [path, hashFiles(root, [path])]);
   // Write the stamp atomically with a rename, because other processes may read it at any time.
-  writeFileSync(`${stamp}.new`, JSON.stringify({ inputs, results, resultsHash: hashFiles(root, results) }));
+  writeFileSync(`${stamp}.new`, JSON.stringify({ inputs, results }));
   renameSync(`${stamp}.new`, stamp);
 }

@@ -1,5 +1,5 @@
 /** Keeps the compiled code of a checkout up to date. An installed package has neither sources nor this file. */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { hashFiles, hashInputs } from './inputs.js';
@@ -8,13 +8,13 @@ import { hashFiles, hashInputs } from './inputs.js';
 export const checkout = fileURLToPath(new URL('../../', import.meta.url));
 
 /** Written at the end of a build, with the hashes of its inputs and results. */
-export const stampFile = 'dist/.build.json';
+export const stampFile = 'dist/.stamp.json';
 
 /**
  * @typedef {object} Stamp
  * @property {string} inputs The hash of everything that affects the result of a build.
- * @property {readonly string[]} results Files that reveal a later compile, cleanup or install by another tool.
- * @property {string} resultsHash
+ * @property {readonly (readonly [path: string, hash: string])[]} results Files that reveal a later compile, cleanup or
+ * install by another tool.
  */
 
 /**
@@ -33,7 +33,10 @@ export async function bringUpToDate(note, root = checkout) {
 /** @param {string} root */
 export function isUpToDate(root) {
   const stamp = readStamp(root);
-  return stamp !== null && stamp.resultsHash === hashFiles(root, stamp.results) && stamp.inputs === hashInputs(root);
+  if (stamp?.inputs !== hashInputs(root)) return false;
+  // The bundles still work after `npm prune --omit=dev` has removed the packages that they contain.
+  const isPruned = (/** @type {string} */ path) => path.includes('node_modules/') && !existsSync(join(root, path));
+  return stamp.results.every(([path, hash]) => isPruned(path) || hash === hashFiles(root, [path]));
 }
 
 /**

@@ -15,6 +15,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
+import { commandLine } from '../../scripts/build/outputs.js';
 import { root as harness } from '../layers/program.ts';
 
 const building = 'The sources have changed. Building...';
@@ -48,18 +49,10 @@ beforeAll(async () => {
   for (const path of ['bin', 'package.json', 'tsconfig.build.json'])
     cpSync(join(harness, 'knossos-ts', path), at(`knossos-ts/${path}`), { recursive: true });
   symlinkSync(join(harness, 'node_modules'), at('node_modules'));
+  for (const path of commandLine.sources) write(path, word(path));
   write('src/main.ts', main);
   write('src/word.ts', word('first'));
   write('src/cli/node.ts', "import { word } from '../word.ts';\nconsole.log(word);\n");
-  for (const name of [
-    'index',
-    'knossos',
-    'cli/completion',
-    'cli/seed-program',
-    'cli/store-client',
-    'environments/janitor/janitor-program',
-  ])
-    write(`src/${name}.ts`, word(name));
   for (const page of ['html', 'site']) write(`reports/${page}/client/main.ts`, 'console.log(1);\n');
   write('knossos-ts/src/index.ts', '');
   write('knossos-ts/src/cli/main.ts', 'export const main = (): number => (console.log(1), 0);\n');
@@ -161,6 +154,17 @@ it('needs the compiler only after a change, and never in a package without sourc
   for (const path of ['src', 'scripts', 'knossos-ts/src', 'package-lock.json']) rmSync(at(path), { recursive: true });
   touchAll(1_000);
   expect(await run()).toEqual([0, 'first', '']);
+});
+
+it('rebuilds if a bundled package has changed, but not if it was pruned', async () => {
+  write('src/node_modules/words/package.json', '{ "version": "1.0.0" }');
+  write('src/node_modules/words/index.js', "export const word = 'bundled';");
+  write('src/word.ts', "export { word } from 'words';");
+  expect(await run()).toEqual([0, 'bundled', building]);
+  write('src/node_modules/words/package.json', '{ "version": "1.0.1" }');
+  expect(await run()).toEqual([0, 'bundled', building]);
+  rmSync(at('src/node_modules'), { recursive: true });
+  expect(await run()).toEqual([0, 'bundled', '']);
 });
 
 it('lists the packages that are missing from a checkout', async () => {
