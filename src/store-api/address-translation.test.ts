@@ -6,7 +6,7 @@ import { withTranslation } from './address-translation.ts';
 
 async function serve(name: string): Promise<number> {
   const server = createServer((_, response) => response.end(name)).listen(0, '127.0.0.1');
-  onTestFinished(() => void server.close().closeAllConnections());
+  onTestFinished(() => server.close().closeAllConnections());
   await once(server, 'listening');
   return (server.address() as AddressInfo).port;
 }
