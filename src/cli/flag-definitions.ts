@@ -413,7 +413,7 @@ export const imagesFlags: Flags = {
 };
 
 export const cleanFlags: Flags = {
-  images: toggle('also remove the harness images that no container uses'),
+  images: toggle('also remove the harness images that no container uses, and the unpacked images'),
   json,
   ...inGroup('Old runs', {
     runs: toggle('delete old runs from the results folder instead; needs --older-than, but not Docker'),

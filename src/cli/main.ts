@@ -8,9 +8,11 @@ import { Interruption, UsageError, messageOf } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
 import { onUnownedError } from '../store-api/isolation.ts';
 import { mapStackToSources } from '../environments/source-positions.ts';
+import { configureImages } from '../environments/unpacked-images/image-provider.ts';
 import { terminalWidth } from './columns.ts';
 import { commands, findCommand } from './commands.ts';
 import { loadChoices, noChoices } from './flag-definitions.ts';
+import { readString } from './flag-values.ts';
 import { beforeSeparator, parseFlags } from './parse.ts';
 import { isWindows, platformNote, harnessVersion } from './program.ts';
 import { type Terminal, terminal } from './terminal.ts';
@@ -74,7 +76,9 @@ async function dispatch(argv: readonly string[], screen: Terminal): Promise<numb
     throw new UsageError(`Choose a command: ${Object.keys(commands).join(', ')}. See harness --help.`);
   if (found === undefined) throw unknownName('command', name, Object.keys(commands));
   const [, { flags, positional, run }] = found;
-  return await run(parseFlags(args, { name, flags: await flags(noChoices), positional }), screen);
+  const values = parseFlags(args, { name, flags: await flags(noChoices), positional });
+  configureImages({ pull: readString(values, 'pull'), progress: screen.note });
+  return await run(values, screen);
 }
 
 const formatErrorJson = (error: Error): string => JSON.stringify({ error: describeUserError(error) }, null, 2);

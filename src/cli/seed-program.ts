@@ -3,12 +3,13 @@
  * and writes nothing to disk.
  */
 import { tmpdir } from 'node:os';
-import { parentPort, workerData } from 'node:worker_threads';
+import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { capabilitiesOf } from '../protocol/system-capabilities.ts';
 import { stores } from '../../systems/stores/index.ts';
 import { UsageError, messageOf } from '../core/errors.ts';
 import { MachineError, inTemporary, isExhausted, machineError } from '../core/machine-error.ts';
 import { simulation } from '../environments/simulation/simulation.ts';
+import { requestImagesFrom } from '../environments/unpacked-images/image-provider.ts';
 import type { Step } from '../campaigns/explore/determinism.ts';
 import { type SeedResult, seedResult } from '../campaigns/seed-result.ts';
 import type { Catalogue } from '../run/plan/catalogue.ts';
@@ -48,7 +49,8 @@ export type WorkerReply<Value> =
   | { readonly ok: false; readonly error: string; readonly kind: 'usage' | 'machine' | 'internal' };
 
 tuneCompiler();
-const { reason } = workerData as WorkerTask;
+const { reason, imagePort } = workerData as WorkerTask & { readonly imagePort: MessagePort };
+requestImagesFrom(imagePort);
 const { signal } = new AbortController();
 const limits = { ...defaultCheckLimits, workers: 0, onlyClaims: true } as const;
 

@@ -33,6 +33,10 @@ export class ActiveFaults {
     return found;
   }
 
+  get size(): number {
+    return this.#faults.size;
+  }
+
   clear(): void {
     this.#faults.clear();
   }

@@ -182,6 +182,8 @@ export interface Cluster extends AsyncDisposable {
   falseSuspicions?(): readonly Suspicion[];
   /** Returns the problems of the environment that do not end the run, in whole sentences. */
   warnings?(): readonly string[];
+  /** Returns the reasons why the run must not count as a pass, in whole sentences. A violation still counts. */
+  coverageGaps?(): readonly string[];
   /** Whether the run has fallen far behind the real clock, because the machine is overloaded. */
   fellBehind?(): boolean;
   /** Queries the nodes of a store for their version. Absent or null for systems that are implemented as a protocol. */
@@ -226,10 +228,13 @@ export interface Sequencer {
 }
 
 /**
- * A program that a node has run: either the path of a file, or a script that the store's definition writes into the
- * node's folder.
+ * A program that a node has run: the path of a file, a script that the store's definition writes into the node's
+ * folder, or an image with its digest.
  */
-export type Executable = string | { readonly path: string; readonly text: string };
+export type Executable =
+  | string
+  | { readonly path: string; readonly text: string }
+  | { readonly path: string; readonly sha256: string };
 
 export interface StoreVersion {
   /** The distinct versions, separated by commas. Null if no node reported a version. */

@@ -46,13 +46,19 @@ export function quoteErrors(stderr: string): string {
     : `\nIts standard error ends with:${shown.map((line) => `\n  ${quoteLine(line)}`).join('')}`;
 }
 
-export function explainEnd(node: NodeId, end: ProgramEnd, stderr: string): ProgramError {
+/** `alternative` is the environment that can run the program on real time. */
+export function explainEnd(
+  node: NodeId,
+  end: ProgramEnd,
+  stderr: string,
+  alternative: 'local' | 'docker' = 'local',
+): ProgramError {
   const mebibytes = maxOutputBytes / 2 ** 20;
   switch (end.kind) {
     case 'unsupported':
       return new ProgramError(
         'unsupported',
-        `The simulation cannot run the program on ${node}, because ${end.reason}. Test it on real time with --env local.`,
+        `The simulation cannot run the program on ${node}, because ${end.reason}. Test it on real time with --env ${alternative}.`,
       );
     case 'exec':
       return new ProgramError(

@@ -10,6 +10,8 @@ export interface ProgramLaunch {
   readonly directory: string;
   /** Further environment variables. Only a supervised program gets them. */
   readonly variables?: { readonly [name: string]: string };
+  /** Whether the program runs in an image. It then gets only `variables`, and `path` is looked up in their PATH. */
+  readonly isInImage?: boolean;
   /**
    * The language runtimes whose environment variables a supervised program inherits, as keys of `runtimeVariables`.
    * Default: all.

@@ -41,6 +41,7 @@ export interface ComposeService {
   readonly user: string | null;
   readonly workdir: string | null;
   readonly mounts: readonly ComposeMount[];
+  readonly restart: RestartPolicy;
   readonly dependencies: readonly ComposeDependency[];
 }
 
@@ -52,6 +53,12 @@ export type ComposeMount = { readonly target: string } & (
   | { readonly kind: 'text'; readonly text: string }
   | { readonly kind: 'tmpfs' }
 );
+
+export interface RestartPolicy {
+  readonly maxRestarts: number;
+  /** Whether exit code 0 also causes a restart. */
+  readonly afterSuccess: boolean;
+}
 
 export interface ComposeDependency {
   /** The `name` of another service. */

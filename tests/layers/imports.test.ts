@@ -70,6 +70,11 @@ const canaries: readonly (readonly [path: string, code: string, expected: string
     "import { a } from '../local/a.ts';",
     'src/environments/janitor may not import src/environments/local/a.ts',
   ],
+  [
+    'src/environments/unpacked-images/x.ts',
+    "import { a } from '../local/a.ts';",
+    'src/environments/unpacked-images may not import src/environments/local/a.ts',
+  ],
   ['src/run/schedule/x.ts', "import { a } from '../drive/a.ts';", 'src/run/schedule may not import src/run/drive/a.ts'],
   [
     'src/campaigns/x.ts',

@@ -30,6 +30,7 @@ const real = 'src/environments/real';
 const nodeRuntime = `${real}/node`;
 const supervisor = 'src/environments/supervisor';
 const janitor = 'src/environments/janitor';
+const unpackedImages = 'src/environments/unpacked-images';
 const schedule = 'src/run/schedule';
 const engine = ['src/core', 'src/protocol', 'src/generators', 'src/nemesis', schedule, 'src/report', 'knossos-ts'];
 const testLibraries = ['vitest', 'fast-check', 'playwright-core'];
@@ -67,10 +68,16 @@ export const layers: readonly Layer[] = [
       nodeRuntime,
       supervisor,
       janitor,
+      ...(path.endsWith('simulation') ? [unpackedImages] : []),
       `${path}/program-cluster.ts`,
     ],
     external: true,
   })),
+  {
+    path: unpackedImages,
+    allowed: ['src/core', 'src/protocol', 'src/environments', 'src/environments/docker'],
+    external: true,
+  },
   { path: janitor, allowed: [real, 'src/environments/docker'], external: true },
   // Node programs on real time use the simulated network.
   {
@@ -133,6 +140,7 @@ export const layers: readonly Layer[] = [
       ...implementations,
       // This import is needed to check whether the process of a run is still alive.
       `${real}/process-table.ts`,
+      unpackedImages,
       supervisor,
       'src/store-api',
       'src/api',

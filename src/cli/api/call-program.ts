@@ -5,6 +5,7 @@ import { type CallReply, type CallRequest, insideCall } from '../../api/call-thr
 import { type Result, interruptedResult } from '../../api/result.ts';
 import { Interruption, messageOf } from '../../core/errors.ts';
 import { mapStackToSources } from '../../environments/source-positions.ts';
+import { configureImages } from '../../environments/unpacked-images/image-provider.ts';
 import { quote } from '../../run/plan/command.ts';
 import { toLocalPath } from '../../run/results/stored-plan.ts';
 import { onUnownedError } from '../../store-api/isolation.ts';
@@ -24,6 +25,7 @@ async function runCall(request: CallRequest, signal: AbortSignal): Promise<Resul
   const given = toFlagValues(request, await (commands[command] as Command).flags(noChoices));
   const system = definition && (await (await import('./definition-flags.ts')).definitionFlags(definition, path, given));
   const flags = { ...system, ...given };
+  configureImages({ pull: readString(flags, 'pull'), progress: terminal.note });
   // One stream keeps the lines in order.
   const output = { print: terminal.note, note: terminal.note, colour: false, signal };
   if (path === undefined) return await resultCommands[command](withConsoleLog(flags), output);

@@ -5,6 +5,7 @@
 import { requireEngine } from '../../environments/docker/engine.ts';
 import { removeImages } from '../../environments/docker/images/images.ts';
 import { type RunResources, reapDeadRuns } from '../../environments/docker/leftovers.ts';
+import { removeUnpackedImages } from '../../environments/unpacked-images/image-cache.ts';
 import { checkCleanFlags, cleanRuns } from './clean-runs.ts';
 import type { FlagValues } from '../flag-values.ts';
 import type { Terminal } from '../terminal.ts';
@@ -16,7 +17,7 @@ export async function cleanCommand(flags: FlagValues, terminal: Terminal): Promi
   const { print, note } = terminal;
   const engine = await requireEngine();
   const { removed, left, failures, folders } = await reapDeadRuns(engine);
-  const images = flags['images'] === true ? await removeImages(engine) : [];
+  const images = flags['images'] === true ? [...(await removeImages(engine)), ...removeUnpackedImages()] : [];
   if (flags['json'] === true) print(JSON.stringify({ removed, left, failures, folders, images }, null, 2));
   else {
     if (removed.length + images.length + folders.length === 0) print('Nothing to remove.');

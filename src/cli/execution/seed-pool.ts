@@ -3,6 +3,7 @@ import { setMaxListeners } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import { HarnessError, Interruption, UsageError } from '../../core/errors.ts';
+import { serveImages } from '../../environments/unpacked-images/image-provider.ts';
 import { MachineError } from '../../core/machine-error.ts';
 import { type DeterminismCheck, type SeedThread, runTwice, type Step } from '../../campaigns/explore/determinism.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
@@ -116,9 +117,10 @@ const seedProgram = new URL('../../../program/seed-program.js', import.meta.url)
 export class SeedWorker {
   readonly #worker: Worker;
 
-  constructor(workerData: WorkerTask) {
+  constructor(task: WorkerTask) {
+    const workerData = { ...task, imagePort: serveImages() };
     const resourceLimits = { maxYoungGenerationSizeMb };
-    this.#worker = new Worker(seedProgram, { workerData, resourceLimits });
+    this.#worker = new Worker(seedProgram, { workerData, resourceLimits, transferList: [workerData.imagePort] });
   }
 
   async run(request: PlanRequest, needsHash = true): Promise<SeedResult> {

@@ -179,7 +179,9 @@ export class NodeDisk {
    * node must be down.
    */
   save(): void {
-    if (existsSync(this.content) && this.#isAttached()) copyData(this.content, this.#directory, ['.filler', '.probe']);
+    const own = new Set(['.filler', '.probe'].map((name) => join(this.content, name)));
+    if (existsSync(this.content) && this.#isAttached())
+      copyData(this.content, this.#directory, (path) => own.has(path));
   }
 
   #isAttached(): boolean {

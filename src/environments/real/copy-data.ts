@@ -2,14 +2,14 @@ import { copyFileSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 /**
- * Copies a node's regular files from a temporary folder or disk to the run's folder. Top-level entries that are named
- * in `skipped` are left out. Creates no empty folders.
+ * Copies a node's regular files from a temporary folder or disk to the run's folder. Entries whose path
+ * `isSkipped` are left out. Creates no empty folders.
  */
-export function copyData(from: string, to: string, skipped: readonly string[] = []): void {
+export function copyData(from: string, to: string, isSkipped?: (path: string) => boolean): void {
   for (const entry of readdirSync(from, { withFileTypes: true })) {
     const { name } = entry;
-    if (skipped.includes(name)) continue;
-    if (entry.isDirectory()) copyData(join(from, name), join(to, name));
+    if (isSkipped?.(join(from, name)) === true) continue;
+    if (entry.isDirectory()) copyData(join(from, name), join(to, name), isSkipped);
     else if (entry.isFile()) {
       mkdirSync(to, { recursive: true });
       copyFileSync(join(from, name), join(to, name));

@@ -51,6 +51,7 @@ import { type StepWatcher, withWatchers } from './node-step.ts';
 import { type ProgramLauncher, Programs } from './program/programs.ts';
 import { RoleLog } from './role-log.ts';
 import { RunawayDetector } from './runaway.ts';
+import { type StoreImages, provideImages } from './server/container/store-images.ts';
 import { Servers, type ServersOptions } from './server/servers.ts';
 import { StormDetector } from './storm.ts';
 
@@ -107,18 +108,20 @@ export class SimulatedCluster implements Cluster {
 
   /** Starts the nodes. Rejects with a UsageError if a node program or a store does not complete its setup. */
   static async deploy(deployment: Deployment, options: LoopOptions, signal: AbortSignal): Promise<SimulatedCluster> {
-    const cluster = new SimulatedCluster(deployment, options);
+    const { system } = deployment;
+    const images = system.kind === 'service' ? await provideImages(system, deployment, signal) : new Map();
+    const cluster = new SimulatedCluster(deployment, options, images);
     try {
       if (cluster.#programs !== undefined) await cluster.#awaitSetup(cluster.#programs, signal);
       if (cluster.#servers !== undefined) await cluster.#startServers(cluster.#servers, signal);
       return cluster;
     } catch (error) {
       await cluster[Symbol.asyncDispose]();
-      throw explainRefusedStart(error, cluster.#refusals);
+      throw explainRefusedStart(error, cluster.#refusals, images.size > 0 ? 'docker' : 'local');
     }
   }
 
-  private constructor(deployment: Deployment, options: LoopOptions) {
+  private constructor(deployment: Deployment, options: LoopOptions, images: StoreImages) {
     const timeline =
       options.kind === 'virtual' ? new Timeline(options.observe, options.isHashed) : new Timeline(null, false);
     this.#timeline = timeline;
@@ -160,7 +163,7 @@ export class SimulatedCluster implements Cluster {
     this.#triggers = triggers;
     const watchers = [this.#inputs, inputWaiter, triggers, ...echoWatchers, ...(choices ? [this.#roles] : [])];
     const world = createWorld(timeline, clients);
-    const servers = this.#createServers(deployment, { random, watchers, clock: world });
+    const servers = this.#createServers(deployment, { random, watchers, images, clock: world });
     this.#servers = servers;
     this.#nodes = new Map(nodes.map((self) => [self, this.#createNode(self, deployment, random, watchers)]));
     this.world = servers?.world ?? world;
@@ -222,6 +225,10 @@ export class SimulatedCluster implements Cluster {
 
   executables(): readonly Executable[] | undefined {
     return this.#servers?.executables();
+  }
+
+  coverageGaps(): readonly string[] {
+    return this.#servers?.coverageGaps() ?? [];
   }
 
   fellBehind(): boolean {
@@ -313,7 +320,7 @@ export class SimulatedCluster implements Cluster {
 
   #createServers(
     deployment: Deployment,
-    parts: Pick<ServersOptions, 'random' | 'watchers' | 'clock'>,
+    parts: Pick<ServersOptions, 'random' | 'watchers' | 'images' | 'clock'>,
   ): Servers | undefined {
     const [{ system }, logs] = [deployment, this.#logs];
     if (system.kind !== 'service') return undefined;
@@ -325,6 +332,7 @@ export class SimulatedCluster implements Cluster {
       network: this.#network,
       messages: this.#messages,
       node: (id) => this.#nodes.get(id) as SimulatedNode,
+      logService: logs === null ? undefined : (name, line) => logs.add(`service-${name}` as NodeId, line),
       logClient: logs === null ? undefined : (line) => logs.addClientLine(line),
       onRefusal: (node, call) => this.#refused(node, call),
       onFailure: (text) => void this.#failures.push(text),
@@ -404,11 +412,11 @@ export class SimulatedCluster implements Cluster {
 }
 
 /** Turns a failed start into an UnsupportedError if the simulation had refused a system call. */
-function explainRefusedStart(error: unknown, refusals: readonly Refusal[]): unknown {
+function explainRefusedStart(error: unknown, refusals: readonly Refusal[], alternative: string): unknown {
   if (refusals.length === 0 || !(error instanceof UsageError) || error instanceof UnsupportedError) return error;
   const calls = refusals.map(({ node, call }) => `${call} on ${node}`).join(' and ');
   return new UnsupportedError(
-    `The start failed after the simulation had refused ${calls}, which Linux supports. Test on real time with --env local.\n${error.message}`,
+    `The start failed after the simulation had refused ${calls}, which Linux supports. Test on real time with --env ${alternative}.\n${error.message}`,
     { cause: error },
   );
 }

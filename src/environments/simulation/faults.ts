@@ -78,11 +78,14 @@ export class SimulatedFaults implements Faults {
   }
 
   /**
-   * Must be called when a node's program has exited. Returns true if a fault explains the exit and will restart the
-   * node.
+   * Must be called when a node's program has exited. Returns true if the node will restart, because a fault explains
+   * the exit or a restart policy covers it.
    */
   excuseExit(node: NodeId): boolean {
-    return this.#serverDisks?.excuseExit(node) ?? false;
+    if (this.#serverDisks?.excuseExit(node) === true) return true;
+    const delay = this.#parts.servers?.restartDelay(node, this.#active.size > 0) ?? null;
+    if (delay !== null) this.#nodes.restartAfter(delay, node);
+    return delay !== null;
   }
 
   inspect(node: NodeId, done: Done<Inspection>): void {

@@ -113,6 +113,11 @@ export class NodeFaults implements FaultHandler<NodeFault> {
     });
   }
 
+  /** Restarts a node that has exited, unless a fault then keeps it down. */
+  restartAfter(delay: Duration, node: NodeId): void {
+    this.#parts.timeline.after(delay, () => this.#down.has(node) || getNode(this.#parts, node).start());
+  }
+
   /**
    * Reads a value from a node. Fails if the node is down, or stays paused until the timeout. Set `isPassive` for
    * queries by the control node, which scripts do not record.

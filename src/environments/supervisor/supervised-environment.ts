@@ -41,9 +41,10 @@ const totalUnitBytes = 8192;
  * size. That size determines the addresses on the stack, which some runtimes mix into their random seeds.
  */
 export function supervisedEnvironment(
-  { path, args, variables: added, runtimes = [...runtimeVariables.keys()] }: ProgramLaunch,
+  { path, args, variables: added = {}, isInImage, runtimes = [...runtimeVariables.keys()] }: ProgramLaunch,
   own: NodeJS.ProcessEnv,
 ): readonly string[] {
+  if (isInImage === true) return Object.entries(added).map(([name, value]) => `${name}=${value}`);
   const specific = runtimes.flatMap((name) => [runtimeVariables.get(name), versionManagerVariables]);
   const inherited = new RegExp(`^(?:${[generalVariables, ...specific].join('|')})$`);
   const variables = Object.entries({

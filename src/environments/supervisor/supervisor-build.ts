@@ -6,7 +6,6 @@ import {
   closeSync,
   constants,
   fsyncSync,
-  mkdirSync,
   openSync,
   readFileSync,
   readdirSync,
@@ -14,10 +13,10 @@ import {
   rmSync,
   statSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { isAbsolute, join } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { UnsupportedError } from '../../core/errors.ts';
+import { cacheFolders, isOwnFolder } from '../cache-folders.ts';
 
 /**
  * The folder of the C sources. They are not copied to `dist`, so the path points into `src` even when this module runs
@@ -60,24 +59,6 @@ export function buildSupervisor(extraFlags: readonly string[] = []): string {
     `harness cannot keep an executable in ${folders.join(' or ')}`,
     'Set XDG_CACHE_HOME to a folder of your own that has free space and allows executables',
   );
-}
-
-function cacheFolders(): readonly string[] {
-  const { XDG_CACHE_HOME: cache = '', HOME: home = '' } = process.env;
-  const preferred = [cache, join(home, '.cache')].find((folder) => isAbsolute(folder));
-  const fallback = join(tmpdir(), `harness-cache-${process.getuid?.()}`);
-  return preferred === undefined ? [fallback] : [join(preferred, 'harness'), fallback];
-}
-
-/** Creates the folder if necessary, and checks that no other user can put an executable into it. */
-function isOwnFolder(folder: string): boolean {
-  try {
-    mkdirSync(folder, { recursive: true, mode: 0o700 });
-    const { uid, mode } = statSync(folder);
-    return uid === process.getuid?.() && (mode & 0o002) === 0;
-  } catch {
-    return false;
-  }
 }
 
 function isAllowed(path: string, mode: number): boolean {

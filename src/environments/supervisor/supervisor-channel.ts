@@ -27,7 +27,13 @@ export const eventKinds = {
   disk: 19,
   inodes: 20,
   refused: 21,
+  root: 22,
+  mount: 23,
+  user: 24,
 } as const;
+
+/** The kinds of mounts in an image, numbered as `MountKind` in `native/supervisor.h`. */
+export const mountKinds = { disk: 0, sharedDisk: 1, writable: 2, readOnly: 3, memory: 4 } as const;
 
 /** The numbers of the standard streams. Higher numbers are sockets. */
 export const standardStreams = { stdin: 0, stdout: 1, stderr: 2 } as const;

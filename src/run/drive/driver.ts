@@ -179,7 +179,8 @@ class Driver {
     if (this.#recorder !== undefined) this.#recorder.roles = roles;
     const failover = checkFailovers(this.#test.plan.script, roles);
     const ending = { interrupted: this.#interrupted, trace: this.#cluster.trace(), ...lag, ...failover };
-    this.#mark({ mark: 'phase', phase: 'end', ...ending });
+    const coverageGaps = this.#cluster.coverageGaps?.() ?? [];
+    this.#mark({ mark: 'phase', phase: 'end', ...ending, ...(coverageGaps.length === 0 ? {} : { coverageGaps }) });
     this.#journal.flush();
     if (this.#journal.failure !== null)
       this.#mark({ mark: 'note', text: `The saved history is incomplete. ${this.#journal.failure}` });

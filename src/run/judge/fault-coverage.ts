@@ -33,8 +33,12 @@ export interface FaultCoverageInput {
 }
 
 export function checkFaultCoverage(input: FaultCoverageInput): readonly CoverageItem[] {
-  if (input.nemeses.length === 0) return [];
+  const gaps = input.marks
+    .flatMap(({ mark }) => (mark.mark === 'phase' ? (mark.coverageGaps ?? []) : []))
+    .map((text) => ({ name: 'environment', met: false, text }));
+  if (input.nemeses.length === 0) return gaps;
   return [
+    ...gaps,
     ...(input.schedule === undefined ? [] : [scheduleFollowed(input, input.schedule)]),
     faultsInjected(input),
     ...targetsHit(input),

@@ -35,6 +35,8 @@ export interface OutcomeInput {
    * The system calls that the simulation refused before a failure. Such a failure does not count against the system.
    */
   readonly refusedCalls?: readonly string[] | undefined;
+  /** Whether the system cannot run as local processes. */
+  readonly needsDocker?: boolean;
 }
 
 /**
@@ -61,6 +63,7 @@ export function judge({
   isScript = false,
   hasResults = true,
   refusedCalls,
+  needsDocker,
 }: OutcomeInput): RunOutcome {
   const judged = models.filter((model) => model.judged);
   const violated = judged.filter(({ valid }) => valid === false);
@@ -84,7 +87,8 @@ export function judge({
   }
   if (refusedCalls !== undefined) {
     const headline = `Inconclusive: ${subject} failed after the simulation had refused ${refusedCalls.join(' and ')}.`;
-    return { kind: 'inconclusive', exitCode: 2, headline, reasons: [refusalReason(refusedCalls), ...notes] };
+    const reasons = [refusalReason(refusedCalls, needsDocker), ...notes];
+    return { kind: 'inconclusive', exitCode: 2, headline, reasons };
   }
   if (undecided.some(({ model }) => decidable.includes(model))) {
     const headline = `Undecided: the checker could not determine whether ${subject} satisfies ${listModels(undecided)}.`;

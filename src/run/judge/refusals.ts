@@ -14,8 +14,8 @@ const reasonStart = 'The failure may be due to the simulation';
 /**
  * Returns the leading entry of `reasons` for a run whose failures were excused because of these refused system calls.
  */
-export const refusalReason = (calls: readonly string[]): string =>
-  `${reasonStart}, which does not support ${calls.join(' or ')}. Test on real time with --env local.`;
+export const refusalReason = (calls: readonly string[], needsDocker = false): string =>
+  `${reasonStart}, which does not support ${calls.join(' or ')}. Test on real time with --env ${needsDocker ? 'docker' : 'local'}.`;
 
 export const isRefusalReason = (reason: string): boolean => reason.startsWith(reasonStart);
 

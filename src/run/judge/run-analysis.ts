@@ -414,11 +414,15 @@ function describeTest(
   test: Test,
   operations: readonly Operation[],
   hasReplicas: boolean,
-): Pick<OutcomeInput, 'subject' | 'bug' | 'decidable' | 'unclaimed' | 'claimsNothing' | 'isScript' | 'hasResults'> {
+): Pick<
+  OutcomeInput,
+  'subject' | 'bug' | 'decidable' | 'unclaimed' | 'claimsNothing' | 'isScript' | 'hasResults' | 'needsDocker'
+> {
   const { bug, script } = test.plan;
   const title = systemTitle(test.system);
   return {
     subject: bug === null ? title : `${title} with the bug ${bug}`,
+    needsDocker: test.system.kind === 'service' && test.system.project !== undefined,
     bug,
     decidable: anyConsistencyModels.filter(
       (model) => findDecider(test.workload, model) !== undefined || (model === 'eventual' && hasReplicas),

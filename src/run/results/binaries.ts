@@ -22,7 +22,7 @@ export async function hashBinaries(files: readonly Executable[]): Promise<readon
     const [path, sha256] =
       typeof file === 'string'
         ? [toLocalPath(file), await hashFile(file).catch(() => null)]
-        : [file.path, createHash('sha256').update(file.text).digest('hex')];
+        : [file.path, 'sha256' in file ? file.sha256 : createHash('sha256').update(file.text).digest('hex')];
     if (sha256 !== null) binaries.push({ path, sha256 });
   }
   return binaries;

@@ -56,6 +56,8 @@ export type Mark =
       readonly interrupted?: boolean | undefined;
       /** For `end`: whether the run fell far behind the real clock. */
       readonly fellBehind?: boolean | undefined;
+      /** For `end`: the environment's reasons why the run must not count as a pass. */
+      readonly coverageGaps?: readonly string[] | undefined;
       /** For `end`: whether a failover occurred. Set only if the run's script needs one. */
       readonly hadFailover?: boolean | undefined;
       /** For `end`, in simulation: the number of simulated events and their hash. */
@@ -145,6 +147,7 @@ const markSchema: v.GenericSchema<unknown, Mark> = v.variant('mark', [
     violated: v.optional(v.boolean()),
     interrupted: v.optional(v.boolean()),
     fellBehind: v.optional(v.boolean()),
+    coverageGaps: v.optional(v.array(text)),
     hadFailover: v.optional(v.boolean()),
     trace: v.nullish(v.object({ events: number, hash: text })),
   }),

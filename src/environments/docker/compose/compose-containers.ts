@@ -20,10 +20,9 @@ import type { LauncherOptions, NodeContainers, RunContext, SidecarSettings } fro
 import { type DataFolder, listVolumes } from '../save-data.ts';
 import type { Sidecar } from '../sidecar/sidecar.ts';
 import { projectImages } from './images.ts';
-import { projectModel, serviceModel } from './model.ts';
+import { projectModel } from './model.ts';
 import { createMounts } from './mounts.ts';
 import { runGenerated } from './program.ts';
-import { restartPolicy } from './restart-policy.ts';
 import { containerName, runModel, serviceAddress, sidecarSettings } from './run-model.ts';
 import { ServiceContainer, firstLine } from './service-container.ts';
 
@@ -215,7 +214,7 @@ export class ComposeContainers implements NodeContainers {
     const container = new ServiceContainer(
       node === null ? name : `${node} (${name})`,
       { ...options, container: () => this.#engineContainer(service) },
-      restartPolicy(serviceModel(this.#project, service)),
+      service.restart,
     );
     this.#containers.set(name, container);
     return container;

@@ -2,7 +2,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { posix, relative } from 'node:path';
 import { UsageError } from '../../../core/errors.ts';
-import type { ComposeMount, ComposeProject, ComposeService } from '../../../protocol/compose-project.ts';
+import type { ComposeMount, ComposeProject, ComposeService, RestartPolicy } from '../../../protocol/compose-project.ts';
 import { parseRange } from '../../real/subnet.ts';
 import { type FileModel, type Model, type ServiceModel, findBuilder } from './model.ts';
 import { runCompose } from './program.ts';
@@ -67,6 +67,7 @@ function describe(model: Model, service: string, name: string, replica: number):
     user: own.user ?? null,
     workdir: own.working_dir ?? null,
     mounts: listMounts(model, own),
+    restart: restartPolicy(own),
     dependencies: Object.entries(own.depends_on ?? {}).flatMap(([other, { condition, required = true }]) =>
       replicaNames(model, other).map((each) => ({
         service: each,
@@ -88,6 +89,14 @@ function listAliases(model: Model, service: string, replica: number): readonly s
     ...Object.values(networks).flatMap((network) => network?.aliases ?? []),
     ...links.filter((link) => link.startsWith(`${service}:`)).map((link) => link.slice(service.length + 1)),
   ];
+}
+
+function restartPolicy({ restart = 'no', deploy }: ServiceModel): RestartPolicy {
+  const { restart_policy: policy } = deploy ?? {};
+  const [condition = '', limit] =
+    policy === undefined ? restart.split(':') : [policy.condition ?? 'any', String(policy.max_attempts)];
+  const maxRestarts = ['no', 'none'].includes(condition) ? 0 : Number(limit) || Number.MAX_SAFE_INTEGER;
+  return { maxRestarts, afterSuccess: condition !== 'on-failure' };
 }
 
 function listMounts(model: Model, service: ServiceModel): readonly ComposeMount[] {

@@ -3,24 +3,10 @@
  * on being restarted. The engine cannot do this during a run, because the harness must see every exit.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { RestartPolicy } from '../../../protocol/compose-project.ts';
 import type { Exit } from '../../real/exit.ts';
 import type { Incarnation, NodeState } from '../../real/real-node.ts';
 import { poll } from '../../real/timeouts.ts';
-import type { ServiceModel } from './model.ts';
-
-export interface RestartPolicy {
-  readonly maxRestarts: number;
-  /** Whether exit code 0 also causes a restart. */
-  readonly afterSuccess: boolean;
-}
-
-export function restartPolicy({ restart = 'no', deploy }: ServiceModel): RestartPolicy {
-  const { restart_policy: policy } = deploy ?? {};
-  const [condition = '', limit] =
-    policy === undefined ? restart.split(':') : [policy.condition ?? 'any', String(policy.max_attempts)];
-  const maxRestarts = ['no', 'none'].includes(condition) ? 0 : Number(limit) || Infinity;
-  return { maxRestarts, afterSuccess: condition !== 'on-failure' };
-}
 
 const restartDelayMs = 100;
 

@@ -3,13 +3,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import { UsageError } from '../../../core/errors.ts';
 import { pluralize } from '../../../core/format.ts';
-import type { ComposeDependency } from '../../../protocol/compose-project.ts';
+import type { ComposeDependency, RestartPolicy } from '../../../protocol/compose-project.ts';
 import type { Exit } from '../../real/exit.ts';
 import { withLog } from '../../real/node-log.ts';
 import type { Incarnation, NodeLauncher } from '../../real/real-node.ts';
 import { withLikelyCause } from '../../real/start-failure.ts';
 import { ContainerLauncher, type ContainerOptions } from '../container-launcher.ts';
-import { type RestartPolicy, RestartingIncarnation } from './restart-policy.ts';
+import { RestartingIncarnation } from './restart-policy.ts';
 
 const pollIntervalMs = 100;
 

@@ -16,6 +16,7 @@ import type { ClientConnection, Deployment } from '../../environment.ts';
 import { RealWorld } from '../../real/real-world.ts';
 import { serviceChannels } from '../../real/service-channel.ts';
 import { locateNodes } from '../../real/service-start.ts';
+import { assignAddresses } from './server-addresses.ts';
 
 export interface HostSettings {
   readonly system: string;
@@ -32,7 +33,7 @@ export interface HostSettings {
 export type HostRequest =
   /** Must be the first request. */
   | { readonly kind: 'load'; readonly settings: HostSettings }
-  | { readonly kind: 'launch'; readonly node: NodeId; readonly life: number }
+  | { readonly kind: 'launch'; readonly node: NodeId; readonly life: number; readonly folder: string | undefined }
   | {
       readonly kind: 'request';
       readonly client: ClientId;
@@ -115,12 +116,14 @@ class ClientHost {
       port: portsOf(system, node).clients,
     });
     const described = this.#nodes.map((node) => this.#describe(node));
+    const { project } = system;
+    const { servers } = assignAddresses(this.#nodes.length, project);
     const aliases =
-      system.project &&
+      project &&
       projectAddresses(
-        system.project,
+        project,
         (node) => portsOf(system, node).clients,
-        ({ node }, port) => (node === null ? null : { host: this.#ip(node), port }),
+        (service, port) => ({ host: servers[project.services.indexOf(service)] ?? '', port }),
       );
     const locations = locateNodes(described, addressOf, aliases);
     const channels = serviceChannels(
@@ -134,14 +137,14 @@ class ClientHost {
   }
 
   handle(request: Exclude<HostRequest, { kind: 'load' }>): void {
-    if (request.kind === 'launch') return emit(this.#launch(request.node, request.life));
+    if (request.kind === 'launch') return emit(this.#launch(request.node, request.life, request.folder));
     if (request.kind === 'request')
       return this.#connection(request.client).request(request.attempt, request.node, request.body);
     this.#connections.get(request.client)?.close();
     this.#connections.delete(request.client);
   }
 
-  #launch(self: NodeId, life: number): HostAnswer {
+  #launch(self: NodeId, life: number, directory = nodeFolder): HostAnswer {
     try {
       const launch = this.#system.launch({
         self,
@@ -149,7 +152,7 @@ class ClientHost {
         nodes: this.#nodes,
         joins: false,
         options: this.#settings.options,
-        directory: nodeFolder,
+        directory,
         addressOf: (node) => this.#ip(node),
         clientOf: (node) => this.#describe(node).client,
         peerOf: (node) => this.#describe(node).peer,

@@ -76,9 +76,10 @@ export interface DiskRequest {
   readonly inode: bigint;
 }
 
-/** The server has synced a file in its own `/tmp` or `/dev/shm`. */
+/** The server has synced a file in its own `/tmp` or `/dev/shm`, or has synced or written one in its image's root. */
 export interface OutsideUse {
   readonly kind: 'outside';
+  readonly isSync: boolean;
   /** The absolute path of the file, in UTF-8. */
   readonly path: string;
 }
@@ -138,7 +139,7 @@ export function decodeDiskEvent({ number, bytes }: ResponseEvent): FileEvent | D
     case 'rename':
       return { kind, inode, from: path.slice(0, value), path: path.slice(value) };
     case 'outside':
-      return { kind, path: bytes.toString('utf8', headerBytes, pathEnd) };
+      return { kind, isSync: value === 0, path: bytes.toString('utf8', headerBytes, pathEnd) };
     case 'create':
     case 'link':
     case 'close':

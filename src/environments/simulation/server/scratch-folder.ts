@@ -1,5 +1,5 @@
 /** A temporary folder for the files of supervised programs. It is removed even if harness is killed. */
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { mkdirSync, rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -32,13 +32,29 @@ export class ScratchFolder {
     if ((blocks > 0 && free < minFreeBytes) || (files > 0 && ffree === 0)) throw noSpace(inTemporary(tmpdir()));
   }
 
-  /** Removes the folder. If the run has a `directory`, the files of the nodes are copied there first. */
-  remove(directory: string | null = null, nodes: readonly (readonly [node: string, folder: string])[] = []): void {
+  /** Removes the folder. If the run has a `directory`, the files of the nodes are copied there first, unless `isSkipped`. */
+  remove(
+    directory: string | null = null,
+    nodes: readonly (readonly [node: string, folder: string])[] = [],
+    isSkipped?: (path: string) => boolean,
+  ): void {
     try {
-      if (directory !== null) for (const [node, folder] of nodes) copyData(folder, join(directory, node, 'data'));
+      if (directory !== null)
+        for (const [node, folder] of nodes)
+          this.#withAccess(() => copyData(folder, join(directory, node, 'data'), isSkipped));
     } finally {
-      rmSync(this.#path, { recursive: true, force: true, maxRetries: 3 });
+      this.#withAccess(() => rmSync(this.#path, { recursive: true, force: true, maxRetries: 3 }));
       this.#remover.stdin?.end();
+    }
+  }
+
+  /** Repeats the task if a server has left files that only root may read or remove. */
+  #withAccess(task: () => void): void {
+    try {
+      task();
+    } catch {
+      spawnSync('chmod', ['-R', 'u+rwX', this.#path]);
+      task();
     }
   }
 }
@@ -46,7 +62,8 @@ export class ScratchFolder {
 /** Starts a shell that removes the folder when its input ends, which also happens if the harness is killed. */
 function startRemover(folder: string): ChildProcess {
   // Retry, because a program may still create files until its supervisor notices that the harness is gone.
-  const script = 'read line; for attempt in 1 2 3 4 5; do rm -rf -- "$0" && break; sleep 1; done';
+  const script =
+    'read line; for attempt in 1 2 3 4 5; do rm -rf -- "$0" && break; chmod -R u+rwX -- "$0"; sleep 1; done';
   const shell = spawn('/bin/sh', ['-c', script, folder], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
   // Ignore errors of the shell. Even without it, the folder is removed at the end of the run.
   for (const emitter of [shell, shell.stdin]) emitter?.on('error', () => {});

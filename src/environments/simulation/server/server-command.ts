@@ -12,6 +12,12 @@ import { runtimeVariables } from '../../supervisor/supervised-environment.ts';
 const homeLink = '/dev/shm/home';
 
 /**
+ * Matches the names of scripts among a node's files. The other files are treated as configuration, which varies with
+ * the cluster size.
+ */
+export const scriptName: RegExp = /\.(?:py|[cm]?[jt]s|sh|rb|pl|lua|java)$/;
+
+/**
  * Returns a launch that runs the command through a shell, which looks up the program. A server normally starts in its
  * own folder, so that the run does not depend on where harness was started. If the command contains a relative path,
  * the server starts in the working directory of harness instead, as local processes do.

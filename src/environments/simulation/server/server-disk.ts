@@ -22,6 +22,8 @@ export interface ServerDiskOptions {
   readonly node: string;
   /** The real path of the folder. */
   readonly folder: string;
+  /** Whether the folder holds the volumes of an image. */
+  readonly isInImage?: boolean;
   readonly timeline: Timeline;
   /** The random stream for all latencies, and for the data that a power loss discards. */
   readonly random: Random;
@@ -51,7 +53,16 @@ const quickRuns = [1000, 100, 100, 6, 0];
 
 const errors = { write: constants.errno.ENOSPC, sync: constants.errno.EIO } as const;
 
+interface DiskUse {
+  hadFault: boolean;
+  wasWritten: boolean;
+  wasSynced: boolean;
+  /** A file outside the disk that the server has synced, or else written. */
+  outsidePath: string | null;
+}
+
 export class ServerDisk {
+  readonly use: DiskUse = { hadFault: false, wasWritten: false, wasSynced: false, outsidePath: null };
   readonly #options: ServerDiskOptions;
   readonly #changes = new UnsyncedChanges();
   readonly #maxQuickWrites: number;
@@ -103,6 +114,7 @@ export class ServerDisk {
       return this.#changes.updateStatus(event);
     }
     if (event.kind !== 'close') timeline.trace(node, 'file', describeFileEvent(event));
+    if (event.kind === 'write' || event.kind === 'map') this.use.wasWritten = true;
     if (event.kind === 'map') this.#mappedPath ??= event.path;
     if (!this.#changes.record(event, timeline.now())) return;
     for (const watcher of this.#writeWatchers) watcher();
@@ -131,6 +143,7 @@ export class ServerDisk {
   /** Discards unsynced changes. The server must be down. With `tearing`, the last write of each file is torn or lost. */
   losePower(tearing: boolean): NodePowerLoss {
     const { node, folder, timeline, random } = this.#options;
+    this.use.hadFault = true;
     this.#changes.age(timeline.now());
     const loss = losePower(folder, this.#changes, random, tearing);
     timeline.trace(node, 'power', JSON.stringify(loss));
@@ -144,6 +157,7 @@ export class ServerDisk {
 
   /** Adds `sync` to the latency of every sync that starts from now on. */
   slowDown(sync: Duration): Cancel {
+    this.use.hadFault = true;
     const delay = { sync };
     this.#delays.add(delay);
     return () => void this.#delays.delete(delay);
@@ -151,6 +165,7 @@ export class ServerDisk {
 
   /** Makes writes fail with ENOSPC, or syncs with EIO. Calls `onFailure` whenever a call of the server has failed. */
   fail(call: DiskCall, onFailure: () => void): Cancel {
+    this.use.hadFault = true;
     this.#failures[call].add(onFailure);
     if (call === 'write') this.#options.send(this.#grantWrites(0, 0));
     return () => void this.#failures[call].delete(onFailure);
@@ -175,8 +190,10 @@ export class ServerDisk {
     if (!this.#warnings.has(kind)) this.#warnings.set(kind, text);
   }
 
-  #warnOutside({ path }: OutsideUse): void {
-    const file = `${JSON.stringify(path)}, which is outside me.folder`;
+  #warnOutside({ path, isSync }: OutsideUse): void {
+    if (isSync || this.use.outsidePath === null) this.use.outsidePath = path;
+    if (!isSync) return;
+    const file = `${JSON.stringify(path)}, which is outside ${this.#options.isInImage === true ? 'its volumes' : 'me.folder'}`;
     this.#warn(
       'outside',
       `${this.#options.node} synced ${file}. Power losses and disk faults do not affect that file.`,
@@ -192,6 +209,7 @@ export class ServerDisk {
   #serve({ kind, thread, inode }: DiskRequest): void {
     const { send, onActivity } = this.#options;
     const call = kind === 'write-request' ? 'write' : 'sync';
+    if (call === 'sync' && inode !== 0n) this.use.wasSynced = true;
     const finishSync = call === 'sync' ? this.#changes.startSync(inode) : null;
     const cancel = this.#perform(call, this.#changes.isClean(inode), (hasFailed) => {
       this.#pending.delete(cancel);
@@ -218,6 +236,22 @@ export class ServerDisk {
   #draw([min, max]: Range): Duration {
     return nanoseconds(min + this.#options.random.below(max - min + 1));
   }
+}
+
+/** Explains why the faults of these disks tested nothing, if the store keeps its data outside its volumes. */
+export function findDiskGaps(disks: readonly ServerDisk[]): readonly string[] {
+  const uses = disks.map(({ use }) => use);
+  if (!uses.some(({ hadFault }) => hadFault) || uses.some(({ wasWritten, wasSynced }) => wasWritten && wasSynced))
+    return [];
+  const outside = uses.find(({ outsidePath }) => outsidePath !== null)?.outsidePath;
+  if (outside === undefined && uses.some(({ wasWritten }) => wasWritten)) return [];
+  const reason =
+    outside === undefined
+      ? 'no node wrote to a volume'
+      : `the nodes synced no data in their volumes, and wrote other files, such as ${JSON.stringify(outside)}`;
+  return [
+    `Disk faults and power losses may have tested nothing, because ${reason}. Put the data in a volume or list its folder in data, or choose other faults with --nemesis.`,
+  ];
 }
 
 const answer = (thread: number, data: string): RequestEvent => ({ kind: eventKinds.disk, number: thread, data });

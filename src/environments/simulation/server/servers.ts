@@ -7,16 +7,14 @@ import type { NodeId } from '../../../core/ids.ts';
 import type { Inspection } from '../../../core/inspection.ts';
 import { type Json, sameJson } from '../../../core/json.ts';
 import type { Random } from '../../../core/random.ts';
-import { inSeconds, milliseconds } from '../../../core/time.ts';
+import { type Duration, inSeconds, milliseconds } from '../../../core/time.ts';
 import type { NodeContext, Protocol, ProtocolTypes } from '../../../protocol/protocol.ts';
 import { type ServiceSystem, portsOf } from '../../../protocol/system.ts';
-import { ProgramError, explainEnd } from '../../program-error.ts';
 import { ProgramLog } from '../program/program-log.ts';
 import { wakeTimer } from '../program/program-node.ts';
-import { type ProgramEnd, maxOutputBytes } from '../../program-process.ts';
 import { supervise } from '../../supervisor/supervised-process.ts';
 import { eventKinds } from '../../supervisor/supervisor-channel.ts';
-import { ServerDisk } from './server-disk.ts';
+import { ServerDisk, findDiskGaps } from './server-disk.ts';
 import { ServerNode } from './server-node.ts';
 import { type StreamHost, Streams } from './streams.ts';
 import type { MessageObserver } from '../runtime/message-observer.ts';
@@ -29,14 +27,21 @@ import { Control } from '../../real/control.ts';
 import { withOutput } from '../../real/node-log.ts';
 import { explainStartFailure, queryVersion, startService, startTimeoutOf } from '../../real/service-start.ts';
 import type { NodeStep, StepWatcher } from '../node-step.ts';
+import { type Container, type ServerLaunch, createContainers, toContainerSettings } from './container/container.ts';
+import { isUnchangedCopy } from './container/container-root.ts';
+import { SimulatedProject } from './container/simulated-project.ts';
+import { type StoreImages, imageFolder, listImageFiles } from './container/store-images.ts';
+import { assignAddresses } from './server-addresses.ts';
+import { explainServerEnd } from './server-end.ts';
 import { ScratchFolder } from './scratch-folder.ts';
-import { listBinaries, toProgramLaunch } from './server-command.ts';
+import { listBinaries, scriptName, toProgramLaunch } from './server-command.ts';
 import { StatusPoller } from './status-poller.ts';
 import { StoreClients } from './store-clients.ts';
 
 export interface ServersOptions {
   readonly system: ServiceSystem;
   readonly deployment: Deployment;
+  readonly images: StoreImages;
   readonly timeline: Timeline;
   readonly network: SimulatedNetwork;
   readonly messages: MessageObserver | undefined;
@@ -47,13 +52,17 @@ export interface ServersOptions {
   /** Observers of the servers' steps. The steps are named `write`, `sync`, `reply`, `message` and `status`. */
   readonly watchers: readonly StepWatcher[];
   readonly logClient: ((line: string) => void) | undefined;
+  /** Receives the output of the Compose services that are not nodes. */
+  readonly logService: ((name: string, line: string) => void) | undefined;
   readonly onRefusal: (node: string, call: string) => void;
-  /** Called with a whole sentence if the clients can no longer run. */
+  /** Called with a whole sentence if the clients or such a service can no longer run. */
   readonly onFailure: (text: string) => void;
 }
 
 interface Server {
   readonly host: StreamHost;
+  /** Undefined if the node runs this machine's programs. */
+  readonly container: Container | undefined;
   readonly folder: string;
   readonly disk: ServerDisk;
   /** The output of the latest incarnation. */
@@ -66,15 +75,11 @@ interface Server {
   exit: string | null;
   /** Whether the last incarnation exited with code 0, as a server does when it daemonizes. */
   hasExitedCleanly: boolean;
+  /** Whether the restart policy has covered the last exit. */
+  isRestarted: boolean;
 }
 
-const clientHost: StreamHost = { name: 'clients', address: '10.0.0.254', isNode: false };
 const unknownRole: Inspection = { role: 'up' };
-/**
- * Matches the names of scripts among a node's files. The other files are treated as configuration, which varies with
- * the cluster size.
- */
-const scriptName = /\.(?:py|[cm]?[jt]s|sh|rb|pl|lua|java)$/;
 const readinessInterval = milliseconds(200);
 
 /**
@@ -99,18 +104,40 @@ export class Servers {
   readonly #clients: StoreClients;
   readonly #control: Control;
   readonly #poller: StatusPoller;
+  readonly #project: SimulatedProject | undefined;
 
   constructor(options: ServersOptions) {
     const { system, deployment, timeline, network, messages, random, clock } = options;
     this.#options = options;
-    this.#servers = new Map(deployment.nodes.map((node, index) => [node, this.#createServer(node, index)]));
+    const [{ project }, { nodes }] = [system, deployment];
+    const addresses = assignAddresses(nodes.length, project);
+    const clientHost = { name: 'clients', address: addresses.clients, isNode: false };
+    const hosts = addresses.servers.map((address, index) => ({
+      name: nodes[index] ?? project?.services[index]?.name ?? '',
+      address,
+      isNode: index < nodes.length,
+    }));
+    const containers = createContainers(hosts, project, options.images, this.scratch);
+    this.#servers = new Map(
+      nodes.map((node, index) => [node, this.#createServer(hosts[index] as StreamHost, index, containers[index])]),
+    );
     this.#streams = new Streams({
-      hosts: [clientHost, ...[...this.#servers.values()].map(({ host }) => host)],
+      hosts: [clientHost, ...hosts],
       timeline,
       network,
       messages,
       onData: (stage, from, to) => this.#onData(stage, from, to),
     });
+    this.#project =
+      project &&
+      new SimulatedProject({
+        ...options,
+        project,
+        hosts,
+        containers,
+        streams: this.#streams,
+        startTimeout: startTimeoutOf(system),
+      });
     this.#clients = new StoreClients({
       host: clientHost,
       streams: this.#streams,
@@ -138,7 +165,8 @@ export class Servers {
     const { nodes, options, source } = deployment;
     const addresses = Object.fromEntries([...this.#servers].map(([node, { host }]) => [node, host.address]));
     this.#clients.load({ system: system.name, source, project: system.project, options, addresses });
-    const startNode = (node: NodeId): Promise<void> => this.#startNode(node);
+    const startNode = (node: NodeId): Promise<void> =>
+      this.#project?.startNode(node, () => this.#startNode(node)) ?? this.#startNode(node);
     const first = system.startFirst ?? [];
     await startService({ system, nodes, first, world: this.world, control: this.#control, startNode }, signal);
     const version = await queryVersion(system, this.#control, nodes, signal);
@@ -184,40 +212,66 @@ export class Servers {
   }
 
   executables(): readonly Executable[] {
-    return [...listBinaries(this.#executed, this.#arguments, process.env['PATH'] ?? ''), ...this.#scripts.values()];
+    return [
+      ...listBinaries(this.#executed, this.#arguments, process.env['PATH'] ?? ''),
+      ...this.#scripts.values(),
+      ...listImageFiles(this.#options.images, this.#options.system.project),
+    ];
   }
 
   warnings(): readonly string[] {
     // Warnings of the same kind differ only in their example, so keep only the first node's.
     const all = [...this.#servers.values()].toReversed().flatMap(({ disk }) => [...disk.warnings()]);
-    return [...new Map(all).values()];
+    return [...new Map(all).values(), ...(this.#project?.warnings() ?? [])];
+  }
+
+  coverageGaps(): readonly string[] {
+    const disks = this.#options.images.size === 0 ? [] : [...this.#servers.values()].map(({ disk }) => disk);
+    return [...findDiskGaps(disks), ...(this.#project?.coverageGaps() ?? [])];
+  }
+
+  /** Must be called when a server has exited. Returns the delay after which its restart policy restarts it, or null. */
+  restartDelay(node: NodeId, hasFaults: boolean): Duration | null {
+    const server = this.#server(node);
+    const exit = { isSuccess: server.hasExitedCleanly, hasFaults, text: server.exit ?? '' };
+    const delay = this.#project?.restartDelay(node, exit) ?? null;
+    server.isRestarted = delay !== null;
+    return delay;
   }
 
   /** Must be called after all nodes are down. */
   close(): void {
     this.#clients.stop();
+    this.#project?.stop();
     const folders = [...this.#servers].map(([node, { folder }]) => [node, folder] as const);
-    this.scratch.remove(this.#options.deployment.directory, folders);
+    // Save only changed files, because a bind mount may contain the results folder with all earlier runs.
+    this.scratch.remove(
+      this.#options.deployment.directory,
+      folders,
+      this.#options.images.size > 0 ? isUnchangedCopy : undefined,
+    );
   }
 
   #server(node: NodeId): Server {
     return this.#servers.get(node) as Server;
   }
 
-  #createServer(node: NodeId, index: number): Server {
+  #createServer(host: StreamHost, index: number, container: Container | undefined): Server {
+    const node = host.name as NodeId;
     const { timeline, random, deployment } = this.#options;
-    const folder = this.scratch.subfolder(`node-${index}`);
+    const folder = container?.root.disk ?? this.scratch.subfolder(`node-${index}`);
     const disk = new ServerDisk({
       node,
       folder,
+      isInImage: container !== undefined,
       timeline,
       random: chosenStream(deployment.choices, `${node} files`, random.fork(`files ${node}`)),
       send: (event) => this.#server(node).machine?.send(event),
       onActivity: (kind) => this.#announce(node, kind),
     });
-    const host = { name: node, address: `10.0.0.${index + 1}`, isNode: true };
     return {
       host,
+      container,
       folder,
       disk,
       log: new ProgramLog(),
@@ -225,6 +279,7 @@ export class Servers {
       role: unknownRole,
       exit: null,
       hasExitedCleanly: false,
+      isRestarted: false,
     };
   }
 
@@ -235,15 +290,19 @@ export class Servers {
     const deadline = timeline.now() + within;
     // Build the command before the node starts, so that a mistake in the definition is not reported as a crash of the
     // node.
-    this.#clients.launch(node, 1);
+    if (this.#project === undefined) {
+      const launch = this.#clients.launch(node, 1, server.container && imageFolder);
+      server.container?.create(toContainerSettings(launch));
+    }
     this.#options.node(node).start();
+    const isAlive = (): boolean => server.exit === null || server.isRestarted;
     let why: string | null = '';
-    while (why !== null && server.exit === null && timeline.now() < deadline) {
+    while (why !== null && isAlive() && timeline.now() < deadline) {
       await new Promise<void>((resume) => void timeline.after(readinessInterval, resume));
       why = await this.#control.ready(node).then(() => null, messageOf);
       if (this.#clients.mistake !== null) throw this.#clients.mistake;
     }
-    if (why === null && server.exit === null) return;
+    if (why === null && isAlive()) return;
     const silence = `${node} did not start: it did not respond within ${inSeconds(within)} s (${why})`;
     const listeners = this.#streams.listeners(server.host).join(', ');
     const listening = listeners === '' ? 'It listens on no port.' : `It listens on ${listeners}.`;
@@ -259,24 +318,37 @@ export class Servers {
     );
   }
 
+  #prepareLaunch(node: NodeId, life: number): ServerLaunch {
+    const { container, folder } = this.#server(node);
+    if (container !== undefined && this.#project !== undefined) return container.launch(this.#project.service(node));
+    const launch = this.#clients.launch(node, life, container && imageFolder);
+    const files = life === 1 ? Object.entries(launch.files ?? {}) : [];
+    for (const [path, text] of files) if (scriptName.test(path)) this.#scripts.set(path, { path, text });
+    if (container !== undefined) return container.launch(toContainerSettings(launch));
+    for (const [path, text] of files) {
+      mkdirSync(dirname(join(folder, path)), { recursive: true });
+      writeFileSync(join(folder, path), text);
+    }
+    for (const argument of launch.command.map(String)) this.#arguments.add(argument);
+    return { launch: toProgramLaunch(launch, folder), events: [] };
+  }
+
   #startIncarnation(context: NodeContext): ServerNode {
     const { self, nodes, life, random } = context;
     const server = this.#server(self);
-    const { host, folder, disk } = server;
-    const launch = this.#clients.launch(self, life);
-    for (const [path, text] of life === 1 ? Object.entries(launch.files ?? {}) : []) {
-      mkdirSync(dirname(join(folder, path)), { recursive: true });
-      writeFileSync(join(folder, path), text);
-      if (scriptName.test(path)) this.#scripts.set(path, { path, text });
-    }
-    for (const argument of launch.command.map(String)) this.#arguments.add(argument);
+    const { host, container, disk } = server;
+    const { launch, events } = this.#prepareLaunch(self, life);
     const seeds = { random: random.below(2 ** 32), pid: 100 * (life % 100) + nodes.indexOf(self) };
     const preemption = preemptionPeriods[seeds.random % preemptionPeriods.length] ?? 0;
-    const network = { kind: eventKinds.network, number: preemption, data: `${host.address} ${self}` };
+    const network = {
+      kind: eventKinds.network,
+      number: preemption,
+      data: `${host.address} ${container?.hostname ?? self}`,
+    };
     const onRefusal = (call: string): void => this.#options.onRefusal(self, call);
     server.log = new ProgramLog(server.log);
     server.machine = new ServerNode(context, {
-      supervisor: supervise({ ...toProgramLaunch(launch, folder), onRefusal }, seeds, [network, ...disk.attach()]),
+      supervisor: supervise({ ...launch, onRefusal }, seeds, [network, ...events, ...disk.attach()]),
       host,
       disk,
       log: server.log,
@@ -286,7 +358,7 @@ export class Servers {
       inspect: () => server.role,
       onExecuted: (path) => void this.#executed.add(path),
       explainEnd: (end, output) => {
-        const error = explainServerEnd(self, end, output);
+        const error = explainServerEnd(self, end, output, container !== undefined);
         server.exit = error.message;
         server.hasExitedCleanly = end.kind === 'exit' && end.code === 0;
         return error;
@@ -330,14 +402,4 @@ export class Servers {
     } as const;
     for (const watcher of this.#options.watchers) watcher.onStep(step);
   }
-}
-
-function explainServerEnd(node: NodeId, end: ProgramEnd, output: string): ProgramError {
-  if (end.kind === 'exit') {
-    const how = end.signal === null ? `exited with code ${end.code}` : `was ended by ${end.signal}`;
-    return new ProgramError('exit', withOutput(`${node} ${how}`, output));
-  }
-  // Report too much log output as a limitation of the simulation, and not as a protocol violation.
-  const reason = `it wrote more than ${maxOutputBytes / 2 ** 20} MiB of output within a second`;
-  return explainEnd(node, end.kind === 'flood' ? { kind: 'unsupported', reason } : end, output);
 }

@@ -115,9 +115,9 @@ export class StoreClients {
     this.#schedule();
   }
 
-  /** Returns the command of an incarnation. */
-  launch(node: NodeId, life: number): ServiceLaunch {
-    return (this.#ask({ kind: 'launch', node, life }) as HostAnswer & { kind: 'launched' }).launch;
+  /** Returns the command of an incarnation. `folder` replaces the usual path of `me.folder`. */
+  launch(node: NodeId, life: number, folder?: string): ServiceLaunch {
+    return (this.#ask({ kind: 'launch', node, life, folder }) as HostAnswer & { kind: 'launched' }).launch;
   }
 
   connect(client: ClientId, receiver: ClientReceiver): ClientConnection {

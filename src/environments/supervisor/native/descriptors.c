@@ -75,6 +75,8 @@ static Descriptor look_up(Thread *thread, int number) {
     return (Descriptor){.kind = DESCRIPTOR_EVENT, .copy = descriptor_copy(thread, number)};
   if ((S_ISREG(status.st_mode) || S_ISDIR(status.st_mode)) && disk_contains(path))
     return (Descriptor){.kind = DESCRIPTOR_DISK, .copy = descriptor_copy(thread, number)};
+  if (S_ISDIR(status.st_mode) && root_is_enabled())
+    return (Descriptor){.kind = DESCRIPTOR_FILE, .copy = descriptor_copy(thread, number)};
   bool is_random = S_ISCHR(status.st_mode) && (status.st_rdev == makedev(1, 8) || status.st_rdev == makedev(1, 9));
   return (Descriptor){.kind = is_random ? DESCRIPTOR_RANDOM : DESCRIPTOR_FILE, .copy = -1};
 }

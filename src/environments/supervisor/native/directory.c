@@ -19,8 +19,6 @@
 
 #define FIXED_DIRECTORY PRIVATE_FOLDER "node"
 #define HOME_LINK PRIVATE_FOLDER "home"
-// The limits of the private folder, which also holds a server's POSIX shared memory and its files in /tmp.
-#define SERVER_MOUNT_OPTIONS "size=1g,nr_inodes=100k"
 
 // The user and the group of a program that has a network.
 enum { SERVER_ID = 1000 };
@@ -37,7 +35,7 @@ static bool write_file(const char *path, const char *text) {
 
 static bool map_id(const char *path, unsigned id) {
   char line[32];
-  snprintf(line, sizeof line, "%u %u 1", network_is_enabled() ? SERVER_ID : id, id);
+  snprintf(line, sizeof line, "%u %u 1", root_is_enabled() ? 0 : network_is_enabled() ? SERVER_ID : id, id);
   return write_file(path, line);
 }
 
@@ -66,11 +64,13 @@ static bool enter_namespaces(void) {
   return network_configure();
 }
 
+static bool isolate_mounts(void) { return enter_namespaces() && mount(NULL, "/", NULL, MS_REC | MS_SLAVE, NULL) == 0; }
+
 static bool rename_current_directory(void) {
   const char *options = network_is_enabled() ? SERVER_MOUNT_OPTIONS : NULL;
-  return enter_namespaces() && mount(NULL, "/", NULL, MS_REC | MS_SLAVE, NULL) == 0 &&
-         mount("tmpfs", PRIVATE_FOLDER, "tmpfs", 0, options) == 0 && mkdir(FIXED_DIRECTORY, S_IRWXU) == 0 &&
-         mount(".", FIXED_DIRECTORY, NULL, MS_BIND | MS_REC, NULL) == 0 && chdir(FIXED_DIRECTORY) == 0;
+  return isolate_mounts() && mount("tmpfs", PRIVATE_FOLDER, "tmpfs", 0, options) == 0 &&
+         mkdir(FIXED_DIRECTORY, S_IRWXU) == 0 && mount(".", FIXED_DIRECTORY, NULL, MS_BIND | MS_REC, NULL) == 0 &&
+         chdir(FIXED_DIRECTORY) == 0;
 }
 
 // Tests whether namespaces work. Some systems allow a user namespace but no mounts in it. The test runs in a child
@@ -107,12 +107,22 @@ static const char *find_restriction(void) {
   return "Check the sysctl user.max_user_namespaces, and the security profile if this is a container";
 }
 
-static void isolate_server(const char *directory) {
+static void require_namespaces(bool (*enter)(void)) {
   // Read the settings before entering a new user namespace, which has its own limits.
   const char *restriction = find_restriction();
-  temporary_prepare(directory);
-  if (!rename_current_directory())
+  if (!enter())
     unsupported("it needs user namespaces, which could not be set up (%s). %s", strerror(errno), restriction);
+}
+
+static void enter_image(void) {
+  require_namespaces(isolate_mounts);
+  root_enter();
+  credentials_limit_capabilities();
+}
+
+static void isolate_server(const char *directory) {
+  temporary_prepare(directory);
+  require_namespaces(rename_current_directory);
   temporary_mount();
   const char *home = getenv("HOME");
   if (symlink(home != NULL && home[0] == '/' ? home : "/nonexistent", HOME_LINK) != 0) fail("symlink");
@@ -122,7 +132,9 @@ static void isolate_server(const char *directory) {
 void directory_enter(const char *directory, const char *program) {
   if (chdir(directory) != 0) fail("chdir");
   bool would_hide_program = strncmp(program, PRIVATE_FOLDER, strlen(PRIVATE_FOLDER)) == 0;
-  if (network_is_enabled())
+  if (root_is_enabled())
+    enter_image();
+  else if (network_is_enabled())
     isolate_server(directory);
   else if (has_namespaces && !would_hide_program && !(rename_current_directory() && drop_capabilities()))
     fail("mount");

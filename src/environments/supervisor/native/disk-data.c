@@ -49,6 +49,11 @@ static uint32_t digest(const char *bytes, size_t length) {
   return hash;
 }
 
+static void check_shared(int file) {
+  char path[PATH_MAX] = {0};
+  if (readlink(link_to(file).text, path, sizeof path - 1) > 0) root_check_change(path);
+}
+
 // Writes `data`, and returns the result of the call.
 static long write_data(int file, off_t offset) {
   int flags = fcntl(file, F_GETFL);
@@ -65,6 +70,7 @@ static long write_data(int file, off_t offset) {
   const Report report = {reported_inode(&before), (double)before.st_size, (double)start, (double)count,
                          .value = digest(data.bytes, count)};
   if (count > 0) disk_report(REPORT_WRITE, report, "");
+  if (root_is_enabled()) check_shared(file);
   inode_touch_contents(before.st_ino, clock_read(CLOCK_REALTIME));
   disk_count_usage(count);
   return count;
@@ -73,7 +79,7 @@ static long write_data(int file, off_t offset) {
 static bool starts_with(const char *text, const char *prefix) { return strncmp(text, prefix, strlen(prefix)) == 0; }
 
 // Checks a write or sync of a file outside the simulated disk. Such a file outlives the run and is shared by all nodes,
-// so a server that keeps its data there would read values from other runs.
+// so a server that keeps its data there would read values from other runs. The root of an image is the node's own.
 static void check_outside(Thread *thread, int index, bool is_sync) {
   int number = (int)argument(thread, index);
   if (descriptor_cached(thread->process, number).kind != DESCRIPTOR_FILE) return;
@@ -83,10 +89,31 @@ static void check_outside(Thread *thread, int index, bool is_sync) {
   snprintf(link, sizeof link, "/proc/%d/fd/%d", thread->tid, number);
   if (stat(link, &status) != 0 || !S_ISREG(status.st_mode) || status.st_nlink == 0) return;
   if (readlink(link, path, sizeof path - 1) < 0 || starts_with(path, "/proc/")) return;
-  bool is_shared = !starts_with(path, "/tmp/") && !starts_with(path, PRIVATE_FOLDER);
+  bool is_shared = !root_is_enabled() && !starts_with(path, "/tmp/") && !starts_with(path, PRIVATE_FOLDER);
   if (is_shared) unsupported("it writes to %.300s, which is outside me.folder and would be shared by all runs", path);
-  if (starts_with(path, "/tmp/") && !temporary_is_private()) report_refusal("a private /tmp");
+  if (!root_is_enabled() && starts_with(path, "/tmp/") && !temporary_is_private()) report_refusal("a private /tmp");
   if (is_sync) disk_report(REPORT_OUTSIDE, (Report){0}, path);
+}
+
+// Lets the kernel execute a write to an image's root, and reports the first one. Returns false if the descriptor is not
+// a regular file.
+static bool write_to_root(Thread *thread, int index) {
+  int number = (int)argument(thread, index);
+  if (descriptor_cached(thread->process, number).kind != DESCRIPTOR_FILE) return false;
+  char link[64];
+  struct stat status;
+  snprintf(link, sizeof link, "/proc/%d/fd/%d", thread->tid, number);
+  if (stat(link, &status) != 0 || !S_ISREG(status.st_mode)) return false;
+  if (!call_succeeds(thread)) return true;
+  root_touch(link);
+  static bool is_reported;
+  Entry entry = {0};
+  if (!is_reported && status.st_nlink > 0 && !disk_find_path(link, true, &entry) && entry.is_in_root) {
+    disk_report(REPORT_OUTSIDE, (Report){.value = 1}, entry.path);
+    is_reported = true;
+  }
+  disk_count_usage((off_t)(call_number(thread) == SYS_fallocate ? argument(thread, 3) : thread->registers.rax));
+  return true;
 }
 
 // Performs a write, and returns the result of the call.
@@ -102,6 +129,7 @@ static bool handle_write(Thread *thread, int index, Writer *writer) {
   if (thread->wake == WAKE_NONE) {
     thread->waited_for_disk = file >= 0 && is_writable(file);
     if (thread->waited_for_disk) disk_await_write(thread);
+    if (file < 0 && root_is_enabled()) return write_to_root(thread, index);
     if (file < 0) check_outside(thread, index, false);
     return thread->waited_for_disk;
   }

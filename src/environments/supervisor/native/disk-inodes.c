@@ -143,10 +143,13 @@ bool on_disk_set_times(Thread *thread) {
   return true;
 }
 
-// Handles chmod, chown and their variants.
+// Handles chmod and its variants.
 bool on_disk_set_status(Thread *thread) {
   Entry entry;
   if (!find_target(thread, &entry)) return false;
   if (call_succeeds(thread)) inode_touch_status(entry.status.st_ino);
   return true;
 }
+
+// Handles chown and its variants, except in an image, where on_chown does.
+bool on_disk_set_owner(Thread *thread) { return !root_is_enabled() && on_disk_set_status(thread); }

@@ -60,18 +60,22 @@ static struct statx to_statx(const struct stat *status, const Inode *inode) {
                         .stx_btime = to_timestamp(inode->created),
                         .stx_ctime = to_timestamp(inode->changed),
                         .stx_mtime = to_timestamp(inode->modified),
-                        .stx_dev_major = DEVICE_MAJOR};
+                        .stx_dev_major = DEVICE_MAJOR,
+                        .stx_dev_minor = minor(status->st_dev)};
 }
 
 bool disk_find_descriptor(const Thread *thread, Entry *entry) {
   int number = (int)argument(thread, 0);
   Descriptor known = descriptor_cached(thread->process, number);
-  if (known.kind != DESCRIPTOR_UNKNOWN) return known.kind == DESCRIPTOR_DISK && fstat(known.copy, &entry->status) == 0;
+  bool may_be_in_root = known.kind == DESCRIPTOR_FILE && root_is_enabled();
+  if (known.kind != DESCRIPTOR_UNKNOWN && !may_be_in_root)
+    return known.kind == DESCRIPTOR_DISK && fstat(known.copy, &entry->status) == 0;
   char link[64];
   if (number == AT_FDCWD)
     snprintf(link, sizeof link, "/proc/%d/cwd", thread->tid);
   else
     snprintf(link, sizeof link, "/proc/%d/fd/%d", thread->tid, number);
+  if (root_is_enabled()) return disk_find_path(link, true, entry) && entry->exists;
   return disk_contains(link) && stat(link, &entry->status) == 0;
 }
 
@@ -84,6 +88,7 @@ bool disk_find_at(const Thread *thread, uint64_t flags, Entry *entry) {
 
 static bool find_subject(const Thread *thread, Entry *entry) {
   long number = call_number(thread);
+  entry->is_in_root = false;
   if (number == SYS_fstat || number == SYS_fstatfs) return disk_find_descriptor(thread, entry);
   if (number != SYS_newfstatat && number != SYS_statx)
     return disk_find(thread, -1, 0, number != SYS_lstat, entry) && entry->exists;
@@ -93,11 +98,17 @@ static bool find_subject(const Thread *thread, Entry *entry) {
 // Handles stat, lstat, fstat, newfstatat and statx.
 bool on_disk_stat(Thread *thread) {
   Entry entry;
-  if (!find_subject(thread, &entry)) return false;
-  const Inode *inode = inode_reveal(entry.status.st_ino);
-  const struct stat status = virtual_status(entry.status, inode);
+  if (!find_subject(thread, &entry) && !entry.is_in_root) return false;
+  const Inode inode = entry.is_in_root ? root_inode(&entry) : *inode_reveal(entry.status.st_ino);
+  struct stat status = virtual_status(entry.status, &inode);
+  if (entry.is_in_root) status.st_dev = makedev(DEVICE_MAJOR, 1);
+  if (root_is_enabled()) {
+    // Owners are not stored. Every file appears to belong to the caller, as servers require of their data.
+    status.st_uid = thread->process->credentials.user.effective;
+    status.st_gid = thread->process->credentials.group.effective;
+  }
   if (call_number(thread) == SYS_statx) {
-    const struct statx extended = to_statx(&status, inode);
+    const struct statx extended = to_statx(&status, &inode);
     call_return_bytes(thread, 0, argument(thread, 4), &extended, sizeof extended);
   } else {
     Address address = argument(thread, call_number(thread) == SYS_newfstatat ? 2 : 1);
@@ -118,7 +129,7 @@ bool on_disk_statfs(Thread *thread) {
                                        .f_ffree = DISK_FILES,
                                        .f_namelen = NAME_MAX};
   Entry entry;
-  if (!find_subject(thread, &entry)) return false;
+  if (!find_subject(thread, &entry) && !entry.is_in_root) return false;
   call_return_bytes(thread, 0, argument(thread, 1), &status, sizeof status);
   return true;
 }
@@ -143,22 +154,30 @@ static const Listing *find_listing(int directory, ino_t inode, bool is_start) {
   return listing;
 }
 
+static uint64_t listed_number(const Entry *directory, const struct dirent *entry) {
+  if (!directory->is_in_root) return inode_reveal(entry->d_ino)->number;
+  char path[PATH_MAX + NAME_MAX + 1];
+  snprintf(path, sizeof path, "%s/%s", strcmp(directory->path, "/") == 0 ? "" : directory->path, entry->d_name);
+  return root_inode_number(path);
+}
+
 // Handles getdents. The directory's file position serves as the index of the next entry.
 bool on_disk_getdents(Thread *thread) {
   static Buffer records;
-  int directory = disk_descriptor(thread, 0);
-  struct stat status;
-  if (directory < 0 || fstat(directory, &status) != 0 || !S_ISDIR(status.st_mode)) return false;
+  int directory = descriptor_find(thread, (int)argument(thread, 0)).copy;
+  Entry listed = {0};
+  if (directory < 0 || (!disk_find_descriptor(thread, &listed) && !listed.is_in_root)) return false;
+  if (!S_ISDIR(listed.status.st_mode)) return false;
   off_t index = lseek(directory, 0, SEEK_CUR);
   if (index < 0) return false;
-  const Listing *listing = find_listing(directory, status.st_ino, index == 0);
+  const Listing *listing = find_listing(directory, listed.status.st_ino, index == 0);
   for (records.length = 0; index < listing->count; index++) {
     const struct dirent *entry = listing->entries[index];
     size_t length = (offsetof(struct dirent, d_name) + strlen(entry->d_name) + 8) / 8 * 8;
     if (records.length + length > (unsigned)argument(thread, 2)) break;
     struct dirent record;
     memset(&record, 0, sizeof record);
-    record.d_ino = inode_reveal(entry->d_ino)->number;
+    record.d_ino = listed_number(&listed, entry);
     record.d_off = index + 1;
     record.d_reclen = length;
     record.d_type = entry->d_type;

@@ -2,7 +2,7 @@
 //
 // The real files play the part of the page cache. Each change is reported to harness, with the bytes that it destroys,
 // so that harness can undo it at a power loss. Harness also decides how long writes and syncs take, and whether they
-// fail. The supervisor's working directory is that of the server.
+// fail. The supervisor's working directory is that of the server, or the root of its image.
 #include "disk.h"
 
 #include <errno.h>
@@ -42,8 +42,8 @@ static DiskHandler *const handlers[LAST_KNOWN_CALL + 1] = {
 
     [SYS_utime] = on_disk_set_times,     [SYS_utimes] = on_disk_set_times,     [SYS_futimesat] = on_disk_set_times,
     [SYS_utimensat] = on_disk_set_times, [SYS_chmod] = on_disk_set_status,     [SYS_fchmod] = on_disk_set_status,
-    [SYS_fchmodat] = on_disk_set_status, [SYS_chown] = on_disk_set_status,     [SYS_fchown] = on_disk_set_status,
-    [SYS_lchown] = on_disk_set_status,   [SYS_fchownat] = on_disk_set_status,
+    [SYS_fchmodat] = on_disk_set_status, [SYS_chown] = on_disk_set_owner,      [SYS_fchown] = on_disk_set_owner,
+    [SYS_lchown] = on_disk_set_owner,    [SYS_fchownat] = on_disk_set_owner,
 };
 
 static bool is_tracked;
@@ -86,15 +86,17 @@ bool disk_handle(Thread *thread) {
 }
 
 // Reads the target of a link in /proc, and makes it relative to the working directory. Returns false if the target is
-// outside that directory.
+// not on the disk.
 static bool read_relative_path(const char *link, char path[PATH_MAX]) {
   static char root[PATH_MAX];
   if (root[0] == '\0' && getcwd(root, sizeof root) == NULL) fail("getcwd");
-  ssize_t length = readlink(link, path, PATH_MAX - 1);
-  ssize_t prefix = (ssize_t)strlen(root);
+  ssize_t length = readlink(link, path, PATH_MAX - 2);
+  path[length < 0 ? 0 : length] = '\0';
+  if (root_is_enabled() && !root_is_on_disk(path)) return false;
+  ssize_t prefix = root_is_enabled() ? 0 : (ssize_t)strlen(root);
   if (length < prefix || memcmp(path, root, prefix) != 0 || (length > prefix && path[prefix] != '/')) return false;
-  path[0] = '.';
   memmove(path + 1, path + prefix, length - prefix);
+  path[0] = '.';
   path[1 + length - prefix] = '\0';
   return true;
 }
@@ -111,6 +113,7 @@ static int resolve(const char *path, int flags, Entry *entry) {
   char link[64];
   snprintf(link, sizeof link, "/proc/self/fd/%d", file);
   bool is_inside = read_relative_path(link, entry->path) && fstat(file, &entry->status) == 0;
+  entry->is_in_root = root_contains(entry->path) && fstat(file, &entry->status) == 0 && !S_ISCHR(entry->status.st_mode);
   close(file);
   return is_inside ? 0 : EXDEV;
 }
@@ -122,7 +125,9 @@ bool disk_find_path(char *path, bool follow, Entry *entry) {
   for (size_t end = strlen(path); end > 1 && path[end - 1] == '/'; end--) path[end - 1] = '\0';
   char *name = strrchr(path, '/');
   *name++ = '\0';
-  if (resolve(path, O_DIRECTORY, entry) != 0) return false;
+  error = resolve(path, O_DIRECTORY, entry);
+  entry->is_in_root = false;
+  if (error != 0) return false;
   size_t length = strlen(entry->path);
   return (size_t)snprintf(entry->path + length, PATH_MAX - length, "/%s", name) < PATH_MAX - length;
 }
@@ -179,6 +184,7 @@ void disk_save_link(const char *path) {
 
 void disk_report(ReportKind kind, Report report, const char *path) {
   if (is_saved_incomplete) saved.length = 0;
+  if (path[0] == '.') root_check_change(path + 1);
   report.path_length = strlen(path);
   char *bytes = channel_add_event(EVENT_DISK, kind, sizeof report + report.path_length + saved.length);
   bytes = mempcpy(mempcpy(bytes, &report, sizeof report), path, report.path_length);
@@ -232,6 +238,9 @@ void disk_count_usage(off_t bytes) {
   unmeasured += bytes;
   if (unmeasured < USAGE_INTERVAL_BYTES) return;
   unmeasured = used_bytes = used_files = 0;
-  nftw(".", add_usage, MAX_OPEN_DIRECTORIES, FTW_PHYS);
+  if (root_is_enabled())
+    nftw(root_folder(), add_usage, MAX_OPEN_DIRECTORIES, FTW_PHYS | FTW_MOUNT);
+  else
+    nftw(".", add_usage, MAX_OPEN_DIRECTORIES, FTW_PHYS);
   if (used_bytes > DISK_BYTES || used_files > DISK_FILES) disk_report_overflow();
 }

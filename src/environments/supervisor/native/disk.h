@@ -1,4 +1,4 @@
-// The disk of a server: the files in its working directory. See disk.c.
+// The disk of a server: the files in its working directory, or in the volumes of its image. See disk.c.
 //
 // This header declares what the files of the disk share.
 #ifndef DISK_H
@@ -49,6 +49,8 @@ typedef bool DiskHandler(Thread *thread);
 typedef struct {
   char path[PATH_MAX]; // Relative to the working directory, without symbolic links.
   bool exists;
+  // Whether a lookup has failed because the file is in an image's root, but not on the disk. `path` is then absolute.
+  bool is_in_root;
   struct stat status;
 } Entry;
 
@@ -104,7 +106,14 @@ void inode_touch_contents(ino_t real, Time time);
 void inode_touch_status(ino_t real);
 // Updates the times of the directory that contains the path.
 void inode_touch_parent(const char *path);
-DiskHandler on_disk_set_times, on_disk_set_status;
+DiskHandler on_disk_set_times, on_disk_set_status, on_disk_set_owner;
+
+// root-inodes.c
+
+uint64_t root_inode_number(const char *path);
+Inode root_inode(const Entry *entry);
+// Sets a file's modification time to the virtual time.
+void root_touch(const char *path);
 
 // disk-status.c
 

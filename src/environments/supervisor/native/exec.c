@@ -51,9 +51,10 @@ void exec_prepare(Thread *thread) {
   timers_remove(process, true);
   process_release_vfork_parent(process);
   thread->clear_tid = 0;
+  process->keeps_capabilities = false;
   if (!call_finish(thread)) return;
   if (thread->registers.cs != CODE_SEGMENT_64) unsupported("it is not a program for x86-64");
-  if (network_is_enabled()) report_executable(thread);
+  if (network_is_enabled() && !root_is_enabled()) report_executable(thread);
 
   // The supervisor can inject calls only into a thread that has stopped at a system call. So temporarily replace the
   // program's first instruction with a system call.

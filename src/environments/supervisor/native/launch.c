@@ -50,6 +50,16 @@ static void set_soft_limit(int resource, rlim_t value) {
   setrlimit(resource, &limit);
 }
 
+static void execute(const Launch *launch) {
+  if (!root_is_enabled()) {
+    execve(launch->arguments[0], launch->arguments, launch->variables);
+  } else if (chdir(root_working_directory()) == 0) {
+    // Search the image's PATH here, because the image may have no shell.
+    environ = launch->variables;
+    execvp(launch->arguments[0], launch->arguments);
+  }
+}
+
 static _Noreturn void become_program(const Launch *launch, const int ends[STREAM_COUNT]) {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   for (int stream = 0; stream < STREAM_COUNT; stream++) dup2(ends[stream], stream);
@@ -65,7 +75,7 @@ static _Noreturn void become_program(const Launch *launch, const int ends[STREAM
   personality(ADDR_NO_RANDOMIZE);
   if (ptrace(PTRACE_TRACEME, 0, 0, 0) == 0 && raise(SIGSTOP) == 0 && filter_install()) {
     prctl(PR_SET_TSC, PR_TSC_SIGSEGV);
-    execve(launch->arguments[0], launch->arguments, launch->variables);
+    execute(launch);
   }
   *exec_error = errno;
   _exit(1);

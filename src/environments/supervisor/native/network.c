@@ -38,7 +38,7 @@ bool network_configure(void) {
 
 const char *network_fixed_file(const char *path) {
   static char text[256];
-  if (!is_enabled) return NULL;
+  if (!is_enabled || root_contains(path)) return NULL;
   if (strcmp(path, "/etc/resolv.conf") == 0) return "nameserver 127.0.0.1\n";
   if (strcmp(path, "/etc/nsswitch.conf") == 0) return "passwd: files\ngroup: files\nhosts: files dns\n";
   if (strcmp(path, "/etc/host.conf") == 0 || strcmp(path, "/etc/gai.conf") == 0) return "";

@@ -57,6 +57,18 @@ static void handle(const Event *event) {
     free(settings);
     break;
   }
+  case EVENT_ROOT:
+    root_enable(copy_text(event));
+    break;
+  case EVENT_MOUNT:
+    root_add_mount(event->number, copy_text(event));
+    break;
+  case EVENT_USER: {
+    char *settings = copy_text(event);
+    credentials_receive(settings);
+    free(settings);
+    break;
+  }
   case EVENT_DISK:
     disk_receive(event);
     break;

@@ -50,7 +50,7 @@ typedef struct Socket Socket;
 
 typedef struct {
   DescriptorKind kind;
-  int copy;         // The supervisor's duplicate of a pipe, an event descriptor or a tracked file, otherwise -1.
+  int copy;         // The supervisor's duplicate of a descriptor that it polls, writes or lists, otherwise -1.
   Socket *socket;   // Null unless it is an emulated IPv4 socket.
   uint64_t signals; // The signals that a signalfd delivers, otherwise 0.
 } Descriptor;
@@ -64,11 +64,25 @@ typedef struct {
 } CpuSample;
 
 typedef struct {
+  uint32_t real;
+  uint32_t effective;
+  uint32_t saved;
+} IdSet;
+
+// The virtual user and group of a process in an image. See credentials.c.
+typedef struct {
+  IdSet user;
+  IdSet group;
+} Credentials;
+
+typedef struct {
   pid_t pid;
   pid_t id;        // The virtual id, which the program sees.
   pid_t parent_id; // The virtual id of the process that created it.
   Address vdso;
   CpuSample cpu_sample;
+  Credentials credentials;
+  bool keeps_capabilities; // See PR_SET_KEEPCAPS in prctl(2).
   Descriptor *descriptors; // Indexed by the program's descriptor numbers.
   size_t descriptor_count;
   Thread *vfork_parent; // The thread that waits until this process calls exec or exits.
@@ -106,7 +120,9 @@ struct Thread {
   bool is_throttled;                 // Whether it waits only because it made too many such calls.
   int cpu;                           // The CPU to which it is bound, or -1.
   pid_t clone_result;                // The virtual id that an unfinished clone must return, or 0.
-  Address clear_tid;                 // See set_tid_address(2).
+  bool has_refused_sendfile;         // See on_image_sendfile.
+  int sendfile_source;
+  Address clear_tid; // See set_tid_address(2).
 
   // The current wait.
   Deadline deadline;
@@ -174,6 +190,11 @@ typedef enum {
   EVENT_DISK,      // In both directions: a change to the files in the working directory.
   EVENT_INODES,    // To the supervisor: the inodes of earlier incarnations. The number is the highest one in use.
   EVENT_REFUSED,   // From the supervisor, for any program: a call that works on Linux has failed. The bytes name it.
+
+  // These kinds go to the supervisor of a server in an image, before EVENT_START.
+  EVENT_ROOT,  // The working directory in the image. EVENT_DIRECTORY then names the folder that root.c describes.
+  EVENT_MOUNT, // The target of a mount, without symbolic links. The number is a MountKind.
+  EVENT_USER,  // "UID GID"
 } EventKind;
 
 typedef struct {
@@ -238,11 +259,48 @@ _Noreturn void launch_report_exit(int status);
 // An empty file system is mounted over this folder, so that the mount points created in it leave no trace on the
 // machine.
 #define PRIVATE_FOLDER "/dev/shm/"
+// The limits of a server's file systems in memory, which hold its POSIX shared memory and its files in /tmp.
+#define SERVER_MOUNT_OPTIONS "size=1g,nr_inodes=100k"
 
 // Finds out whether directory_enter may use namespaces.
 void directory_probe(void);
 // Enters the working directory, and the namespaces of a program that has a network.
 void directory_enter(const char *directory, const char *program);
+
+// root.c
+
+typedef enum {
+  MOUNT_DISK,
+  MOUNT_SHARED_DISK, // A copy of a volume that another service mounts too.
+  MOUNT_WRITABLE,
+  MOUNT_READ_ONLY,
+  MOUNT_MEMORY,
+} MountKind;
+
+// These two functions keep their strings.
+void root_enable(const char *directory);
+void root_add_mount(MountKind kind, const char *target);
+// Whether the program runs in an image.
+bool root_is_enabled(void);
+// Mounts the root and enters it. Call it in the server's folder, in new namespaces.
+void root_enter(void);
+const char *root_working_directory(void);
+// Returns a path that leads to the server's folder from inside the root.
+const char *root_folder(void);
+// These three functions take an absolute path without symbolic links.
+bool root_contains(const char *path);
+bool root_is_on_disk(const char *path);
+// Reports a refusal if another service should see a change to this file.
+void root_check_change(const char *path);
+
+// credentials.c
+
+// Handles the text of an EVENT_USER.
+void credentials_receive(char *settings);
+Credentials credentials_initial(void);
+void credentials_limit_capabilities(void);
+Handler on_get_real_id, on_get_effective_id, on_get_all_ids, on_set_id, on_set_two_ids, on_set_all_ids, on_chown,
+    on_capget, on_prctl;
 
 // temporary.c
 
@@ -352,6 +410,8 @@ enum { LAST_KNOWN_CALL = 441 };
 // Returns what the seccomp filter does with a call.
 uint32_t syscalls_filter_action(unsigned number);
 void syscalls_handle(Thread *thread);
+// Reports a refused sendfile, unless the current call reads its source instead. Also called when a thread dies.
+void syscalls_check_fallback(Thread *thread);
 
 // filter.c
 

@@ -22,7 +22,7 @@ typedef struct {
   int error;
 } Call;
 
-static Handler on_unsupported, on_missing, on_pwritev2;
+static Handler on_unsupported, on_missing, on_pwritev2, on_image_sendfile;
 
 #define HANDLE(name, handler) [SYS_##name] = {#name, handler, 0}
 #define UNSUPPORTED(name) [SYS_##name] = {#name, on_unsupported, 0}
@@ -181,7 +181,39 @@ static const Call server_calls[LAST_KNOWN_CALL + 1] = {
     HANDLE(fcntl, on_fcntl),
 };
 
+// These entries apply to a server in an image.
+static const Call image_calls[LAST_KNOWN_CALL + 1] = {
+    // Users and groups. A process has no supplementary groups.
+    HANDLE(getuid, on_get_real_id),
+    HANDLE(getgid, on_get_real_id),
+    HANDLE(geteuid, on_get_effective_id),
+    HANDLE(getegid, on_get_effective_id),
+    HANDLE(getresuid, on_get_all_ids),
+    HANDLE(getresgid, on_get_all_ids),
+    HANDLE(setuid, on_set_id),
+    HANDLE(setgid, on_set_id),
+    HANDLE(setreuid, on_set_two_ids),
+    HANDLE(setregid, on_set_two_ids),
+    HANDLE(setresuid, on_set_all_ids),
+    HANDLE(setresgid, on_set_all_ids),
+    IGNORE(getgroups),
+    IGNORE(setgroups),
+    HANDLE(chown, on_chown),
+    HANDLE(fchown, on_chown),
+    HANDLE(lchown, on_chown),
+    HANDLE(fchownat, on_chown),
+
+    // Capabilities.
+    HANDLE(capget, on_capget),
+    IGNORE(capset),
+    HANDLE(prctl, on_prctl),
+
+    // Descriptors.
+    HANDLE(sendfile, on_image_sendfile),
+};
+
 static const Call *find_call(unsigned long number) {
+  if (root_is_enabled() && image_calls[number].name != NULL) return &image_calls[number];
   return network_is_enabled() && server_calls[number].name != NULL ? &server_calls[number] : &calls[number];
 }
 
@@ -202,9 +234,25 @@ static void on_pwritev2(Thread *thread) {
   call_return(thread, -ENOSYS);
 }
 
+// Fails like on_missing, but postpones the report. BusyBox tries sendfile in cp and cat, and then falls back to read.
+// An entry point that uses them would otherwise make every failure inconclusive.
+static void on_image_sendfile(Thread *thread) {
+  thread->has_refused_sendfile = true;
+  thread->sendfile_source = (int)argument(thread, 1);
+  call_return(thread, -EINVAL);
+}
+
+void syscalls_check_fallback(Thread *thread) {
+  if (!thread->has_refused_sendfile) return;
+  thread->has_refused_sendfile = false;
+  if (call_number(thread) != SYS_read || (int)argument(thread, 0) != thread->sendfile_source)
+    report_refusal("sendfile");
+}
+
 void syscalls_handle(Thread *thread) {
   unsigned long number = call_number(thread);
   if (thread->registers.cs != CODE_SEGMENT_64 || number >= COUNT(calls)) unsupported("it is not a program for x86-64");
+  syscalls_check_fallback(thread);
   if (disk_handle(thread)) return;
   const Call *call = find_call(number);
   if (call->handler != NULL)

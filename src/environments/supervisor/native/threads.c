@@ -42,7 +42,9 @@ static Thread *add_thread(pid_t tid, Process *process) {
 
 void threads_start(pid_t pid) {
   main_pid = pid;
-  add_thread(pid, add_process(pid, 1));
+  Process *process = add_process(pid, 1);
+  process->credentials = credentials_initial();
+  add_thread(pid, process);
 }
 
 static Thread *find_thread(pid_t tid) {
@@ -64,6 +66,7 @@ void process_release_vfork_parent(Process *process) {
 
 static void record_death(Thread *thread, int status) {
   thread->state = GONE;
+  syscalls_check_fallback(thread);
   for (size_t i = 0; i < process_count; i++)
     if (processes[i]->vfork_parent == thread) processes[i]->vfork_parent = NULL;
   // The process has ended only if this is its main thread, whose death the kernel reports last.
@@ -156,6 +159,7 @@ void thread_cloned(Thread *parent) {
   CloneArguments clone = read_clone_arguments(parent);
   Process *process = clone.flags & CLONE_THREAD ? parent->process : add_process((pid_t)tid, parent->process->id);
   process->vdso = parent->process->vdso;
+  process->credentials = parent->process->credentials;
   process->stops_at_output = parent->process->stops_at_output;
   Thread *child = add_thread((pid_t)tid, process);
   if (early_child != child->tid) thread_await(child);

@@ -1,0 +1,182 @@
+/**
+ * The files of one simulated container: the folder that `supervisor/native/root.c` describes. Every mount is a copy, so
+ * a run changes neither the image nor the user's files.
+ */
+import {
+  type Stats,
+  chmodSync,
+  constants,
+  copyFileSync,
+  lstatSync,
+  mkdirSync,
+  readFileSync,
+  readdirSync,
+  readlinkSync,
+  rmSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join, posix } from 'node:path';
+import { type RequestEvent, eventKinds, mountKinds } from '../../../supervisor/supervisor-channel.ts';
+
+export type MountKind = keyof typeof mountKinds;
+
+/** The limit of Linux on the symbolic links in one path. */
+const maxLinks = 40;
+/** The limits of the simulated disk. */
+const maxCopied = { bytes: 2 ** 30, files: 100_000 };
+
+/** The modification time of copied files: the start of the simulated clock. */
+const copyTime = new Date('2025-01-01');
+
+export class ContainerRoot {
+  readonly folder: string;
+  /** The folder of the simulated disk. It has each volume under the volume's path in the container. */
+  readonly disk: string;
+  readonly #image: string;
+  /** Each mount follows those that contain it. */
+  readonly #mounts: { readonly target: string; readonly kind: MountKind }[] = [];
+  readonly #copied = { bytes: 0, files: 0 };
+
+  /** `folder` must be empty. `image` is the folder of the unpacked image. */
+  constructor(folder: string, image: string) {
+    this.folder = folder;
+    this.disk = join(folder, 'disk');
+    this.#image = image;
+    for (const name of ['changes/dev', 'changes/proc', 'work', 'root', 'disk']) createFolder(join(folder, name));
+    symlinkSync(image, join(folder, 'image'));
+  }
+
+  /** Follows the symbolic links in a path as the container would. The path need not exist. */
+  resolve(path: string): string {
+    return this.#resolve(path, (resolved) => this.#realPath(resolved));
+  }
+
+  /** Like `locate`, but ignores the mounts. */
+  locateInImage(path: string): string {
+    const toReal = (resolved: string): string => join(this.#image, resolved);
+    return toReal(this.#resolve(path, toReal));
+  }
+
+  #resolve(path: string, toReal: (resolved: string) => string): string {
+    const names = path.split('/');
+    let resolved = '/';
+    for (let links = 0; names.length > 0;) {
+      const next = posix.join(resolved, names.shift() as string);
+      if (findStatus(toReal(next))?.isSymbolicLink() !== true) resolved = next;
+      else {
+        if (++links > maxLinks) throw new Error(`${path} has too many levels of symbolic links`);
+        const target = readlinkSync(toReal(next));
+        if (target.startsWith('/')) resolved = '/';
+        names.unshift(...target.split('/'));
+      }
+    }
+    return resolved;
+  }
+
+  /** Returns where a path of the image or of a mount is on this machine. */
+  locate(path: string): string {
+    return this.#realPath(this.resolve(path));
+  }
+
+  /** Returns an empty string if the path is not a file. */
+  read(path: string): string {
+    const real = this.locate(path);
+    return findStatus(real)?.isFile() === true ? readFileSync(real, 'utf8') : '';
+  }
+
+  /**
+   * Mounts a copy of `source`, a real path on this machine. Mounts an empty folder if the source is null or missing.
+   * Outer mounts must be added first.
+   */
+  mountCopy(path: string, kind: MountKind, source: string | null): void {
+    const real = this.#addMount(path, kind);
+    rmSync(real, { recursive: true, force: true });
+    if (source !== null) this.#copy(source, real);
+    if (findStatus(real) === undefined) createFolder(real);
+  }
+
+  mountText(path: string, text: string): void {
+    writeText(this.#addMount(path, 'writable'), text);
+  }
+
+  /** Writes a file to the disk. */
+  write(path: string, text: string): void {
+    const real = this.locate(path);
+    if (!real.startsWith(`${this.disk}/`)) throw new Error(`${path} leads outside the node's volumes`);
+    createFolder(dirname(real));
+    writeText(real, text);
+  }
+
+  mountEvents(): readonly RequestEvent[] {
+    return this.#mounts.map(({ target, kind }) => ({ kind: eventKinds.mount, number: mountKinds[kind], data: target }));
+  }
+
+  /** Returns the path for the mount's source, after creating its parent. */
+  #addMount(path: string, kind: MountKind): string {
+    const target = this.resolve(path);
+    if (/^\/(?:$|dev$|proc(?:\/|$))/.test(target)) throw new Error(`nothing can be mounted at ${target}`);
+    this.#mounts.push({ target, kind });
+    const real = this.#realPath(target);
+    this.#createParents(real);
+    return real;
+  }
+
+  /** Replaces any link on the way. A mount of another kind may have hidden such a link from `resolve`. */
+  #createParents(real: string): void {
+    const parent = dirname(real);
+    if (parent === this.folder) return;
+    this.#createParents(parent);
+    if (findStatus(parent)?.isSymbolicLink() === true) rmSync(parent);
+    createFolder(parent);
+  }
+
+  #realPath(resolved: string): string {
+    const mount = this.#mounts.findLast(({ target }) => `${resolved}/`.startsWith(`${target}/`));
+    if (mount === undefined) return join(this.#image, resolved);
+    return join(
+      mount.kind === 'disk' || mount.kind === 'sharedDisk' ? this.disk : join(this.folder, 'files'),
+      resolved,
+    );
+  }
+
+  /** Copies links as links, and skips sockets, pipes and devices. */
+  #copy(from: string, to: string): void {
+    const status = findStatus(from);
+    // Skip the folders of this run, which a bind mount may contain.
+    if (status === undefined || from === dirname(this.folder)) return;
+    this.#copied.bytes += status.size;
+    if (++this.#copied.files > maxCopied.files || this.#copied.bytes > maxCopied.bytes)
+      throw new Error(`its mounts hold more than 1 GiB or 100,000 files, such as ${from}`);
+    if (status.isSymbolicLink()) symlinkSync(readlinkSync(from), to);
+    else if (status.isFile()) {
+      copyFileSync(from, to, constants.COPYFILE_FICLONE);
+      chmodSync(to, status.mode & 0o777);
+      utimesSync(to, copyTime, copyTime);
+    } else if (status.isDirectory()) {
+      mkdirSync(to);
+      chmodSync(to, (status.mode & 0o1777) | 0o700);
+      for (const name of readdirSync(from)) this.#copy(join(from, name), join(to, name));
+    }
+  }
+}
+
+/** Whether a file of the disk is a copy that the server has not changed. */
+export const isUnchangedCopy = (path: string): boolean => lstatSync(path).mtimeMs === copyTime.getTime();
+
+const findStatus = (path: string): Stats | undefined => lstatSync(path, { throwIfNoEntry: false });
+
+/** Like `writeText`, sets the mode explicitly, so that the run does not depend on the umask. */
+function createFolder(path: string): void {
+  if (findStatus(path) !== undefined) return;
+  createFolder(dirname(path));
+  mkdirSync(path);
+  chmodSync(path, 0o755);
+}
+
+function writeText(path: string, text: string): void {
+  rmSync(path, { force: true });
+  writeFileSync(path, text, { flag: 'wx' });
+  chmodSync(path, 0o644);
+}

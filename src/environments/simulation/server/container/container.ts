@@ -1,0 +1,179 @@
+/** Combines an image with the settings of a service or a node, as a container engine does. */
+import { existsSync, realpathSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { posix } from 'node:path';
+import { UsageError, clauseOf } from '../../../../core/errors.ts';
+import { inTemporary, isExhausted, machineError } from '../../../../core/machine-error.ts';
+import type { ComposeMount, ComposeProject, ComposeService } from '../../../../protocol/compose-project.ts';
+import type { ServiceLaunch } from '../../../../protocol/service.ts';
+import type { ProgramLaunch } from '../../../program-process.ts';
+import { type RequestEvent, eventKinds } from '../../../supervisor/supervisor-channel.ts';
+import type { UnpackedImage } from '../../../unpacked-images/unpacked-image.ts';
+import type { ScratchFolder } from '../scratch-folder.ts';
+import type { StreamHost } from '../streams.ts';
+import { ContainerRoot } from './container-root.ts';
+import { type StoreImages, imageFolder } from './store-images.ts';
+
+export type ContainerSettings = Pick<
+  ComposeService,
+  'entrypoint' | 'command' | 'environment' | 'user' | 'workdir' | 'mounts'
+> &
+  Pick<ServiceLaunch, 'files'>;
+
+export interface ContainerOptions {
+  readonly name: string;
+  readonly hostname: string;
+  readonly image: UnpackedImage;
+  /** An empty folder. */
+  readonly folder: string;
+  /** The lines of /etc/hosts for the store's servers. */
+  readonly hosts: readonly string[];
+}
+
+/** How other services use the volume or the folder of a mount. */
+export interface MountUse {
+  /** The real path of the copy that a finished job has left. */
+  readonly source?: string | undefined;
+  /** Whether another service would miss the changes to this container's copy. */
+  readonly isShared: boolean;
+}
+
+/** The arguments of `supervise` that describe a server. */
+export interface ServerLaunch {
+  readonly launch: ProgramLaunch;
+  readonly events: readonly RequestEvent[];
+}
+
+const defaultSearchPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+
+export const toContainerSettings = ({
+  command,
+  environment = {},
+  user,
+  data = [],
+  files = {},
+}: ServiceLaunch): ContainerSettings => ({
+  entrypoint: command.length === 0 ? null : command.map(String),
+  command: null,
+  environment,
+  user: user ?? null,
+  workdir: null,
+  mounts: [imageFolder, ...data].map((target) => ({ kind: 'volume', name: null, target })),
+  files,
+});
+
+export class Container {
+  readonly root: ContainerRoot;
+  readonly hostname: string;
+  readonly #options: ContainerOptions;
+
+  constructor(options: ContainerOptions) {
+    this.#options = options;
+    this.root = new ContainerRoot(options.folder, options.image.root);
+    this.hostname = options.hostname;
+  }
+
+  /** Sets up the mounts before the first start. Throws a UsageError if the container could not start. */
+  create(settings: ContainerSettings, findUse: (mount: ComposeMount) => MountUse = () => ({ isShared: false })): void {
+    try {
+      for (const mount of this.#listMounts(settings)) this.#mount(mount, findUse(mount));
+      for (const [path, text] of Object.entries(settings.files ?? {})) this.root.write(`${imageFolder}/${path}`, text);
+      this.launch(settings);
+    } catch (error) {
+      if (isExhausted(error)) throw machineError(error, inTemporary(tmpdir()));
+      const { name, image } = this.#options;
+      throw new UsageError(`${name} cannot start in the image ${image.name}: ${clauseOf(error)}.`, { cause: error });
+    }
+  }
+
+  launch({ entrypoint, command, environment, user, workdir }: ContainerSettings): ServerLaunch {
+    const { image, hostname, folder } = this.#options;
+    const [path, ...args] = [
+      ...(entrypoint ?? image.entrypoint),
+      ...(command ?? (entrypoint === null ? image.command : [])),
+    ];
+    if (path === undefined) throw new Error('it has no command, and the image has no entry point');
+    const { uid, gid, home } = this.#findUser(user ?? image.user);
+    const variables = { PATH: defaultSearchPath, HOSTNAME: hostname, HOME: home, ...image.environment, ...environment };
+    return {
+      launch: { path, args, directory: folder, variables, isInImage: true },
+      events: [
+        { kind: eventKinds.root, number: 0, data: posix.resolve('/', workdir ?? image.workdir) },
+        { kind: eventKinds.user, number: 0, data: `${uid} ${gid}` },
+        ...this.root.mountEvents(),
+      ],
+    };
+  }
+
+  /** Returns one mount per target, outer ones first. */
+  #listMounts({ mounts }: ContainerSettings): readonly ComposeMount[] {
+    const { image, hostname, hosts } = this.#options;
+    const all: readonly ComposeMount[] = [
+      { kind: 'text', target: '/etc/hosts', text: ['127.0.0.1 localhost', ...hosts, ''].join('\n') },
+      { kind: 'text', target: '/etc/hostname', text: `${hostname}\n` },
+      { kind: 'text', target: '/etc/resolv.conf', text: 'nameserver 127.0.0.1\n' },
+      ...image.volumes.map((target) => ({ kind: 'volume', name: null, target }) as const),
+      ...mounts,
+    ];
+    const byTarget = new Map(all.map((mount) => [this.root.resolve(mount.target), mount]));
+    return [...byTarget].toSorted(([one], [other]) => one.length - other.length).map(([, mount]) => mount);
+  }
+
+  #mount(mount: ComposeMount, { source, isShared }: MountUse): void {
+    const [{ root }, { target }] = [this, mount];
+    const disk = isShared ? 'sharedDisk' : 'disk';
+    switch (mount.kind) {
+      case 'text':
+        return root.mountText(target, mount.text);
+      case 'tmpfs':
+        return root.mountCopy(target, 'memory', null);
+      case 'volume':
+        return root.mountCopy(target, disk, source ?? root.locateInImage(target));
+      case 'bind': {
+        const own = existsSync(mount.source) ? realpathSync(mount.source) : null;
+        return root.mountCopy(target, mount.isReadOnly ? 'readOnly' : disk, source ?? own);
+      }
+    }
+  }
+
+  /** A numeric user or group need not be listed in the image. */
+  #findUser(text: string): { readonly uid: string; readonly gid: string; readonly home: string } {
+    const find = (kind: string, file: string, name: string): readonly string[] => {
+      const rows = this.root
+        .read(file)
+        .split('\n')
+        .map((line) => line.split(':'));
+      const row = rows.find((fields) => fields[0] === name || fields[2] === name);
+      if (row !== undefined || /^\d+$/.test(name)) return row ?? ['', '', name];
+      throw new Error(`its ${file} has no ${kind} ${JSON.stringify(name)}`);
+    };
+    const [user, group] = text.split(':');
+    const [, , uid = '0', primary = '0', , home = '/'] = find('user', '/etc/passwd', user || '0');
+    return { uid, gid: group ? (find('group', '/etc/group', group)[2] ?? '0') : primary, home };
+  }
+}
+
+/** Returns the container of each host, or undefined for a node that runs this machine's programs. */
+export function createContainers(
+  hosts: readonly StreamHost[],
+  project: ComposeProject | undefined,
+  images: StoreImages,
+  scratch: ScratchFolder,
+): readonly (Container | undefined)[] {
+  const services = project?.services ?? [];
+  // A service may itself be named n1 without being the first node.
+  const taken = new Set(services.flatMap(({ aliases }) => aliases));
+  const lines = hosts.map(({ name, address }, index) => {
+    const { hostname = name, aliases = [] } = services[index] ?? {};
+    return [address, ...new Set([hostname, ...aliases, ...(taken.has(name) ? [] : [name])])].join(' ');
+  });
+  return hosts.map((host, index) => {
+    const { name = host.name, hostname = name } = services[index] ?? {};
+    const image = images.get(name);
+    // The container's own line comes first, because replicas may have the same host name.
+    const ordered = [...lines.slice(index), ...lines.slice(0, index)];
+    return (
+      image && new Container({ name, hostname, image, hosts: ordered, folder: scratch.subfolder(`root-${index}`) })
+    );
+  });
+}

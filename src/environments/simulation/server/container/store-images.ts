@@ -1,0 +1,86 @@
+/** Decides which servers of a store run in images, and provides those images. */
+import { existsSync } from 'node:fs';
+import { delimiter, resolve } from 'node:path';
+import type { NodeId } from '../../../../core/ids.ts';
+import type { ComposeProject } from '../../../../protocol/compose-project.ts';
+import { type ServiceLaunch, peerPort } from '../../../../protocol/service.ts';
+import { type ServiceSystem, portsOf } from '../../../../protocol/system.ts';
+import type { Deployment, Executable } from '../../../environment.ts';
+import { requestImages } from '../../../unpacked-images/image-provider.ts';
+import type { UnpackedImage } from '../../../unpacked-images/unpacked-image.ts';
+import { defaultAddress } from '../server-addresses.ts';
+import { scriptName } from '../server-command.ts';
+
+/** The path of `me.folder` in an image, as in the Docker environment. */
+export const imageFolder = '/data';
+
+/** The images by the name of a Compose service, or else of a node. A node without one runs this machine's programs. */
+export type StoreImages = ReadonlyMap<string, UnpackedImage>;
+
+export async function provideImages(
+  system: ServiceSystem,
+  deployment: Deployment,
+  signal: AbortSignal,
+): Promise<StoreImages> {
+  const images = new Map<string, UnpackedImage>();
+  const { project, packages = [] } = system;
+  if (project !== undefined) {
+    const all = await requestImages({ project }, signal);
+    return new Map(project.services.map(({ name }, index) => [name, all[index] as UnpackedImage]));
+  }
+  for (const node of deployment.nodes) {
+    const launch = previewLaunch(system, deployment, node);
+    if (launch === null || !needsImage(launch, process.env['PATH'] ?? '')) continue;
+    const [image] = await requestImages({ image: launch.image, build: launch.build, packages }, signal);
+    images.set(node, image as UnpackedImage);
+  }
+  return images;
+}
+
+/** Returns the images, the Compose files and the sources of bind mounts, which all determine a run. */
+export function listImageFiles(images: StoreImages, project: ComposeProject | undefined): readonly Executable[] {
+  const digests = new Map([...images.values()].map(({ name, digest }) => [name, digest]));
+  const mounts = project?.services.flatMap((service) => service.mounts) ?? [];
+  return [
+    ...Array.from(digests, ([path, sha256]) => ({ path, sha256 })),
+    ...(project?.files ?? []),
+    ...mounts.flatMap((mount) => (mount.kind === 'bind' ? [mount.source] : [])),
+  ];
+}
+
+/** Returns null if the definition fails. The client process, which builds the actual command, reports that. */
+function previewLaunch(system: ServiceSystem, { nodes, options }: Deployment, self: NodeId): ServiceLaunch | null {
+  const addressOf = (node: NodeId): string => defaultAddress(nodes.indexOf(node));
+  const clientOf = (node: NodeId): string => `${addressOf(node)}:${portsOf(system, node).clients}`;
+  const peerOf = (node: NodeId): string => `${addressOf(node)}:${peerPort(portsOf(system, node))}`;
+  try {
+    const directory = imageFolder;
+    return system.launch({ self, nodes, options, life: 1, joins: false, directory, addressOf, clientOf, peerOf });
+  } catch {
+    return null;
+  }
+}
+
+export function needsImage({ image, build, data, command, environment }: ServiceLaunch, searchPath: string): boolean {
+  if (build !== undefined || data !== undefined || command.length === 0) return true;
+  const folders = (environment?.['PATH'] ?? searchPath).split(delimiter);
+  const isInstalled = (program: string): boolean =>
+    program.includes('/')
+      ? program.startsWith(`${imageFolder}/`) || existsSync(program)
+      : folders.some((folder) => existsSync(resolve(folder, program)));
+  return image !== undefined && !listPrograms(command.map(String)).every(isInstalled);
+}
+
+/** Returns the programs and scripts without which a command cannot work. */
+function listPrograms([program = '', first = '', script = '']: readonly string[]): readonly string[] {
+  if (first.startsWith('/') && scriptName.test(first)) return [program, first];
+  const mayChangePath = /PATH|(?:^|[\s;&])(?:\.|source|eval) /.test(script);
+  if (!program.endsWith('sh') || !/^-\w*c$/.test(first) || mayChangePath) return [program];
+  // A script names its programs if it is a single command, ends with `exec`, or stands for an object of commands.
+  const patterns = [
+    /^(?!exec )([\w/][\w./-]*)(?: [^;&|\n]*)?$/g,
+    /\bexec '?(\/[\w./-]+|\w[\w.-]*)'?(?: [^;&|\n]*)?\s*$/g,
+    /^require '?([\w./-]+)'?$/gm,
+  ];
+  return [program, ...patterns.flatMap((pattern) => Array.from(script.matchAll(pattern), ([, name = '']) => name))];
+}

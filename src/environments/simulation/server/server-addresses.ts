@@ -1,0 +1,28 @@
+/** The IPv4 addresses of a simulated store's servers and clients. */
+import type { ComposeProject } from '../../../protocol/compose-project.ts';
+
+export interface ServerAddresses {
+  /** The addresses of the nodes, followed by those of a project's other services. */
+  readonly servers: readonly string[];
+  readonly clients: string;
+}
+
+export const defaultAddress = (index: number): string => `10.0.0.${index + 1}`;
+
+/**
+ * In a project with static addresses, the other hosts get the first free addresses of its subnet, because a store may
+ * accept connections only from there. The clients come first, and so usually have the address of Docker's gateway.
+ */
+export function assignAddresses(nodeCount: number, project: ComposeProject | undefined): ServerAddresses {
+  const fixed = project?.services.map(({ address }) => address) ?? Array.from({ length: nodeCount }, () => null);
+  if (fixed.every((address) => address === null))
+    return { servers: fixed.map((_, index) => defaultAddress(index)), clients: '10.0.0.254' };
+  const bytes = Buffer.from((project?.subnet ?? '10.0.0.0').split(/[./]/, 4).map(Number));
+  const takeFree = (): string => {
+    do bytes.writeUInt32BE(bytes.readUInt32BE() + 1);
+    while (fixed.includes(bytes.join('.')));
+    return bytes.join('.');
+  };
+  const clients = takeFree();
+  return { servers: fixed.map((address) => address ?? takeFree()), clients };
+}

@@ -1,0 +1,74 @@
+/**
+ * Resolves each image once per command, so that all its runs use the same files even if a tag or a build context
+ * changes meanwhile. Worker threads get their images from the command's thread.
+ */
+import { once } from 'node:events';
+import { MessageChannel, type MessagePort } from 'node:worker_threads';
+import { Interruption, UsageError, messageOf } from '../../core/errors.ts';
+import { resolvePullPolicy } from '../docker/images/pull-policy.ts';
+import type { ImageProvider, ImageRequest, UnpackedImage } from './unpacked-image.ts';
+
+interface ProviderOptions {
+  /** The value of `--pull`. */
+  readonly pull?: string | undefined;
+  readonly progress?: (line: string) => void;
+}
+
+type Reply = { readonly images: readonly UnpackedImage[] } | { readonly error: string };
+
+/** The provider of this thread, which runs one command at a time. */
+let provider = createProvider({});
+
+/** Must be called at the start of a command. Forgets the images of earlier commands. */
+export function configureImages(options: ProviderOptions): void {
+  provider = createProvider(options);
+}
+
+export const requestImages: ImageProvider = (request, signal) => provider(request, signal);
+
+function createProvider({ pull, progress = () => {} }: ProviderOptions): ImageProvider {
+  const known = new Map<string, Promise<readonly UnpackedImage[]>>();
+  const load: ImageProvider = async (request, signal) => {
+    // Import lazily, because most simulations need no engine.
+    const { exportImages } = await import('./export-images.ts');
+    return await exportImages(request, { pull: resolvePullPolicy(pull), progress, signal });
+  };
+  return (request, signal) => {
+    const key = JSON.stringify(request);
+    const images =
+      known.get(key) ??
+      load(request, signal).catch((error: unknown) => {
+        if (!signal.aborted) throw error;
+        known.delete(key);
+        throw new Interruption('Interrupted while the images were being prepared.');
+      });
+    known.set(key, images);
+    return images;
+  };
+}
+
+/** Returns the port to transfer to a new worker thread, which must pass it to `requestImagesFrom`. */
+export function serveImages(): MessagePort {
+  const { port1: own, port2: theirs } = new MessageChannel();
+  const closed = new AbortController();
+  const reply = (message: Reply): void => own.postMessage(message, []);
+  own.on('close', () => closed.abort());
+  own.on('message', (request: ImageRequest) => {
+    provider(request, closed.signal).then(
+      (images) => reply({ images }),
+      (error: unknown) => reply({ error: messageOf(error) }),
+    );
+  });
+  own.unref();
+  return theirs;
+}
+
+/** The thread must make one request at a time. */
+export function requestImagesFrom(port: MessagePort): void {
+  provider = async (request) => {
+    port.postMessage(request, []);
+    const [reply] = (await once(port, 'message')) as [Reply];
+    if ('error' in reply) throw new UsageError(reply.error);
+    return reply.images;
+  };
+}

@@ -1,0 +1,51 @@
+/** Unpacks the archive of a root file system. */
+import { chmodSync, lstatSync, mkdirSync, symlinkSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { type ReadEntry, UnpackSync } from 'tar';
+
+const fileTypes = new Set(['File', 'OldFile', 'ContiguousFile', 'Directory']);
+
+/**
+ * Unpacks into an empty folder. Drops owners, set-user-ID bits, devices and pipes. Rejects if an entry would be written
+ * outside the folder.
+ *
+ * Symbolic links keep their targets, which only make sense inside the root. They are created last, so that no entry is
+ * written through a link.
+ */
+export async function unpackRoot(archive: AsyncIterable<Buffer>, root: string): Promise<void> {
+  const symlinks = new Map<string, string>();
+  const modes = new Map<string, number>();
+  const errors: Error[] = [];
+  const accept = ({ path, type, linkpath = '', mode = 0o755 }: ReadEntry): boolean => {
+    const symlinkTarget =
+      type === 'SymbolicLink' ? linkpath : type === 'Link' ? symlinks.get(posix.normalize(linkpath)) : undefined;
+    if (symlinkTarget !== undefined) symlinks.set(posix.normalize(path), symlinkTarget);
+    // The owner must be able to copy and remove everything.
+    if (fileTypes.has(type)) modes.set(path, (mode & 0o1777) | (type === 'Directory' ? 0o700 : 0o400));
+    return symlinkTarget === undefined && (type === 'Link' || fileTypes.has(type));
+  };
+  const filter = (_path: string, entry: unknown): boolean => accept(entry as ReadEntry);
+  const unpack = new UnpackSync({ cwd: root, strict: true, preserveOwner: false, filter });
+  unpack.on('error', (error: Error) => errors.push(error));
+  for await (const chunk of archive) {
+    unpack.write(chunk);
+    if (errors.length > 0) break;
+  }
+  unpack.end();
+  if (errors[0] !== undefined) throw errors[0];
+  // Set the modes explicitly, so that they do not depend on the umask.
+  for (const [path, mode] of modes) chmodSync(join(root, path), mode);
+  for (const [path, target] of symlinks) createSymlink(root, path, target);
+}
+
+function createSymlink(root: string, path: string, target: string): void {
+  let folder = root;
+  for (const name of path.split('/').slice(0, -1)) {
+    folder = join(folder, name);
+    const status = lstatSync(folder, { throwIfNoEntry: false });
+    if (name === '..' || status?.isDirectory() === false)
+      throw new Error(`the link ${JSON.stringify(path)} is not in a folder of the archive`);
+    if (status === undefined) mkdirSync(folder);
+  }
+  symlinkSync(target, join(root, path));
+}

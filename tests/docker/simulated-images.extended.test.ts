@@ -1,0 +1,128 @@
+/** Simulates stores that exist only as images. Needs an engine, Compose, etcd, a C compiler and user namespaces. */
+import { cpSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { requireEngine } from '../../src/environments/docker/engine.ts';
+import { replaceText, simulate } from '../integration/simulated-stores.ts';
+import { TempProject } from '../integration/temp-project.ts';
+import { exampleImage } from './compose-images.ts';
+
+const engine = await requireEngine();
+const variables = {
+  ETCD_IMAGE: await exampleImage(engine, 'ETCD_IMAGE'),
+  NODE_IMAGE: await exampleImage(engine, 'NODE_IMAGE'),
+};
+const compose = '--compose compose.yaml --client ./client.mjs';
+const short = '--rate 25 --concurrency 3 --time-limit 6 --nemesis-interval 1 --seed 1';
+
+function example(name: string, composeFile?: object): TempProject {
+  const project = new TempProject(variables);
+  cpSync(join(import.meta.dirname, '../../examples/compose', name), project.path('.'), { recursive: true });
+  if (composeFile !== undefined) writeFileSync(project.path('compose.yaml'), JSON.stringify(composeFile));
+  return project;
+}
+
+const shell = (script: string, fields: object = {}): object => ({
+  image: variables.NODE_IMAGE,
+  command: ['sh', '-ec', script],
+  ...fields,
+});
+
+/** A service that runs the script and then the server of the kv example. */
+const kv = (script: string, volumes: readonly string[] = [], fields: object = {}): object =>
+  shell(`mkdir -p /var/lib/kv; ${script}; exec node /server.mjs`, {
+    expose: ['8080'],
+    volumes: ['./server.mjs:/server.mjs:ro', ...volumes],
+    ...fields,
+  });
+
+const run = (project: TempProject, flags: string) => simulate(project, `${compose} ${short} ${flags}`, 'harness');
+
+it('etcd repeats in an image without a shell, and the run records the digest', async () => {
+  using one = example('etcd');
+  using other = example('etcd');
+  for (const project of [one, other]) replaceText(project, 'client.mjs', 'claim:', "name: 'etcd', claim:");
+  const { report, repeatable } = await run(one, '--nemesis power');
+  const { Id } = await engine.docker.getImage(variables.ETCD_IMAGE).inspect();
+  expect(report.outcome).toMatchObject({ exitCode: 0 });
+  expect(report.versions.binaries).toContainEqual({ path: variables.ETCD_IMAGE, sha256: Id.slice('sha256:'.length) });
+  expect((await run(other, '--nemesis power')).repeatable).toEqual(repeatable);
+}, 600_000);
+
+it('explore builds once, and finds the unsynced writes in a data folder', async () => {
+  using project = example('kv');
+  replaceText(project, 'Dockerfile', 'node:22-slim', variables.NODE_IMAGE);
+  replaceText(project, 'Dockerfile', 'VOLUME /var/lib/kv\n', '');
+  replaceText(project, 'server.mjs', 'fsyncSync(log);', '');
+  writeFileSync(
+    project.path('kv.mjs'),
+    `import { defineStore } from 'harness-ts';
+import client from './client.mjs';
+export default defineStore({ ...client, name: 'kv', nodeCount: 1, build: '.', data: ['/var/lib/kv'], ports: { client: 8080 } });`,
+  );
+  const { code, out, err } = await project.harness(
+    ...'explore --system ./kv.mjs --nemesis power --seed 1 --seeds 10 --no-shrink'.split(' '),
+  );
+  expect(out + err).toContain('violated linearizability');
+  expect([code, err.match(/^building /gm)?.length]).toEqual([1, 1]);
+}, 600_000);
+
+it('data outside the volumes survives a kill, but power losses then do not count', async () => {
+  using project = example('kv', { services: { kv: kv('echo >/logs/log', ['.:/logs']) } });
+  replaceText(project, 'server.mjs', 'fsyncSync(log);', '');
+  expect((await run(project, '--nemesis kill')).report.outcome).toMatchObject({ exitCode: 0 });
+  expect(readdirSync(project.path('store/latest/nodes/n1/data/logs'))).toEqual(['log']);
+  expect((await run(project, '--nemesis power')).report.outcome).toMatchObject({
+    exitCode: 2,
+    reasons: expect.arrayContaining([expect.stringMatching(/tested nothing, .* such as "\/var\/lib\/kv\/log"/)]),
+  });
+}, 600_000);
+
+it('jobs, other services, aliases and static addresses work', async () => {
+  using project = example('kv', {
+    services: {
+      init: shell('sleep 3; echo prepared >/out/token', { volumes: ['shared:/out'] }),
+      backend: kv('cat /in/token', ['shared:/in'], {
+        depends_on: { init: { condition: 'service_completed_successfully' } },
+        networks: { default: { ipv4_address: '172.29.0.2', aliases: ['db'] } },
+      }),
+      kv1: kv('true', [], { environment: { PRIMARY: 'http://172.29.0.2:8080' }, depends_on: ['backend'] }),
+      kv2: kv('true', [], { environment: { PRIMARY: 'http://db:8080' } }),
+      kv3: kv('true', [], { environment: { PRIMARY: 'http://n1:8080' } }),
+      dashboard: shell('exit 3'),
+    },
+    volumes: { shared: {} },
+    networks: { default: { ipam: { config: [{ subnet: '172.29.0.0/24' }] } } },
+  });
+  replaceText(project, 'client.mjs', 'claim:', "services: ['kv*'], claim:");
+  await expect(run(project, '--nemesis none')).rejects.toThrow(/dashboard exited with code 3[^]*skipServices/);
+  replaceText(project, 'client.mjs', 'claim:', "skipServices: ['dashboard'], claim:");
+  const { report, repeatable } = await run(project, '--nemesis none');
+  expect(report).toMatchObject({ outcome: { exitCode: 0 }, counts: { fail: 0, info: 0 } });
+  expect(repeatable['nodes/service-backend/node.log']).toContain('prepared');
+  expect(repeatable['history.jsonl']).not.toContain('"refusal"');
+  const { err } = await project.harness(...`test --env sim ${compose} --rate 25 --time-limit 1`.split(' '));
+  expect(err).toContain('The simulation left out dashboard');
+}, 600_000);
+
+it('nodes that write to a shared volume are not blamed for having separate copies', async () => {
+  const node = kv('true', ['./data:/var/lib/kv']);
+  using project = example('kv', { services: { kv1: node, kv2: node } });
+  expect((await run(project, '--nemesis none')).report.outcome).toMatchObject({
+    exitCode: 2,
+    headline: expect.stringContaining('refused the sharing'),
+  });
+  expect(() => readFileSync(project.path('data'))).toThrow('ENOENT');
+}, 600_000);
+
+it.each([
+  ['an exit at the first start', 'test -e /seen || { echo >/seen; exit 1; }', 0],
+  ['a crash loop', 'test ! -e /seen; echo >/seen', 1],
+])(
+  'a restart policy handles %s',
+  async (_title, script, exitCode) => {
+    using project = example('kv', { services: { kv: kv(script, [], { restart: 'always' }) } });
+    expect((await run(project, '--nemesis kill')).report.outcome).toMatchObject({ exitCode });
+  },
+  600_000,
+);

@@ -1,0 +1,157 @@
+/** Runs shell scripts in a root file system that is made of this machine's programs. Needs no engine. */
+import { cpSync, mkdirSync, readFileSync, readdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { seeded } from '../../src/core/random.ts';
+import { findProgram } from '../../src/environments/docker/images/host-programs.ts';
+import { SimulatedNetwork, reliableProfile } from '../../src/environments/simulation/runtime/network.ts';
+import { Timeline } from '../../src/environments/simulation/runtime/timeline.ts';
+import { AuxiliaryService } from '../../src/environments/simulation/server/container/auxiliary-service.ts';
+import { Container, type ContainerSettings } from '../../src/environments/simulation/server/container/container.ts';
+import { ScratchFolder } from '../../src/environments/simulation/server/scratch-folder.ts';
+import { findServerLimitation } from '../../src/environments/simulation/server/server-support.ts';
+import { Streams } from '../../src/environments/simulation/server/streams.ts';
+
+const limitation = findServerLimitation();
+beforeEach(({ skip }) => skip(limitation !== null, limitation ?? ''));
+
+const scratch = new ScratchFolder();
+const [root, outside] = [scratch.subfolder('image'), scratch.subfolder('outside')];
+const image = {
+  name: 'kv',
+  digest: '',
+  root,
+  entrypoint: ['sh', '-ec'],
+  command: [],
+  environment: { A: 'image', B: 'image' },
+  user: '',
+  workdir: '/app',
+  volumes: ['/data'],
+};
+
+beforeAll(async () => {
+  if (limitation !== null) return;
+  for (const name of ['sh', 'cat', 'chown', 'id', 'ls', 'mkdir', 'rm', 'setpriv', 'sleep', 'stat']) {
+    const program = (await findProgram(name)) ?? name;
+    cpSync(realpathSync(program), join(root, 'bin', name));
+    for (const [library] of (await execa((await findProgram('ldd')) ?? '', [program])).stdout.matchAll(/\/\S+/g))
+      cpSync(realpathSync(library), join(root, library));
+  }
+  for (const name of ['etc', 'var/kv', 'old']) mkdirSync(join(root, name), { recursive: true });
+  writeFileSync(join(root, 'etc/passwd'), 'root:x:0:0::/root:\nkv:x:999:998::/home/kv:\n');
+  writeFileSync(join(root, 'etc/group'), 'kv:x:998:\n');
+  for (const path of [join(root, 'var/kv/seed'), join(root, 'old/file'), join(outside, 'own')])
+    writeFileSync(path, 'first\n');
+  symlinkSync('/var/kv', join(root, 'data'));
+  for (const path of ['out', 'var/kv/out']) symlinkSync(outside, join(root, path));
+  symlinkSync(join(outside, 'own'), join(root, 'etc/hosts'));
+});
+afterAll(() => scratch.remove());
+
+let count = 0;
+
+/** Runs each script as one incarnation of a new container. */
+function run(scripts: readonly string[], fields: Partial<ContainerSettings> = {}): { lines: string[]; disk: string } {
+  const folder = scratch.subfolder(`container-${count++}`);
+  const container = new Container({ name: 'n1', hostname: 'kv1', image, folder, hosts: [] });
+  const settings = {
+    entrypoint: null,
+    command: null,
+    environment: {},
+    user: null,
+    workdir: null,
+    mounts: [],
+    ...fields,
+  };
+  const [timeline, random, host] = [
+    new Timeline(null, false),
+    seeded(1),
+    { name: 'n1', address: '10.0.0.1', isNode: false },
+  ];
+  const network = new SimulatedNetwork(timeline, random, reliableProfile, () => {}, {});
+  const streams = new Streams({ hosts: [host], timeline, network, messages: undefined, onData: () => {} });
+  const lines: string[] = [];
+  const log = (line: string): void => void lines.push(line);
+  const service = new AuxiliaryService({
+    host,
+    container,
+    streams,
+    timeline,
+    random,
+    log,
+    onRefusal: log,
+    onEnd: (end) => (end.kind === 'exit' && end.code === 0) || log(JSON.stringify(end)),
+  });
+  container.create(settings);
+  for (const script of scripts) {
+    service.start({ ...settings, command: [script] });
+    for (let steps = 0; steps < 10_000 && timeline.advance();) steps++;
+    service.stop();
+  }
+  return { lines, disk: container.root.disk };
+}
+
+it("applies the image's settings and their overrides", () => {
+  const script = 'echo $A $B $HOME $PWD $(id -u) $(id -g) $(cat /etc/hostname) >/dev/stderr';
+  expect(run([script], { user: 'kv', environment: { B: 'own' } }).lines).toEqual([
+    'image own /home/kv /app 999 998 kv1',
+  ]);
+  expect(() => run([], { user: 'typo' })).toThrow(
+    'n1 cannot start in the image kv: its /etc/passwd has no user "typo".',
+  );
+});
+
+it('an entry point can call chown and drop its privileges', () => {
+  const drop = 'setpriv --reuid kv --regid kv --init-groups --nnp --inh-caps=-all --bounding-set=-all';
+  const server = 'id -u; stat -Lc %u /data; setpriv --reuid 0 id 2>/dev/null || echo denied';
+  const script = `id -u; chown -R kv:kv /data/ /old /dev/stdout; exec ${drop} sh -c '${server}'`;
+  expect(run([script]).lines).toEqual(['0', '999', '999', 'denied']);
+});
+
+it("writes survive a restart except in a tmpfs, and change neither the image nor the user's files", () => {
+  const before = readdirSync(root, { recursive: true });
+  const { lines, disk } = run(
+    [
+      'rm -r /old; mkdir /old; for file in /data/seed /new /bound/own /run/pid; do echo second >>$file; done',
+      'echo $(cat /data/seed /new /bound/own) /old/* /run/*; test -w /fixed || cat /fixed',
+    ],
+    {
+      mounts: [
+        { kind: 'bind', source: outside, target: '/bound', isReadOnly: false },
+        { kind: 'bind', source: join(outside, 'own'), target: '/fixed', isReadOnly: true },
+        { kind: 'tmpfs', target: '/run' },
+      ],
+    },
+  );
+  expect(lines).toEqual(['first second second first second /old/* /run/*', 'first']);
+  const files = [join(disk, 'var/kv/seed'), join(root, 'var/kv/seed'), join(outside, 'own')];
+  expect(files.map((file) => readFileSync(file, 'utf8'))).toEqual(['first\nsecond\n', 'first\n', 'first\n']);
+  expect(readdirSync(root, { recursive: true })).toEqual(before);
+});
+
+it("the image's links do not lead to this machine's files", () => {
+  const mounts = [
+    { kind: 'volume', name: null, target: '/out/volume' },
+    { kind: 'text', text: 'text\n', target: '/data/out/text' },
+  ] as const;
+  expect(run(['echo >/out/new; cat /out/own /out/text'], { mounts }).lines).toEqual(['127.0.0.1 localhost', 'text']);
+  expect(() => run([], { files: { 'out/file': '' } })).toThrow("/data/out/file leads outside the node's volumes");
+  expect([readdirSync(outside), readFileSync(join(outside, 'own'), 'utf8')]).toEqual([['own'], 'first\n']);
+});
+
+it('files outside the disk have virtual times, inode numbers and listings', () => {
+  const script = 'sleep 5; echo >c; : >a; mkdir b; stat -c %Y c; echo $(ls -U); ls -ia . /; stat -c "%d %i %y %z" * /';
+  const { lines } = run([script]);
+  expect(lines.slice(0, 2)).toEqual(['1735689605', 'a b c']);
+  expect(run([script]).lines).toEqual(lines);
+});
+
+it('a refused sendfile is reported unless the program falls back to read', async () => {
+  const input = `#include <sys/sendfile.h>
+#include <unistd.h>
+int main(int count, char **arguments) { char byte; sendfile(1, 0, 0, 1); return count > 1 && read(0, &byte, 1) < 0; }`;
+  await execa('cc', ['-x', 'c', '-', '-o', join(root, 'bin/copy')], { input });
+  expect(run(['copy fallback </old/file']).lines).toEqual([]);
+  expect(run(['copy </old/file']).lines).toEqual(['sendfile']);
+});
