@@ -67,6 +67,12 @@ export default defineStore({ ...client, name: 'kv', nodeCount: 1, build: '.', da
   expect([code, err.match(/^building /gm)?.length]).toEqual([1, 1]);
 }, 600_000);
 
+it('explore keeps the node count of a Compose file', async () => {
+  using project = example('kv', { services: { kv: kv('true') } });
+  const { out, err } = await project.harness(...`explore ${compose} --nemesis kill --seed 1 --seeds 1`.split(' '));
+  expect(out + err).toContain('1 valid');
+}, 600_000);
+
 it('data outside the volumes survives a kill, but power losses then do not count', async () => {
   using project = example('kv', { services: { kv: kv('echo >/logs/log', ['.:/logs']) } });
   replaceText(project, 'server.mjs', 'fsyncSync(log);', '');

@@ -32,7 +32,8 @@ export function createSwarm(
     throw new UsageError(`--search ${search} does not use fault bursts. Remove either --search or --fault-pattern.`);
   const choice = { ...chosen.environment, reason: chosen.reason };
   const widest = expandWidest(request, (one) => expand(one, choice, catalogue));
-  const nodeCount = request.nodeCount ?? widest.bug?.nodeCount;
+  const isFixed = widest.system.kind === 'service' && widest.system.project !== undefined;
+  const nodeCount = isFixed ? widest.plan.nodes.length : (request.nodeCount ?? widest.bug?.nodeCount);
   const nemesisInterval = request.nemesisInterval ?? widest.bug?.nemesisInterval;
   const base = { ...request, nodeCount, nemesisInterval };
   return !capabilitiesOf(widest.system).isSupervised
