@@ -265,6 +265,15 @@ function listFiles(folder: string, directory = '.', found = new Map<bigint, stri
   return found;
 }
 
+/** Lets the owner list and change all directories, as a server in an image can whatever their permissions. */
+export function unlockDirectories(folder: string, path = '.'): void {
+  const real = realPath(folder, path);
+  const status = lstatSync(real);
+  if (!status.isDirectory()) return;
+  chmodSync(real, status.mode | constants.S_IRWXU);
+  for (const name of readdirSync(real, 'latin1')) unlockDirectories(folder, `${path}/${name}`);
+}
+
 /** Opens a file for reading and writing, whatever its permissions. */
 function withFile(path: Buffer, use: (descriptor: number) => void): void {
   const { mode } = lstatSync(path);

@@ -15,7 +15,7 @@ import {
   displayPath,
   encodeInodes,
 } from './disk-events.ts';
-import { type NodePowerLoss, losePower } from './power-loss.ts';
+import { type NodePowerLoss, losePower, unlockDirectories } from './power-loss.ts';
 import { UnsyncedChanges } from './unsynced-changes.ts';
 
 export interface ServerDiskOptions {
@@ -145,6 +145,7 @@ export class ServerDisk {
     const { node, folder, timeline, random } = this.#options;
     this.use.hadFault = true;
     this.#changes.age(timeline.now());
+    if (this.#options.isInImage === true) unlockDirectories(folder);
     const loss = losePower(folder, this.#changes, random, tearing);
     timeline.trace(node, 'power', JSON.stringify(loss));
     if (this.#mappedPath !== null)
