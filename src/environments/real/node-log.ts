@@ -103,9 +103,9 @@ const isError = (line: string): boolean => errorPattern.test(line);
 
 /**
  * Matches the log lines to skip: lines written by the harness, which start with a time and a node name, blank lines,
- * and the version that Node.js prints after a crash.
+ * and the lines that Node.js prints after an uncaught error.
  */
-const noise = /^ *-?\d+\.\d{6} \S+ |^\s*$|^Node\.js v\d/;
+const noise = /^ *-?\d+\.\d{6} \S+ |^\s*$|^Node\.js v\d|^Emitted 'error' event/;
 
 /**
  * Finds the line in a program's log that explains why it exited, such as `Error: boom`.

@@ -53,7 +53,11 @@ const rules: readonly Rule[] = [
     pattern: /permission denied/i,
     cause: (line) => `its user has no permission for ${findPath(line) ?? 'a file or port'}`,
   },
-  { pattern: /address already in use/i, cause: () => 'one of its ports is already in use' },
+  {
+    pattern: /address already in use/i,
+    cause: (_, { address }) =>
+      `one of its ports is already in use${address === undefined ? '' : `. It must accept clients at ${address}`}`,
+  },
   {
     pattern: /cannot assign requested address|EADDRNOTAVAIL/i,
     cause: () => 'it listens on an address that is not its own',
