@@ -232,5 +232,5 @@ export class StoreClients {
 
 function explainClientEnd(end: ProgramEnd, stderr: string): string {
   const reason = end.kind === 'unsupported' ? end.reason : 'their process ended';
-  return `The simulation cannot run the store's clients, because ${reason}. Test the store on real time with --env local.${quoteErrors(stderr)}`;
+  return `The simulation cannot run the store's clients, because ${reason}. Test the store on real time, without --env sim.${quoteErrors(stderr)}`;
 }
