@@ -9,6 +9,7 @@ import type { Catalogue } from '../run/plan/catalogue.ts';
 import { type Source, defaultConfigFiles } from '../run/plan/plan.ts';
 import type { ProgramSystem, System } from '../protocol/system.ts';
 import type { Reporter } from '../report/reporter.ts';
+import { whileLoading } from '../store-api/address-translation.ts';
 import { isolated } from '../store-api/isolation.ts';
 import { type Configuration, type MatrixDefaults, defineConfig } from '../store-api/define-config.ts';
 import { programCatalogue } from './catalogue.ts';
@@ -31,7 +32,7 @@ export interface Configured {
  * single store, as does `--compose`, and the returned flags contain that store's name. `--bin FILE` selects a node program instead.
  */
 export async function configure(given: FlagValues, own: Catalogue): Promise<Configured> {
-  const loaded = await loadFiles(given, own);
+  const loaded = await whileLoading(() => loadFiles(given, own));
   return loaded.flags['nodes'] === undefined ? await withProjects(loaded) : loaded;
 }
 
@@ -112,7 +113,7 @@ export async function configureForSavedRun(
   own: Catalogue,
   config?: string,
 ): Promise<Configured> {
-  return await withProjects(await loadSavedFiles(source, own, config));
+  return await withProjects(await whileLoading(() => loadSavedFiles(source, own, config)));
 }
 
 /** Like `configureForSavedRun`, but does not run Compose, which the clients of a simulated store cannot do. */

@@ -49,6 +49,8 @@ export interface ConnectionContext {
    * cluster.
    */
   readonly addresses?: AddressMap;
+  /** Called for each TCP connection that a JavaScript client of a Compose project opens. */
+  readonly onConnect?: (endpoint: Endpoint) => void;
 }
 
 export interface LaunchContext {

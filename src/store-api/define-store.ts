@@ -5,6 +5,7 @@ import type { NodeId } from '../core/ids.ts';
 import { seconds } from '../core/time.ts';
 import type { ConnectionContext, Endpoint, ServiceLaunch, LaunchContext } from '../protocol/service.ts';
 import { type Claim, type ServiceSystem, type Violation, plainClaim } from '../protocol/system.ts';
+import { clientScope } from './address-translation.ts';
 import { type ComposeFields, assignNodes } from './compose-nodes.ts';
 import type {
   StartedNode,
@@ -58,7 +59,8 @@ function adaptStore<C extends StoreClient>(store: StoreDefinition<C> & ComposeFi
     setOperations: (found) => void (operations = found),
     async connect(host, port, place) {
       const address = toStoreAddress(store, { host, port }, place);
-      const opened = StoreConnection.open((given) => store.client(given), address, `${place.run}-`, numbers);
+      const scope = store.project && clientScope(place);
+      const opened = StoreConnection.open((given) => store.client(given), address, `${place.run}-`, numbers, scope);
       const connection = await opened.catch((error: unknown) => {
         throw missingPackage(store.name, error) ?? error;
       });

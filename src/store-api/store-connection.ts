@@ -5,7 +5,7 @@ import { codes } from '../protocol/outcomes.ts';
 import type { ServiceConnection } from '../protocol/service.ts';
 import { parseParts, parseTransactionPart, type TransactionPart } from '../protocol/transactions.ts';
 import { type RequestBody, type ResponseBody, errorBody } from '../protocol/wire.ts';
-import { withTranslation } from './address-translation.ts';
+import type { ConnectionScope } from './address-translation.ts';
 import { isolated } from './isolation.ts';
 import type { StoreAddress, StoreClient } from './definition.ts';
 import { httpFailure, countRequests, formatErrorChain, isDefiniteFailure, isRedirect } from './failures.ts';
@@ -139,9 +139,17 @@ export class StoreConnection<C extends StoreClient = StoreClient> implements Ser
   readonly numbers: WrittenNumbers;
   readonly #prefix: string;
   readonly #pendingRejects = new Set<(error: unknown) => void>();
+  readonly #scope: ConnectionScope;
   #isLost = false;
 
-  private constructor(client: C, address: StoreAddress, prefix: string, numbers: WrittenNumbers) {
+  private constructor(
+    client: C,
+    address: StoreAddress,
+    prefix: string,
+    numbers: WrittenNumbers,
+    scope: ConnectionScope,
+  ) {
+    this.#scope = scope;
     this.client = client;
     this.address = address;
     this.#prefix = prefix;
@@ -154,13 +162,14 @@ export class StoreConnection<C extends StoreClient = StoreClient> implements Ser
     address: StoreAddress,
     prefix: string,
     numbers: WrittenNumbers,
+    scope: ConnectionScope = (run) => run(),
   ): Promise<StoreConnection<C>> {
     let connection: StoreConnection<C> | null = null;
     const client = await new Promise<C>((resolve, reject) => {
       const owner = (error: unknown): void => (connection === null ? reject(error) : connection.#lose(error));
-      isolated(owner, () => withTranslation(address, async () => await make(address))).then(resolve, reject);
+      isolated(owner, () => scope(async () => await make(address))).then(resolve, reject);
     });
-    return (connection = new StoreConnection(client, address, prefix, numbers));
+    return (connection = new StoreConnection(client, address, prefix, numbers, scope));
   }
 
   get isLost(): boolean {
@@ -194,7 +203,7 @@ export class StoreConnection<C extends StoreClient = StoreClient> implements Ser
       this.#pendingRejects.add(reject);
       isolated(
         (error) => this.#lose(error),
-        () => withTranslation(this.address, code),
+        () => this.#scope(code),
       )
         .then(resolve, reject)
         .finally(() => this.#pendingRejects.delete(reject));

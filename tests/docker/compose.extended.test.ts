@@ -1,6 +1,9 @@
 import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { execa } from 'execa';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { defineComposeStore, withProject } from '../../src/cli/compose-store.ts';
 import { nodeNames } from '../../src/core/ids.ts';
 import { openDocker } from '../../src/environments/docker/docker.ts';
@@ -51,7 +54,7 @@ test("leaves the user's running project, image, volume and bind mounts alone", a
     build: { context: '.', args: { NODE_IMAGE: image } },
     user: 'root',
     container_name: 'harness-test-own-name',
-    ports: ['127.0.0.1:28731:8080'],
+    ports: ['127.0.0.1:28731-28732:8080'],
     volumes: ['data:/var/lib/kv', './folder:/folder', './file:/file'],
   });
   using project = await withServices({ kv: service }, { volumes: { data: { name: 'harness-test-own-data' } } });
@@ -128,6 +131,45 @@ test.each(['published', 'tunnels'] as const)('a client reaches a service by name
   expect({ answers: [...answers], findings: cluster.findings() }).toEqual({ answers: ['null'], findings: [] });
 });
 
+test('refuses a client that connects only to another server, before it writes there', async () => {
+  const methods = new Set<unknown>();
+  const server = createServer(({ method }, response) => (methods.add(method), response.end('null'))).listen(
+    0,
+    '127.0.0.1',
+  );
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  using project = await withServices({ kv: kv('true') });
+  edit(project, 'client.mjs', /\$\{url\}/g, `http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+  expect(await testCompose(project, '--time-limit 2')).toMatchObject({
+    code: 254,
+    err: expect.stringContaining('is not part of the test'),
+  });
+  expect([...methods]).toEqual(['GET']);
+});
+
+test('warns about a node without clients and a dependency without faults', async () => {
+  using project = await withServices({ kv1: kv('true'), kv2: kv('true', { depends_on: ['db'] }), db: kv('true') });
+  edit(project, 'client.mjs', /\$\{url\}/g, 'http://kv1:8080');
+  const { out, err } = await testCompose(project, '--time-limit 2');
+  expect(out + err).toMatch(/The nodes depend on db, which gets no faults.*No client connected to n2,/s);
+});
+
+test("never builds on the user's tag of another service's image", async () => {
+  const [base, node] = [
+    { build: { args: { NODE_IMAGE: image } }, image: 'harness-test-base' },
+    { build: { dockerfile: 'node' } },
+  ];
+  using project = await withServices({ base, kv: { ...node, expose: [8080] } });
+  // Only the new base image has this file.
+  writeFileSync(project.path('node'), 'FROM harness-test-base\nRUN cat /app/server.mjs\n');
+  await engine.docker.getImage(image).tag({ repo: base.image });
+  onTestFinished(async () => void (await engine.docker.getImage(base.image).remove()));
+  const { out, err } = await testCompose(project, '--time-limit 5');
+  // An old engine or the classic builder cannot replace a base image.
+  expect(out + err).toMatch(/passed: the history|which needs BuildKit to use harness-test-base,/);
+});
+
 describe('a node that exits by itself', () => {
   /** Exits in the nth and all later starts up to the last. */
   const exits = (last: number): string =>
@@ -176,6 +218,13 @@ test.each([
       db: kv('true', { healthcheck: { test: 'echo not yet; exit 1', interval: '1s', retries: 1 } }),
     },
     'db is unhealthy: its health check exited with code 1 and printed "not yet".',
+  ],
+  [
+    {
+      kv: kv('true', { depends_on: ['db'], environment: { PRIMARY: 'http://127.0.0.1:2' } }),
+      db: kv('echo Error: no disk; exit 5'),
+    },
+    'db exited with code 5: Error: no disk',
   ],
 ])('explains failed start %#', async (services, message) => {
   using project = await withServices(services);

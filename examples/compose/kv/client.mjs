@@ -1,7 +1,8 @@
 async function request(url, options) {
   const response = await fetch(url, options);
+  if (response.status === 404 && !options) return null;
   if (!response.ok) throw new Error(await response.text());
-  return await response.json();
+  return await (options ? response.text() : response.json());
 }
 
 export default {

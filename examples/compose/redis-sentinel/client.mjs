@@ -15,8 +15,10 @@ export default {
       read: (key) => primary.get(key),
       write: (key, value) => primary.set(key, value),
       role: () => node.role(),
+      socket: () => primary.stream,
       close: () => [primary, node].forEach((connection) => connection.disconnect()),
     };
   },
+  answeredBy: (client) => ({ host: client.socket().remoteAddress, port: client.socket().remotePort }),
   status: async (client) => ({ leader: (await client.role())[0] === 'master' }),
 };

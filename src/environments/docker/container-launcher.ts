@@ -131,6 +131,8 @@ class ContainerIncarnation implements Incarnation {
   async #run(incarnation: number): Promise<{ readonly streams: ContainerStreams }> {
     const { docker, folder, closed } = this.#options;
     mkdirSync(folder, { recursive: true });
+    // Create the log even if the program prints nothing.
+    appendToLog(folder, '');
     const input = await this.#options.prepare(incarnation);
     const streams = await attach(docker, this.#container);
     const close = (): void => streams.close();

@@ -13,6 +13,7 @@ import { exitCodes } from './node/exit-codes.ts';
 import type { Cluster, Deployment, Finding, StoreVersion, Suspicion } from '../environment.ts';
 import type { FaultKind, Link } from '../faults.ts';
 import { Membership } from '../membership.ts';
+import { ClientConnections } from './client-connections.ts';
 import { Control } from './control.ts';
 import { explainExit } from './exit.ts';
 import { readCrash } from './node-log.ts';
@@ -23,6 +24,7 @@ import { frameChannels, RealWorld } from './real-world.ts';
 import { serviceChannels } from './service-channel.ts';
 import { type ServiceMembers, ServiceMembership } from './service-membership.ts';
 import { type NodeLocations, explainStartFailure, locateNodes, queryVersion, startService } from './service-start.ts';
+import { answersWithErrors } from './start-failure.ts';
 import { SuspicionWatch } from './suspicion-watch.ts';
 import { poll } from './timeouts.ts';
 
@@ -99,6 +101,9 @@ export class RealCluster implements Cluster {
   /** A mistake in the store's definition that the user must fix before any request can succeed. */
   #usageError: UsageError | null = null;
   #locations: NodeLocations = { nodes: [], addresses: {} };
+  readonly #connections = new ClientConnections();
+  /** Why each node failed its last readiness check. */
+  readonly #unready = new Map<NodeId, string>();
   #restoreProxy = (): void => {};
   #disposal: Promise<void> | null = null;
 
@@ -119,6 +124,7 @@ export class RealCluster implements Cluster {
               run: platform.epoch.toString(36),
               log: join(deployment.directory ?? platform.folder, 'client.log'),
               ...this.#locations,
+              onConnect: (endpoint) => this.#connections.add(endpoint),
             }),
             (error) => (this.#usageError ??= error),
             deployment.nodes,
@@ -199,8 +205,15 @@ export class RealCluster implements Cluster {
       if (this.#reported.has(node.name) || this.#hasPlatformFailed()) return;
       throw this.#service === null
         ? error
-        : explainStartFailure(error, this.#platform.addressOf(node.name), this.#service);
+        : explainStartFailure(this.#withUnreachable(error), this.#platform.addressOf(node.name), this.#service);
     });
+  }
+
+  /** Names a node that accepts no connections, because it may be why the failed node could not serve. */
+  #withUnreachable(error: unknown): unknown {
+    const [node, why] = [...this.#unready].find(([, text]) => text.includes('ECONNREFUSED')) ?? [];
+    if (node === undefined || !(error instanceof HarnessError) || !answersWithErrors(error.message)) return error;
+    return new HarnessError(`${error.message}\nThe cause may be that ${node} accepts no connections: ${why}.`);
   }
 
   async run(start: (finish: () => void) => void): Promise<void> {
@@ -218,7 +231,8 @@ export class RealCluster implements Cluster {
   }
 
   warnings(): readonly string[] {
-    return this.#platform.warnings?.() ?? [];
+    const servesClients = (node: NodeId): boolean => this.#service?.servesClients?.(node) !== false;
+    return [...(this.#platform.warnings?.() ?? []), ...this.#connections.warnings(this.#locations, servesClients)];
   }
 
   falseSuspicions(): readonly Suspicion[] {
@@ -306,8 +320,12 @@ export class RealCluster implements Cluster {
         else if (incarnation > 1 || this.#served.has(name)) return false;
         else
           await this.#control.ready(name).catch((error: unknown) => {
+            this.#unready.set(name, clauseOf(error));
             throw this.#usageError ?? error;
           });
+        const outside = this.#connections.findOutside(this.#locations);
+        if (outside !== null) throw new UsageError(outside);
+        this.#unready.delete(name);
         this.#served.add(name);
         return true;
       },

@@ -24,6 +24,7 @@ test('recognizes the usual mistakes', () => {
     ['exited with code 126', 'sh: 1: ./kv: Permission denied'],
     ['exited with code 127', 'kv: error while loading shared libraries: libssl.so.3'],
     ['exited with code 2', 'flag provided but not defined: -peer\nUsage of kv:'],
+    ['did not respond within 30 s (read failed: 404)', 'up'],
     ['exited with code 0', 'started in the background'],
     ['did not respond within 30 s (connect ECONNREFUSED)', 'listening on 127.0.0.1:80'],
   ].map(([how = '', log = '']) => explain(how, log)?.split('\n')[0]);
@@ -36,6 +37,7 @@ test('recognizes the usual mistakes', () => {
       "n1 did not start, probably because its program is not executable. Run chmod +x on it.",
       "n1 did not start, probably because a shared library is missing or too old.",
       "n1 did not start, probably because it rejects one of its arguments or settings.",
+      "n1 did not start, probably because the client's read throws for a missing key. It must return null.",
       "n1 did not start, probably because its command ends at once. A server must stay in the foreground.",
       "n1 did not start, probably because nothing accepts connections at n1:80. Check ports.client, and that the server listens on that address.",
     ]
@@ -44,5 +46,5 @@ test('recognizes the usual mistakes', () => {
 
 test('does not guess from an unknown error, or from the log of a node that answers', () => {
   expect(explain('exited with code 1', 'Error: boom')).toBeNull();
-  expect(explain('did not respond within 30 s (read failed: 404)', 'lookup n2: no such host')).toBeNull();
+  expect(explain('did not respond within 30 s (read failed: 503)', 'lookup n2: no such host')).toBeNull();
 });

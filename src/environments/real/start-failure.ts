@@ -85,13 +85,22 @@ const rules: readonly Rule[] = [
   },
 ];
 
+/** Whether the node of a failed start was running, but never passed the readiness check. */
+export const answersWithErrors = (message: string): boolean =>
+  /^.*did not respond within (?!.*ECONNREFUSED)/.test(message);
+
+const missingKey: Rule = {
+  pattern: /\bread\b[^)]*(?:\b404\b|not found|no such key|end of JSON input)/i,
+  cause: () => "the client's read throws for a missing key. It must return null",
+};
+
 /** Puts the likely cause before the message of a failed start. Returns null if no cause is recognized. */
 export function withLikelyCause(title: string, message: string, context: Context): string | null {
   const [summary = '', ...log] = message.split('\n');
   // A node that answered with an error is running, so the errors in its log were not fatal.
-  const isRunning = /did not respond within (?!.*ECONNREFUSED)/.test(summary);
-  for (const line of isRunning ? [] : [summary, ...log.toReversed()]) {
-    const rule = rules.find(({ pattern }) => pattern.test(line));
+  const isRunning = answersWithErrors(summary);
+  for (const line of isRunning ? [summary] : [summary, ...log.toReversed()]) {
+    const rule = (isRunning ? [missingKey] : rules).find(({ pattern }) => pattern.test(line));
     if (rule !== undefined)
       return `${title} did not start, probably because ${rule.cause(line, context)}.\n${message.replace(/^\S+ did not start: it/, 'It')}`;
   }

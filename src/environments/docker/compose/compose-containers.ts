@@ -137,7 +137,13 @@ export class ComposeContainers implements NodeContainers {
   /** Also waits for the services that are not nodes, so that jobs have finished before the test starts. */
   async startInOrder(node: NodeId, start: () => Promise<void>): Promise<void> {
     this.#othersStarted ??= Promise.all(this.#others.map((service) => this.#startOther(service)));
-    await Promise.all([this.#awaitDependencies(this.#service(node)).then(start), this.#othersStarted]);
+    await Promise.all([this.#awaitDependencies(this.#service(node)).then(start), this.#othersStarted]).catch(
+      (error: unknown) => {
+        // A failed dependency is a better explanation than the node that waited for it.
+        for (const service of this.#others) if (this.#isNeeded(service)) this.#container(service).requireNoFailure();
+        throw error;
+      },
+    );
     this.#readyAt = performance.now();
   }
 
@@ -180,6 +186,9 @@ export class ComposeContainers implements NodeContainers {
 
   warnings(): readonly string[] {
     return [
+      ...this.#others
+        .filter((service) => this.#isNeeded(service) && !isJob(service, this.#project.services))
+        .map(({ name }) => `The nodes depend on ${name}, which gets no faults. To test it too, list it in services.`),
       ...this.#unfinished,
       ...this.#failuresOf(this.#others.filter((service) => !this.#isNeeded(service))),
       ...[...this.#containers.values()].flatMap((container) => container.describeRestarts(this.#readyAt) ?? []),

@@ -36,10 +36,19 @@ export interface MountModel {
   readonly read_only?: boolean;
 }
 
+export interface BuildModel {
+  readonly [field: string]: unknown;
+  readonly context: string;
+  readonly dockerfile?: string;
+  readonly dockerfile_inline?: string;
+  readonly args?: Named<string | null>;
+  readonly additional_contexts?: Named<string>;
+}
+
 export interface ServiceModel {
   readonly [field: string]: unknown;
   readonly image?: string;
-  readonly build?: Named<unknown>;
+  readonly build?: BuildModel;
   readonly platform?: string;
   readonly container_name?: string;
   readonly hostname?: string;
@@ -86,4 +95,4 @@ export const serviceModel = (project: ComposeProject, { service }: ComposeServic
 export const findBuilder = ({ services }: Model, own: ServiceModel): ServiceModel | undefined =>
   [own, ...Object.values(services)].find((other) => other.build !== undefined && imageTag(other) === imageTag(own));
 
-const imageTag = ({ image }: ServiceModel): string | undefined => image?.replace(/:latest$/, '');
+export const imageTag = ({ image }: ServiceModel): string | undefined => image?.replace(/:latest$/, '');

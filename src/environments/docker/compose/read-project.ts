@@ -57,7 +57,12 @@ function describe(model: Model, service: string, name: string, replica: number):
     address: Object.values(own.networks ?? {}).find((network) => network?.ipv4_address)?.ipv4_address ?? null,
     ports: [...new Set([...ports.map(({ target }) => target), ...exposed])],
     published: Object.fromEntries(
-      ports.flatMap(({ published = '', target }) => (/^\d+$/.test(published) ? [[published, target]] : [])),
+      ports.flatMap(({ published = '', target }) =>
+        // The replicas take turns in a range.
+        expandPorts(published)
+          .filter((_, index) => index % countReplicas(own) === replica - 1)
+          .map((port) => [port, target]),
+      ),
     ),
     entrypoint: own.entrypoint ?? null,
     command: own.command ?? null,
@@ -75,6 +80,12 @@ function describe(model: Model, service: string, name: string, replica: number):
       })),
     ),
   };
+}
+
+/** Lists the ports of `8080` or `8080-8082`. */
+function expandPorts(range: string): readonly number[] {
+  const [first = 0, last = first] = range.split('-').map(Number);
+  return first > 0 && last <= 65_535 ? Array.from({ length: last - first + 1 }, (_, index) => first + index) : [];
 }
 
 /** Returns the names under which the other containers would find this one after `docker compose up`. */

@@ -28,7 +28,7 @@ export class ServiceContainer implements NodeLauncher {
   /** The exit of the current incarnation. */
   #exit: Exit | null = null;
   /** The exits that the restart policy covered. */
-  readonly #restarts: { readonly at: number; readonly code: Exit['code']; readonly text: string }[] = [];
+  readonly #restarts: { readonly at: number; readonly exit: Exit; readonly text: string }[] = [];
 
   /** `title` names the service in messages. */
   constructor(title: string, options: ContainerOptions, policy: RestartPolicy) {
@@ -41,7 +41,7 @@ export class ServiceContainer implements NodeLauncher {
 
   launch(incarnation: number): Incarnation {
     const onRestart = (exit: Exit): void =>
-      void this.#restarts.push({ at: performance.now(), code: exit.code, text: firstLine(this.#describe(exit)) });
+      void this.#restarts.push({ at: performance.now(), exit, text: firstLine(this.#describe(exit)) });
     this.#exit = null;
     this.#current = new RestartingIncarnation(() => this.#launcher.launch(incarnation), this.#policy, onRestart);
     void this.#current.exited.then((exit) => (this.#exit = exit));
@@ -94,19 +94,29 @@ export class ServiceContainer implements NodeLauncher {
     const deadline = performance.now() + timeoutMs;
     const isJob = condition === 'service_completed_successfully';
     for (;;) {
-      if (isJob && [this.#exit, ...this.#restarts].some((exit) => exit?.code === 0)) return null;
-      if (this.#exit !== null) {
-        const text = this.#describe(this.#exit);
-        throw new UsageError(withLikelyCause(this.#title, text, { isCompose: true }) ?? text);
-      }
+      if (isJob && [this.#exit, ...this.#restarts.map(({ exit }) => exit)].some((exit) => exit?.code === 0))
+        return null;
+      if (this.#exit !== null) throw this.#startError(this.#exit);
       const { State: state } = await this.#options.container().inspect();
       if (!isJob && this.#isHealthy(state)) return null;
       if (performance.now() > deadline) {
+        this.requireNoFailure();
         const late = `${this.#title} did not ${isJob ? 'finish' : 'become healthy'} within ${timeoutMs / 1000} s (startWithin)`;
         return withLog(late + describeHealthCheck(state), this.#options.folder, true);
       }
       await sleep(pollIntervalMs, null, { signal });
     }
+  }
+
+  /** @throws UsageError if the container has failed, or has just been restarted after a failure. */
+  requireNoFailure(): void {
+    const exit = this.#exit ?? this.#restarts.findLast(({ at }) => performance.now() - at < minUptimeMs)?.exit;
+    if (exit !== undefined && exit.code !== 0) throw this.#startError(exit);
+  }
+
+  #startError(exit: Exit): UsageError {
+    const text = this.#describe(exit);
+    return new UsageError(withLikelyCause(this.#title, text, { isCompose: true }) ?? text);
   }
 
   #isHealthy(state: State): boolean {
