@@ -165,9 +165,7 @@ test("never builds on the user's tag of another service's image", async () => {
   writeFileSync(project.path('node'), 'FROM harness-test-base\nRUN cat /app/server.mjs\n');
   await engine.docker.getImage(image).tag({ repo: base.image });
   onTestFinished(async () => void (await engine.docker.getImage(base.image).remove()));
-  const { out, err } = await testCompose(project, '--time-limit 5');
-  // An old engine or the classic builder cannot replace a base image.
-  expect(out + err).toMatch(/passed: the history|which needs BuildKit to use harness-test-base,/);
+  expect(await testCompose(project, '--time-limit 5')).toMatchObject({ code: 0 });
 });
 
 describe('a node that exits by itself', () => {

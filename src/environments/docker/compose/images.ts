@@ -1,13 +1,15 @@
 /** Builds and pulls the images of a Compose project. */
-import { existsSync, readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { UsageError } from '../../../core/errors.ts';
 import type { ComposeProject } from '../../../protocol/compose-project.ts';
 import type { Engine } from '../engine.ts';
 import { type BuildOptions, hashImage, pullAdvice } from '../images/build.ts';
 import { imageLabel } from '../images/recipe.ts';
 import { builtImageName } from '../images/service-image.ts';
-import { type BuildModel, type Model, type ServiceModel, findBuilder, imageTag, projectModel } from './model.ts';
+import { temporaryFolder } from '../leftovers.ts';
+import { replaceBaseImages } from './base-images.ts';
+import { type BuildModel, type ServiceModel, findBuilder, projectModel } from './model.ts';
 import { runGenerated } from './program.ts';
 
 /** The runs of one command share a project, and so build it once. */
@@ -45,18 +47,10 @@ async function provideImages(
         { words: [verb], failure, engine, signal },
       );
     if (build !== undefined) {
-      const { tags: _tags, cache_to: _cache, ...kept } = build;
-      const contexts = { ...build.additional_contexts };
-      for (const [context, base] of findBases(model, build))
-        contexts[context] = `docker-image://${await provide(base)}`;
+      const dockerfile = await replaceBaseImages(model, build, provide);
       progress(`building the image of ${name}`);
-      const bases = Object.keys(contexts).join(', ');
-      await run(
-        'build',
-        `The image of ${name}${bases && `, which needs BuildKit to use ${bases},`} could not be built`,
-        {
-          build: { ...kept, additional_contexts: contexts, labels: { [imageLabel]: 'store' } },
-        },
+      await withBuildSettings(build, dockerfile, (settings) =>
+        run('build', `The image of ${name} could not be built`, { build: settings }),
       );
     } else if ((await hashImage(engine.docker, image)) === null) {
       if (pull === 'never' || own['pull_policy'] === 'never')
@@ -71,28 +65,20 @@ async function provideImages(
   return images;
 }
 
-/**
- * Returns the services whose images a build uses, by the name under which it refers to them. The build must get their
- * new images, because the user's tags may hold older code.
- */
-function findBases({ name: project, services }: Model, build: BuildModel): ReadonlyMap<string, string> {
-  const path = resolve(build.context, build.dockerfile ?? 'Dockerfile');
-  const dockerfile = build.dockerfile_inline ?? (existsSync(path) ? readFileSync(path, 'utf8') : '');
-  const find = (pattern: RegExp): string[] => Array.from(dockerfile.matchAll(pattern), ([, word = '']) => word);
-  const sources = find(/(?:^\s*FROM\s+(?:--\S+\s+)*|\bfrom=)([^\s,]+)/gim).map((word) =>
-    word.replaceAll(
-      /\$\{?(\w+)\}?/g,
-      (_, arg: string) => build.args?.[arg] ?? find(new RegExp(`ARG\\s+${arg}="?([^\\s"]+)`, 'gi'))[0] ?? '',
-    ),
-  );
-  const stages = find(/^\s*FROM\s.*\sAS\s+(\S+)/gim);
-  const bases = new Map<string, string>();
-  for (const [name, service] of Object.entries(services)) {
-    if (service.build === undefined || JSON.stringify(service.build) === JSON.stringify(build)) continue;
-    const tag = imageTag(service) ?? `${project}-${name}`;
-    if (!stages.includes(tag) && sources.some((image) => imageTag({ image }) === tag)) bases.set(tag, name);
-    for (const [context, source] of Object.entries(build.additional_contexts ?? {}))
-      if (source === `service:${name}`) bases.set(context, name);
+/** Calls `use` with settings that change none of the user's tags and caches, and with `dockerfile` unless it is null. */
+async function withBuildSettings(
+  { tags: _tags, cache_to: _cache, ...build }: BuildModel,
+  dockerfile: string | null,
+  use: (settings: object) => Promise<void>,
+): Promise<void> {
+  const contexts = Object.entries(build.additional_contexts ?? {}).filter(([, from]) => !from.startsWith('service:'));
+  const settings = { ...build, additional_contexts: Object.fromEntries(contexts), labels: { [imageLabel]: 'store' } };
+  if (dockerfile === null) return await use(settings);
+  const folder = temporaryFolder('docker');
+  try {
+    writeFileSync(join(folder, 'Dockerfile'), dockerfile);
+    await use({ ...settings, dockerfile: join(folder, 'Dockerfile'), dockerfile_inline: undefined });
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
   }
-  return bases;
 }
