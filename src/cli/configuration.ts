@@ -32,7 +32,7 @@ export interface Configured {
  * single store, as does `--compose`, and the returned flags contain that store's name. `--bin FILE` selects a node program instead.
  */
 export async function configure(given: FlagValues, own: Catalogue): Promise<Configured> {
-  const loaded = await whileLoading(() => loadFiles(given, own));
+  const loaded = await loadFiles(given, own);
   return loaded.flags['nodes'] === undefined ? await withProjects(loaded) : loaded;
 }
 
@@ -113,7 +113,7 @@ export async function configureForSavedRun(
   own: Catalogue,
   config?: string,
 ): Promise<Configured> {
-  return await withProjects(await whileLoading(() => loadSavedFiles(source, own, config)));
+  return await withProjects(await loadSavedFiles(source, own, config));
 }
 
 /** Like `configureForSavedRun`, but does not run Compose, which the clients of a simulated store cannot do. */
@@ -235,7 +235,7 @@ async function loadIsolated(path: string, load: () => Promise<unknown>): Promise
       if (isLoaded) process.emitWarning(`Unhandled error in ${path}: ${messageOf(error)}`);
       else reject(error);
     };
-    isolated(onError, load)
+    isolated(onError, () => whileLoading(load))
       .then(settle, reject)
       .finally(() => (isLoaded = true));
   });
