@@ -41,13 +41,26 @@ export interface ComposeService {
   readonly user: string | null;
   readonly workdir: string | null;
   readonly mounts: readonly ComposeMount[];
+  /** Whether the files outside the mounts are read-only. */
+  readonly isReadOnly: boolean;
+  /** Additional entries of /etc/hosts. An address may be `host-gateway`. */
+  readonly extraHosts: readonly { readonly name: string; readonly address: string }[];
+  /** The names of the settings through which it uses another service's namespaces or mounts. */
+  readonly sharingSettings: readonly string[];
   readonly restart: RestartPolicy;
   readonly dependencies: readonly ComposeDependency[];
 }
 
 /** A volume, bind mount, tmpfs, config or secret. `target` is its path in the container. */
 export type ComposeMount = { readonly target: string } & (
-  | { readonly kind: 'volume'; /** Null for an anonymous volume. */ readonly name: string | null }
+  | {
+      readonly kind: 'volume';
+      /** Null for an anonymous volume. */
+      readonly name: string | null;
+      /** The part of the volume that is mounted. */
+      readonly subpath?: string;
+      readonly isReadOnly?: boolean;
+    }
   /** `source` is an absolute path on this machine. It may not exist, and must never be changed. */
   | { readonly kind: 'bind'; readonly source: string; readonly isReadOnly: boolean }
   | { readonly kind: 'text'; readonly text: string }

@@ -1,7 +1,8 @@
 /** Simulates stores that exist only as images. Needs an engine, Compose, etcd, a C compiler and user namespaces. */
-import { cpSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { findChangedBinaries } from '../../src/cli/commands/changed-binaries.ts';
 import { requireEngine } from '../../src/environments/docker/engine.ts';
 import { replaceText, simulate } from '../integration/simulated-stores.ts';
 import { TempProject } from '../integration/temp-project.ts';
@@ -132,3 +133,65 @@ it.each([
   },
   600_000,
 );
+
+const brief = `${compose} --nemesis none --rate 25 --time-limit 1 --seed 1`;
+const after = (name: string, condition: string): object => ({ depends_on: { [name]: { condition } } });
+
+it('a file that is synced at every startup does not make power losses count', async () => {
+  const script = `node -e "fs.writeFileSync('/ids/id', '1', { flush: true })"`;
+  using project = example('kv', { services: { kv: kv(script, ['/ids']) } });
+  replaceText(project, 'server.mjs', 'fsyncSync(log);', '');
+  const { code, out, err } = await project.harness(...`test --env sim ${compose} ${short} --nemesis power`.split(' '));
+  expect(out + err).toContain('only at startup');
+  expect(out + err).toContain('n1 wrote "/var/lib/kv/log", which is outside its volumes ("/ids")');
+  expect(code).toBe(2);
+}, 600_000);
+
+it("subpath, extra_hosts and read_only apply, and a job sees a node's files and may idle", async () => {
+  const part = { type: 'volume', source: 'data', target: '/var/lib/kv', volume: { subpath: 'a' } };
+  const script = 'test -e /var/lib/kv/id; test ! -w /; case $$(cat /etc/hosts) in *"127.0.0.9 db"*) ;; *) exit 1; esac';
+  using project = example('kv', {
+    services: {
+      init: shell('mkdir /all/a; echo >/all/a/id', { volumes: ['data:/all'] }),
+      kv: kv(script, [], {
+        ...after('init', 'service_completed_successfully'),
+        volumes: ['./server.mjs:/server.mjs:ro', part],
+        read_only: true,
+        extra_hosts: ['db:127.0.0.9'],
+      }),
+      setup: shell('test -e /var/lib/kv/log; sleep 999', { ...after('kv', 'service_healthy'), volumes: [part] }),
+    },
+    volumes: { data: {} },
+  });
+  const { code, out, err } = await project.harness(...`test --env sim ${brief}`.split(' '));
+  expect(out + err).toContain('setup did not finish');
+  expect(out + err).not.toContain('refused');
+  expect(code).toBe(0);
+}, 600_000);
+
+it.each([
+  ['through volumes_from', kv('true', [], { volumes_from: ['init'] }), shell('true')],
+  ['through network_mode', kv('true'), shell('true', { network_mode: 'service:kv' })],
+  ['init shares the volume data with kv', kv('true', ['data:/in']), shell('sleep 1; false', { volumes: ['data:/in'] })],
+  ['does not run health checks, so init', kv('false', [], after('init', 'service_healthy')), shell('sleep 999')],
+  ['init did not finish', kv('true', [], after('init', 'service_completed_successfully')), shell('sleep 999')],
+])(
+  'a failed start says "%s"',
+  async (text, node, init) => {
+    using project = example('kv', { services: { kv: node, init }, volumes: { data: {} } });
+    await expect(simulate(project, brief, 'harness')).rejects.toThrow(text);
+  },
+  600_000,
+);
+
+it('the hashes of a run cover mounted folders and resolved settings', async () => {
+  const node = kv('true', ['./conf:/conf:ro', './same:/same'], { env_file: 'conf/env' });
+  using project = example('kv', { services: { kv: node } });
+  for (const folder of ['conf', 'same']) mkdirSync(project.path(folder));
+  const runWith = async (text: string) => {
+    writeFileSync(project.path('conf/env'), text);
+    return (await simulate(project, brief, 'harness')).report.versions;
+  };
+  const changes = findChangedBinaries(await runWith('A=1'), await runWith('A=2'));
+  expect(changes?.map((line) => line.split(':')[0])).toEqual(['the Compose configuration differs', 'conf differs']);
+}, 600_000);

@@ -155,3 +155,19 @@ int main(int count, char **arguments) { char byte; sendfile(1, 0, 0, 1); return 
   expect(run(['copy fallback </old/file']).lines).toEqual([]);
   expect(run(['copy </old/file']).lines).toEqual(['sendfile']);
 });
+
+it('/proc/1/fd leads to the output, also through a link and after a redirection', () => {
+  symlinkSync('/proc/1/fd/2', join(root, 'error.log'));
+  const script = 'exec >/dev/null 2>&1; test -w /proc/1/fd/1; echo out >/proc/1/fd/1; echo error >>/error.log';
+  expect(run([script]).lines).toEqual(['out', 'error']);
+});
+
+it.each(['cat', 'test -e', 'test -r'])('%s on another file in /proc/1 is a refused call', (command) => {
+  expect(run([`! ${command} /proc/1/cmdline 2>/dev/null`]).lines).toEqual(['access to /proc/1']);
+});
+
+it('a read-only root or volume rejects writes', () => {
+  const script = 'for folder in /old /data /fixed /dev/shm; do ! mkdir $folder/new 2>/dev/null || echo $folder; done';
+  const mounts = [{ kind: 'volume', name: 'fixed', target: '/fixed', isReadOnly: true }] as const;
+  expect(run([script], { isReadOnly: true, mounts }).lines).toEqual(['/data', '/dev/shm']);
+});

@@ -34,6 +34,7 @@ export interface MountModel {
   readonly source?: string;
   readonly target: string;
   readonly read_only?: boolean;
+  readonly volume?: { readonly subpath?: string };
 }
 
 export interface BuildModel {

@@ -72,6 +72,12 @@ function describe(model: Model, service: string, name: string, replica: number):
     user: own.user ?? null,
     workdir: own.working_dir ?? null,
     mounts: listMounts(model, own),
+    isReadOnly: own['read_only'] === true,
+    extraHosts: listExtraHosts(own),
+    sharingSettings: [
+      ...(own.volumes_from?.length ? ['volumes_from'] : []),
+      ...(['network_mode', 'pid', 'ipc'] as const).filter((field) => own[field]?.startsWith('service:')),
+    ],
     restart: restartPolicy(own),
     dependencies: Object.entries(own.depends_on ?? {}).flatMap(([other, { condition, required = true }]) =>
       replicaNames(model, other).map((each) => ({
@@ -80,6 +86,13 @@ function describe(model: Model, service: string, name: string, replica: number):
       })),
     ),
   };
+}
+
+function listExtraHosts({ extra_hosts: hosts = [] }: ServiceModel): ComposeService['extraHosts'] {
+  const entries = Array.isArray(hosts)
+    ? (hosts as readonly string[]).map((entry) => entry.split(/[=:](.*)/))
+    : Object.entries(hosts);
+  return entries.map(([name = '', address = '']) => ({ name, address }));
 }
 
 /** Lists the ports of `8080` or `8080-8082`. */
@@ -113,9 +126,13 @@ function restartPolicy({ restart = 'no', deploy }: ServiceModel): RestartPolicy 
 function listMounts(model: Model, service: ServiceModel): readonly ComposeMount[] {
   const { volumes = [], tmpfs = [], configs = [], secrets = [] } = service;
   return [
-    ...volumes.flatMap(({ type, source, target, read_only: isReadOnly = false }): ComposeMount[] => {
+    ...volumes.flatMap(({ type, source, target, volume, read_only: isReadOnly = false }): ComposeMount[] => {
       if (type === 'bind') return [{ kind: 'bind', source: source ?? '', target, isReadOnly }];
-      if (type === 'volume') return [{ kind: 'volume', name: source ?? null, target }];
+      const options = {
+        ...(volume?.subpath ? { subpath: volume.subpath } : {}),
+        ...(isReadOnly ? { isReadOnly } : {}),
+      };
+      if (type === 'volume') return [{ kind: 'volume', name: source ?? null, target, ...options }];
       return type === 'tmpfs' ? [{ kind: 'tmpfs', target }] : [];
     }),
     ...tmpfs.map((entry): ComposeMount => ({ kind: 'tmpfs', target: entry.replace(/:.*/, '') })),

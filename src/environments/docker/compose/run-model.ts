@@ -110,9 +110,6 @@ export function sidecarSettings(
   service: ComposeService,
 ): SidecarSettings {
   const own = serviceModel(project, service);
-  const hosts = Array.isArray(own.extra_hosts)
-    ? (own.extra_hosts as readonly string[]).map((entry) => entry.replace('=', ':'))
-    : Object.entries(own.extra_hosts ?? {}).map((entry) => entry.join(':'));
   return {
     address: serviceAddress(context, project, service),
     hostname: service.hostname,
@@ -121,7 +118,7 @@ export function sidecarSettings(
     hostConfig: {
       // The sidecar's program writes its clock file here.
       Mounts: [{ Type: 'tmpfs', Source: '', Target: volume }],
-      ExtraHosts: hosts,
+      ExtraHosts: service.extraHosts.map(({ name, address }) => `${name}:${address}`),
       Dns: [...(own.dns ?? [])],
       DnsOptions: [...(own.dns_opt ?? [])],
       DnsSearch: [...(own.dns_search ?? [])],

@@ -22,8 +22,8 @@ export interface ServerDiskOptions {
   readonly node: string;
   /** The real path of the folder. */
   readonly folder: string;
-  /** Whether the folder holds the volumes of an image. */
-  readonly isInImage?: boolean;
+  /** Lists the paths of the volumes, if the folder holds those of an image. */
+  readonly volumes?: (() => readonly string[]) | undefined;
   readonly timeline: Timeline;
   /** The random stream for all latencies, and for the data that a power loss discards. */
   readonly random: Random;
@@ -59,10 +59,18 @@ interface DiskUse {
   wasSynced: boolean;
   /** A file outside the disk that the server has synced, or else written. */
   outsidePath: string | null;
+  /** The writes that followed `startServing`. A mapped file counts as written. */
+  readonly workload: { wasWritten: boolean; outsidePath: string | null };
 }
 
 export class ServerDisk {
-  readonly use: DiskUse = { hadFault: false, wasWritten: false, wasSynced: false, outsidePath: null };
+  readonly use: DiskUse = {
+    hadFault: false,
+    wasWritten: false,
+    wasSynced: false,
+    outsidePath: null,
+    workload: { wasWritten: false, outsidePath: null },
+  };
   readonly #options: ServerDiskOptions;
   readonly #changes = new UnsyncedChanges();
   readonly #maxQuickWrites: number;
@@ -78,6 +86,7 @@ export class ServerDisk {
   /** The first warning of each kind. */
   readonly #warnings = new Map<string, string>();
   #hasFailed = false;
+  #isServing = false;
   #maxInodeNumber = 0;
 
   constructor(options: ServerDiskOptions) {
@@ -99,8 +108,14 @@ export class ServerDisk {
   /** Returns the events to send to the supervisor of a new incarnation, so that it tracks changes to the folder. */
   attach(): readonly RequestEvent[] {
     this.#hasFailed = false;
+    this.#isServing = false;
     const data = encodeInodes(this.#changes.files.values());
     return [this.#grantWrites(0, 0), { kind: eventKinds.inodes, number: this.#maxInodeNumber, data }];
+  }
+
+  /** Attributes the further writes of this incarnation to the workload, and not to its startup. */
+  startServing(): void {
+    this.#isServing = true;
   }
 
   /** Handles an event of the kind `disk`. */
@@ -115,6 +130,7 @@ export class ServerDisk {
     }
     if (event.kind !== 'close') timeline.trace(node, 'file', describeFileEvent(event));
     if (event.kind === 'write' || event.kind === 'map') this.use.wasWritten = true;
+    if ((event.kind === 'write' && this.#isServing) || event.kind === 'map') this.use.workload.wasWritten = true;
     if (event.kind === 'map') this.#mappedPath ??= event.path;
     if (!this.#changes.record(event, timeline.now())) return;
     for (const watcher of this.#writeWatchers) watcher();
@@ -137,7 +153,9 @@ export class ServerDisk {
 
   /** Returns warnings about the limits of the change tracking, as whole sentences keyed by kind. */
   warnings(): ReadonlyMap<string, string> {
-    return this.#warnings;
+    const { outsidePath } = this.use.workload;
+    if (!this.use.hadFault || outsidePath === null) return this.#warnings;
+    return new Map([['outside', this.#describeOutside('wrote', outsidePath)], ...this.#warnings]);
   }
 
   /** Discards unsynced changes. The server must be down. With `tearing`, the last write of each file is torn or lost. */
@@ -145,7 +163,7 @@ export class ServerDisk {
     const { node, folder, timeline, random } = this.#options;
     this.use.hadFault = true;
     this.#changes.age(timeline.now());
-    if (this.#options.isInImage === true) unlockDirectories(folder);
+    if (this.#options.volumes !== undefined) unlockDirectories(folder);
     const loss = losePower(folder, this.#changes, random, tearing);
     timeline.trace(node, 'power', JSON.stringify(loss));
     if (this.#mappedPath !== null)
@@ -193,12 +211,15 @@ export class ServerDisk {
 
   #warnOutside({ path, isSync }: OutsideUse): void {
     if (isSync || this.use.outsidePath === null) this.use.outsidePath = path;
-    if (!isSync) return;
-    const file = `${JSON.stringify(path)}, which is outside ${this.#options.isInImage === true ? 'its volumes' : 'me.folder'}`;
-    this.#warn(
-      'outside',
-      `${this.#options.node} synced ${file}. Power losses and disk faults do not affect that file.`,
-    );
+    if (this.#isServing) this.use.workload.outsidePath ??= path;
+    if (isSync) this.#warn('outside', this.#describeOutside('synced', path));
+  }
+
+  #describeOutside(verb: string, path: string): string {
+    const { node, volumes } = this.#options;
+    const quoted = volumes?.().map((volume) => JSON.stringify(volume));
+    const disk = quoted === undefined ? 'me.folder' : `its volumes (${quoted.join(', ') || 'it has none'})`;
+    return `${node} ${verb} ${JSON.stringify(path)}, which is outside ${disk}. Power losses and disk faults do not affect that file.`;
   }
 
   #perform(call: DiskCall, isClean: boolean, done: (hasFailed: boolean) => void): Cancel {
@@ -242,17 +263,26 @@ export class ServerDisk {
 /** Explains why the faults of these disks tested nothing, if the store keeps its data outside its volumes. */
 export function findDiskGaps(disks: readonly ServerDisk[]): readonly string[] {
   const uses = disks.map(({ use }) => use);
-  if (!uses.some(({ hadFault }) => hadFault) || uses.some(({ wasWritten, wasSynced }) => wasWritten && wasSynced))
-    return [];
-  const outside = uses.find(({ outsidePath }) => outsidePath !== null)?.outsidePath;
-  if (outside === undefined && uses.some(({ wasWritten }) => wasWritten)) return [];
-  const reason =
-    outside === undefined
-      ? 'no node wrote to a volume'
-      : `the nodes synced no data in their volumes, and wrote other files, such as ${JSON.stringify(outside)}`;
+  const reason = uses.some(({ hadFault }) => hadFault) ? findGapReason(uses) : null;
+  if (reason === null) return [];
   return [
     `Disk faults and power losses may have tested nothing, because ${reason}. Put the data in a volume or list its folder in data, or choose other faults with --nemesis.`,
   ];
+}
+
+function findGapReason(uses: readonly DiskUse[]): string | null {
+  const findOtherFiles = (some: readonly DiskUse['workload'][], clause: string): string | null => {
+    const path = some.find(({ outsidePath }) => outsidePath !== null)?.outsidePath;
+    return path === undefined ? null : `${clause}, and wrote other files, such as ${JSON.stringify(path)}`;
+  };
+  if (!uses.some(({ wasWritten, wasSynced }) => wasWritten && wasSynced))
+    return (
+      findOtherFiles(uses, 'the nodes synced no data in their volumes') ??
+      (uses.some(({ wasWritten }) => wasWritten) ? null : 'no node wrote to a volume')
+    );
+  const workloads = uses.map(({ workload }) => workload);
+  if (workloads.some(({ wasWritten }) => wasWritten)) return null;
+  return findOtherFiles(workloads, 'the nodes wrote to their volumes only at startup');
 }
 
 const answer = (thread: number, data: string): RequestEvent => ({ kind: eventKinds.disk, number: thread, data });

@@ -105,6 +105,7 @@ export class Servers {
   readonly #control: Control;
   readonly #poller: StatusPoller;
   readonly #project: SimulatedProject | undefined;
+  #hasStarted = false;
 
   constructor(options: ServersOptions) {
     const { system, deployment, timeline, network, messages, random, clock } = options;
@@ -168,11 +169,16 @@ export class Servers {
     const startNode = (node: NodeId): Promise<void> =>
       this.#project?.startNode(node, () => this.#startNode(node)) ?? this.#startNode(node);
     const first = system.startFirst ?? [];
-    await startService({ system, nodes, first, world: this.world, control: this.#control, startNode }, signal);
+    await startService({ system, nodes, first, world: this.world, control: this.#control, startNode }, signal).catch(
+      (error: unknown) => {
+        throw this.#project?.explainFailedStart(error) ?? error;
+      },
+    );
     const version = await queryVersion(system, this.#control, nodes, signal);
     // Flush the disks. A store must tolerate losing its own unsynced writes, but need not tolerate losing the files of
     // its installation.
     for (const { disk } of this.#servers.values()) disk.flush();
+    this.#hasStarted = true;
     this.#poller.start();
     return version;
   }
@@ -216,6 +222,7 @@ export class Servers {
       ...listBinaries(this.#executed, this.#arguments, process.env['PATH'] ?? ''),
       ...this.#scripts.values(),
       ...listImageFiles(this.#options.images, this.#options.system.project),
+      ...(this.#project?.mountedFolders() ?? []),
     ];
   }
 
@@ -263,7 +270,7 @@ export class Servers {
     const disk = new ServerDisk({
       node,
       folder,
-      isInImage: container !== undefined,
+      volumes: container && (() => container.root.volumes()),
       timeline,
       random: chosenStream(deployment.choices, `${node} files`, random.fork(`files ${node}`)),
       send: (event) => this.#server(node).machine?.send(event),
@@ -382,7 +389,10 @@ export class Servers {
   #onData(stage: 'sent' | 'delivered', from: StreamHost, to: StreamHost): void {
     if (!from.isNode || from === to) return;
     const sender = from.name as NodeId;
-    if (stage === 'sent' && !to.isNode) this.#announce(sender, 'reply');
+    if (stage === 'sent' && !to.isNode) {
+      if (this.#hasStarted) this.disk(sender).startServing();
+      this.#announce(sender, 'reply');
+    }
     if (stage === 'delivered' && to.isNode)
       this.#announce(to.name as NodeId, 'message', undefined, {
         kind: 'message',

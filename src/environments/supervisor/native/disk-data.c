@@ -95,8 +95,8 @@ static void check_outside(Thread *thread, int index, bool is_sync) {
   if (is_sync) disk_report(REPORT_OUTSIDE, (Report){0}, path);
 }
 
-// Lets the kernel execute a write to an image's root, and reports the first one. Returns false if the descriptor is not
-// a regular file.
+// Lets the kernel execute a write to an image's root, and reports it unless the file has just been reported. Returns
+// false if the descriptor is not a regular file.
 static bool write_to_root(Thread *thread, int index) {
   int number = (int)argument(thread, index);
   if (descriptor_cached(thread->process, number).kind != DESCRIPTOR_FILE) return false;
@@ -106,11 +106,14 @@ static bool write_to_root(Thread *thread, int index) {
   if (stat(link, &status) != 0 || !S_ISREG(status.st_mode)) return false;
   if (!call_succeeds(thread)) return true;
   root_touch(link);
-  static bool is_reported;
+  static ino_t last_inode;
+  static Time last_time;
+  bool is_reported = status.st_ino == last_inode && clock_now() - last_time < 10 * MILLISECOND;
   Entry entry = {0};
   if (!is_reported && status.st_nlink > 0 && !disk_find_path(link, true, &entry) && entry.is_in_root) {
     disk_report(REPORT_OUTSIDE, (Report){.value = 1}, entry.path);
-    is_reported = true;
+    last_inode = status.st_ino;
+    last_time = clock_now();
   }
   disk_count_usage((off_t)(call_number(thread) == SYS_fallocate ? argument(thread, 3) : thread->registers.rax));
   return true;

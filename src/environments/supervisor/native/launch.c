@@ -87,9 +87,9 @@ void launch_program(const Launch *launch) {
   // Adopt orphans, so that they are reaped here.
   prctl(PR_SET_CHILD_SUBREAPER, 1);
   set_soft_limit(RLIMIT_NOFILE, RLIM_INFINITY);
-  directory_enter(launch->directory, launch->arguments[0]);
   int ends[STREAM_COUNT];
   streams_open(ends);
+  directory_enter(launch->directory, launch->arguments[0]);
 
   pid_t pid = fork();
   if (pid < 0) fail("fork");

@@ -75,7 +75,7 @@ void on_open(Thread *thread) {
   const char *content = network_fixed_file(path);
   if (content != NULL)
     open_fixed_file(thread, path_index, content);
-  else if (is_hidden(path))
+  else if (!root_check_pid1(path) && is_hidden(path))
     call_return(thread, -ENOENT);
 }
 

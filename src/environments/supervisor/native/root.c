@@ -18,6 +18,7 @@
 #include <sys/mount.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 // With `volatile`, unmounting does not sync the real disk.
@@ -34,8 +35,13 @@ static const char *working_directory;
 static Mount *mounts;
 static size_t mount_count;
 static char folder_link[32];
+static bool is_read_only;
+static bool has_pid1;
 
-void root_enable(const char *directory) { working_directory = directory; }
+void root_enable(const char *directory, bool read_only) {
+  working_directory = directory;
+  is_read_only = read_only;
+}
 
 bool root_is_enabled(void) { return working_directory != NULL; }
 
@@ -133,6 +139,20 @@ static bool attach(const Mount *entry) {
          (entry->kind != MOUNT_READ_ONLY || make_read_only(entry->target));
 }
 
+// Replaces /proc/1 with a folder that has only fd/1 and fd/2, which lead to the container's output.
+static void mount_pid1(void) {
+  // This fails if /proc hides the processes of other users.
+  has_pid1 = mount_memory("/proc/1");
+  if (!has_pid1) return;
+  create_path("/proc/1/fd", true);
+  for (int stream = STDOUT_FILENO; stream < STREAM_COUNT; stream++) {
+    char target[64];
+    snprintf(target, sizeof target, "/proc/%d/fd/%d", getpid(), streams_output_pipe(stream));
+    if (symlink(target, stream == STDOUT_FILENO ? "/proc/1/fd/1" : "/proc/1/fd/2") != 0) fail("symlink");
+  }
+  if (!make_read_only("/proc/1")) fail("mount");
+}
+
 void root_enter(void) {
   umask(S_IWGRP | S_IWOTH);
   mount_overlay();
@@ -150,4 +170,20 @@ void root_enter(void) {
   for (size_t i = 0; i < mount_count; i++)
     if (!attach(&mounts[i])) unsupported("%.300s could not be mounted (%s)", mounts[i].target, strerror(errno));
   create_path(working_directory, true);
+  mount_pid1();
+  if (is_read_only && !make_read_only("/")) fail("mount");
+}
+
+bool root_check_pid1(const char *path) {
+  if (!root_is_enabled() || !contains("/proc/1", path)) return false;
+  bool exists = has_pid1 && access(path, F_OK) == 0;
+  if (!exists) report_refusal("access to /proc/1");
+  return exists;
+}
+
+// Handles access, readlink and their variants.
+void on_image_lookup(Thread *thread) {
+  int index = call_number(thread) == SYS_access || call_number(thread) == SYS_readlink ? 0 : 1;
+  char path[512];
+  if (memory_read_string(thread, argument(thread, index), path, sizeof path)) root_check_pid1(path);
 }

@@ -58,7 +58,7 @@ static void handle(const Event *event) {
     break;
   }
   case EVENT_ROOT:
-    root_enable(copy_text(event));
+    root_enable(copy_text(event), event->number != 0);
     break;
   case EVENT_MOUNT:
     root_add_mount(event->number, copy_text(event));

@@ -193,6 +193,7 @@ typedef enum {
 
   // These kinds go to the supervisor of a server in an image, before EVENT_START.
   EVENT_ROOT,  // The working directory in the image. EVENT_DIRECTORY then names the folder that root.c describes.
+               // The number is 1 for a read-only root.
   EVENT_MOUNT, // The target of a mount, without symbolic links. The number is a MountKind.
   EVENT_USER,  // "UID GID"
 } EventKind;
@@ -278,7 +279,7 @@ typedef enum {
 } MountKind;
 
 // These two functions keep their strings.
-void root_enable(const char *directory);
+void root_enable(const char *directory, bool read_only);
 void root_add_mount(MountKind kind, const char *target);
 // Whether the program runs in an image.
 bool root_is_enabled(void);
@@ -292,6 +293,9 @@ bool root_contains(const char *path);
 bool root_is_on_disk(const char *path);
 // Reports a refusal if another service should see a change to this file.
 void root_check_change(const char *path);
+// Returns whether a path exists in an image's /proc/1. Reports a missing one as a refused call.
+bool root_check_pid1(const char *path);
+Handler on_image_lookup;
 
 // credentials.c
 

@@ -9,6 +9,9 @@
 #ifndef SYS_close_range
 #define SYS_close_range 436
 #endif
+#ifndef SYS_faccessat2
+#define SYS_faccessat2 439
+#endif
 #ifndef SYS_openat2
 #define SYS_openat2 437
 #endif
@@ -210,6 +213,13 @@ static const Call image_calls[LAST_KNOWN_CALL + 1] = {
 
     // Descriptors.
     HANDLE(sendfile, on_image_sendfile),
+
+    // Paths.
+    HANDLE(access, on_image_lookup),
+    HANDLE(faccessat, on_image_lookup),
+    HANDLE(faccessat2, on_image_lookup),
+    HANDLE(readlink, on_image_lookup),
+    HANDLE(readlinkat, on_image_lookup),
 };
 
 static const Call *find_call(unsigned long number) {

@@ -2,6 +2,7 @@
  * The files of one simulated container: the folder that `supervisor/native/root.c` describes. Every mount is a copy, so
  * a run changes neither the image nor the user's files.
  */
+import type { Hash } from 'node:crypto';
 import {
   type Stats,
   chmodSync,
@@ -26,6 +27,8 @@ export type MountKind = keyof typeof mountKinds;
 const maxLinks = 40;
 /** The limits of the simulated disk. */
 const maxCopied = { bytes: 2 ** 30, files: 100_000 };
+/** Only the size of a larger file is hashed, because every run hashes its mounted folders again. */
+const maxHashedBytes = 2 ** 20;
 
 /** The modification time of copied files: the start of the simulated clock. */
 const copyTime = new Date('2025-01-01');
@@ -88,12 +91,12 @@ export class ContainerRoot {
 
   /**
    * Mounts a copy of `source`, a real path on this machine. Mounts an empty folder if the source is null or missing.
-   * Outer mounts must be added first.
+   * Outer mounts must be added first. Adds the copied names and contents to `hash`.
    */
-  mountCopy(path: string, kind: MountKind, source: string | null): void {
+  mountCopy(path: string, kind: MountKind, source: string | null, hash?: Hash): void {
     const real = this.#addMount(path, kind);
     rmSync(real, { recursive: true, force: true });
-    if (source !== null) this.#copy(source, real);
+    if (source !== null) this.#copy(source, real, hash);
     if (findStatus(real) === undefined) createFolder(real);
   }
 
@@ -107,6 +110,11 @@ export class ContainerRoot {
     if (!real.startsWith(`${this.disk}/`)) throw new Error(`${path} leads outside the node's volumes`);
     createFolder(dirname(real));
     writeText(real, text);
+  }
+
+  /** Returns the targets of the mounts that are on the simulated disk. */
+  volumes(): readonly string[] {
+    return this.#mounts.filter(({ kind }) => isDisk(kind)).map(({ target }) => target);
   }
 
   mountEvents(): readonly RequestEvent[] {
@@ -135,35 +143,38 @@ export class ContainerRoot {
   #realPath(resolved: string): string {
     const mount = this.#mounts.findLast(({ target }) => `${resolved}/`.startsWith(`${target}/`));
     if (mount === undefined) return join(this.#image, resolved);
-    return join(
-      mount.kind === 'disk' || mount.kind === 'sharedDisk' ? this.disk : join(this.folder, 'files'),
-      resolved,
-    );
+    return join(isDisk(mount.kind) ? this.disk : join(this.folder, 'files'), resolved);
   }
 
   /** Copies links as links, and skips sockets, pipes and devices. */
-  #copy(from: string, to: string): void {
+  #copy(from: string, to: string, hash: Hash | undefined): void {
     const status = findStatus(from);
     // Skip the folders of this run, which a bind mount may contain.
     if (status === undefined || from === dirname(this.folder)) return;
     this.#copied.bytes += status.size;
     if (++this.#copied.files > maxCopied.files || this.#copied.bytes > maxCopied.bytes)
       throw new Error(`its mounts hold more than 1 GiB or 100,000 files, such as ${from}`);
-    if (status.isSymbolicLink()) symlinkSync(readlinkSync(from), to);
-    else if (status.isFile()) {
+    if (status.isSymbolicLink()) {
+      symlinkSync(readlinkSync(from), to);
+      hash?.update(readlinkSync(to));
+    } else if (status.isFile()) {
       copyFileSync(from, to, constants.COPYFILE_FICLONE);
+      hash?.update(status.size > maxHashedBytes ? `${status.size}` : readFileSync(from));
       chmodSync(to, status.mode & 0o777);
       utimesSync(to, copyTime, copyTime);
     } else if (status.isDirectory()) {
       mkdirSync(to);
       chmodSync(to, (status.mode & 0o1777) | 0o700);
-      for (const name of readdirSync(from)) this.#copy(join(from, name), join(to, name));
+      for (const name of readdirSync(from).toSorted())
+        this.#copy(join(from, name), join(to, name), hash?.update(`\0${name}\0`));
     }
   }
 }
 
 /** Whether a file of the disk is a copy that the server has not changed. */
 export const isUnchangedCopy = (path: string): boolean => lstatSync(path).mtimeMs === copyTime.getTime();
+
+const isDisk = (kind: MountKind): boolean => kind === 'disk' || kind === 'sharedDisk';
 
 const findStatus = (path: string): Stats | undefined => lstatSync(path, { throwIfNoEntry: false });
 

@@ -1,5 +1,7 @@
 /** Combines an image with the settings of a service or a node, as a container engine does. */
-import { existsSync, realpathSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { existsSync, realpathSync, statSync } from 'node:fs';
+import { isIP } from 'node:net';
 import { tmpdir } from 'node:os';
 import { posix } from 'node:path';
 import { UsageError, clauseOf } from '../../../../core/errors.ts';
@@ -18,6 +20,7 @@ export type ContainerSettings = Pick<
   ComposeService,
   'entrypoint' | 'command' | 'environment' | 'user' | 'workdir' | 'mounts'
 > &
+  Partial<Pick<ComposeService, 'isReadOnly'>> &
   Pick<ServiceLaunch, 'files'>;
 
 export interface ContainerOptions {
@@ -32,7 +35,7 @@ export interface ContainerOptions {
 
 /** How other services use the volume or the folder of a mount. */
 export interface MountUse {
-  /** The real path of the copy that a finished job has left. */
+  /** The real path of the copy that another service passes on. */
   readonly source?: string | undefined;
   /** Whether another service would miss the changes to this container's copy. */
   readonly isShared: boolean;
@@ -65,6 +68,8 @@ export const toContainerSettings = ({
 export class Container {
   readonly root: ContainerRoot;
   readonly hostname: string;
+  /** The SHA-256 of each bind-mounted folder as it was copied, by its source. */
+  readonly folderHashes: Map<string, string> = new Map();
   readonly #options: ContainerOptions;
 
   constructor(options: ContainerOptions) {
@@ -86,7 +91,7 @@ export class Container {
     }
   }
 
-  launch({ entrypoint, command, environment, user, workdir }: ContainerSettings): ServerLaunch {
+  launch({ entrypoint, command, environment, user, workdir, isReadOnly = false }: ContainerSettings): ServerLaunch {
     const { image, hostname, folder } = this.#options;
     const [path, ...args] = [
       ...(entrypoint ?? image.entrypoint),
@@ -98,7 +103,7 @@ export class Container {
     return {
       launch: { path, args, directory: folder, variables, isInImage: true },
       events: [
-        { kind: eventKinds.root, number: 0, data: posix.resolve('/', workdir ?? image.workdir) },
+        { kind: eventKinds.root, number: Number(isReadOnly), data: posix.resolve('/', workdir ?? image.workdir) },
         { kind: eventKinds.user, number: 0, data: `${uid} ${gid}` },
         ...this.root.mountEvents(),
       ],
@@ -121,17 +126,23 @@ export class Container {
 
   #mount(mount: ComposeMount, { source, isShared }: MountUse): void {
     const [{ root }, { target }] = [this, mount];
-    const disk = isShared ? 'sharedDisk' : 'disk';
+    const kind = 'isReadOnly' in mount && mount.isReadOnly ? 'readOnly' : isShared ? 'sharedDisk' : 'disk';
     switch (mount.kind) {
       case 'text':
         return root.mountText(target, mount.text);
       case 'tmpfs':
         return root.mountCopy(target, 'memory', null);
       case 'volume':
-        return root.mountCopy(target, disk, source ?? root.locateInImage(target));
+        if (mount.subpath !== undefined && !existsSync(source ?? ''))
+          throw new Error(`no finished job has created the subpath ${mount.subpath} of its volume ${mount.name}`);
+        return root.mountCopy(target, kind, source ?? root.locateInImage(target));
       case 'bind': {
         const own = existsSync(mount.source) ? realpathSync(mount.source) : null;
-        return root.mountCopy(target, mount.isReadOnly ? 'readOnly' : disk, source ?? own);
+        if (source !== undefined || own === null || !statSync(own).isDirectory())
+          return root.mountCopy(target, kind, source ?? own);
+        const hash = createHash('sha256');
+        root.mountCopy(target, kind, own, hash);
+        this.folderHashes.set(mount.source, hash.digest('hex'));
       }
     }
   }
@@ -163,15 +174,21 @@ export function createContainers(
   const services = project?.services ?? [];
   // A service may itself be named n1 without being the first node.
   const taken = new Set(services.flatMap(({ aliases }) => aliases));
-  const lines = hosts.map(({ name, address }, index) => {
+  const entries = hosts.map(({ name, address }, index) => {
     const { hostname = name, aliases = [] } = services[index] ?? {};
-    return [address, ...new Set([hostname, ...aliases, ...(taken.has(name) ? [] : [name])])].join(' ');
+    return [address, ...new Set([hostname, ...aliases, ...(taken.has(name) ? [] : [name])])];
   });
   return hosts.map((host, index) => {
-    const { name = host.name, hostname = name } = services[index] ?? {};
+    const { name = host.name, hostname = name, extraHosts = [] } = services[index] ?? {};
+    const extra = extraHosts.filter(({ address }) => isIP(address) !== 0);
+    const lines = entries.map((words) => words.filter((word) => extra.every((one) => one.name !== word)).join(' '));
     const image = images.get(name);
     // The container's own line comes first, because replicas may have the same host name.
-    const ordered = [...lines.slice(index), ...lines.slice(0, index)];
+    const ordered = [
+      ...lines.slice(index),
+      ...lines.slice(0, index),
+      ...extra.map((one) => `${one.address} ${one.name}`),
+    ];
     return (
       image && new Container({ name, hostname, image, hosts: ordered, folder: scratch.subfolder(`root-${index}`) })
     );

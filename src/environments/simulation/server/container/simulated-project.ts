@@ -1,5 +1,6 @@
 /** Starts the services of a Compose project in the order of their dependencies, and runs those that are not nodes. */
-import { UsageError } from '../../../../core/errors.ts';
+import { posix } from 'node:path';
+import { UnsupportedError, UsageError } from '../../../../core/errors.ts';
 import type { NodeId } from '../../../../core/ids.ts';
 import type { Random } from '../../../../core/random.ts';
 import { type Duration, inSeconds, milliseconds, seconds } from '../../../../core/time.ts';
@@ -10,6 +11,7 @@ import {
   type ComposeService,
   isJob,
 } from '../../../../protocol/compose-project.ts';
+import type { Executable } from '../../../environment.ts';
 import type { ProgramEnd } from '../../../program-process.ts';
 import type { Timeline } from '../../runtime/timeline.ts';
 import { explainServerEnd } from '../server-end.ts';
@@ -42,6 +44,12 @@ interface Member {
   isReady: boolean;
 }
 
+/** Another service that mounts some of the same files. */
+interface Sharer {
+  readonly other: Member;
+  readonly theirs: ComposeMount;
+}
+
 const pollInterval = milliseconds(100);
 /**
  * A service counts as healthy after this time at the latest. Its real health check may ask for less than harness does,
@@ -57,6 +65,10 @@ export class SimulatedProject {
   readonly #auxiliaries: AuxiliaryService[] = [];
   /** The services that have exited successfully, in that order. */
   readonly #finished: Member[] = [];
+  /** The warnings about jobs that kept running. */
+  readonly #unfinished: string[] = [];
+  /** The services that were assumed to be healthy. */
+  readonly #unchecked = new Set<string>();
   #auxiliariesStarted: Promise<unknown> | undefined;
   #readyAt = Infinity;
 
@@ -72,7 +84,7 @@ export class SimulatedProject {
     }));
   }
 
-  /** Calls `start` once the node's dependencies are met. Resolves when the node is ready and all jobs have finished. */
+  /** Calls `start` once the node's dependencies are met. Resolves when the node is ready and no job is awaited. */
   async startNode(node: NodeId, start: () => Promise<void>): Promise<void> {
     const others = this.#members.filter(({ service }) => service.node === null);
     this.#auxiliariesStarted ??= Promise.all(others.map((other) => this.#startAuxiliary(other)));
@@ -82,6 +94,17 @@ export class SimulatedProject {
       .then(() => (member.isReady = true));
     await Promise.all([ready, this.#auxiliariesStarted]);
     if (this.#members.every((one) => one.isReady || others.includes(one))) this.#readyAt = this.#options.timeline.now();
+  }
+
+  /** Adds the skipped health checks to the error, as a possible cause. */
+  explainFailedStart(error: unknown): unknown {
+    if (this.#unchecked.size === 0 || !(error instanceof UsageError) || error instanceof UnsupportedError) return error;
+    return new UsageError([error.message, ...this.#describeUnchecked()].join('\n'), { cause: error });
+  }
+
+  mountedFolders(): readonly Executable[] {
+    const hashes = new Map(this.#members.flatMap(({ container }) => [...container.folderHashes]));
+    return Array.from(hashes, ([path, sha256]) => ({ path, sha256 }));
   }
 
   service(node: NodeId): ComposeService {
@@ -98,6 +121,7 @@ export class SimulatedProject {
     const skipped = this.#options.project.skipped.map(({ name }) => name).join(', ');
     return [
       ...(skipped === '' ? [] : [`The simulation left out ${skipped} (skipServices).`]),
+      ...this.#unfinished,
       ...this.#members.flatMap(({ host, restarts }) => restarts.describe(host.name, this.#readyAt)),
     ];
   }
@@ -124,26 +148,36 @@ export class SimulatedProject {
   }
 
   async #create(member: Member): Promise<void> {
-    for (const { service, condition } of member.service.dependencies)
-      await this.#await(this.#named(service), condition);
+    const { name, node, sharingSettings, dependencies } = member.service;
+    if (sharingSettings.length > 0) {
+      const text = `${name} shares resources with another service through ${sharingSettings.join(' and ')}, which the simulation does not support. Test on real time with --env docker.`;
+      throw new UnsupportedError(node === null ? `${text} ${skipAdvice(name)}` : text);
+    }
+    for (const { service, condition } of dependencies) {
+      const late = await this.#await(this.#named(service), condition);
+      if (late !== null) throw new UsageError(`${late} ${skipAdvice(service)}`);
+      if (condition === 'service_healthy') this.#unchecked.add(service);
+    }
     member.container.create(member.service, (mount) => this.#findUse(member, mount));
     member.startedAt = this.#options.timeline.now();
   }
 
-  async #await(member: Member, condition: ComposeDependency['condition']): Promise<void> {
+  /** Resolves to null once the condition holds, or to a message if a job does not finish in time. */
+  async #await(member: Member, condition: ComposeDependency['condition']): Promise<string | null> {
     const { timeline, streams, startTimeout } = this.#options;
     const { host } = member;
     for (;;) {
       await new Promise<void>((resume) => void timeline.after(pollInterval, resume));
       if (member.startedAt === null) continue;
       const uptime = timeline.now() - member.startedAt;
-      if (condition === 'service_started' || this.#finished.includes(member)) return;
+      if (condition === 'service_started' || this.#finished.includes(member)) return null;
       if (condition === 'service_healthy') {
-        if (uptime >= maxHealthWait || (host.isNode ? member.isReady : streams.listeners(host).length > 0)) return;
+        if (uptime >= maxHealthWait || (host.isNode ? member.isReady : streams.listeners(host).length > 0)) return null;
       } else if (uptime >= startTimeout)
-        throw new UsageError(
-          `${host.name} did not finish within ${inSeconds(startTimeout)} s (startWithin). ${skipAdvice(host.name)}`,
-        );
+        return [
+          `${host.name} did not finish within ${inSeconds(startTimeout)} s (startWithin).`,
+          ...this.#describeCopies(member),
+        ].join(' ');
     }
   }
 
@@ -151,7 +185,12 @@ export class SimulatedProject {
     const { streams, timeline, random, logService, onRefusal } = this.#options;
     const { service, host, container } = member;
     await this.#create(member).catch((error: unknown) => {
-      if (!(error instanceof UsageError) || !error.message.startsWith(`${service.name} `)) throw error;
+      if (
+        !(error instanceof UsageError) ||
+        error instanceof UnsupportedError ||
+        !error.message.startsWith(`${service.name} `)
+      )
+        throw error;
       throw new UsageError(`${error.message} ${skipAdvice(service.name)}`, { cause: error });
     });
     const auxiliary: AuxiliaryService = new AuxiliaryService({
@@ -166,7 +205,9 @@ export class SimulatedProject {
     });
     this.#auxiliaries.push(auxiliary);
     auxiliary.start(service);
-    if (this.#isJob(member)) await this.#await(member, 'service_completed_successfully');
+    // Some jobs idle after their work. That is an error only for a service that waits for their completion.
+    const late = this.#isJob(member) ? await this.#await(member, 'service_completed_successfully') : null;
+    if (late !== null) this.#unfinished.push(late);
   }
 
   /** A service that fails for good makes the run inconclusive, because the nodes or the clients may need it. */
@@ -178,23 +219,64 @@ export class SimulatedProject {
     const delay = mayRestart ? restarts.decide({ at: timeline.now(), isSuccess, isExpected: isSuccess, text }) : null;
     if (delay !== null) timeline.after(delay, () => auxiliary.start(service));
     else if (isSuccess) this.#finished.push(member);
-    else onFailure(`${text}\n${skipAdvice(service.name)}`);
+    else
+      onFailure(
+        [text, ...this.#describeCopies(member), ...this.#describeUnchecked(), skipAdvice(service.name)].join('\n'),
+      );
+  }
+
+  #describeUnchecked(): readonly string[] {
+    if (this.#unchecked.size === 0 || this.#readyAt !== Infinity) return [];
+    return [
+      `The simulation does not run health checks, so ${[...this.#unchecked].join(' and ')} may not have been ready. Make the dependent services retry, or test with --env docker.`,
+    ];
+  }
+
+  /** Names the volumes in which a service may have missed the changes of another. */
+  #describeCopies(member: Member): readonly string[] {
+    return member.service.mounts.flatMap((mount) => {
+      const writer = this.#listSharers(member, mount).find((sharer) => this.#isWriting(sharer));
+      if (writer === undefined) return [];
+      return `${member.service.name} shares the volume ${sharingKey(mount)} with ${writer.other.service.name}, but in simulation it has a copy that misses later changes.`;
+    });
   }
 
   #isJob({ service }: Member): boolean {
     return service.node === null && isJob(service, this.#options.project.services);
   }
 
-  /** Each service has its own copy of a volume. A job passes its copy on to the services that start after it. */
+  /**
+   * Each service has its own copy of a volume. A job starts from the copy of a running service, and passes its own on
+   * to the services that start after it.
+   */
   #findUse(member: Member, mount: ComposeMount): MountUse {
-    const key = sharingKey(mount);
-    const findTarget = ({ service }: Member): string | undefined =>
-      service.mounts.find((other) => key !== null && sharingKey(other) === key)?.target;
-    const others = this.#members.filter((other) => other !== member && findTarget(other) !== undefined);
-    const job = this.#finished.findLast((other) => others.includes(other));
-    const missesChanges = (other: Member): boolean =>
-      this.#isJob(member) ? !this.#finished.includes(other) && !this.#waitsFor(other, member) : !this.#isJob(other);
-    return { source: job?.container.root.locate(findTarget(job) ?? ''), isShared: others.some(missesChanges) };
+    const sharers = this.#listSharers(member, mount);
+    const finished = this.#finished.flatMap((job) => sharers.filter(({ other }) => other === job));
+    const running = this.#isJob(member) ? sharers.filter((one) => this.#isWriting(one) && !this.#isJob(one.other)) : [];
+    const from = [...finished, ...running].findLast(({ theirs }) => contains(theirs, mount));
+    const missesChanges = ({ other, theirs }: Sharer): boolean =>
+      this.#isJob(member)
+        ? !this.#finished.includes(other) && !(this.#waitsFor(other, member) && contains(mount, theirs))
+        : !this.#isJob(other);
+    return {
+      source: from?.other.container.root.locate(
+        posix.join(from.theirs.target, posix.relative(subpath(from.theirs), subpath(mount))),
+      ),
+      isShared: sharers.some(missesChanges),
+    };
+  }
+
+  #listSharers(member: Member, mount: ComposeMount): readonly Sharer[] {
+    return this.#members
+      .flatMap((other) => other.service.mounts.map((theirs) => ({ other, theirs })))
+      .filter(({ other, theirs }) => other !== member && (contains(theirs, mount) || contains(mount, theirs)));
+  }
+
+  /** Whether the service is running and may change its copy. */
+  #isWriting({ other, theirs }: Sharer): boolean {
+    return (
+      other.startedAt !== null && !this.#finished.includes(other) && !('isReadOnly' in theirs && theirs.isReadOnly)
+    );
   }
 
   /** Whether a service starts only after the job has finished. Compose has rejected cyclic dependencies. */
@@ -210,3 +292,10 @@ export class SimulatedProject {
 /** Identifies a named volume or the source of a bind mount. Returns null for a mount that cannot be shared. */
 const sharingKey = (mount: ComposeMount): string | null =>
   mount.kind === 'volume' ? mount.name : mount.kind === 'bind' ? mount.source : null;
+
+/** Returns the mounted part of a volume, with a slash at both ends. */
+const subpath = (mount: ComposeMount): string =>
+  posix.join('/', mount.kind === 'volume' ? (mount.subpath ?? '') : '', '/');
+
+const contains = (outer: ComposeMount, inner: ComposeMount): boolean =>
+  sharingKey(outer) !== null && sharingKey(outer) === sharingKey(inner) && subpath(inner).startsWith(subpath(outer));

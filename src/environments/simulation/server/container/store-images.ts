@@ -37,16 +37,28 @@ export async function provideImages(
   return images;
 }
 
-/** Returns the images, the Compose files and the sources of bind mounts, which all determine a run. */
+/** Returns the images, the Compose files, their resolved settings and the sources of bind mounts, which all determine a run. */
 export function listImageFiles(images: StoreImages, project: ComposeProject | undefined): readonly Executable[] {
   const digests = new Map([...images.values()].map(({ name, digest }) => [name, digest]));
   const mounts = project?.services.flatMap((service) => service.mounts) ?? [];
   return [
     ...Array.from(digests, ([path, sha256]) => ({ path, sha256 })),
-    ...(project?.files ?? []),
+    ...(project === undefined
+      ? []
+      : [...project.files, { path: 'the Compose configuration', text: formatSettings(project) }]),
     ...mounts.flatMap((mount) => (mount.kind === 'bind' ? [mount.source] : [])),
   ];
 }
+
+/** Omits this machine's paths, so that a project may move. */
+const formatSettings = ({ services }: ComposeProject): string =>
+  JSON.stringify(
+    services.map((service) => ({
+      ...service,
+      origin: null,
+      mounts: service.mounts.map((mount) => ({ ...mount, source: null })),
+    })),
+  );
 
 /** Returns null if the definition fails. The client process, which builds the actual command, reports that. */
 function previewLaunch(system: ServiceSystem, { nodes, options }: Deployment, self: NodeId): ServiceLaunch | null {
