@@ -41,7 +41,7 @@ export function buildSupervisor(extraFlags: readonly string[] = []): string {
   if (process.platform !== 'linux' || process.arch !== 'x64')
     throw unavailable(`that needs Linux on x86-64, and this is ${process.platform} on ${process.arch}`);
   const flags = [...baseFlags, ...extraFlags];
-  const names = readdirSync(sourceFolder).filter((name) => /\.[ch]$/.test(name));
+  const names = readdirSync(sourceFolder, { recursive: true, encoding: 'utf8' }).filter((name) => /\.[ch]$/.test(name));
   const hash = createHash('sha256').update(flags.join(' '));
   for (const name of names.toSorted()) hash.update(`\0${name}\0`).update(readFileSync(join(sourceFolder, name)));
   const name = `supervisor-${hash.digest('hex').slice(0, 16)}`;

@@ -1,9 +1,9 @@
-/** The synchronous connection to a supervisor. `native/channel.c` describes the wire format. */
+/** The synchronous connection to a supervisor. `native/base/channel.c` describes the wire format. */
 import { spawnSync } from 'node:child_process';
 import { closeSync, constants, openSync, readSync, writeSync } from 'node:fs';
 import { unavailable } from './supervisor-build.ts';
 
-/** The kinds of events, numbered as `EventKind` in `native/supervisor.h`. */
+/** The kinds of events, numbered as `EventKind` in `native/base/base.h`. */
 export const eventKinds = {
   data: 0,
   argument: 1,
@@ -32,7 +32,7 @@ export const eventKinds = {
   user: 24,
 } as const;
 
-/** The kinds of mounts in an image, numbered as `MountKind` in `native/supervisor.h`. */
+/** The kinds of mounts in an image, numbered as `MountKind` in `native/isolation/isolation.h`. */
 export const mountKinds = { disk: 0, sharedDisk: 1, writable: 2, readOnly: 3, memory: 4 } as const;
 
 /** The numbers of the standard streams. Higher numbers are sockets. */

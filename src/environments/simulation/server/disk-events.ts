@@ -1,5 +1,5 @@
 /**
- * The events with which a supervisor reports a server's use of its disk. `supervisor/native/disk.h` has the wire
+ * The events with which a supervisor reports a server's use of its disk. `supervisor/native/disk/disk.h` has the wire
  * format.
  */
 import type { ResponseEvent } from '../../supervisor/supervisor-channel.ts';

@@ -1,5 +1,5 @@
 /**
- * The files of one simulated container: the folder that `supervisor/native/root.c` describes. Every mount is a copy, so
+ * The files of one simulated container: the folder that the supervisor's `root.c` describes. Every mount is a copy, so
  * a run changes neither the image nor the user's files.
  */
 import type { Hash } from 'node:crypto';

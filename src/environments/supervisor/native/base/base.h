@@ -1,0 +1,177 @@
+// Layer 1: memory, the channel to harness, the virtual clocks and the standard streams.
+#ifndef BASE_H
+#define BASE_H
+
+#include "types.h"
+
+// buffer.c
+
+typedef struct {
+  char *bytes;
+  size_t length;
+  size_t capacity;
+} Buffer;
+
+// Like realloc, but does not fail.
+void *resize(void *memory, size_t size);
+// Makes the buffer longer, and returns the new part.
+void *buffer_extend(Buffer *buffer, size_t length);
+void buffer_append(Buffer *buffer, const void *bytes, size_t length);
+
+// ticks.c
+
+void ticks_start(void);
+void ticks_speed_up(void);
+void ticks_slow_down(void);
+Time ticks_interval(void);
+// Whether there has been a tick since the last call.
+bool ticks_take(void);
+
+// channel.c
+
+typedef enum {
+  EVENT_DATA,        // Bytes of the stream with the event's number. It goes in both directions.
+  EVENT_ARGUMENT,    // The program's path, or its next argument.
+  EVENT_VARIABLE,    // An environment variable.
+  EVENT_DIRECTORY,   // The working directory.
+  EVENT_START,       // "SEED PID_OFFSET CPU_LIMIT_MS MEMORY_LIMIT_MIB MAX_OUTPUT_BYTES CLOCK_READ_NS"
+  EVENT_EXIT,        // The number is the exit code. This kind and the next four end the program.
+  EVENT_SIGNAL,      // The number is the fatal signal.
+  EVENT_EXEC_ERROR,  // The number is an errno.
+  EVENT_FLOOD,       // The number is the stream to which the program wrote too much, or of which it read too little.
+  EVENT_UNSUPPORTED, // The bytes are the reason.
+
+  // The remaining kinds are for servers and their clients. Sockets are numbered like streams. Numbers that the
+  // supervisor chooses are odd and start at 3, and numbers that harness chooses are even and start at 4. Addresses are
+  // IPv4, in dotted notation.
+  EVENT_NETWORK,   // To the supervisor, before EVENT_START: "ADDRESS HOST_NAME". Gives the program a network.
+                   // Unless the number is 0, a thread is preempted at one in that many system calls.
+  EVENT_LISTEN,    // From the supervisor: "ADDRESS PORT". The address is 0.0.0.0 if the socket accepts any.
+  EVENT_CONNECT,   // From the supervisor: "ADDRESS PORT LOCAL_PORT". EVENT_CONNECTED answers it.
+  EVENT_CONNECTED, // To the supervisor: "ERRNO", which is 0 on success.
+  EVENT_ACCEPT,    // To the supervisor, for a new socket: "LISTENER LOCAL_ADDRESS PEER_ADDRESS PEER_PORT".
+  EVENT_SHUTDOWN,  // In both directions: the sender will send no more data.
+  EVENT_CLOSE,     // From the supervisor: the program has closed the socket. Later events for it are ignored.
+  EVENT_RESET,     // To the supervisor: the peer has reset the connection. No further event follows for it.
+  EVENT_EXECUTED,  // From the supervisor: the path of an executable that a process has started.
+  EVENT_DISK,      // In both directions: a change to the files in the working directory.
+  EVENT_INODES,    // To the supervisor: the inodes of earlier incarnations. The number is the highest one in use.
+  EVENT_REFUSED,   // From the supervisor, for any program: a call that works on Linux has failed. The bytes name it.
+
+  // These kinds go to the supervisor of a server in an image, before EVENT_START.
+  EVENT_ROOT,  // The working directory in the image. EVENT_DIRECTORY then names the folder that root.c describes.
+               // The number is 1 for a read-only root.
+  EVENT_MOUNT, // The target of a mount, without symbolic links. The number is a MountKind.
+  EVENT_USER,  // "UID GID"
+} EventKind;
+
+typedef struct {
+  EventKind kind;
+  uint32_t number;
+  const char *bytes;
+  size_t length;
+} Event;
+
+typedef struct {
+  int requests[2];
+  int responses[2];
+} Pipes;
+
+bool pipes_open(Pipes *pipes);
+void pipes_close(const Pipes *pipes);
+// Writes to `text` a description that lets harness open the pipes of the process `pid`.
+void pipes_describe(const Pipes *pipes, pid_t pid, char *text, size_t size);
+// Waits until harness has opened the pipes, and makes them the channel of this process.
+bool channel_accept(const Pipes *pipes);
+// Waits for a request. Returns false if harness has closed the channel.
+bool channel_receive(Time *monotonic, Time *wall);
+// Takes the next event of the request.
+bool channel_next_event(Event *event);
+// Adds an event to the response, and returns the space for its bytes.
+void *channel_add_event(EventKind kind, uint32_t number, size_t length);
+void channel_respond(Time next);
+bool channel_is_closed(void);
+
+// ending.c
+
+// Sets the function with which session_end kills the program and collects its last output.
+void session_before_end(void (*stop)(void));
+// Kills the program, sends a last response with this event, and exits.
+_Noreturn void session_end(EventKind kind, uint32_t number, const char *text);
+// Ends the session with a reason that completes "The simulation cannot run the program on n0, because ...".
+_Noreturn void unsupported(const char *format, ...) __attribute__((format(printf, 1, 2)));
+// Tells harness that a call fails although it works on Linux, so that a later failure is not blamed on the program.
+// `call` is a constant that completes "The simulation refused ...".
+void report_refusal(const char *call);
+// Ends the session because a system call of the supervisor has failed with errno.
+_Noreturn void fail(const char *call);
+
+// vdso.c
+
+// The clocks, in memory that the supervisor shares with all processes of the program.
+typedef struct {
+  Time monotonic;
+  Time wall_offset;
+  int32_t reads_left; // The vDSO makes a system call when this runs out.
+  Time read_time;     // The time that passes with each reading.
+} Clocks;
+
+Clocks *vdso_create(void);
+// The file that each process maps, and its size.
+int vdso_file(void);
+size_t vdso_bytes(void);
+// The address in the program of a small area for the arguments of injected calls.
+Address vdso_scratch(const Thread *thread);
+// Copies bytes to the area of vdso_scratch, and returns the area's address.
+Address vdso_share(const Thread *thread, const void *bytes, size_t length);
+
+// clock.c
+
+// The values of the program's clocks when the clocks of harness show 0. The wall clock starts on 1 January 2025.
+#define MONOTONIC_START (1000 * SECOND)
+#define WALL_START (1735689600 * SECOND)
+
+// Longer times are clamped to this value (over 100 years), so that sums do not overflow.
+#define MAX_WAIT_SECONDS ((Time)4000000000)
+
+void clock_start(void);
+void clock_set_read_time(Time time);
+// Starts a step, setting the program's clocks from the monotonic and wall times of harness.
+void clock_set(Time monotonic, Time wall);
+// Lets the program read the clocks a number of times without a stop.
+void clock_allow_reads(void);
+// The program's monotonic clock.
+Time clock_now(void);
+// The program's wall clock.
+Time clock_wall(void);
+// Reads a clock on behalf of the program. Each reading advances virtual time slightly.
+Time clock_read(clockid_t clock);
+void clock_advance_to(Time monotonic);
+// The time that the program has used since the start of the step.
+Time clock_lead(void);
+// Takes a time on the program's monotonic clock, and returns the time of the first step at which that time has been
+// reached.
+Time clock_step_for(Time monotonic);
+Deadline deadline_after(Time duration);
+Deadline deadline_at(clockid_t clock, Time time);
+// The deadline on the monotonic clock.
+Time deadline_monotonic(Deadline deadline);
+Time deadline_remaining(Deadline deadline);
+
+// streams.c
+
+enum { STREAM_COUNT = 3 };
+
+// Creates standard input, output and error, and returns the program's ends.
+void streams_open(int ends[STREAM_COUNT]);
+void streams_limit_output(size_t max_bytes);
+void streams_add_input(const char *bytes, size_t length);
+// Writes as much input to the program's pipe as fits.
+void streams_feed(void);
+int streams_output_pipe(int stream);
+// Moves output from its pipe to the response. Returns false if there was none.
+bool streams_drain(int stream);
+// Moves the last output to the response, after the program has ended.
+void streams_finish(void);
+
+#endif

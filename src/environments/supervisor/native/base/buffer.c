@@ -1,0 +1,24 @@
+// Memory allocation and growing byte buffers.
+#include "base.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+void *resize(void *memory, size_t size) {
+  void *resized = realloc(memory, size > 0 ? size : 1);
+  if (resized == NULL) abort();
+  return resized;
+}
+
+void *buffer_extend(Buffer *buffer, size_t length) {
+  if (buffer->bytes == NULL || buffer->length + length > buffer->capacity) {
+    buffer->capacity = 2 * (buffer->length + length);
+    buffer->bytes = resize(buffer->bytes, buffer->capacity);
+  }
+  buffer->length += length;
+  return buffer->bytes + buffer->length - length;
+}
+
+void buffer_append(Buffer *buffer, const void *bytes, size_t length) {
+  memcpy(buffer_extend(buffer, length), bytes, length);
+}

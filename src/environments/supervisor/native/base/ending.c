@@ -1,0 +1,37 @@
+// The ways in which a session ends, and the reports of refused calls.
+#include "base.h"
+
+#include <errno.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+static void (*stop_program)(void);
+
+void session_before_end(void (*stop)(void)) { stop_program = stop; }
+
+void session_end(EventKind kind, uint32_t number, const char *text) {
+  stop_program();
+  memcpy(channel_add_event(kind, number, strlen(text)), text, strlen(text));
+  channel_respond(NEVER);
+  _exit(0);
+}
+
+void unsupported(const char *format, ...) {
+  char reason[512];
+  va_list values;
+  va_start(values, format);
+  vsnprintf(reason, sizeof reason, format, values);
+  va_end(values);
+  session_end(EVENT_UNSUPPORTED, 0, reason);
+}
+
+void report_refusal(const char *call) {
+  // Skip consecutive duplicates, because a program may repeat the call in a loop.
+  static const char *last;
+  if (call != last) memcpy(channel_add_event(EVENT_REFUSED, 0, strlen(call)), call, strlen(call));
+  last = call;
+}
+
+void fail(const char *call) { unsupported("%s failed in its supervisor (%s)", call, strerror(errno)); }

@@ -1,0 +1,138 @@
+// Layer 5: the disk of a server, which holds the files in its working directory or in the volumes of its image.
+#ifndef DISK_H
+#define DISK_H
+
+#include "../process/process.h"
+
+#include <sys/stat.h>
+
+// The size of the disk. A program that needs more is stopped.
+#define DISK_BYTES ((off_t)1 << 30)
+enum { DISK_FILES = 100000, BLOCK_BYTES = 4096 };
+
+// The kind of report in an EVENT_DISK from the supervisor, sent as the event's number. `disk-events.ts` describes the
+// kinds.
+typedef enum {
+  REPORT_WRITE_REQUEST,
+  REPORT_SYNC_REQUEST,
+  REPORT_WRITE,
+  REPORT_RESIZE,
+  REPORT_CREATE,
+  REPORT_LINK,
+  REPORT_REMOVE,
+  REPORT_REPLACE,
+  REPORT_RENAME,
+  REPORT_CLOSE,
+  REPORT_MAP,
+  REPORT_FLUSH,
+  REPORT_OUTSIDE,
+  REPORT_INODE, // Consists of an Inode instead of a Report.
+} ReportKind;
+
+// The header of an EVENT_DISK from the supervisor. It is followed by a path, and then by the extents that disk_save has
+// collected.
+typedef struct {
+  uint64_t inode;
+  double size;   // Of the file, before the change.
+  double offset; // Of a write, or the new size.
+  double length; // Of a write.
+  uint32_t value;
+  uint32_t path_length;
+} Report;
+
+// Handles a system call like a Handler. Returns false if the call does not concern the disk.
+typedef bool DiskHandler(Thread *thread);
+
+// A directory entry on the disk, which may or may not exist.
+typedef struct {
+  char path[PATH_MAX]; // Relative to the working directory, without symbolic links.
+  bool exists;
+  // Whether a lookup has failed because the file is in an image's root, but not on the disk. `path` is then absolute.
+  bool is_in_root;
+  struct stat status;
+} Entry;
+
+// disk-lookup.c
+
+// Looks up a path that the current system call takes. `path` is the index of the path argument. `directory` is the
+// index of the directory descriptor that the path is relative to, or -1 if there is none. Returns false if the path is
+// not on the disk.
+bool disk_find(const Thread *thread, int directory, int path, bool follow, Entry *entry);
+// Like disk_find, but takes an absolute path in the supervisor's own memory.
+bool disk_find_path(char *path, bool follow, Entry *entry);
+// Returns the supervisor's copy of the descriptor in argument `index`, or -1 if the file is not on the disk.
+int disk_descriptor(Thread *thread, int index);
+// Looks up the descriptor in the first argument without making a copy of it.
+bool disk_find_descriptor(const Thread *thread, Entry *entry);
+// Looks up an existing file from the first two arguments and the flags of a call such as fstatat.
+bool disk_find_at(const Thread *thread, uint64_t flags, Entry *entry);
+
+// disk.c
+
+// Saves a range of a file that the next reported change will overwrite or remove, so that the change can be undone.
+void disk_save(const char *path, off_t start, off_t end);
+void disk_save_link(const char *path);
+void disk_discard_saved(void);
+void disk_report(ReportKind kind, Report report, const char *path);
+// These two functions make the thread wait for a write or a sync. The thread's handler is then called again, and finds
+// the outcome in `disk_error`.
+void disk_await_write(Thread *thread);
+void disk_await_sync(Thread *thread, ino_t inode);
+// Records that the program has used more space. Ends the session if the disk is too small.
+void disk_count_usage(off_t bytes);
+_Noreturn void disk_report_overflow(void);
+// Handles an EVENT_DISK. The first such event starts the tracking of files, and must precede EVENT_START.
+void disk_receive(const Event *event);
+
+// disk-inodes.c
+
+typedef struct {
+  uint64_t real;
+  uint64_t number; // The number that the program sees, or 0 if it has not seen the file yet.
+  Time created;
+  Time accessed; // Reads do not change it, as with the mount option noatime.
+  Time modified;
+  Time changed;
+} Inode;
+
+// Returns the virtual inode of a file. Call it before showing the file's metadata to the program.
+const Inode *inode_reveal(ino_t real);
+// Assigns a new virtual inode number to a new file. The file system may have reused the real number.
+void inode_create(ino_t real);
+// These functions update a file's timestamps. Call them after reporting the change itself, so that a power loss undoes
+// either both the change and the timestamps or neither.
+void inode_touch_contents(ino_t real, Time time);
+void inode_touch_status(ino_t real);
+// Updates the times of the directory that contains the path.
+void inode_touch_parent(const char *path);
+// Handles an EVENT_INODES.
+void inodes_receive(const Event *event);
+DiskHandler on_disk_set_times, on_disk_set_status, on_disk_set_owner;
+
+// root-inodes.c
+
+uint64_t root_inode_number(const char *path);
+Inode root_inode(const Entry *entry);
+// Sets a file's modification time to the virtual time.
+void root_touch(const char *path);
+
+// disk-data.c
+
+void disk_report_resize(const struct stat *before, off_t size);
+DiskHandler on_disk_write, on_disk_copy, on_disk_truncate, on_disk_allocate, on_disk_close, on_disk_mmap, on_disk_sync;
+
+// disk-names.c
+
+DiskHandler on_disk_open, on_disk_create, on_disk_remove, on_disk_rename;
+
+// disk-status.c
+
+DiskHandler on_disk_stat, on_disk_statfs, on_disk_getdents;
+
+// disk-calls.c
+
+bool disk_tracks_call(unsigned number);
+// Handles the current call like a Handler. Returns false if the call does not concern a tracked file.
+bool disk_handle(Thread *thread);
+
+#endif

@@ -1,0 +1,148 @@
+// Gives the working directory the same path in every run, by mounting it in a private namespace. Where namespaces are
+// forbidden, the program sees the real path. A program with a network requires namespaces, and also gets its own user,
+// host name, System V shared memory and network.
+#include "isolation.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <sched.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mount.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#define FIXED_DIRECTORY PRIVATE_FOLDER "node"
+#define HOME_LINK PRIVATE_FOLDER "home"
+
+// The user and the group of a program that has a network.
+enum { SERVER_ID = 1000 };
+
+static bool has_namespaces;
+
+static bool write_file(const char *path, const char *text) {
+  int file = open(path, O_WRONLY | O_CLOEXEC);
+  if (file < 0) return false;
+  bool written = write(file, text, strlen(text)) >= 0;
+  close(file);
+  return written;
+}
+
+static bool map_id(const char *path, unsigned id) {
+  char line[32];
+  snprintf(line, sizeof line, "%u %u 1", root_is_enabled() ? 0 : network_is_enabled() ? SERVER_ID : id, id);
+  return write_file(path, line);
+}
+
+static bool enter_user_namespace(void) {
+  uid_t user = geteuid();
+  gid_t group = getegid();
+  return unshare(CLONE_NEWUSER | CLONE_NEWNS) == 0 && write_file("/proc/self/setgroups", "deny") &&
+         map_id("/proc/self/uid_map", user) && map_id("/proc/self/gid_map", group);
+}
+
+static void limit_capabilities(void) {
+  for (int number = 0; prctl(PR_CAPBSET_READ, number) >= 0; number++)
+    if (CAP_TO_INDEX(number) > 0 || !(CAPABILITIES & CAP_TO_MASK(number))) prctl(PR_CAPBSET_DROP, number);
+  struct __user_cap_header_struct header = {_LINUX_CAPABILITY_VERSION_3, 0};
+  struct __user_cap_data_struct sets[_LINUX_CAPABILITY_U32S_3] = {{CAPABILITIES, CAPABILITIES, 0}};
+  if (syscall(SYS_capset, &header, sets) != 0) fail("capset");
+}
+
+// Drops the supervisor's capabilities. The program must open the supervisor's descriptors in /proc, which is allowed
+// only if the supervisor has no capability that the program lacks.
+static bool drop_capabilities(void) {
+  if (geteuid() == 0) return true;
+  struct __user_cap_header_struct header = {_LINUX_CAPABILITY_VERSION_3, 0};
+  struct __user_cap_data_struct none[_LINUX_CAPABILITY_U32S_3] = {{0}};
+  return syscall(SYS_capset, &header, none) == 0;
+}
+
+static bool enter_namespaces(void) {
+  if (!network_is_enabled()) return unshare(CLONE_NEWNS) == 0 || enter_user_namespace();
+  if (!enter_user_namespace() || unshare(CLONE_NEWUTS | CLONE_NEWIPC | CLONE_NEWNET) != 0) return false;
+  // Disable IPv6. This fails where /proc/sys is read-only, in which case the program still finds ::1 among its
+  // addresses.
+  write_file("/proc/sys/net/ipv6/conf/lo/disable_ipv6", "1");
+  return network_configure();
+}
+
+static bool isolate_mounts(void) { return enter_namespaces() && mount(NULL, "/", NULL, MS_REC | MS_SLAVE, NULL) == 0; }
+
+static bool rename_current_directory(void) {
+  const char *options = network_is_enabled() ? SERVER_MOUNT_OPTIONS : NULL;
+  return isolate_mounts() && mount("tmpfs", PRIVATE_FOLDER, "tmpfs", 0, options) == 0 &&
+         mkdir(FIXED_DIRECTORY, S_IRWXU) == 0 && mount(".", FIXED_DIRECTORY, NULL, MS_BIND | MS_REC, NULL) == 0 &&
+         chdir(FIXED_DIRECTORY) == 0;
+}
+
+// Tests whether namespaces work. Some systems allow a user namespace but no mounts in it. The test runs in a child
+// process, because entering a namespace cannot be undone.
+void directory_probe(void) {
+  pid_t pid = fork();
+  if (pid == 0) _exit(chdir("/usr") == 0 && rename_current_directory() && drop_capabilities() ? 0 : 1);
+  int status = 0;
+  has_namespaces = pid > 0 && waitpid(pid, &status, 0) == pid && status == 0;
+}
+
+static bool has_setting(const char *path, char value) {
+  char text[2] = {0};
+  int file = open(path, O_RDONLY | O_CLOEXEC);
+  if (file < 0) return false;
+  bool matches = read(file, text, sizeof text) == sizeof text && text[0] == value && text[1] == '\n';
+  close(file);
+  return matches;
+}
+
+// Returns the setting that may forbid namespaces here, and how to change it.
+static const char *find_restriction(void) {
+  if (has_setting("/proc/sys/user/max_user_namespaces", '0'))
+    return "Allow them with `sudo sysctl user.max_user_namespaces=15000`";
+  if (has_setting("/proc/sys/user/max_net_namespaces", '0'))
+    return "Allow them with `sudo sysctl user.max_net_namespaces=15000`";
+  if (has_setting("/proc/sys/kernel/unprivileged_userns_clone", '0'))
+    return "Allow them with `sudo sysctl kernel.unprivileged_userns_clone=1`";
+  if (prctl(PR_GET_SECCOMP) > 0)
+    return "A seccomp profile applies to harness. In a container, allow them with `--security-opt seccomp=unconfined "
+           "--security-opt apparmor=unconfined`";
+  if (has_setting("/proc/sys/kernel/apparmor_restrict_unprivileged_userns", '1'))
+    return "Allow them with `sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0`";
+  return "Check the sysctl user.max_user_namespaces, and the security profile if this is a container";
+}
+
+static void require_namespaces(bool (*enter)(void)) {
+  // Read the settings before entering a new user namespace, which has its own limits.
+  const char *restriction = find_restriction();
+  if (!enter())
+    unsupported("it needs user namespaces, which could not be set up (%s). %s", strerror(errno), restriction);
+}
+
+static void enter_image(void) {
+  require_namespaces(isolate_mounts);
+  root_enter();
+  limit_capabilities();
+}
+
+static void isolate_server(const char *directory) {
+  temporary_prepare(directory);
+  require_namespaces(rename_current_directory);
+  temporary_mount();
+  const char *home = getenv("HOME");
+  if (symlink(home != NULL && home[0] == '/' ? home : "/nonexistent", HOME_LINK) != 0) fail("symlink");
+  if (!drop_capabilities()) fail("capset");
+}
+
+void directory_enter(const char *directory, const char *program) {
+  if (chdir(directory) != 0) fail("chdir");
+  bool would_hide_program = strncmp(program, PRIVATE_FOLDER, strlen(PRIVATE_FOLDER)) == 0;
+  if (root_is_enabled())
+    enter_image();
+  else if (network_is_enabled())
+    isolate_server(directory);
+  else if (has_namespaces && !would_hide_program && !(rename_current_directory() && drop_capabilities()))
+    fail("mount");
+}

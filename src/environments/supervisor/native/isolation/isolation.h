@@ -1,0 +1,91 @@
+// Layer 2: the namespaces, file systems and identity with which the program starts.
+#ifndef ISOLATION_H
+#define ISOLATION_H
+
+#include "../base/base.h"
+
+#include <linux/capability.h>
+
+// root.c
+
+typedef enum {
+  MOUNT_DISK,
+  MOUNT_SHARED_DISK, // A copy of a volume that another service mounts too.
+  MOUNT_WRITABLE,
+  MOUNT_READ_ONLY,
+  MOUNT_MEMORY,
+} MountKind;
+
+// These two functions keep their strings.
+void root_enable(const char *directory, bool read_only);
+void root_add_mount(MountKind kind, const char *target);
+// Whether the program runs in an image.
+bool root_is_enabled(void);
+// Mounts the root and enters it. Call it in the server's folder, in new namespaces.
+void root_enter(void);
+const char *root_working_directory(void);
+// Returns a path that leads to the server's folder from inside the root.
+const char *root_folder(void);
+// These three functions take an absolute path without symbolic links.
+bool root_contains(const char *path);
+bool root_is_on_disk(const char *path);
+// Reports a refusal if another service should see a change to this file.
+void root_check_change(const char *path);
+// Returns whether a path exists in an image's /proc/1. Reports a missing one as a refused call.
+bool root_check_pid1(const char *path);
+
+// temporary.c
+
+// These two functions give a server its own /tmp. The first is called before the mount namespace is set up, and the
+// second afterwards. Both are called in the working directory.
+void temporary_prepare(const char *directory);
+void temporary_mount(void);
+bool temporary_is_private(void);
+// Saves the server's files in /tmp for its next incarnation. The server's processes must have ended.
+void temporary_save(void);
+
+// identity.c
+
+// Gives the program a network. `settings` is the text of EVENT_NETWORK.
+void network_enable(const char *settings);
+// Whether the program is a server or a client of servers.
+bool network_is_enabled(void);
+in_addr_t network_address(void);
+// Sets the addresses and the host name in new namespaces.
+bool network_configure(void);
+// Returns the fixed content that the program sees in place of the machine's file at `path`, or null if that file is not
+// replaced.
+const char *network_fixed_file(const char *path);
+
+// directory.c
+
+// An empty file system is mounted over this folder, so that the mount points created in it leave no trace on the
+// machine.
+#define PRIVATE_FOLDER "/dev/shm/"
+// The limits of a server's file systems in memory, which hold its POSIX shared memory and its files in /tmp.
+#define SERVER_MOUNT_OPTIONS "size=1g,nr_inodes=100k"
+
+// The capabilities that the supervisor and the server really have. See drop_capabilities for why they are the same.
+enum {
+  CAPABILITIES = CAP_TO_MASK(CAP_CHOWN) | CAP_TO_MASK(CAP_DAC_OVERRIDE) | CAP_TO_MASK(CAP_FOWNER) |
+                 CAP_TO_MASK(CAP_FSETID) | CAP_TO_MASK(CAP_KILL) | CAP_TO_MASK(CAP_SETGID) | CAP_TO_MASK(CAP_SETUID) |
+                 CAP_TO_MASK(CAP_SETPCAP) | CAP_TO_MASK(CAP_NET_BIND_SERVICE) | CAP_TO_MASK(CAP_SYS_CHROOT) |
+                 CAP_TO_MASK(CAP_SYS_PTRACE)
+};
+
+// Finds out whether directory_enter may use namespaces.
+void directory_probe(void);
+// Enters the working directory, and the namespaces of a program that has a network.
+void directory_enter(const char *directory, const char *program);
+
+// disk-location.c
+
+void disk_enable(void);
+bool disk_is_enabled(void);
+// Reads the target of a link in /proc, and makes it relative to the working directory. Returns false if the target is
+// not on the disk.
+bool disk_relative_path(const char *link, char path[PATH_MAX]);
+// Whether a link in /proc leads to a tracked file.
+bool disk_contains(const char *link);
+
+#endif

@@ -1,0 +1,106 @@
+// Layer 4: the system calls for time, signals, futexes, polling and processes.
+#ifndef PROCESS_H
+#define PROCESS_H
+
+#include "../tracing/tracing.h"
+
+// random.c
+
+void random_start(uint32_t seed);
+// Returns a number below `bound`, from a sequence that is independent of the program's random bytes.
+size_t random_choice(size_t bound);
+bool random_fill(const Thread *thread, Address address, size_t length);
+Handler on_getrandom;
+
+// cpu.c
+
+// Emulates the instruction at which a thread has faulted. Returns false if it is not one that the supervisor traps.
+bool cpu_emulate(Thread *thread);
+
+// clock-calls.c
+
+// Reads a timespec (unit 1) or a timeval (unit MICROSECOND). If it is invalid, fails the call and returns false.
+bool time_read(Thread *thread, Address address, Time unit, Time *time);
+bool time_write(const Thread *thread, Address address, Time unit, Time time);
+Handler on_sched_yield, on_clock_gettime, on_clock_getres, on_gettimeofday, on_time, on_nanosleep, on_clock_nanosleep;
+
+// id-calls.c
+
+Handler on_set_tid_address, on_getpid, on_gettid, on_getppid, on_process_group, on_call_with_pid, on_wait4, on_waitid;
+
+// credentials.c
+
+// Handles the text of an EVENT_USER.
+void credentials_receive(char *settings);
+Credentials credentials_initial(void);
+Handler on_get_real_id, on_get_effective_id, on_get_all_ids, on_set_id, on_set_two_ids, on_set_all_ids, on_chown,
+    on_capget, on_prctl;
+
+// signals.c
+
+// Sends a signal to a process, or to one of its threads if `tid` is not 0.
+void signal_send(Process *process, pid_t tid, const siginfo_t *info);
+// Records that a signal may be pending.
+void signals_expect(Process *process);
+// The signals that are pending for a thread or its process.
+uint64_t signals_pending(pid_t tid);
+// Replaces the real pid and CPU times in `info` with virtual values. A signal that the supervisor sent appears to come
+// from the receiving process.
+void signal_translate(const Thread *thread, siginfo_t *info);
+// Wakes and returns a waiting thread that has a signal to handle, or returns null. The thread must run next.
+Thread *signals_wake_thread(void);
+// Handles a thread that has stopped before a signal. Returns the signal to deliver, or 0.
+int signal_intercept(Thread *thread, int signal);
+// Reads from `address` the signal mask that applies while the current call waits. If `address` is null, the call has no
+// such mask.
+void signals_read_wait_mask(Thread *thread, Address address);
+// Ends the current call with EINTR, and delivers the pending signal under the signal mask that the call specified for
+// its wait.
+void signals_interrupt_with_mask(Thread *thread);
+// Makes each signalfd of a process ready if one of its signals is pending for the thread `tid`.
+void signalfd_update(const Process *process, pid_t tid);
+Handler on_kill, on_tkill, on_tgkill, on_pause, on_sigsuspend, on_sigtimedwait;
+
+// signalfd.c
+
+// Completes a read from a signalfd. Returns false if none of the signals is pending.
+bool signalfd_read(Thread *thread, uint64_t signals);
+Handler on_signalfd;
+
+// timers.c
+
+// Fires the timers that are due, and returns the monotonic time of the next one.
+Time timers_fire(void);
+void timers_close_descriptor(const Process *process, int descriptor);
+void timers_remove(const Process *process, bool keep_alarm);
+Handler on_alarm, on_setitimer, on_getitimer, on_timer_create, on_timer_settime, on_timer_gettime, on_timer_delete,
+    on_timerfd_create, on_timerfd_settime, on_timerfd_gettime;
+
+// futex.c
+
+// Wakes the threads whose futexes have changed.
+void futex_wake_threads(void);
+Handler on_futex;
+
+// locks.c
+
+Handler on_flock, on_fcntl;
+
+// polling.c
+
+Handler on_poll, on_select, on_epoll_wait;
+
+// closing.c
+
+Handler on_close, on_dup2, on_close_range;
+
+// machine.c
+
+Handler on_image_lookup, on_open, on_mkdir, on_sched_getaffinity, on_getcpu, on_getrusage, on_times, on_sysinfo;
+
+// exec.c
+
+// Prepares a process that has just called exec.
+void exec_prepare(Thread *thread);
+
+#endif

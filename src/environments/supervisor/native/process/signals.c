@@ -1,0 +1,209 @@
+// Signals. The kernel queues and delivers them, but only to a thread that runs. So the supervisor wakes a waiting
+// thread for each pending signal.
+#include "process.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/eventfd.h>
+#include <sys/ptrace.h>
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
+
+#define BIT(signal) ((uint64_t)1 << ((signal)-1))
+#define IGNORED_BY_DEFAULT (BIT(SIGCHLD) | BIT(SIGCONT) | BIT(SIGURG) | BIT(SIGWINCH))
+
+enum { STATUS_BYTES = 8192 };
+
+// Whether any process may have a pending signal.
+static bool may_be_pending;
+
+static void set_ready(int copy, bool ready) {
+  eventfd_t count = 0;
+  if (ready == polling_is_ready(copy, POLLIN)) return;
+  if (ready)
+    eventfd_write(copy, 1);
+  else
+    eventfd_read(copy, &count);
+}
+
+void signalfd_update(const Process *process, pid_t tid) {
+  for (size_t number = 0; number < process->descriptor_count; number++) {
+    const Descriptor *descriptor = &process->descriptors[number];
+    if (descriptor->signals != 0) set_ready(descriptor->copy, signals_pending(tid) & descriptor->signals);
+  }
+}
+
+void signals_expect(Process *process) {
+  may_be_pending = process->may_have_signal = true;
+  signalfd_update(process, process->pid);
+}
+
+void signal_send(Process *process, pid_t tid, const siginfo_t *info) {
+  int signal = info->si_signo;
+  if (signal == SIGSTOP) unsupported("it stops a process with SIGSTOP");
+  if (signal == SIGKILL)
+    process_kill(process);
+  else if (info->si_code == SI_USER)
+    kill(process->pid, signal);
+  else if (info->si_code == SI_TKILL)
+    syscall(SYS_tgkill, process->pid, tid, signal);
+  else if (tid == 0)
+    syscall(SYS_rt_sigqueueinfo, process->pid, signal, info);
+  else
+    syscall(SYS_rt_tgsigqueueinfo, process->pid, tid, signal, info);
+  signals_expect(process);
+}
+
+static uint64_t parse_set(const char *status, const char *field) {
+  const char *line = strstr(status, field);
+  return line == NULL ? 0 : strtoull(line + strlen(field), NULL, 16);
+}
+
+static uint64_t parse_pending(const char *status) {
+  return parse_set(status, "\nSigPnd:") | parse_set(status, "\nShdPnd:");
+}
+
+uint64_t signals_pending(pid_t tid) {
+  char status[STATUS_BYTES];
+  read_proc_file(tid, "status", status, sizeof status);
+  return parse_pending(status);
+}
+
+static bool is_interruptible(const Thread *thread) {
+  return thread->state == WAITS_FOR_TIME || thread->state == WAITS_FOR_FUTEX ||
+         thread->state == WAITS_FOR_DESCRIPTORS || thread->state == WAITS_FOR_CHILD;
+}
+
+static bool has_signal_to_handle(const Thread *thread) {
+  char status[STATUS_BYTES];
+  read_proc_file(thread->tid, "status", status, sizeof status);
+  uint64_t pending = parse_pending(status);
+  uint64_t blocked = thread->has_wait_mask ? thread->wait_mask : parse_set(status, "\nSigBlk:");
+  uint64_t ignored = parse_set(status, "\nSigIgn:") | (IGNORED_BY_DEFAULT & ~parse_set(status, "\nSigCgt:"));
+  return (pending & (thread->awaited_signals | ~(blocked | ignored))) != 0;
+}
+
+Thread *signals_wake_thread(void) {
+  if (!may_be_pending) return NULL;
+  for (size_t i = 0; i < thread_count; i++) {
+    Thread *thread = threads[i];
+    if (!thread->process->may_have_signal || !is_interruptible(thread) || !has_signal_to_handle(thread)) continue;
+    thread_wake(thread, WAKE_SIGNAL);
+    return thread;
+  }
+  // Keep the flag set if a runnable thread may have a signal, because the thread may wait again before it takes the
+  // signal.
+  may_be_pending = false;
+  for (size_t i = 0; i < thread_count; i++)
+    if ((threads[i]->state == RUNNABLE || threads[i]->state == PREEMPTED) && threads[i]->process->may_have_signal)
+      may_be_pending = true;
+  for (size_t i = 0; !may_be_pending && i < thread_count; i++) threads[i]->process->may_have_signal = false;
+  return NULL;
+}
+
+void signal_translate(const Thread *thread, siginfo_t *info) {
+  bool from_child = info->si_signo == SIGCHLD && info->si_code > 0;
+  if (from_child) info->si_utime = info->si_stime = 0;
+  if (!from_child && info->si_code != SI_USER && info->si_code != SI_TKILL) return;
+  pid_t id = id_to_virtual(info->si_pid);
+  info->si_pid = id != 0 ? id : thread->process->id;
+}
+
+int signal_intercept(Thread *thread, int signal) {
+  siginfo_t info;
+  if (ptrace(PTRACE_GETSIGINFO, thread->tid, 0, &info) != 0) unsupported("it stops a process with a signal");
+  if (signal == SIGSEGV && info.si_code == SI_KERNEL && cpu_emulate(thread)) return 0;
+  signal_translate(thread, &info);
+  ptrace(PTRACE_SETSIGINFO, thread->tid, 0, &info);
+  return signal;
+}
+
+void signals_read_wait_mask(Thread *thread, Address address) {
+  thread->has_wait_mask = address != 0 && memory_read(thread, address, &thread->wait_mask, sizeof thread->wait_mask);
+  if (!thread->has_wait_mask) return;
+  // The mask for the wait may unblock a signal that is already pending.
+  uint64_t mask = 0;
+  ptrace(PTRACE_GETSIGMASK, thread->tid, sizeof mask, &mask);
+  if ((mask & ~thread->wait_mask) != 0) signals_expect(thread->process);
+}
+
+// Replaces the current call with sigsuspend, because only the kernel can restore the original mask after the signal
+// handler has run.
+void signals_interrupt_with_mask(Thread *thread) {
+  struct user_regs_struct original = thread->registers;
+  thread->registers.orig_rax = SYS_rt_sigsuspend;
+  thread->registers.rdi = vdso_share(thread, &thread->wait_mask, sizeof thread->wait_mask);
+  thread->registers.rsi = sizeof thread->wait_mask;
+  registers_store(thread, &thread->registers);
+  if (!call_finish(thread)) return;
+  original.rax = thread->registers.rax;
+  registers_store(thread, &original);
+}
+
+static bool is_target(const Thread *sender, const Process *process, pid_t target) {
+  if (target > 0) return process->id == target;
+  if (target == -1) return process != sender->process;
+  return getpgid(process->pid) == (target == 0 ? getpgid(sender->process->pid) : id_to_real(-target));
+}
+
+// Handles kill. The program can signal only its own processes.
+void on_kill(Thread *thread) {
+  pid_t target = (pid_t)argument(thread, 0);
+  const siginfo_t info = {.si_signo = (int)argument(thread, 1), .si_code = SI_USER};
+  long result = -ESRCH;
+  for (size_t i = 0; i < thread_count; i++) {
+    Process *process = threads[i]->process;
+    if (threads[i]->state == GONE || threads[i]->tid != process->pid || !is_target(thread, process, target)) continue;
+    signal_send(process, 0, &info);
+    result = 0;
+  }
+  call_return(thread, result);
+}
+
+static void kill_thread(Thread *sender, pid_t id, int signal) {
+  for (size_t i = 0; i < thread_count; i++) {
+    if (threads[i]->id != id || threads[i]->state == GONE) continue;
+    signal_send(threads[i]->process, threads[i]->tid, &(siginfo_t){.si_signo = signal, .si_code = SI_TKILL});
+    call_return(sender, 0);
+    return;
+  }
+  call_return(sender, -ESRCH);
+}
+
+void on_tkill(Thread *thread) { kill_thread(thread, (pid_t)argument(thread, 0), (int)argument(thread, 1)); }
+
+void on_tgkill(Thread *thread) { kill_thread(thread, (pid_t)argument(thread, 1), (int)argument(thread, 2)); }
+
+// Waits for a signal. Once a signal is pending, the kernel executes the call, which then returns at once.
+void on_pause(Thread *thread) {
+  if (thread->wake == WAKE_NONE) thread_wait(thread, WAITS_FOR_TIME);
+}
+
+void on_sigsuspend(Thread *thread) {
+  if (thread->wake == WAKE_NONE) signals_read_wait_mask(thread, argument(thread, 0));
+  on_pause(thread);
+}
+
+void on_sigtimedwait(Thread *thread) {
+  if (thread->wake == WAKE_NONE) {
+    Time timeout = 0;
+    if (argument(thread, 2) != 0) {
+      if (!time_read(thread, argument(thread, 2), 1, &timeout)) return;
+      thread->deadline = deadline_after(timeout);
+    }
+    memory_read(thread, argument(thread, 0), &thread->awaited_signals, sizeof thread->awaited_signals);
+    signals_expect(thread->process);
+    thread_wait(thread, WAITS_FOR_TIME);
+    return;
+  }
+  const struct timespec no_time = {0};
+  long result = call_with(thread, 2, vdso_share(thread, &no_time, sizeof no_time));
+  siginfo_t info;
+  if (result > 0 && memory_read(thread, argument(thread, 1), &info, sizeof info)) {
+    signal_translate(thread, &info);
+    memory_write(thread, argument(thread, 1), &info, sizeof info);
+  }
+  call_return(thread, result == -EAGAIN && thread->wake == WAKE_SIGNAL ? -EINTR : result);
+}

@@ -1,0 +1,207 @@
+// Runs one thread at a time. A thread keeps its turn until it waits or yields, and the seed picks the next one.
+#include "session.h"
+
+#include <sys/ptrace.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+enum {
+  // If threads keep making system calls without waiting, the clock advances by a millisecond for every this many stops.
+  STOPS_PER_MILLISECOND = 10000,
+  MAX_STOPS_WITHOUT_WAITING = 500000,
+};
+
+// The program's clock may run this far ahead of harness before the step ends.
+#define MAX_LEAD MILLISECOND
+// The maximum delay of a preempted thread. The delay is needed because runtimes such as Go's switch to other work only
+// after some time has passed.
+#define MAX_PREEMPTION_DELAY (200 * MICROSECOND)
+
+static long stops_without_waiting;
+static uint32_t preemption_period;
+
+void scheduler_set_preemption(uint32_t period) { preemption_period = period; }
+
+static void handle_call(Thread *thread) {
+  syscalls_handle(thread);
+  thread->wake = WAKE_NONE;
+  if (thread->state != RUNNABLE) thread->idle_calls = 0;
+}
+
+static void preempt(Thread *thread) {
+  thread->state = PREEMPTED;
+  thread->call_postponed = true;
+  thread->deadline = deadline_after((Time)random_choice(MAX_PREEMPTION_DELAY));
+  // Keeps the watchdog from counting the preemption as a voluntary wait.
+  thread->is_throttled = true;
+}
+
+// Reports whether the current call is a path lookup. Such calls are never preempted: their number depends on PATH, so
+// they must not consume random numbers.
+static bool is_path_lookup(const Thread *thread) {
+  long number = call_number(thread);
+  return number == SYS_stat || number == SYS_lstat || number == SYS_newfstatat || number == SYS_statx;
+}
+
+static void start_call(Thread *thread) {
+  registers_load(thread);
+  thread->deadline = NO_DEADLINE;
+  thread->has_wait_mask = false;
+  thread->awaited_signals = 0;
+  thread->written = 0;
+  // If the turn has lasted too long, end it now and handle the call in the thread's next turn, because other threads
+  // could change the call's outcome.
+  thread->call_postponed = clock_lead() >= MAX_LEAD;
+  if (thread->call_postponed)
+    thread->yields = true;
+  else if (preemption_period != 0 && !is_path_lookup(thread) && random_choice(preemption_period) == 0)
+    preempt(thread);
+  else
+    handle_call(thread);
+}
+
+static void finish_clone(Thread *thread) {
+  if (!call_finish(thread)) return;
+  thread->registers.rax = thread->clone_result;
+  thread->clone_result = 0;
+  registers_store(thread, &thread->registers);
+}
+
+// Handles a stop, and returns the signal with which the thread continues.
+static int handle_stop(Thread *thread, int status) {
+  switch (status >> 16) {
+  case PTRACE_EVENT_SECCOMP:
+    start_call(thread);
+    return 0;
+  case PTRACE_EVENT_CLONE:
+  case PTRACE_EVENT_FORK:
+  case PTRACE_EVENT_VFORK:
+    thread_cloned(thread);
+    return 0;
+  case PTRACE_EVENT_EXEC:
+    exec_prepare(thread);
+    return 0;
+  default:
+    return signal_intercept(thread, WSTOPSIG(status));
+  }
+}
+
+static void count_stop(void) {
+  if (++stops_without_waiting % STOPS_PER_MILLISECOND != 0) return;
+  if (stops_without_waiting >= MAX_STOPS_WITHOUT_WAITING)
+    unsupported("it made %d system calls without ever waiting", MAX_STOPS_WITHOUT_WAITING);
+  clock_advance_to(clock_now() + MILLISECOND);
+}
+
+static void run_turn(Thread *thread) {
+  placement_follow(thread);
+  if (thread->call_postponed) {
+    thread->wake = WAKE_NONE;
+    thread->deadline = NO_DEADLINE;
+  }
+  if (thread->wake != WAKE_NONE || thread->call_postponed) handle_call(thread);
+  thread->call_postponed = false;
+  int signal = 0;
+  thread->yields = false;
+  while (thread->state == RUNNABLE && !thread->yields) {
+    if (thread->clone_result != 0) {
+      finish_clone(thread);
+      continue;
+    }
+    ptrace(PTRACE_CONT, thread->tid, 0, signal);
+    int status = thread_await(thread);
+    if (thread->state == GONE) return;
+    signal = handle_stop(thread, status);
+    count_stop();
+    watchdog_check_usage(thread);
+  }
+}
+
+static Thread *pick_runnable(void) {
+  size_t count = 0;
+  for (size_t i = 0; i < thread_count; i++) count += threads[i]->state == RUNNABLE;
+  if (count == 0) return NULL;
+  size_t skip = random_choice(count);
+  for (size_t i = 0;; i++)
+    if (threads[i]->state == RUNNABLE && skip-- == 0) return threads[i];
+}
+
+// Polls the output streams and the descriptors that threads wait for. Returns true if it drained any output, because
+// that may have made another descriptor ready.
+static bool poll_streams_and_threads(void) {
+  for (int stream = STDOUT_FILENO; stream < STREAM_COUNT; stream++) polling_add(streams_output_pipe(stream), POLLIN);
+  polling_add(sockets_descriptor(), POLLIN);
+  for (size_t i = 0; i < thread_count; i++) {
+    const Thread *thread = threads[i];
+    for (size_t j = 0; thread->state == WAITS_FOR_DESCRIPTORS && j < thread->watch_count; j++)
+      polling_add(descriptor_cached(thread->process, thread->watches[j].fd).copy, thread->watches[j].events);
+  }
+  const struct pollfd *result = polling_check();
+  bool drained = false;
+  for (int stream = STDOUT_FILENO; stream < STREAM_COUNT; stream++, result++)
+    if (result->revents & POLLIN) drained |= streams_drain(stream);
+  if (result++->revents & POLLIN) drained |= sockets_drain();
+  for (size_t i = 0; i < thread_count; i++) {
+    Thread *thread = threads[i];
+    if (thread->state != WAITS_FOR_DESCRIPTORS) continue;
+    for (size_t j = 0; j < thread->watch_count; j++, result++)
+      if (result->revents != 0) thread_wake(thread, WAKE_READY);
+  }
+  return drained;
+}
+
+// Wakes the threads whose wait is over. Returns the earliest deadline that remains.
+static Time wake_threads(void) {
+  Time earliest = timers_fire();
+  streams_feed();
+  sockets_feed();
+  while (poll_streams_and_threads()) continue;
+  for (size_t i = 0; i < thread_count; i++) {
+    if (threads[i]->state == RUNNABLE) continue;
+    Time deadline = deadline_monotonic(threads[i]->deadline);
+    if (deadline <= clock_now())
+      thread_wake(threads[i], WAKE_TIMEOUT);
+    else if (deadline < earliest)
+      earliest = deadline;
+  }
+  return earliest;
+}
+
+static bool is_any_throttled(void) {
+  for (size_t i = 0; i < thread_count; i++)
+    if (threads[i]->is_throttled) return true;
+  return false;
+}
+
+Time scheduler_run(void) {
+  // Non-futex waits are checked only when no thread can run or a thread has yielded, because the check costs a system
+  // call.
+  bool check_waits = true;
+  pid_t last_id = 0;
+  while (clock_lead() < MAX_LEAD) {
+    Time earliest = check_waits ? wake_threads() : NEVER;
+    Thread *thread = check_waits ? signals_wake_thread() : NULL;
+    if (thread == NULL) thread = pick_runnable();
+    if (thread != NULL) {
+      thread_count_turn(thread->id == last_id);
+      last_id = thread->id;
+      run_turn(thread);
+      futex_wake_threads();
+      check_waits = thread->yields;
+      threads_sweep();
+    } else if (!check_waits) {
+      check_waits = true;
+    } else if (earliest - clock_now() <= LOOKAHEAD - clock_lead()) {
+      clock_advance_to(earliest);
+    } else {
+      stops_without_waiting = 0;
+      if (!is_any_throttled()) watchdog_idle();
+      return clock_step_for(earliest);
+    }
+  }
+  // Reset the count if time passed with only a few stops, as it does when a thread spins on the clock. Only the
+  // watchdog limits such a thread.
+  if (stops_without_waiting < STOPS_PER_MILLISECOND) stops_without_waiting = 0;
+  return clock_step_for(clock_now());
+}

@@ -1,0 +1,47 @@
+// Layer 6: the dispatch of system calls, the scheduler, and the life cycle of a supervisor.
+#ifndef SESSION_H
+#define SESSION_H
+
+#include "../disk/disk.h"
+#include "../network/network.h"
+
+// io.c
+
+Handler on_read, on_receive, on_write, on_sendto, on_sendmsg, on_connect;
+
+// syscalls.c
+
+// Returns what the seccomp filter does with a call.
+uint32_t syscalls_filter_action(unsigned number);
+void syscalls_handle(Thread *thread);
+// Reports a refused sendfile, unless the current call reads its source instead. Also called when a thread dies.
+void syscalls_check_fallback(Thread *thread);
+
+// scheduler.c
+
+// Makes threads lose their turn at one in `period` system calls, or never if it is 0.
+void scheduler_set_preemption(uint32_t period);
+// Runs threads until all of them are waiting, or until they have used up the time of the current step. Returns the time
+// of the next step.
+Time scheduler_run(void);
+
+// launch.c
+
+typedef struct {
+  char **arguments;
+  char **variables;
+  char *directory;
+} Launch;
+
+// Returns the reason why runs may not be deterministic on this machine, or null.
+const char *launch_find_limitation(void);
+// Checks that this machine lets the supervisor trace programs. Returns null if it does, and otherwise the reason.
+const char *launch_check(void);
+void launch_program(const Launch *launch);
+
+// session.c
+
+// Serves the requests for one program.
+_Noreturn void session_run(void);
+
+#endif

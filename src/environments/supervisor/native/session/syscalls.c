@@ -1,0 +1,279 @@
+// The table of the system calls that the supervisor handles or refuses. The kernel executes all other calls directly.
+#include "session.h"
+
+#include <errno.h>
+#include <linux/seccomp.h>
+#include <sys/syscall.h>
+
+// The numbers of system calls that older C libraries do not define.
+#ifndef SYS_close_range
+#define SYS_close_range 436
+#endif
+#ifndef SYS_faccessat2
+#define SYS_faccessat2 439
+#endif
+#ifndef SYS_openat2
+#define SYS_openat2 437
+#endif
+#ifndef SYS_epoll_pwait2
+#define SYS_epoll_pwait2 441
+#endif
+
+typedef struct {
+  const char *name;
+  Handler *handler; // Null if the filter returns `error` without a stop.
+  int error;
+} Call;
+
+static Handler on_unsupported, on_missing, on_pwritev2, on_image_sendfile;
+
+#define HANDLE(name, handler) [SYS_##name] = {#name, handler, 0}
+#define UNSUPPORTED(name) [SYS_##name] = {#name, on_unsupported, 0}
+// The call succeeds without effect.
+#define IGNORE(name) [SYS_##name] = {#name, NULL, 0}
+// The call fails with an error that programs expect from older kernels or containers. Many runtimes probe for such
+// calls.
+#define REFUSE(name, error) [SYS_##name] = {#name, NULL, error}
+// The call fails, although a program may rely on it. The program is allowed to continue, because most programs fall
+// back to other calls.
+#define MISSING(name, error) [SYS_##name] = {#name, on_missing, error}
+
+static const Call calls[LAST_KNOWN_CALL + 1] = {
+    // Time.
+    HANDLE(clock_gettime, on_clock_gettime),
+    HANDLE(clock_getres, on_clock_getres),
+    HANDLE(gettimeofday, on_gettimeofday),
+    HANDLE(time, on_time),
+    HANDLE(nanosleep, on_nanosleep),
+    HANDLE(clock_nanosleep, on_clock_nanosleep),
+    REFUSE(adjtimex, EPERM),
+    REFUSE(clock_adjtime, EPERM),
+    REFUSE(clock_settime, EPERM),
+    REFUSE(settimeofday, EPERM),
+
+    // Timers.
+    HANDLE(alarm, on_alarm),
+    HANDLE(setitimer, on_setitimer),
+    HANDLE(getitimer, on_getitimer),
+    HANDLE(timer_create, on_timer_create),
+    HANDLE(timer_settime, on_timer_settime),
+    HANDLE(timer_gettime, on_timer_gettime),
+    IGNORE(timer_getoverrun),
+    HANDLE(timer_delete, on_timer_delete),
+    HANDLE(timerfd_create, on_timerfd_create),
+    HANDLE(timerfd_settime, on_timerfd_settime),
+    HANDLE(timerfd_gettime, on_timerfd_gettime),
+
+    // Threads and processes. Ptrace itself reports clone, fork and exec.
+    HANDLE(futex, on_futex),
+    HANDLE(sched_yield, on_sched_yield),
+    HANDLE(exit, on_exit_thread),
+    HANDLE(set_tid_address, on_set_tid_address),
+    HANDLE(wait4, on_wait4),
+    HANDLE(waitid, on_waitid),
+    HANDLE(getpid, on_getpid),
+    HANDLE(gettid, on_gettid),
+    HANDLE(getppid, on_getppid),
+    HANDLE(getpgrp, on_process_group),
+    HANDLE(getpgid, on_process_group),
+    HANDLE(setpgid, on_process_group),
+    HANDLE(getsid, on_process_group),
+    HANDLE(setsid, on_process_group),
+    HANDLE(prlimit64, on_call_with_pid),
+    HANDLE(sched_getparam, on_call_with_pid),
+    HANDLE(sched_getscheduler, on_call_with_pid),
+    IGNORE(sched_setparam),
+    IGNORE(sched_setscheduler),
+    IGNORE(sched_setaffinity),
+    IGNORE(setpriority),
+    REFUSE(pidfd_open, ENOSYS),
+    REFUSE(rseq, ENOSYS),
+    UNSUPPORTED(ptrace),
+
+    // Signals.
+    HANDLE(kill, on_kill),
+    HANDLE(tkill, on_tkill),
+    HANDLE(tgkill, on_tgkill),
+    HANDLE(pause, on_pause),
+    HANDLE(rt_sigsuspend, on_sigsuspend),
+    HANDLE(rt_sigtimedwait, on_sigtimedwait),
+    UNSUPPORTED(rt_sigqueueinfo),
+    UNSUPPORTED(rt_tgsigqueueinfo),
+    UNSUPPORTED(signalfd),
+    UNSUPPORTED(signalfd4),
+
+    // Descriptors.
+    HANDLE(read, on_read),
+    HANDLE(readv, on_read),
+    HANDLE(write, on_write),
+    HANDLE(writev, on_write),
+    HANDLE(close, on_close),
+    HANDLE(close_range, on_close_range),
+    HANDLE(dup2, on_dup2),
+    HANDLE(dup3, on_dup2),
+    HANDLE(poll, on_poll),
+    HANDLE(ppoll, on_poll),
+    HANDLE(select, on_select),
+    HANDLE(pselect6, on_select),
+    HANDLE(epoll_wait, on_epoll_wait),
+    HANDLE(epoll_pwait, on_epoll_wait),
+    HANDLE(epoll_pwait2, on_epoll_wait),
+    REFUSE(preadv2, ENOSYS),
+    HANDLE(pwritev2, on_pwritev2),
+    MISSING(sendfile, EINVAL),
+    MISSING(splice, EINVAL),
+    MISSING(tee, EINVAL),
+    MISSING(vmsplice, ENOSYS),
+    REFUSE(io_setup, ENOSYS),
+    REFUSE(io_uring_setup, ENOSYS),
+
+    // Sockets. Socket pairs work, and runtimes may create and bind a socket to probe for IPv6.
+    HANDLE(recvfrom, on_receive),
+    HANDLE(recvmsg, on_receive),
+    HANDLE(sendto, on_sendto),
+    HANDLE(sendmsg, on_sendmsg),
+    HANDLE(connect, on_connect),
+    UNSUPPORTED(listen),
+    UNSUPPORTED(recvmmsg),
+    UNSUPPORTED(sendmmsg),
+
+    // Files. Syncs are skipped: a crash of the program loses no writes, so waiting for the disk would only cost time.
+    HANDLE(open, on_open),
+    HANDLE(openat, on_open),
+    REFUSE(openat2, ENOSYS),
+    HANDLE(mkdir, on_mkdir),
+    IGNORE(fsync),
+    IGNORE(fdatasync),
+
+    // The machine.
+    HANDLE(getrandom, on_getrandom),
+    HANDLE(sched_getaffinity, on_sched_getaffinity),
+    HANDLE(getcpu, on_getcpu),
+    HANDLE(getrusage, on_getrusage),
+    HANDLE(times, on_times),
+    HANDLE(sysinfo, on_sysinfo),
+    REFUSE(perf_event_open, ENOSYS),
+
+    // Communication with processes outside the program.
+    UNSUPPORTED(msgget),
+    UNSUPPORTED(semget),
+    UNSUPPORTED(mq_open),
+};
+
+// These entries take precedence for a program that has a network.
+static const Call server_calls[LAST_KNOWN_CALL + 1] = {
+    // Sockets.
+    HANDLE(socket, on_socket),
+    HANDLE(bind, on_bind),
+    HANDLE(listen, on_listen),
+    HANDLE(accept, on_accept),
+    HANDLE(accept4, on_accept),
+    HANDLE(connect, on_network_connect),
+    HANDLE(getsockname, on_getsockname),
+    HANDLE(getpeername, on_getpeername),
+    HANDLE(getsockopt, on_getsockopt),
+    HANDLE(setsockopt, on_setsockopt),
+    HANDLE(shutdown, on_shutdown),
+    HANDLE(sendmmsg, on_sendmmsg),
+    MISSING(recvmmsg, ENOSYS),
+
+    // Signals and file locks.
+    HANDLE(signalfd, on_signalfd),
+    HANDLE(signalfd4, on_signalfd),
+    HANDLE(flock, on_flock),
+    HANDLE(fcntl, on_fcntl),
+};
+
+// These entries apply to a server in an image.
+static const Call image_calls[LAST_KNOWN_CALL + 1] = {
+    // Users and groups. A process has no supplementary groups.
+    HANDLE(getuid, on_get_real_id),
+    HANDLE(getgid, on_get_real_id),
+    HANDLE(geteuid, on_get_effective_id),
+    HANDLE(getegid, on_get_effective_id),
+    HANDLE(getresuid, on_get_all_ids),
+    HANDLE(getresgid, on_get_all_ids),
+    HANDLE(setuid, on_set_id),
+    HANDLE(setgid, on_set_id),
+    HANDLE(setreuid, on_set_two_ids),
+    HANDLE(setregid, on_set_two_ids),
+    HANDLE(setresuid, on_set_all_ids),
+    HANDLE(setresgid, on_set_all_ids),
+    IGNORE(getgroups),
+    IGNORE(setgroups),
+    HANDLE(chown, on_chown),
+    HANDLE(fchown, on_chown),
+    HANDLE(lchown, on_chown),
+    HANDLE(fchownat, on_chown),
+
+    // Capabilities.
+    HANDLE(capget, on_capget),
+    IGNORE(capset),
+    HANDLE(prctl, on_prctl),
+
+    // Descriptors.
+    HANDLE(sendfile, on_image_sendfile),
+
+    // Paths.
+    HANDLE(access, on_image_lookup),
+    HANDLE(faccessat, on_image_lookup),
+    HANDLE(faccessat2, on_image_lookup),
+    HANDLE(readlink, on_image_lookup),
+    HANDLE(readlinkat, on_image_lookup),
+};
+
+static const Call *find_call(unsigned long number) {
+  if (root_is_enabled() && image_calls[number].name != NULL) return &image_calls[number];
+  return network_is_enabled() && server_calls[number].name != NULL ? &server_calls[number] : &calls[number];
+}
+
+static void on_unsupported(Thread *thread) {
+  unsupported("it uses the system call %s, which the supervisor does not emulate",
+              find_call(call_number(thread))->name);
+}
+
+static void on_missing(Thread *thread) {
+  const Call *call = find_call(call_number(thread));
+  report_refusal(call->name);
+  call_return(thread, -call->error);
+}
+
+// Always fails with ENOSYS. If the call has no flags, the C library falls back to pwritev.
+static void on_pwritev2(Thread *thread) {
+  if ((int)argument(thread, 5) != 0) report_refusal("pwritev2 with flags");
+  call_return(thread, -ENOSYS);
+}
+
+// Fails like on_missing, but postpones the report. BusyBox tries sendfile in cp and cat, and then falls back to read.
+// An entry point that uses them would otherwise make every failure inconclusive.
+static void on_image_sendfile(Thread *thread) {
+  thread->has_refused_sendfile = true;
+  thread->sendfile_source = (int)argument(thread, 1);
+  call_return(thread, -EINVAL);
+}
+
+void syscalls_check_fallback(Thread *thread) {
+  if (!thread->has_refused_sendfile) return;
+  thread->has_refused_sendfile = false;
+  if (call_number(thread) != SYS_read || (int)argument(thread, 0) != thread->sendfile_source)
+    report_refusal("sendfile");
+}
+
+void syscalls_handle(Thread *thread) {
+  unsigned long number = call_number(thread);
+  if (thread->registers.cs != CODE_SEGMENT_64 || number >= COUNT(calls)) unsupported("it is not a program for x86-64");
+  syscalls_check_fallback(thread);
+  if (disk_handle(thread)) return;
+  const Call *call = find_call(number);
+  if (call->handler != NULL)
+    call->handler(thread);
+  else if (call->name != NULL)
+    call_return(thread, -call->error);
+}
+
+uint32_t syscalls_filter_action(unsigned number) {
+  if (disk_tracks_call(number)) return SECCOMP_RET_TRACE;
+  const Call *call = find_call(number);
+  if (call->name == NULL) return SECCOMP_RET_ALLOW;
+  return call->handler != NULL ? SECCOMP_RET_TRACE : SECCOMP_RET_ERRNO | call->error;
+}

@@ -1,0 +1,126 @@
+// Detects a thread that never stops, and a program that never waits or keeps growing. A periodic signal interrupts the
+// supervisor while it waits for a thread. The limits use CPU time instead of wall time, because the machine may be
+// busy.
+#include "tracing.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
+
+#define MAX_BLOCKED_TIME (2 * SECOND)
+// Each time the program fills an output pipe, its CPU limit grows by this much. A program that writes endlessly thus
+// hits the output limit before the CPU limit.
+#define OUTPUT_ALLOWANCE (100 * MILLISECOND)
+// A program that makes system calls but never waits, like a starting JVM, may use this multiple of a thread's CPU
+// limit.
+#define BUSY_FACTOR 2
+
+static Time cpu_limit;
+static long memory_limit_mib;
+// The running thread exceeds its limit when the CPU time of its process reaches this value. NEVER until the first tick.
+static Time cpu_deadline = NEVER;
+static Time blocked_time;
+
+// The CPU time that the program and the supervisor have used since the program was last idle, sampled at the ticks.
+static Time busy_time;
+// Numbers the periods in which the program is busy: it increases each time the program is idle. It starts at 1, so that
+// a zero-initialized CpuSample counts as out of date.
+static uint64_t busy_period = 1;
+
+void watchdog_start(Time max_cpu_time, long max_memory_mib) {
+  cpu_limit = max_cpu_time;
+  memory_limit_mib = max_memory_mib;
+  ticks_start();
+}
+
+void watchdog_reset(void) {
+  cpu_deadline = NEVER;
+  blocked_time = 0;
+}
+
+void watchdog_idle(void) {
+  busy_time = 0;
+  busy_period++;
+}
+
+// Returns the CPU time of a process. A `pid` of 0 means the supervisor itself.
+static Time read_cpu_time(pid_t pid) {
+  clockid_t clock = 0;
+  struct timespec time = {0};
+  if (clock_getcpuclockid(pid, &clock) == 0) clock_gettime(clock, &time);
+  return time.tv_sec * SECOND + time.tv_nsec;
+}
+
+static void add_busy_time(pid_t pid, CpuSample *last) {
+  Time time = read_cpu_time(pid);
+  if (last->busy_period == busy_period && time > last->time) busy_time += time - last->time;
+  *last = (CpuSample){time, busy_period};
+}
+
+static void check_memory(const Thread *thread) {
+  char statm[128];
+  read_proc_file(thread->tid, "statm", statm, sizeof statm);
+  const char *resident = strchr(statm, ' ');
+  if (resident != NULL && strtol(resident, NULL, 10) * sysconf(_SC_PAGESIZE) > memory_limit_mib << 20)
+    unsupported("it uses more than %ld MiB of memory", memory_limit_mib);
+}
+
+void watchdog_check_usage(const Thread *thread) {
+  static CpuSample own_sample;
+  if (thread->state == GONE || !ticks_take()) return;
+  add_busy_time(0, &own_sample);
+  add_busy_time(thread->process->pid, &thread->process->cpu_sample);
+  if (busy_time > BUSY_FACTOR * cpu_limit)
+    unsupported("it never waits: it has used %.3g s of CPU time without a pause, as an endless loop would",
+                (double)(BUSY_FACTOR * cpu_limit) / SECOND);
+  check_memory(thread);
+}
+
+// Whether the thread is in an interruptible sleep. Waiting for a disk or for a CPU does not count.
+static bool is_blocked(const Thread *thread) { return read_proc_state(thread->tid) == 'S'; }
+
+static const char *read_name(const Thread *thread) {
+  static char name[32];
+  read_proc_file(thread->tid, "comm", name, sizeof name);
+  name[strcspn(name, "\n")] = '\0';
+  return name;
+}
+
+// Handles a thread that is blocked in the kernel. That happens if the pipe of standard output or standard error is
+// full, because the supervisor does not intercept writes to these pipes.
+static void handle_blocked(const Thread *thread) {
+  char call[64];
+  read_proc_file(thread->tid, "syscall", call, sizeof call);
+  char *rest = NULL;
+  long number = strtol(call, &rest, 10);
+  int descriptor = (int)strtol(rest, NULL, 16);
+  bool writes_output = (number == SYS_write || number == SYS_writev) && !thread->process->stops_at_output &&
+                       (descriptor == STDOUT_FILENO || descriptor == STDERR_FILENO);
+  if (writes_output && streams_drain(descriptor)) {
+    cpu_deadline += OUTPUT_ALLOWANCE;
+    blocked_time = 0;
+    ticks_speed_up();
+    return;
+  }
+  blocked_time += ticks_interval();
+  if (blocked_time >= MAX_BLOCKED_TIME)
+    unsupported("its thread \"%s\" blocks in system call %ld, which the supervisor does not emulate", read_name(thread),
+                number);
+}
+
+void watchdog_check(const Thread *thread) {
+  if (channel_is_closed()) unsupported("harness has exited");
+  Time cpu_time = read_cpu_time(thread->process->pid);
+  if (cpu_deadline == NEVER) cpu_deadline = cpu_time + cpu_limit;
+  if (cpu_time > cpu_deadline)
+    unsupported("its thread \"%s\" used %.3g s of CPU time without waiting or reading a clock", read_name(thread),
+                (double)cpu_limit / SECOND);
+  check_memory(thread);
+  ticks_slow_down();
+  if (is_blocked(thread))
+    handle_blocked(thread);
+  else
+    blocked_time = 0;
+}
