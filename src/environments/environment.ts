@@ -49,6 +49,15 @@ export interface Refusal {
   readonly at: number;
 }
 
+/** A running node for which the store's `afterRestart` function has not succeeded yet. */
+export interface PendingRestart {
+  readonly node: string;
+  /** The time of the node's first restart since the function last succeeded. */
+  readonly since: number;
+  /** Why the last attempt failed. */
+  readonly error: string;
+}
+
 export interface Deployment {
   readonly system: System;
   /**
@@ -180,6 +189,7 @@ export interface Cluster extends AsyncDisposable {
    * ended. Empty unless the deployment sets `watchesSuspicions`.
    */
   falseSuspicions?(): readonly Suspicion[];
+  pendingRestarts?(): readonly PendingRestart[];
   /** Returns the problems of the environment that do not end the run, in whole sentences. */
   warnings?(): readonly string[];
   /** Returns the reasons why the run must not count as a pass, in whole sentences. A violation still counts. */

@@ -335,6 +335,8 @@ export interface ServiceSystem extends SystemBase {
   readonly startFirst?: readonly string[];
   /** Called once all nodes are serving, with a connection to the first node. */
   setUp?(connection: ServiceConnection): Promise<void>;
+  /** Called after each restart of a node, and again until it succeeds. */
+  afterRestart?(connection: ServiceConnection): Promise<void>;
   /** Whether the node becomes ready only after `setUp`. If so, `setUp` does not wait for it. Default: false. */
   needsSetUp?(node: NodeId): boolean;
   /**

@@ -85,6 +85,7 @@ function adaptStore<C extends StoreClient>(store: StoreDefinition<C> & ComposeFi
     },
     answeredBy: (opened, type) => store.answeredBy?.(asConnection(opened).client, type),
     isReady: (opened) => isReady(store, asConnection(opened)),
+    ...adaptRestart(store),
     ...adaptPeek(store),
     ...adaptClock(store),
     ...adaptMembership(store),
@@ -125,6 +126,18 @@ function describeStore<C extends StoreClient>(
     ...(title === undefined ? {} : { title }),
     summary,
     likelyCause: (violation, { values }) => findLikelyCause(store, violation, values),
+  };
+}
+
+function adaptRestart<C extends StoreClient>(store: StoreDefinition<C>): Pick<ServiceSystem, 'afterRestart'> {
+  if (store.afterRestart === undefined) return {};
+  return {
+    async afterRestart(opened) {
+      const connection = opened as StoreConnection<C>;
+      const { client, address } = connection;
+      await reach(address);
+      await connection.runHook('afterRestart', async () => await store.afterRestart?.(client, address));
+    },
   };
 }
 

@@ -238,6 +238,11 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
   /** Prepares the store, for example by creating a table. Called once, on the first node, when all nodes are ready. */
   setup?(client: C, address: StoreAddress): Promise<unknown>;
   /**
+   * Prepares a node after each restart, for example by unsealing it. Called once the node accepts connections, and again
+   * whenever it throws or takes more than 10 s, so it must be idempotent. Clients do not wait for it.
+   */
+  afterRestart?(client: C, address: StoreAddress): Promise<unknown>;
+  /**
    * Returns whether the node is ready. Polled after the node's first start until it returns true, but not after
    * restarts. By default, a node is ready once a read succeeds.
    */

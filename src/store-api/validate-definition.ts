@@ -30,6 +30,7 @@ const kinds: { readonly [field in keyof Required<StoreDefinition>]: string } = {
   startWithin: 'number',
   order: 'list',
   setup: 'function',
+  afterRestart: 'function',
   client: 'function',
   functions: 'list',
   locksExpire: 'boolean',

@@ -7,10 +7,11 @@ import { inMilliseconds } from '../../core/time.ts';
 import { type ServiceSystem, portsOf } from '../../protocol/system.ts';
 import type { ClientId } from '../../protocol/wire.ts';
 import { realClock } from '../real/node/clock.ts';
-import type { Cluster, Deployment, Finding, StoreVersion } from '../environment.ts';
+import type { Cluster, Deployment, Finding, PendingRestart, StoreVersion } from '../environment.ts';
 import { Control } from '../real/control.ts';
 import { bypassProxy } from '../real/proxy-bypass.ts';
 import { RealWorld } from '../real/real-world.ts';
+import { RestartHook } from '../real/restart-hook.ts';
 import { serviceChannels } from '../real/service-channel.ts';
 import { queryVersion, startService, startTimeoutOf } from '../real/service-start.ts';
 import { poll } from '../real/timeouts.ts';
@@ -20,6 +21,8 @@ import type { NodeAddress } from './node-addresses.ts';
 
 /** A node counts as paused if it does not respond to a read within this time. */
 const silenceMs = 500;
+/** How long to wait for `afterRestart` before disconnecting. */
+const lastRestartMs = 5_000;
 
 export class AttachedCluster implements Cluster {
   readonly nodes: readonly NodeId[];
@@ -28,6 +31,7 @@ export class AttachedCluster implements Cluster {
   readonly #system: ServiceSystem;
   readonly #addresses: ReadonlyMap<NodeId, NodeAddress>;
   readonly #control: Control;
+  readonly #restartHook: RestartHook;
   readonly #script: ScriptedFaults | null;
   readonly #restoreProxy: () => void;
   /** A mistake in the store's definition that the user must fix before any request can succeed. */
@@ -62,6 +66,7 @@ export class AttachedCluster implements Cluster {
       ),
     );
     this.#control = new Control(this.world);
+    this.#restartHook = new RestartHook(this.world, (node) => this.faults.isAlive(node));
     this.#restoreProxy = bypassProxy(
       addresses.map(({ host }) => host),
       process.env,
@@ -73,6 +78,7 @@ export class AttachedCluster implements Cluster {
       kinds,
       script: this.#script ?? noScript,
       responds: (node) => this.#responds(node),
+      onRestart: (node) => this.#restartHook.started(node),
     });
   }
 
@@ -81,6 +87,7 @@ export class AttachedCluster implements Cluster {
     const { nodes, world } = this;
     const startNode = (node: NodeId): Promise<void> => this.#awaitReady(node, signal);
     await startService({ system: this.#system, nodes, first: [], world, control: this.#control, startNode }, signal);
+    this.#restartHook.enable(this.#system);
   }
 
   async #awaitReady(node: NodeId, signal: AbortSignal): Promise<void> {
@@ -114,6 +121,10 @@ export class AttachedCluster implements Cluster {
     return [];
   }
 
+  pendingRestarts(): readonly PendingRestart[] {
+    return this.#restartHook.pending();
+  }
+
   trace(): null {
     return null;
   }
@@ -121,11 +132,14 @@ export class AttachedCluster implements Cluster {
   async [Symbol.asyncDispose](): Promise<void> {
     try {
       await this.faults.close();
+      // The cluster outlives the run, so prepare the nodes that an interrupted run has just restarted.
+      await poll(lastRestartMs, () => this.pendingRestarts().length === 0 || null);
     } catch (error) {
       throw new HarnessError(`Some faults could not be healed. Undo them manually: ${messageOf(error)}`, {
         cause: error,
       });
     } finally {
+      this.#restartHook.close();
       this.#control.close();
       this.world.close();
       this.#restoreProxy();

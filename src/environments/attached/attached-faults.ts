@@ -31,6 +31,7 @@ export interface AttachedParts {
   readonly script: Pick<ScriptedFaults, 'inject' | 'heal'>;
   /** Reports whether the node responds to a read. */
   responds(node: NodeId): Promise<boolean>;
+  onRestart?(node: NodeId): void;
 }
 
 export class AttachedFaults implements Faults {
@@ -54,6 +55,7 @@ export class AttachedFaults implements Faults {
           wanted: () => this.#active.stateOf(name),
           wantedCuts: () => this.#cutFrom(name),
           responds: () => parts.responds(name),
+          onRestart: () => parts.onRestart?.(name),
         }),
       ]),
     );
@@ -80,6 +82,10 @@ export class AttachedFaults implements Faults {
 
   peek(node: NodeId, key: string, done: Done<Json | undefined>): void {
     reportWithTimeout(this.#control.peek(node, key).then(success), timeoutMs, done);
+  }
+
+  isAlive(node: NodeId): boolean {
+    return this.#nodes.get(node)?.state !== 'down';
   }
 
   /** Heals all faults. Rejects if any cannot be healed. */

@@ -21,6 +21,7 @@ export interface AttachedNodeOptions {
   wantedCuts(): readonly AttachedNode[];
   /** Reports whether the node responds to a read. */
   responds(): Promise<boolean>;
+  onRestart(): void;
 }
 
 const killTimeoutMs = 4_000;
@@ -115,6 +116,7 @@ export class AttachedNode {
     const output = await script.heal('kill', address.text);
     this.#state = 'running';
     this.#restarts++;
+    this.#options.onRestart();
     const serves = await poll(restartTimeoutMs, async () => (await acceptsConnections(address)) || null);
     if (serves === null) throw new HarnessError(`nothing is listening on ${address.text} after the restart`);
     return output === '' ? 'accepts connections again' : output;

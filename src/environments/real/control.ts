@@ -11,9 +11,18 @@ import type { ClientConnection, World } from '../environment.ts';
 /** The default timeout for a response. */
 const timeoutMs = 1_000;
 const changeTimeoutMs = 3_000;
+const hookTimeoutMs = 10_000;
 
 /** Called with the result of each inspection, or with null if the node did not respond. */
 type Inspected = (node: NodeId, inspection: Inspection | null) => void;
+
+interface ControlOptions {
+  /** Distinguishes this connection from the other control connections of the cluster. */
+  readonly purpose?: string;
+  readonly inspected?: Inspected;
+}
+
+export const isControlClient = (client: ClientId): boolean => client.startsWith('harness');
 
 export class Control {
   readonly #world: World;
@@ -27,10 +36,11 @@ export class Control {
   readonly #messages = new Map<string, MessageCounters>();
   #attempts = 0;
 
-  constructor(world: World, inspected: Inspected = () => {}) {
+  constructor(world: World, { purpose, inspected = () => {} }: ControlOptions = {}) {
     this.#world = world;
     this.#inspected = inspected;
-    this.#connection = world.connect('harness' as ClientId, {
+    const client = purpose === undefined ? 'harness' : `harness-${purpose}`;
+    this.#connection = world.connect(client as ClientId, {
       reply: (attempt, body) => {
         if (body.type === 'error') this.#pending.get(attempt)?.reject(new Error((body as ErrorBody).text));
         else this.#pending.get(attempt)?.resolve(body);
@@ -71,6 +81,11 @@ export class Control {
   /** Runs the setup function of a service, which prepares the store for its clients. */
   async setUp(node: NodeId, withinMs: number): Promise<void> {
     await this.#request(node, { type: 'harness/set-up' }, withinMs);
+  }
+
+  /** Runs the function that prepares a service node after a restart. */
+  async afterRestart(node: NodeId): Promise<void> {
+    await this.#request(node, { type: 'harness/after-restart' }, hookTimeoutMs);
   }
 
   /** Returns the version of a service node's program. */

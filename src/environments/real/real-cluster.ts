@@ -10,7 +10,7 @@ import type { MessageCounters } from '../../protocol/wire.ts';
 import type { Address } from './node/address.ts';
 import { realClock } from './node/clock.ts';
 import { exitCodes } from './node/exit-codes.ts';
-import type { Cluster, Deployment, Finding, StoreVersion, Suspicion } from '../environment.ts';
+import type { Cluster, Deployment, Finding, PendingRestart, StoreVersion, Suspicion } from '../environment.ts';
 import type { FaultKind, Link } from '../faults.ts';
 import { Membership } from '../membership.ts';
 import { ClientConnections } from './client-connections.ts';
@@ -21,6 +21,7 @@ import { bypassProxy } from './proxy-bypass.ts';
 import { type FaultHandler, type RealParts, RealFaults } from './real-faults.ts';
 import { type NodeLauncher, RealNode, type RealNodeOptions, defaultTimeoutsMs } from './real-node.ts';
 import { frameChannels, RealWorld } from './real-world.ts';
+import { RestartHook } from './restart-hook.ts';
 import { serviceChannels } from './service-channel.ts';
 import { type ServiceMembers, ServiceMembership } from './service-membership.ts';
 import { type NodeLocations, explainStartFailure, locateNodes, queryVersion, startService } from './service-start.ts';
@@ -82,6 +83,7 @@ export class RealCluster implements Cluster {
   /** The system under test, if it is a service. Null for protocol systems. */
   readonly #service: ServiceSystem | null;
   readonly #control: Control;
+  readonly #restartHook: RestartHook;
   /** Handles the membership faults of a service. Null for protocol systems, which use `Membership` instead. */
   readonly #members: ServiceMembership | null;
   readonly #nodes: ReadonlyMap<NodeId, RealNode>;
@@ -131,7 +133,8 @@ export class RealCluster implements Cluster {
           )
         : frameChannels(addressOf);
     this.world = new RealWorld(realClock(platform.epoch), open);
-    this.#control = new Control(this.world, (node, inspection) => this.#nodes.get(node)?.logRole(inspection));
+    this.#control = new Control(this.world, { inspected: (node, seen) => this.#nodes.get(node)?.logRole(seen) });
+    this.#restartHook = new RestartHook(this.world, (node) => this.#nodes.get(node)?.isAlive === true);
     const folders = new Map(this.nodes.map((name) => [name, join(deployment.directory ?? platform.folder, name)]));
     this.#suspicions = deployment.watchesSuspicions === true ? this.#watchSuspicions(folders) : null;
     this.#nodes = new Map([...folders].map(([name, folder]) => [name, this.#node(name, folder, system)]));
@@ -167,6 +170,7 @@ export class RealCluster implements Cluster {
       const hasFailed = (): boolean => this.failures().length + this.#findings.length > 0;
       const first = system.startFirst ?? [];
       await startService({ system, nodes, first, world, control: this.#control, startNode, hasFailed }, signal);
+      this.#restartHook.enable(system);
     }
     this.#platform.afterStart?.();
   }
@@ -235,6 +239,10 @@ export class RealCluster implements Cluster {
     return [...(this.#platform.warnings?.() ?? []), ...this.#connections.warnings(this.#locations, servesClients)];
   }
 
+  pendingRestarts(): readonly PendingRestart[] {
+    return this.#restartHook.pending();
+  }
+
   falseSuspicions(): readonly Suspicion[] {
     return this.#suspicions?.falseSuspicions() ?? [];
   }
@@ -261,6 +269,7 @@ export class RealCluster implements Cluster {
     const failures: string[] = [];
     const steps = [
       () => this.#members?.close(),
+      () => this.#restartHook.close(),
       () => Promise.all([...this.#nodes.values()].map((node) => node.close())),
       () => this.#control.close(),
       () => this.world.close(),
@@ -330,6 +339,7 @@ export class RealCluster implements Cluster {
         return true;
       },
       ...startTimeout(system),
+      onStarted: () => this.#restartHook.started(name),
       onEnded: (incarnation) => this.#suspicions?.ended(name, incarnation),
       onExit: (exit, text) => {
         if (this.faults.mayExit(name)) return;

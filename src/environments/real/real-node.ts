@@ -18,8 +18,11 @@ export type NodeState = 'running' | 'stopped' | 'down';
 export interface NodeLauncher {
   /** Describes a node that is not running, by completing the sentence "n2 ...". */
   readonly absence: string;
-  /** Starts the incarnation with this number. A failed start is reported as an exit of the incarnation. */
-  launch(incarnation: number): Incarnation;
+  /**
+   * Starts the incarnation with this number. A failed start is reported as an exit of the incarnation. `onRelaunch` is
+   * called whenever a restart policy starts the program again.
+   */
+  launch(incarnation: number, onRelaunch?: () => void): Incarnation;
 }
 
 /** One run of a node's program, from its start to its exit. */
@@ -71,6 +74,8 @@ export interface RealNodeOptions {
   responds(incarnation: number): Promise<boolean>;
   /** Called when the node exits unexpectedly. */
   onExit(exit: Exit, text: string): void;
+  /** Called whenever the node's program has been started. It may not listen yet. */
+  readonly onStarted?: () => void;
   /** Called as soon as an incarnation is known to have ended, for any reason. */
   readonly onEnded?: (incarnation: number) => void;
   readonly timeoutsMs?: NodeTimeouts;
@@ -168,7 +173,7 @@ export class RealNode {
   async #start(): Promise<string> {
     await this.#awaitGone(this.#timeoutsMs.start);
     this.#state = 'changing';
-    const incarnation = this.#options.launcher.launch(++this.#incarnations);
+    const incarnation = this.#options.launcher.launch(++this.#incarnations, this.#options.onStarted);
     const [{ service, onEnded }, number] = [this.#options, this.#incarnations];
     void Promise.race([incarnation.exited, incarnation.ended ?? incarnation.exited]).then(() => onEnded?.(number));
     // Log the start now, before the program can write anything to the log.
@@ -194,6 +199,7 @@ export class RealNode {
     };
     const answered = async () => {
       await incarnation.started;
+      this.#options.onStarted?.();
       return await poll(this.#timeoutsMs.start, check);
     };
     const outcome = await Promise.race([gone, answered()]);

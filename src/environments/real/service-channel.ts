@@ -174,6 +174,10 @@ class ServiceChannel implements Channel {
       await this.#system.setUp?.(connection);
       return { type: 'harness/set-up_ok' };
     }
+    if (body.type === 'harness/after-restart') {
+      await this.#system.afterRestart?.(connection);
+      return { type: 'harness/after-restart_ok' };
+    }
     if (body.type === 'harness/inspect' || body.type === 'harness/ready') {
       const inspection: Inspection = await this.#system.inspect(connection);
       return { type: `${body.type}_ok`, inspection: inspection as Json };

@@ -33,6 +33,7 @@ import type {
   Executable,
   Finding,
   NetworkProfile,
+  PendingRestart,
   Refusal,
   Sequencer,
   StoreVersion,
@@ -225,6 +226,10 @@ export class SimulatedCluster implements Cluster {
 
   executables(): readonly Executable[] | undefined {
     return this.#servers?.executables();
+  }
+
+  pendingRestarts(): readonly PendingRestart[] {
+    return this.#servers?.pendingRestarts() ?? [];
   }
 
   coverageGaps(): readonly string[] {

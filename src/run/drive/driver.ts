@@ -115,6 +115,8 @@ class Driver {
   /** The claimed time within which `System.atRest` must hold. Null until that claim applies. */
   #settlesWithin: Duration | null = null;
   #hasStalled = false;
+  /** Whether the store's `afterRestart` function missed the deadline for recovery. */
+  #hasLateRestart = false;
   #final: FinalPhase | null = null;
   /** Cancels the time-limit timer. A pending timer would keep a real process alive. */
   #cancelLimit: Cancel = () => {};
@@ -171,6 +173,8 @@ class Driver {
     // An interrupted simulation may stop before its next tick, so check for an interruption here too.
     if (this.#phase !== 'end') this.#interrupted ||= this.#events.reportInterruption(this.#signal);
     this.#events.report();
+    if (this.#hasLateRestart)
+      for (const restart of this.#cluster.pendingRestarts?.() ?? []) this.#mark({ mark: 'failed-restart', ...restart });
     for (const warning of this.#terms.warnings) this.#mark({ mark: 'warning', warning });
     const counters = this.#cluster.counters?.() ?? this.#watch.counters;
     if (counters !== null) this.#mark({ mark: 'counters', counters });
@@ -313,6 +317,7 @@ class Driver {
         return;
       case 'quiesce':
         if (this.#interrupted) return this.#end();
+        if (this.#awaitsRestart(late)) return;
         if (this.#isReady(late, 'The cluster did not recover in time', this.#mustRecover)) this.#startFinalReads();
         return;
       case 'final':
@@ -324,6 +329,12 @@ class Driver {
         return;
       case 'end':
     }
+  }
+
+  #awaitsRestart(late: boolean): boolean {
+    const isPending = (this.#cluster.pendingRestarts?.() ?? []).length > 0;
+    this.#hasLateRestart = isPending && late;
+    return isPending && !late;
   }
 
   #isReady(late: boolean, message: string, isFinding = false): boolean {

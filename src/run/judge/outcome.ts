@@ -5,6 +5,7 @@
 import { capitalize, formatCount, pluralize } from '../../core/format.ts';
 import { modelNoun } from '../../report/labels.ts';
 import type { CoverageItem, FindingReport, ModelReport, RunOutcome } from '../../report/run-report.ts';
+import { restartItem } from './failed-restarts.ts';
 import { type Repeats, failedNodes, firstLine, groupFindings } from './findings.ts';
 import { refusalReason } from './refusals.ts';
 
@@ -90,6 +91,10 @@ export function judge({
     const reasons = [refusalReason(refusedCalls, needsDocker), ...notes];
     return { kind: 'inconclusive', exitCode: 2, headline, reasons };
   }
+  if (coverage.some(({ name }) => name === restartItem)) {
+    const headline = `Inconclusive: the afterRestart function of ${subject} kept failing.`;
+    return { kind: 'inconclusive', exitCode: 2, headline, reasons: [...unmet, ...notes] };
+  }
   if (undecided.some(({ model }) => decidable.includes(model))) {
     const headline = `Undecided: the checker could not determine whether ${subject} satisfies ${listModels(undecided)}.`;
     const reasons = [...undecided.map(({ model, summary }) => `${model}: ${summary}.`), ...unmet, ...notes];
@@ -112,6 +117,13 @@ export function judge({
     const headline = `Inconclusive: this run did not test ${subject} thoroughly enough.`;
     return { kind: 'inconclusive', exitCode: 2, headline, reasons: [...gaps, ...notes] };
   }
+  return passedOutcome({ subject, bug, isScript, notes }, judged);
+}
+
+function passedOutcome(
+  { subject, bug, isScript, notes }: Required<Pick<OutcomeInput, 'subject' | 'bug' | 'isScript' | 'notes'>>,
+  judged: readonly ModelReport[],
+): RunOutcome {
   const passed =
     judged.length === 0
       ? `${subject} passed the script without a crash or a stall. Consistency was not checked.`

@@ -36,9 +36,7 @@ export function excuseAfterRefusals(
   const refusals = marks.flatMap(({ mark }) => (mark.mark === 'refusal' ? [mark] : []));
   const [first] = refusals;
   if (first === undefined) return { models, findings, notes: [] };
-  const isEarlier = ({ model, impliedBy = model }: ModelReport): boolean =>
-    models.some((one) => one.model === impliedBy && isViolatedBefore(one, first.at));
-  const violated = models.filter((one) => one.judged && one.valid === false && !isEarlier(one));
+  const violated = violatedSince(models, first.at);
   // An availability finding is always excused, because it covers the whole run.
   const excused = findings.filter(({ kind, at }) => at >= first.at || kind === 'availability');
   return {
@@ -53,6 +51,13 @@ export function excuseAfterRefusals(
       ...excused.slice(0, 1).map(({ text }) => `Not counted: ${firstLine(text)}`),
     ],
   };
+}
+
+/** Returns the enforced models that are violated, except for those that were already violated before `time`. */
+export function violatedSince(models: readonly ModelReport[], time: number): readonly ModelReport[] {
+  const isEarlier = ({ model, impliedBy = model }: ModelReport): boolean =>
+    models.some((one) => one.model === impliedBy && isViolatedBefore(one, time));
+  return models.filter((one) => one.judged && one.valid === false && !isEarlier(one));
 }
 
 /** Whether the model was already violated before `time`. Only a counterexample or a cycle can show that. */

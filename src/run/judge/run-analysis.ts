@@ -29,6 +29,7 @@ import { checkAvailability, okFraction } from './availability-target.ts';
 import { readClocks, withClockOffsets } from './clock-error.ts';
 import { findBoundaryModels, hasTraceableReads, keyType, reportDataType } from './consistency.ts';
 import { checkByzantineCoverage, checkCoverage, finalReadRemarks, idleGroupRemarks } from './coverage.ts';
+import { excuseFailedRestarts } from './failed-restarts.ts';
 import { describeSuspicion, findFalseSuspicions } from './false-suspicions.ts';
 import { failoverRemark, type FaultCoverageInput, unreachedRemarks, unservedRemarks } from './fault-coverage.ts';
 import { type LoggedFault, faultLog, withinAnyFault } from './fault-log.ts';
@@ -83,8 +84,7 @@ export async function analyze(
   given: CheckLimits,
   readLogs: ReadLogs = async () => {},
 ): Promise<RunReport> {
-  const { test, events } = recording;
-  const { plan } = test;
+  const [{ test, events }, { plan }] = [recording, recording.test];
   const checkStart = performance.now();
   const operations = operationsIn(events);
   const limits = { ...given, milliseconds: Math.max(given.milliseconds, operations.length * timePerOperation) };
@@ -107,10 +107,11 @@ export async function analyze(
   // Check availability only if there is no other finding. A finding may end the run early and abort the calls in
   // progress.
   const failed = isComplete && recorded.length === 0 ? checkAvailability(operations, plan.availability) : recorded;
-  const { models, findings, refusedCalls, notes: refusals } = excuseAfterRefusals(marks, checked, failed);
+  const { refusedCalls, notes: refusals, ...counted } = excuseAfterRefusals(marks, checked, failed);
+  const { models, findings, coverage: restarts } = excuseFailedRestarts(marks, counted);
   const injected = { nemeses: faultNemesisNames(test), operations, faults, marks, schedule: plan.schedule };
   const compared = checkReplicaCoverage(replicas, models, plan.nodes.length);
-  const coverage = [...findCoverage(recording, injected, end, finalFrom, { models, findings }), ...compared];
+  const coverage = [...restarts, ...findCoverage(recording, injected, end, finalFrom, counted), ...compared];
   const remarks = collectNotes(recording, injected, finalFrom);
   const shrunk = findShrinkage(plan, end?.trace?.hash);
   const found = { ...conditions, models, operations, marks, shrunk, readLogs, peeks: replicas?.divergent ?? [] };

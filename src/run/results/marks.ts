@@ -11,6 +11,7 @@
  * - `finding`: a crash, a failed assertion or a lack of progress.
  * - `false-suspicion`: a node presumed an incarnation dead that was not known to have ended.
  * - `refusal`: the simulation failed a system call that works on Linux.
+ * - `failed-restart`: a store's `afterRestart` function kept failing after all faults had healed.
  * - `broken-ring`: the successor pointers of a ring that did not stabilize after the last fault.
  * - `note`: a missed deadline or another problem that makes the run at best inconclusive.
  * - `warning`: several leaders in one term, or a term that went back. Written just before the end.
@@ -24,7 +25,7 @@ import * as v from 'valibot';
 import type { GroupStatus } from '../../core/inspection.ts';
 import type { Json } from '../../core/json.ts';
 import type { Instant } from '../../core/time.ts';
-import type { Refusal } from '../../environments/environment.ts';
+import type { PendingRestart, Refusal } from '../../environments/environment.ts';
 import type { Fault } from '../../environments/faults.ts';
 import type { BrokenRing, TermWarning } from '../../report/run-report.ts';
 
@@ -82,6 +83,7 @@ export type Mark =
       readonly wasAlive: boolean;
     }
   | ({ readonly mark: 'refusal' } & Refusal)
+  | ({ readonly mark: 'failed-restart' } & PendingRestart)
   | ({ readonly mark: 'broken-ring' } & Omit<BrokenRing, 'at'>)
   | { readonly mark: 'warning'; readonly warning: TermWarning }
   | { readonly mark: 'note'; readonly text: string }
@@ -184,6 +186,7 @@ const markSchema: v.GenericSchema<unknown, Mark> = v.variant('mark', [
     }),
   }),
   v.object({ mark: v.literal('refusal'), node: text, call: text, at: number }),
+  v.object({ mark: v.literal('failed-restart'), node: text, since: number, error: text }),
   v.object({ mark: v.literal('note'), text }),
   v.object({ mark: v.literal('counters'), counters: v.record(text, number) }),
   v.object({ mark: v.literal('peek'), round: number, node: text, values: v.record(text, json) }),

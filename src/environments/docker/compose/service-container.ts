@@ -39,9 +39,11 @@ export class ServiceContainer implements NodeLauncher {
     this.absence = this.#launcher.absence;
   }
 
-  launch(incarnation: number): Incarnation {
-    const onRestart = (exit: Exit): void =>
-      void this.#restarts.push({ at: performance.now(), exit, text: firstLine(this.#describe(exit)) });
+  launch(incarnation: number, onRelaunch?: () => void): Incarnation {
+    const onRestart = (exit: Exit): void => {
+      this.#restarts.push({ at: performance.now(), exit, text: firstLine(this.#describe(exit)) });
+      onRelaunch?.();
+    };
     this.#exit = null;
     this.#current = new RestartingIncarnation(() => this.#launcher.launch(incarnation), this.#policy, onRestart);
     void this.#current.exited.then((exit) => (this.#exit = exit));

@@ -21,10 +21,11 @@ import type { MessageObserver } from '../runtime/message-observer.ts';
 import type { SimulatedNetwork } from '../runtime/network.ts';
 import type { NodeState, SimulatedNode } from '../runtime/node.ts';
 import type { Timeline } from '../runtime/timeline.ts';
-import type { Deployment, Executable, StoreVersion, World } from '../../environment.ts';
+import type { Deployment, Executable, PendingRestart, StoreVersion, World } from '../../environment.ts';
 import { type Done, type Result, failure, success } from '../../faults.ts';
 import { Control } from '../../real/control.ts';
 import { withOutput } from '../../real/node-log.ts';
+import { RestartHook } from '../../real/restart-hook.ts';
 import { explainStartFailure, queryVersion, startService, startTimeoutOf } from '../../real/service-start.ts';
 import type { NodeStep, StepWatcher } from '../node-step.ts';
 import { type Container, type ServerLaunch, createContainers, toContainerSettings } from './container/container.ts';
@@ -103,6 +104,7 @@ export class Servers {
   readonly #streams: Streams;
   readonly #clients: StoreClients;
   readonly #control: Control;
+  readonly #restartHook: RestartHook;
   readonly #poller: StatusPoller;
   readonly #project: SimulatedProject | undefined;
   #hasStarted = false;
@@ -153,6 +155,7 @@ export class Servers {
     });
     this.world = { ...clock, connect: (client, receiver) => this.#clients.connect(client, receiver) };
     this.#control = new Control(this.world);
+    this.#restartHook = new RestartHook(this.world, (node) => this.#server(node).machine !== null);
     this.#poller = new StatusPoller(timeline, this.#control, (node) => this.#onStatus(node));
     this.protocol = { name: system.name, start: (_now, context) => this.#startIncarnation(context) };
   }
@@ -180,6 +183,7 @@ export class Servers {
     for (const { disk } of this.#servers.values()) disk.flush();
     this.#hasStarted = true;
     this.#poller.start();
+    this.#restartHook.enable(system);
     return version;
   }
 
@@ -230,6 +234,10 @@ export class Servers {
     // Warnings of the same kind differ only in their example, so keep only the first node's.
     const all = [...this.#servers.values()].toReversed().flatMap(({ disk }) => [...disk.warnings()]);
     return [...new Map(all).values(), ...(this.#project?.warnings() ?? [])];
+  }
+
+  pendingRestarts(): readonly PendingRestart[] {
+    return this.#restartHook.pending();
   }
 
   coverageGaps(): readonly string[] {
@@ -372,6 +380,7 @@ export class Servers {
       },
     });
     this.#poller.follow(self, true);
+    this.#restartHook.started(self);
     for (const watcher of this.#options.watchers) watcher.onStart?.(self);
     return server.machine;
   }

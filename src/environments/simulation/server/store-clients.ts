@@ -20,6 +20,7 @@ import type { MessageObserver } from '../runtime/message-observer.ts';
 import type { Timeline } from '../runtime/timeline.ts';
 import type { ClientConnection, ClientReceiver } from '../../environment.ts';
 import { bundledPath } from '../../real/compiled-path.ts';
+import { isControlClient } from '../../real/control.ts';
 import {
   type HostAnswer,
   type HostMessage,
@@ -226,7 +227,7 @@ export class StoreClients {
    * reported, because their content is opaque.
    */
   #observe(client: ClientId, from: string, to: string, body: { readonly type: string }): void {
-    if (client !== 'harness') this.#options.messages?.sent(from, to, encodeFrame(from, to, body)).handled();
+    if (!isControlClient(client)) this.#options.messages?.sent(from, to, encodeFrame(from, to, body)).handled();
   }
 }
 

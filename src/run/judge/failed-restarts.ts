@@ -1,0 +1,33 @@
+/**
+ * Excuses the violations that follow a restart whose `afterRestart` function never succeeded, because the node then ran
+ * without a step that the store requires. Crashes still count: they may be the reason why the function failed.
+ */
+import { formatElapsed } from '../../core/time-format.ts';
+import { modelNoun } from '../../report/labels.ts';
+import type { RunReport } from '../../report/run-report.ts';
+import type { MarkEvent } from '../results/marks.ts';
+import { violatedSince } from './refusals.ts';
+
+/** The name of the coverage item that is unmet if `afterRestart` kept failing. */
+export const restartItem = 'restarts completed';
+
+export function excuseFailedRestarts(
+  marks: readonly MarkEvent[],
+  { models, findings }: Pick<RunReport, 'models' | 'findings'>,
+): Pick<RunReport, 'models' | 'findings' | 'coverage'> {
+  const [first] = marks
+    .flatMap(({ mark }) => (mark.mark === 'failed-restart' ? [mark] : []))
+    .toSorted((one, other) => one.since - other.since);
+  if (first === undefined) return { models, findings, coverage: [] };
+  const violated = violatedSince(models, first.since);
+  const text = [
+    `${first.node} restarted at ${formatElapsed(first.since)}, and afterRestart has not succeeded since: ${first.error}.`,
+    `Check the function and the log of ${first.node}.`,
+    ...violated.map(({ model }) => `Not counted: the history violates ${modelNoun(model)}.`),
+  ].join(' ');
+  return {
+    models: models.map((one) => (violated.includes(one) ? { ...one, judged: false } : one)),
+    findings: findings.filter(({ kind }) => kind !== 'availability'),
+    coverage: [{ name: restartItem, met: false, text }],
+  };
+}
