@@ -1,0 +1,116 @@
+/** Runs random sequences of system calls on Linux and as a simulated server, and compares their results. */
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, rmSync, statfsSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { sampleSize } from '../../../../knossos-ts/src/testing/sample-size.ts';
+import { seeded } from '../../../core/random.ts';
+import { nanoseconds, seconds } from '../../../core/time.ts';
+import { supervise } from '../../supervisor/supervised-process.ts';
+import { type RequestEvent, eventKinds, standardStreams } from '../../supervisor/supervisor-channel.ts';
+import { SimulatedNetwork, reliableProfile } from '../runtime/network.ts';
+import { Timeline } from '../runtime/timeline.ts';
+import { ServerDisk } from './server-disk.ts';
+import { Streams } from './streams.ts';
+
+const sources = 'src/environments/supervisor/testing/differential';
+const kinds = ['files', 'polls', 'timers', 'futexes'];
+const sequencesPerKind = sampleSize(100, 500, 20_000);
+const sequencesPerProcess = 100;
+const firstSeed = Number(process.env['FIRST_SEED'] ?? 1);
+/** Real threads and packets can race, so a difference counts only if it shows in this many further native runs. */
+const confirmations = 5;
+const ext4 = 0xef53;
+
+let root = '';
+
+function runNatively(args: readonly string[]): string {
+  const cwd = mkdtempSync(join(root, 'native-'));
+  return execFileSync(join(root, 'fuzzer'), ['native', ...args], {
+    cwd,
+    encoding: 'utf8',
+    maxBuffer: 2 ** 28,
+    timeout: 300_000,
+  });
+}
+
+/** Returns the output. A refused call or an early end adds a line, and so is a difference. */
+function runSimulated(args: readonly string[], seed: number): string {
+  const [timeline, random, folder] = [new Timeline(), seeded(seed), mkdtempSync(join(root, 'simulated-'))];
+  const host = { name: 'n1', address: '10.0.0.1', isNode: true };
+  const inbox: RequestEvent[] = [];
+  let output = '';
+  let cancel: (() => void) | undefined;
+  const wake = (delay: number): void => {
+    cancel?.();
+    cancel = timeline.after(nanoseconds(delay), step);
+  };
+  const send = (event: RequestEvent): void => {
+    inbox.push(event);
+    wake(0);
+  };
+  const network = new SimulatedNetwork(timeline, random, reliableProfile, () => {});
+  const sockets = new Streams({ hosts: [host], timeline, network, messages: undefined, onData: () => {} }).attach(
+    host,
+    send,
+  );
+  const disk = new ServerDisk({ node: host.name, folder, timeline, random, send, onActivity: () => {} });
+  const onRefusal = (call: string): void => void (output += `refused: ${call}\n`);
+  const supervisor = supervise(
+    { path: join(root, 'fuzzer'), args: ['supervised', ...args], directory: folder, onRefusal },
+    { random: seed, pid: 0 },
+    [{ kind: eventKinds.network, number: 0, data: `${host.address} ${host.name}` }, ...disk.attach()],
+  );
+  function step(): void {
+    const now = timeline.now();
+    const { events, next, end } = supervisor.step({ monotonic: now, wall: now }, inbox.splice(0));
+    if (next !== null) wake(next - now);
+    for (const event of events) {
+      if (event.kind === eventKinds.disk) disk.handle(event);
+      else if (event.number > standardStreams.stderr) sockets.handle(event);
+      else if (event.kind === eventKinds.data) output += event.bytes.toString();
+    }
+    if (end !== null && (end.kind !== 'exit' || end.code !== 0)) output += `${JSON.stringify(end)}\n`;
+  }
+  wake(0);
+  while (timeline.advance(seconds(10_000)));
+  supervisor.stop();
+  return output;
+}
+
+const splitSequences = (output: string): readonly string[] => output.split(/^(?=seed )/m);
+
+function describeDifference(native: string, simulated: string): string {
+  const [expected, actual] = [native.split('\n'), simulated.split('\n')];
+  const index = expected.findIndex((line, number) => line !== actual[number]);
+  return [...expected.slice(0, index), `Linux:     ${expected[index]}`, `simulated: ${actual[index]}`].join('\n');
+}
+
+describe.runIf(process.platform === 'linux' && process.arch === 'x64')('random system calls', () => {
+  beforeAll(() => {
+    const parent = [tmpdir(), '/var/tmp'].find((path) => statfsSync(path).type === ext4) ?? tmpdir();
+    root = mkdtempSync(join(parent, 'linux-comparison-'));
+    const files = readdirSync(sources).filter((name) => name.endsWith('.c'));
+    execFileSync('cc', ['-O1', '-Wall', '-Werror', '-D_GNU_SOURCE', ...files, '-pthread', '-o', join(root, 'fuzzer')], {
+      cwd: sources,
+    });
+  });
+  afterAll(() => rmSync(root, { recursive: true }));
+
+  it.for(kinds)(`on %s have the same results as on Linux, in ${sequencesPerKind} sequences`, (kind, { skip }) => {
+    skip(kind === 'files' && statfsSync(root).type !== ext4, 'the simulated disk follows ext4');
+    for (let first = firstSeed; first < firstSeed + sequencesPerKind; first += sequencesPerProcess) {
+      const args = [kind, `${first}`, `${sequencesPerProcess}`];
+      const [native, simulated] = [splitSequences(runNatively(args)), splitSequences(runSimulated(args, first))];
+      const differences = simulated.flatMap((actual, index) => {
+        let expected = native[index] ?? '';
+        for (let run = 0; run < confirmations && expected !== actual; run++)
+          expected = runNatively([kind, `${first + index}`, '1']);
+        return expected === actual ? [] : [describeDifference(expected, actual)];
+      });
+      expect(differences.join('\n\n')).toBe('');
+      expect(simulated).toHaveLength(sequencesPerProcess);
+    }
+  });
+});
