@@ -132,6 +132,13 @@ export class Supervisor {
     return { events, next: response === null || response.next < 0 ? null : instant(response.next), end: this.#end };
   }
 
+  /** Like `stop`, but returns the events that the end of the program causes. */
+  kill(): readonly ResponseEvent[] {
+    if (this.#startEvents !== null) this.stop();
+    // The supervisor's monotonic clock never goes back, so it ignores this time.
+    return this.step({ monotonic: instant(0), wall: instant(0) }, [event(eventKinds.signal, '')]).events;
+  }
+
   /** Kills the program and its child processes. May be called more than once. */
   stop(): void {
     this.#channel?.close();

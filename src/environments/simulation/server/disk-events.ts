@@ -2,6 +2,7 @@
  * The events with which a supervisor reports a server's use of its disk. `supervisor/native/disk/disk.h` has the wire
  * format.
  */
+import { type Duration, milliseconds } from '../../../core/time.ts';
 import type { ResponseEvent } from '../../supervisor/supervisor-channel.ts';
 
 /**
@@ -18,10 +19,13 @@ export interface Write {
   readonly offset: number;
   readonly length: number;
   readonly digest: number;
+  /** For a write through a shared mapping, which the supervisor finds later: the longest time that may have passed. */
+  readonly age?: Duration;
   readonly oldSize: number;
   readonly destroyed: readonly Extent[];
 }
 
+/** A change of size, or a new hole if the size stays the same. */
 export interface Resize {
   readonly kind: 'resize';
   readonly size: number;
@@ -60,15 +64,15 @@ export type FileEvent = { readonly inode: bigint } & (
   | NameChange
   /** A descriptor that was open for writing has been closed. */
   | { readonly kind: 'close' }
-  /** The server has created a shared, writable memory mapping of the file. */
-  | { readonly kind: 'map'; readonly path: string }
+  /** The server has created a shared, writable memory mapping of the file, or the supervisor stops tracking one. */
+  | { readonly kind: 'map'; readonly path: string; readonly isTracked: boolean }
   /** The previous change cannot be undone, so it must be treated as durable. */
   | { readonly kind: 'flush' }
 );
 
 /**
- * A write or sync for which a thread of the server waits until the harness answers. A sync with inode 0 covers all
- * files.
+ * A write or sync for which a thread or an asynchronous request of the server waits until the harness answers. A sync
+ * with inode 0 covers all files.
  */
 export interface DiskRequest {
   readonly kind: 'write-request' | 'sync-request';
@@ -109,6 +113,7 @@ const kinds = [
   'flush',
   'outside',
   'inode',
+  'store',
 ] as const;
 
 const headerBytes = 40;
@@ -131,6 +136,10 @@ export function decodeDiskEvent({ number, bytes }: ResponseEvent): FileEvent | D
       return { kind, inode, thread: value };
     case 'write':
       return { kind, inode, offset, length, digest: value, oldSize, destroyed };
+    case 'store':
+      return { kind: 'write', inode, offset, length, digest: 0, age: milliseconds(value), oldSize, destroyed };
+    case 'map':
+      return { kind, inode, path, isTracked: value !== 0 };
     case 'resize':
       return { kind, inode, size: offset, oldSize, destroyed };
     case 'remove':
@@ -143,7 +152,6 @@ export function decodeDiskEvent({ number, bytes }: ResponseEvent): FileEvent | D
     case 'create':
     case 'link':
     case 'close':
-    case 'map':
     case 'flush':
       break;
   }

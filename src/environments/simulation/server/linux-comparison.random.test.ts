@@ -56,7 +56,8 @@ function runSimulated(args: readonly string[], seed: number): string {
     send,
   );
   const disk = new ServerDisk({ node: host.name, folder, timeline, random, send, onActivity: () => {} });
-  const onRefusal = (call: string): void => void (output += `refused: ${call}\n`);
+  const refusals: string[] = [];
+  const onRefusal = (call: string): void => void refusals.push(`refused: ${call}\n`);
   const supervisor = supervise(
     { path: join(root, 'fuzzer'), args: ['supervised', ...args], directory: folder, onRefusal },
     { random: seed, pid: 0 },
@@ -76,7 +77,7 @@ function runSimulated(args: readonly string[], seed: number): string {
   wake(0);
   while (timeline.advance(seconds(10_000)));
   supervisor.stop();
-  return output;
+  return output + refusals.join('');
 }
 
 const splitSequences = (output: string): readonly string[] => output.split(/^(?=seed )/m);

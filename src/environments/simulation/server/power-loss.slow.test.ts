@@ -11,11 +11,20 @@ function drawOperation(random: Random): string {
   const path = (): string => random.pick(['a', 'b', 'c', 'd/a', 'd/b', 'e/a']);
   const [file, size] = [random.below(3), (): number => random.pick([0, 1, 300, 512, 1500, 4096, 5000])];
   const data = `${String.fromCharCode(97 + random.below(26))} ${1 + size()}`;
-  const writes = [`write ${file} ${data}`, `pwrite ${file} ${data} ${size()}`];
+  const writes = [
+    `write ${file} ${data}`,
+    `pwrite ${file} ${data} ${size()}`,
+    `mapped_write ${file} ${data} ${size()}`,
+  ];
   const open = `open ${file} ${path()} ${random.pick(['', '', 'a', 't'])}`;
   const names = [`rename ${path()} ${path()}`, `link ${path()} ${path()}`, `unlink ${path()}`];
   const folders = ['mkdir d', 'rename d e', 'rmdir d', 'rmdir e', 'symlink nowhere s', 'unlink s'];
-  const sizes = [`ftruncate ${file} ${size()}`, `truncate ${path()} ${size()}`, `fallocate ${file} 9000`];
+  const sizes = [
+    `ftruncate ${file} ${size()}`,
+    `truncate ${path()} ${size()}`,
+    `fallocate ${file} 9000`,
+    `punch ${file} ${size()} ${size()}`,
+  ];
   return random.pick(random.pick([writes, writes, writes, [open], [open], names, names, folders, sizes]));
 }
 

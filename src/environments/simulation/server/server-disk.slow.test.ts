@@ -32,6 +32,13 @@ describe.runIf(isSupported)('the disk of a server', () => {
     'open 0 g, write 0 a 2, close 0, rename g f, opendir 1 f, fsync 1',
     'open 0 f, ftruncate 0 2, pwrite 0 a 1 1, mmap 0, store a, msync',
     'open 0 f, write 0 a 2, sleep 31',
+    'open 0 f, pwritev2 0 a 2 d',
+    'open 0 f, aio_write 0 a 2 d',
+    'open 0 f d, aio_write 0 a 2',
+    'open 0 f, aio_write 0 a 2, aio_sync 0',
+    'open 0 f, ftruncate 0 2, mapped_write 0 a 2 0, fdatasync 0',
+    'open 0 f, ftruncate 0 2, mapped_write 0 a 2 0, sleep 31',
+    'open 1 f, open 0 g, ftruncate 0 2, mapped_write 0 a 2 0, rename g f, opendir 1 ., fsync 1',
   ])('keeps the data after: %s', (script) => {
     expect(outcomes(script)).toEqual(['f=aa']);
   });
@@ -42,6 +49,8 @@ describe.runIf(isSupported)('the disk of a server', () => {
     'write 0 a 2, opendir 1 ., fsync 1',
     'write 0 a 2, sleep 25',
     'dup2 0 2, write 0 a 2',
+    'pwritev2 0 a 2',
+    'aio_write 0 a 2',
   ])('may lose the data after: %s', (script) => {
     expect(outcomes(`open 0 f, fsync 0, ${script}`, 12)).toEqual(['f=', 'f=aa']);
   });
@@ -143,14 +152,35 @@ describe.runIf(isSupported)('the disk of a server', () => {
     expect(probed.losePower(true)).toMatchObject({ metadataChanges: 0, tornWrites: 1, paths: ['d/f'] });
   });
 
-  it('warns that it keeps the writes to a mapped file', () => {
-    const probed = create(1);
-    probed.run('open 0 f, ftruncate 0 1, mmap 0, store a');
-    probed.losePower();
-    expect([probed.files(), [...probed.disk.warnings().values()]]).toEqual([
-      { f: 'a' },
-      ['Power losses kept all writes to memory-mapped files, such as f, because the simulation cannot track them.'],
+  it('may lose the pages of a shared mapping that have changed since msync', () => {
+    expect(outcomes('open 0 f, ftruncate 0 1, mmap 0, store a, msync, sleep 60, store b', 12)).toEqual(['f=a', 'f=b']);
+    expect(outcomes('open 0 f, write 0 a 1, fsync 0, mmap 0, store b, write 0 c 1', 30)).toEqual([
+      'f=a',
+      'f=b',
+      'f=bc',
     ]);
+    expect(outcomes('open 0 f, ftruncate 0 8192, fsync 0, mapped_write 0 a 8192 0', 30)).toEqual([
+      'f=.*8192',
+      'f=a*4096.*4096',
+      'f=a*8192',
+    ]);
+  });
+
+  it('warns that it keeps the writes to a large mapped file', () => {
+    const probed = create(1);
+    probed.run('open 0 f, write 0 b 9000000, write 0 b 9000000, mmap 0, store a');
+    probed.losePower();
+    expect([probed.files()['f']?.slice(0, 2), [...probed.disk.warnings().values()]]).toEqual([
+      'ab',
+      [
+        'Power losses kept all writes to large memory-mapped files, such as f, because the simulation cannot track them.',
+      ],
+    ]);
+  });
+
+  it('may undo a new hole until the next sync', () => {
+    expect(outcomes('open 0 f s, write 0 a 3, punch 0 1 1', 12)).toEqual(['f=a.a', 'f=aaa']);
+    expect(outcomes('open 0 f s, write 0 a 3, punch 0 1 1, fsync 0')).toEqual(['f=a.a']);
   });
 
   it('fails writes and syncs while a fault lasts', () => {
@@ -158,6 +188,7 @@ describe.runIf(isSupported)('the disk of a server', () => {
     probed.run('open 0 f, open 1 g d');
     const heal = [probed.disk.fail('write', () => {}), probed.disk.fail('sync', () => {})];
     expect(probed.run('write 0 a 1, fallocate 0 9, fsync 0')).toEqual([-ENOSPC, -ENOSPC, -EIO]);
+    expect(probed.run('aio_write 0 a 1, aio_sync 0')).toEqual([-ENOSPC, -EIO]);
     heal[0]?.();
     expect(probed.run('write 0 b 1, write 1 b 1')).toEqual([1, -EIO]);
     heal[1]?.();

@@ -5,6 +5,7 @@
 import { constants } from 'node:os';
 import type { Random } from '../../../core/random.ts';
 import { type Cancel, type Duration, microseconds, milliseconds, nanoseconds } from '../../../core/time.ts';
+import type { Supervisor } from '../../supervisor/supervised-process.ts';
 import { type RequestEvent, type ResponseEvent, eventKinds } from '../../supervisor/supervisor-channel.ts';
 import type { Timeline } from '../runtime/timeline.ts';
 import {
@@ -81,8 +82,9 @@ export class ServerDisk {
   /** The active faults that make writes or syncs fail, each represented by its `onFailure` callback. */
   readonly #failures = { write: new Set<() => void>(), sync: new Set<() => void>() };
   readonly #writeWatchers = new Set<() => void>();
-  /** The path of the first file that the server has mapped into memory as shared and writable. */
-  #mappedPath: string | null = null;
+  /** The path of the first mapped file whose writes the supervisor could not track. */
+  #untrackedPath: string | null = null;
+  #hasMappings = false;
   /** The first warning of each kind. */
   readonly #warnings = new Map<string, string>();
   #hasFailed = false;
@@ -131,17 +133,18 @@ export class ServerDisk {
     if (event.kind !== 'close') timeline.trace(node, 'file', describeFileEvent(event));
     if (event.kind === 'write' || event.kind === 'map') this.use.wasWritten = true;
     if ((event.kind === 'write' && this.#isServing) || event.kind === 'map') this.use.workload.wasWritten = true;
-    if (event.kind === 'map') this.#mappedPath ??= event.path;
-    if (!this.#changes.record(event, timeline.now())) return;
+    if (event.kind === 'map') this.#hasMappings = true;
+    if (event.kind === 'map' && !event.isTracked) this.#untrackedPath ??= event.path;
+    if (!this.#changes.record(event, timeline.now()) || 'age' in event) return;
     for (const watcher of this.#writeWatchers) watcher();
     onActivity('write');
   }
 
-  /**
-   * Disconnects the disk from an incarnation. Must be called after the incarnation's processes have ended. Unsynced
-   * data stays unsynced.
-   */
-  detach(): void {
+  /** Kills an incarnation, and records its last writes to mapped files. Unsynced data stays unsynced. */
+  detach(supervisor: Supervisor): void {
+    if (this.#hasMappings)
+      for (const event of supervisor.kill()) if (event.kind === eventKinds.disk) this.handle(event);
+    supervisor.stop();
     for (const cancel of this.#pending) cancel();
     this.#pending.clear();
   }
@@ -166,10 +169,10 @@ export class ServerDisk {
     if (this.#options.volumes !== undefined) unlockDirectories(folder);
     const loss = losePower(folder, this.#changes, random, tearing);
     timeline.trace(node, 'power', JSON.stringify(loss));
-    if (this.#mappedPath !== null)
+    if (this.#untrackedPath !== null)
       this.#warn(
         'mapped',
-        `Power losses kept all writes to memory-mapped files, such as ${displayPath(this.#mappedPath)}, because the simulation cannot track them.`,
+        `Power losses kept all writes to large memory-mapped files, such as ${displayPath(this.#untrackedPath)}, because the simulation cannot track them.`,
       );
     return { node, ...loss };
   }

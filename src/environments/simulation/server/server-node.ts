@@ -98,9 +98,8 @@ export class ServerNode implements Machine<ProtocolTypes> {
   /** Kills the server's processes. */
   stop(): void {
     this.#isStopped = true;
-    this.#options.supervisor.stop();
+    this.#options.disk.detach(this.#options.supervisor);
     this.#sockets.close();
-    this.#options.disk.detach();
   }
 
   #readOutput(text: string, effects: Effects<ProtocolTypes>): void {

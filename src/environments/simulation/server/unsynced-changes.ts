@@ -2,7 +2,7 @@
  * The changes to a server's folder that a power loss can undo. The model is ext4 with its default options (see Pillai et
  * al., "All File Systems Are Not Created Equal", OSDI 2014, section 2.2, and `mpage_map_and_submit_extent` in Linux). In case of doubt it loses less.
  *
- * - Changes to names and explicit changes to sizes go through a journal. A prefix of the journal survives. Any sync
+ * - Changes to names, explicit changes to sizes and new holes go through a journal, of which a prefix survives. Any sync
  *   commits the earlier entries, and so do 5 s. The writes and the changes to times after a lost entry are lost too.
  * - A write is durable after a sync of its file that started later, or after 30 s. Files are independent of each other.
  * - A file's earlier writes are durable before these entries: a change of its size, a rename that makes it replace
@@ -11,10 +11,10 @@
  *   new block becomes part of the file only after it has been written. For the same reason, a block of a hole or of
  *   preallocated space is never torn. Any block of zeros counts as such, since real file systems differ in their holes.
  * - Each overwritten sector of 512 bytes survives in any state that it has had since it was last durable.
- * - Writes to a file with a shared, writable mapping are never lost, so its name and size are durable at once. Changes
- *   to permissions are never lost either.
+ * - Writes through a shared mapping are treated alike. If the file is too large for the supervisor to track them, no
+ *   write to it is lost, and its name and size are durable at once. Changes to permissions are never lost either.
  */
-import { type Instant, seconds } from '../../../core/time.ts';
+import { type Instant, instant, seconds } from '../../../core/time.ts';
 import type { FileEvent, InodeUpdate, NameChange, Resize, Write } from './disk-events.ts';
 
 interface Stamp {
@@ -27,7 +27,8 @@ export interface TrackedFile {
   /** The real inode, which changes when a power loss restores the file. */
   inode: bigint;
   readonly writes: (Stamp & { readonly change: Write })[];
-  isMapped: boolean;
+  /** Whether the file has a mapping whose writes are not reported. */
+  isUntracked: boolean;
   /** Whether the file has been truncated to length 0 since it was last closed. */
   wasEmptied: boolean;
   /** The file's virtual inode number and timestamps. Null if the supervisor has not reported them. */
@@ -64,7 +65,7 @@ export class UnsyncedChanges {
   record(event: FileEvent, at: Instant): boolean {
     // Do not flush just before a rename, which may be the second half of an atomic replacement.
     if (event.kind === 'flush' || (this.#bytes > maxBytes && event.kind !== 'rename')) this.flush();
-    if (event.kind === 'flush' || event.inode === 0n) return false;
+    if (event.kind === 'flush' || event.inode === 0n || (event.kind === 'map' && event.isTracked)) return false;
     const stamp = { position: ++this.#position, at };
     if (event.kind === 'close') {
       const file = this.files.get(event.inode);
@@ -76,7 +77,7 @@ export class UnsyncedChanges {
     if (event.kind === 'create') this.files.delete(event.inode);
     const file = this.#find(event.inode);
     if (event.kind === 'map') {
-      file.isMapped = true;
+      file.isUntracked = true;
       this.#writeBack(file, Infinity);
     } else if (event.kind !== 'write') {
       const isGone = 'hasOtherName' in event && !event.hasOtherName;
@@ -84,12 +85,12 @@ export class UnsyncedChanges {
       if (isGone) this.files.delete(event.inode);
       if (event.kind === 'resize' && event.size === 0) file.wasEmptied = true;
       this.#append({ ...stamp, change: event, file, followsWrites: isGone || replaces || event.kind === 'resize' });
-    } else if (!file.isMapped) {
-      file.writes.push({ ...stamp, change: event });
+    } else if (!file.isUntracked) {
+      file.writes.push({ ...stamp, at: instant(at - (event.age ?? 0)), change: event });
       this.#bytes += memoryOf(event);
       return true;
     }
-    if (file.isMapped && (event.kind === 'map' || event.kind === 'resize')) this.commit(this.journal.length);
+    if (file.isUntracked && (event.kind === 'map' || event.kind === 'resize')) this.commit(this.journal.length);
     return false;
   }
 
@@ -103,7 +104,7 @@ export class UnsyncedChanges {
   isClean(inode: bigint): boolean {
     const file = this.files.get(inode);
     if (inode === 0n || this.journal.length > 0) return false;
-    return file === undefined || (!file.isMapped && file.writes.length === 0);
+    return file === undefined || (!file.isUntracked && file.writes.length === 0);
   }
 
   /** Starts a sync of a file, or of all files if the inode is 0. Returns the function that completes it. */
@@ -170,7 +171,7 @@ export class UnsyncedChanges {
 const unchangedFile = (inode: bigint): TrackedFile => ({
   inode,
   writes: [],
-  isMapped: false,
+  isUntracked: false,
   wasEmptied: false,
   status: null,
 });

@@ -58,10 +58,9 @@ export class AuxiliaryService {
   }
 
   stop(): void {
-    this.#running?.supervisor.stop();
+    if (this.#running !== null) this.#disk.detach(this.#running.supervisor);
     this.#running?.sockets.close();
     this.#running = null;
-    this.#disk.detach();
     this.#inbox = [];
   }
 

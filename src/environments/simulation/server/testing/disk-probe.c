@@ -3,11 +3,13 @@
 #define _GNU_SOURCE
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/aio_abi.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
@@ -29,6 +31,29 @@ static int replace(int *file, int opened) {
     close(*file);
   *file = opened;
   return 0;
+}
+
+static long submit(struct iocb request) {
+  static aio_context_t context;
+  struct io_event event;
+  if (context == 0)
+    syscall(SYS_io_setup, 1, &context);
+  if (syscall(SYS_io_submit, context, 1, (struct iocb *[]){&request}) < 0 ||
+      syscall(SYS_io_getevents, context, 1, 1, &event, NULL) < 0)
+    return -1;
+  errno = -event.res;
+  return event.res;
+}
+
+// Writes through a temporary mapping, as far as the file reaches.
+static long write_mapped(int file, const char *bytes, long length, long start) {
+  struct stat status;
+  if (fstat(file, &status) != 0 || start >= status.st_size)
+    return 0;
+  char *all = mmap(NULL, status.st_size, PROT_WRITE, MAP_SHARED, file, 0);
+  long space = status.st_size - start;
+  memcpy(all + start, bytes, length < space ? length : space);
+  return munmap(all, status.st_size);
 }
 
 static long execute(const char *name, const char *a, const char *b,
@@ -56,6 +81,22 @@ static long execute(const char *name, const char *a, const char *b,
     return pwrite(*file, bytes, length, atol(d));
   if (IS("pwritev"))
     return pwritev(*file, halves, 2, atol(d));
+  if (IS("pwritev2"))
+    return pwritev2(*file, halves, 2, 0, *d == 'd' ? RWF_DSYNC : 0);
+  if (IS("mapped_write"))
+    return write_mapped(*file, bytes, length, atol(d));
+  if (IS("aio_write"))
+    return submit((struct iocb){.aio_lio_opcode = IOCB_CMD_PWRITE,
+                                .aio_fildes = *file,
+                                .aio_buf = (size_t)bytes,
+                                .aio_nbytes = length,
+                                .aio_rw_flags = *d == 'd' ? RWF_DSYNC : 0});
+  if (IS("aio_sync"))
+    return submit(
+        (struct iocb){.aio_lio_opcode = IOCB_CMD_FSYNC, .aio_fildes = *file});
+  if (IS("punch"))
+    return fallocate(*file, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, atol(b),
+                     length);
   if (IS("copy"))
     return copy_file_range(files[atoi(b)], &(off_t){0}, *file, NULL, length, 0);
   if (IS("dup2"))

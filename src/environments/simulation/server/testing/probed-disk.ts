@@ -51,9 +51,8 @@ export class ProbedDisk {
   }
 
   kill(): void {
-    this.#supervisor?.stop();
+    if (this.#supervisor !== null) this.disk.detach(this.#supervisor);
     this.#supervisor = null;
-    this.disk.detach();
   }
 
   losePower(tearing = false): NodePowerLoss {

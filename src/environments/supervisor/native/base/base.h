@@ -36,7 +36,7 @@ typedef enum {
   EVENT_DIRECTORY,   // The working directory.
   EVENT_START,       // "SEED PID_OFFSET CPU_LIMIT_MS MEMORY_LIMIT_MIB MAX_OUTPUT_BYTES CLOCK_READ_NS"
   EVENT_EXIT,        // The number is the exit code. This kind and the next four end the program.
-  EVENT_SIGNAL,      // The number is the fatal signal.
+  EVENT_SIGNAL,      // The number is the fatal signal. Harness sends it to kill the program and get its last events.
   EVENT_EXEC_ERROR,  // The number is an errno.
   EVENT_FLOOD,       // The number is the stream to which the program wrote too much, or of which it read too little.
   EVENT_UNSUPPORTED, // The bytes are the reason.
@@ -114,6 +114,7 @@ typedef struct {
   Time wall_offset;
   int32_t reads_left; // The vDSO makes a system call when this runs out.
   Time read_time;     // The time that passes with each reading.
+  Time cpu;           // The sum of those times, which serves as the CPU time of every process and thread.
 } Clocks;
 
 Clocks *vdso_create(void);
@@ -146,6 +147,7 @@ Time clock_now(void);
 Time clock_wall(void);
 // Reads a clock on behalf of the program. Each reading advances virtual time slightly.
 Time clock_read(clockid_t clock);
+bool clock_counts_cpu_time(clockid_t clock);
 void clock_advance_to(Time monotonic);
 // The time that the program has used since the start of the step.
 Time clock_lead(void);

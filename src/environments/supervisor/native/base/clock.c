@@ -1,7 +1,7 @@
 // The virtual clocks and deadlines.
 //
 // Each step moves the clocks to the time of harness. Reading a clock also takes a little time, so the program can be
-// slightly ahead of harness. Clocks of CPU time follow the monotonic clock.
+// slightly ahead of harness. Nothing else takes CPU time.
 #include "base.h"
 
 #include <time.h>
@@ -41,11 +41,18 @@ Time clock_now(void) { return clocks->monotonic; }
 Time clock_wall(void) { return clocks->monotonic + clocks->wall_offset; }
 
 static bool is_wall_clock(clockid_t clock) {
-  return clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_TAI;
+  return clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_REALTIME_ALARM ||
+         clock == CLOCK_TAI;
+}
+
+bool clock_counts_cpu_time(clockid_t clock) {
+  return clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
 }
 
 Time clock_read(clockid_t clock) {
   clocks->monotonic += clocks->read_time;
+  clocks->cpu += clocks->read_time;
+  if (clock_counts_cpu_time(clock)) return clocks->cpu;
   return clocks->monotonic + (is_wall_clock(clock) ? clocks->wall_offset : 0);
 }
 

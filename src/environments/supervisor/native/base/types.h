@@ -24,6 +24,7 @@ typedef int64_t Time;
 
 // An address in the program's memory.
 typedef uint64_t Address;
+#define PAGE_BYTES 4096
 
 typedef struct {
   Time at;   // NEVER if there is no deadline.
@@ -31,6 +32,7 @@ typedef struct {
 } Deadline;
 #define NO_DEADLINE ((Deadline){NEVER, false})
 
+// The kinds after DESCRIPTOR_DISK are those whose reads the supervisor has to handle.
 typedef enum {
   DESCRIPTOR_UNKNOWN, // Not looked up yet, or not open.
   DESCRIPTOR_FILE,    // Never blocks.
@@ -47,6 +49,8 @@ typedef struct {
   int copy;         // The supervisor's duplicate of a descriptor that it polls, writes or lists, otherwise -1.
   Socket *socket;   // Null unless it is an emulated IPv4 socket.
   uint64_t signals; // The signals that a signalfd delivers, otherwise 0.
+  bool is_epoll;
+  bool is_write_only; // Only set for a pipe.
 } Descriptor;
 
 typedef struct Thread Thread;
@@ -101,6 +105,13 @@ typedef enum {
 // Why a thread's wait has ended. The handler of its call is then called again with this reason.
 typedef enum { WAKE_NONE, WAKE_READY, WAKE_TIMEOUT, WAKE_SIGNAL } Wake;
 
+typedef struct {
+  Address address;
+  bool is_shared;  // Whether it was named without FUTEX_PRIVATE_FLAG.
+  uint32_t mask;   // See FUTEX_WAIT_BITSET.
+  uint64_t ticket; // Orders the waiters.
+} Futex;
+
 struct Thread {
   pid_t tid;
   pid_t id; // The virtual id, which the program sees.
@@ -123,11 +134,7 @@ struct Thread {
   bool has_wait_mask; // Whether the call replaces the signal mask while it waits.
   uint64_t wait_mask;
   uint64_t awaited_signals; // See sigtimedwait(2).
-  struct {
-    Address address;
-    uint32_t value;
-    uint64_t ticket; // Orders the waiters.
-  } futex;
+  Futex futex;
   struct pollfd *watches; // With the program's descriptor numbers.
   size_t watch_count;
   size_t written; // The progress of a blocking write.

@@ -10,7 +10,6 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#define PAGE_BYTES 4096
 #define CODE_OFFSET 2048
 #define CLOCK_GETTIME "__vdso_clock_gettime"
 #define GETTIMEOFDAY "__vdso_gettimeofday"
@@ -66,16 +65,23 @@ __asm__(".pushsection .rodata\n"
         // int clock_gettime(clockid_t clock, struct timespec *time), which does the same as clock_read
         "vdso_code:\n"
         "  lea vdso_code + " EXPAND(PAGE_BYTES - CODE_OFFSET) "(%rip), %r8\n" // &clocks
+        "  cmp $7, %edi\n"                                                    // clocks after CLOCK_BOOTTIME
+        "  jg 3f\n"
         "  decl 16(%r8)\n"                                                    // reads_left
         "  js 3f\n"
-        "  mov 24(%r8), %rax\n"                                              // read_time
-        "  add (%r8), %rax\n"                                                // monotonic
-        "  mov %rax, (%r8)\n"
+        "  mov 24(%r8), %rax\n"                                               // read_time
+        "  add %rax, (%r8)\n"                                                 // monotonic
+        "  add 32(%r8), %rax\n"                                               // cpu
+        "  mov %rax, 32(%r8)\n"
+        "  mov %edi, %ecx\n"
+        "  sar $1, %ecx\n"                                                    // negative clocks count CPU time,
+        "  js 2f\n"
+        "  cmp $1, %ecx\n"                                                    // and so do clocks 2 and 3
+        "  je 2f\n"
+        "  mov (%r8), %rax\n"
         "  cmp $0, %edi\n"                                                    // CLOCK_REALTIME
         "  je 1f\n"
         "  cmp $5, %edi\n"                                                    // CLOCK_REALTIME_COARSE
-        "  je 1f\n"
-        "  cmp $11, %edi\n"                                                   // CLOCK_TAI
         "  jne 2f\n"
         "1:add 8(%r8), %rax\n"                                                // wall_offset
         "2:xor %edx, %edx\n"

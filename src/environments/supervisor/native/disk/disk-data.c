@@ -1,122 +1,23 @@
 // The calls that change or sync the contents of files on the disk. The supervisor executes them itself, with its copy
-// of the descriptor. It never syncs a real file.
+// of the descriptor.
 #include "disk.h"
 
 #include <errno.h>
 #include <fcntl.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
-#include <time.h>
 #include <unistd.h>
-
-// Passed as an offset to mean the current file position.
-#define AT_POSITION ((off_t)-1)
-// Passed as an inode to mean all files.
-#define ALL_FILES ((ino_t)0)
 
 // The bytes of the current write.
 static Buffer data;
 
-typedef struct {
-  char text[32];
-} Link;
-
-static Link link_to(int file) {
-  Link link;
-  snprintf(link.text, sizeof link.text, "/proc/self/fd/%d", file);
-  return link;
+static int write_options(const Thread *thread) {
+  return call_number(thread) == SYS_pwritev2 ? (int)argument(thread, 5) : 0;
 }
 
-static struct stat status_of(int file) {
-  struct stat status;
-  if (fstat(file, &status) != 0) fail("fstat");
-  return status;
-}
-
-static bool is_writable(int file) { return (fcntl(file, F_GETFL) & O_ACCMODE) != O_RDONLY; }
-
-// Returns the inode number to report for a file. An unlinked file is reported as inode 0, because it does not survive a
-// power loss.
-static ino_t reported_inode(const struct stat *status) { return status->st_nlink == 0 ? 0 : status->st_ino; }
-
-// FNV-1a.
-static uint32_t digest(const char *bytes, size_t length) {
-  uint32_t hash = 0x811c9dc5;
-  for (size_t i = 0; i < length; i++) hash = (hash ^ (unsigned char)bytes[i]) * 0x01000193;
-  return hash;
-}
-
-static void check_shared(int file) {
-  char path[PATH_MAX] = {0};
-  if (readlink(link_to(file).text, path, sizeof path - 1) > 0) root_check_change(path);
-}
-
-// Writes `data`, and returns the result of the call.
-static long write_data(int file, off_t offset) {
-  int flags = fcntl(file, F_GETFL);
-  // Drop O_DIRECT. It bypasses the page cache but not the device's cache, so it does not guarantee durability.
-  if (flags & O_DIRECT) fcntl(file, F_SETFL, flags & ~O_DIRECT);
-  struct stat before = status_of(file);
-  if (before.st_blocks * S_BLKSIZE > DISK_BYTES) disk_report_overflow();
-  off_t start = flags & O_APPEND ? before.st_size : offset == AT_POSITION ? lseek(file, 0, SEEK_CUR) : offset;
-  if (start < before.st_size) disk_save(link_to(file).text, start, start + (off_t)data.length);
-  ssize_t count =
-      offset == AT_POSITION ? write(file, data.bytes, data.length) : pwrite(file, data.bytes, data.length, offset);
-  if (count < 0 && errno != ENOSPC && errno != EDQUOT) return -errno;
-  if ((size_t)count != data.length) unsupported("the real disk that holds its files is full");
-  const Report report = {reported_inode(&before), (double)before.st_size, (double)start, (double)count,
-                         .value = digest(data.bytes, count)};
-  if (count > 0) disk_report(REPORT_WRITE, report, "");
-  if (root_is_enabled()) check_shared(file);
-  inode_touch_contents(before.st_ino, clock_read(CLOCK_REALTIME));
-  disk_count_usage(count);
-  return count;
-}
-
-static bool starts_with(const char *text, const char *prefix) { return strncmp(text, prefix, strlen(prefix)) == 0; }
-
-// Checks a write or sync of a file outside the simulated disk. Such a file outlives the run and is shared by all nodes,
-// so a server that keeps its data there would read values from other runs. The root of an image is the node's own.
-static void check_outside(Thread *thread, int index, bool is_sync) {
-  int number = (int)argument(thread, index);
-  if (descriptor_cached(thread->process, number).kind != DESCRIPTOR_FILE) return;
-  char link[64];
-  char path[PATH_MAX] = {0};
-  struct stat status;
-  snprintf(link, sizeof link, "/proc/%d/fd/%d", thread->tid, number);
-  if (stat(link, &status) != 0 || !S_ISREG(status.st_mode) || status.st_nlink == 0) return;
-  if (readlink(link, path, sizeof path - 1) < 0 || starts_with(path, "/proc/")) return;
-  bool is_shared = !root_is_enabled() && !starts_with(path, "/tmp/") && !starts_with(path, PRIVATE_FOLDER);
-  if (is_shared) unsupported("it writes to %.300s, which is outside me.folder and would be shared by all runs", path);
-  if (!root_is_enabled() && starts_with(path, "/tmp/") && !temporary_is_private()) report_refusal("a private /tmp");
-  if (is_sync) disk_report(REPORT_OUTSIDE, (Report){0}, path);
-}
-
-// Lets the kernel execute a write to an image's root, and reports it unless the file has just been reported. Returns
-// false if the descriptor is not a regular file.
-static bool write_to_root(Thread *thread, int index) {
-  int number = (int)argument(thread, index);
-  if (descriptor_cached(thread->process, number).kind != DESCRIPTOR_FILE) return false;
-  char link[64];
-  struct stat status;
-  snprintf(link, sizeof link, "/proc/%d/fd/%d", thread->tid, number);
-  if (stat(link, &status) != 0 || !S_ISREG(status.st_mode)) return false;
-  if (!call_succeeds(thread)) return true;
-  root_touch(link);
-  static ino_t last_inode;
-  static Time last_time;
-  bool is_reported = status.st_ino == last_inode && clock_now() - last_time < 10 * MILLISECOND;
-  Entry entry = {0};
-  if (!is_reported && status.st_nlink > 0 && !disk_find_path(link, true, &entry) && entry.is_in_root) {
-    disk_report(REPORT_OUTSIDE, (Report){.value = 1}, entry.path);
-    last_inode = status.st_ino;
-    last_time = clock_now();
-  }
-  disk_count_usage((off_t)(call_number(thread) == SYS_fallocate ? argument(thread, 3) : thread->registers.rax));
-  return true;
+static void await_sync(Thread *thread, ino_t inode) {
+  mappings_collect(inode, 0, INT64_MAX);
+  disk_await_sync(thread, inode);
 }
 
 // Performs a write, and returns the result of the call.
@@ -132,15 +33,15 @@ static bool handle_write(Thread *thread, int index, Writer *writer) {
   if (thread->wake == WAKE_NONE) {
     thread->waited_for_disk = file >= 0 && is_writable(file);
     if (thread->waited_for_disk) disk_await_write(thread);
-    if (file < 0 && root_is_enabled()) return write_to_root(thread, index);
-    if (file < 0) check_outside(thread, index, false);
-    return thread->waited_for_disk;
+    if (file < 0 && root_is_enabled()) return outside_write_to_root(thread, (int)argument(thread, index));
+    if (file < 0) outside_check(thread, (int)argument(thread, index), false);
+    return descriptor_cached(thread->process, (int)argument(thread, index)).kind <= DESCRIPTOR_DISK;
   }
   if (!thread->waited_for_disk) return false;
   long result = file < 0 ? -EBADF : thread->disk_error != 0 ? -thread->disk_error : writer(thread, file);
-  if (result > 0 && (fcntl(file, F_GETFL) & O_DSYNC)) {
+  if (result > 0 && contents_needs_sync(file, write_options(thread))) {
     thread->written = result;
-    disk_await_sync(thread, status_of(file).st_ino);
+    await_sync(thread, status_of(file).st_ino);
   } else {
     call_return(thread, result);
   }
@@ -148,54 +49,90 @@ static bool handle_write(Thread *thread, int index, Writer *writer) {
 }
 
 static long write_memory(Thread *thread, int file) {
-  bool has_offset = call_number(thread) == SYS_pwrite64 || call_number(thread) == SYS_pwritev;
+  bool has_offset = call_number(thread) == SYS_pwrite64 || call_number(thread) == SYS_pwritev ||
+                    (call_number(thread) == SYS_pwritev2 && (off_t)argument(thread, 3) != AT_POSITION);
   off_t offset = has_offset ? (off_t)argument(thread, 3) : AT_POSITION;
   Vector vector;
   if (!vector_read(thread, &vector) || (has_offset && offset < 0)) return -EINVAL;
   if (vector.bytes == 0) return 0;
+  if (write_options(thread) & ~KNOWN_OPTIONS) return -EOPNOTSUPP;
   if (vector.bytes > DISK_BYTES) disk_report_overflow();
   data.length = 0;
   if (!vector_gather(thread, &vector, 0, buffer_extend(&data, vector.bytes), vector.bytes)) return -EFAULT;
-  return write_data(file, offset);
+  return contents_write(file, &data, offset, write_options(thread));
 }
 
-// Handles write, writev, pwrite64 and pwritev.
+// Handles write, writev, pwrite64, pwritev and pwritev2.
 bool on_disk_write(Thread *thread) { return handle_write(thread, 0, write_memory); }
 
-static long copy_range(Thread *thread, int file) {
-  enum { MAX_COPY_BYTES = 1 << 20 };
-  int source = disk_descriptor(thread, 0);
-  if (source < 0) return -EXDEV;
-  const Address from_address = argument(thread, 1);
-  const Address to_address = argument(thread, 3);
-  off_t from = lseek(source, 0, SEEK_CUR);
-  off_t to = AT_POSITION;
-  if (from_address != 0 && !memory_read(thread, from_address, &from, sizeof from)) return -EFAULT;
-  if (to_address != 0 && !memory_read(thread, to_address, &to, sizeof to)) return -EFAULT;
-  size_t length = argument(thread, 4) < MAX_COPY_BYTES ? argument(thread, 4) : MAX_COPY_BYTES;
-  data.length = 0;
-  ssize_t count = pread(source, buffer_extend(&data, length), length, from);
-  if (count <= 0) return count < 0 ? -errno : 0;
-  data.length = count;
-  long result = write_data(file, to);
-  if (result < 0) return result;
-  from += result;
-  to += result;
-  if (from_address != 0)
-    memory_write(thread, from_address, &from, sizeof from);
+// Handles preadv2. It drops RWF_NOWAIT, whose effect depends on the real page cache.
+bool on_disk_read(Thread *thread) {
+  if (descriptor_find(thread, (int)argument(thread, 0)).kind > DESCRIPTOR_DISK) return false;
+  call_return(thread, call_with(thread, 5, argument(thread, 5) & ~RWF_NOWAIT));
+  return true;
+}
+
+// One side of a copy. If `address` is not 0, it holds an offset that is used instead of the file position.
+typedef struct {
+  int file;
+  Address address;
+} Cursor;
+
+static off_t read_cursor(const Thread *thread, Cursor cursor) {
+  off_t offset = lseek(cursor.file, 0, SEEK_CUR);
+  if (cursor.address != 0) memory_read(thread, cursor.address, &offset, sizeof offset);
+  return offset;
+}
+
+static void move_cursor(const Thread *thread, Cursor cursor, off_t offset) {
+  if (cursor.address != 0)
+    memory_write(thread, cursor.address, &offset, sizeof offset);
   else
-    lseek(source, from, SEEK_SET);
-  if (to_address != 0) memory_write(thread, to_address, &to, sizeof to);
+    lseek(cursor.file, offset, SEEK_SET);
+}
+
+static long copy(Thread *thread, Cursor source, Cursor target, size_t length) {
+  enum { MAX_COPY_BYTES = 16 << 20 };
+  if (length == 0) return 0;
+  if (!S_ISREG(status_of(source.file).st_mode)) return -EINVAL;
+  off_t from = read_cursor(thread, source);
+  off_t to = read_cursor(thread, target);
+  if (length > MAX_COPY_BYTES) length = MAX_COPY_BYTES;
+  data.length = 0;
+  ssize_t count = pread(source.file, buffer_extend(&data, length), length, from);
+  if (count <= 0) return count < 0 ? -errno : 0;
+  const struct stat one = status_of(source.file);
+  const struct stat other = status_of(target.file);
+  if (one.st_dev == other.st_dev && one.st_ino == other.st_ino && from < to + count && to < from + count)
+    return -EINVAL;
+  data.length = count;
+  long result = contents_write(target.file, &data, to, 0);
+  if (result < 0) return result;
+  move_cursor(thread, source, from + result);
+  move_cursor(thread, target, to + result);
   return result;
+}
+
+static long copy_range(Thread *thread, int file) {
+  // An empty copy makes the kernel check the arguments.
+  long error = call_with(thread, 4, 0);
+  int source = disk_descriptor(thread, 0);
+  if (error < 0 || source < 0) return error < 0 ? error : -EXDEV;
+  return copy(thread, (Cursor){source, argument(thread, 1)}, (Cursor){file, argument(thread, 3)}, argument(thread, 4));
 }
 
 bool on_disk_copy(Thread *thread) { return handle_write(thread, 2, copy_range); }
 
-void disk_report_resize(const struct stat *before, off_t size) {
-  const Report report = {reported_inode(before), (double)before->st_size, .offset = (double)size};
-  if (size != before->st_size) disk_report(REPORT_RESIZE, report, "");
-  inode_touch_contents(before->st_ino, size != before->st_size ? clock_read(CLOCK_REALTIME) : clock_wall());
+static long send_file(Thread *thread, int file) {
+  long result = call_with(thread, 3, 0);
+  if (result < 0) return result;
+  int source = descriptor_copy(thread, (int)argument(thread, 1));
+  result = copy(thread, (Cursor){source, argument(thread, 2)}, (Cursor){file, 0}, argument(thread, 3));
+  close(source);
+  return result;
 }
+
+bool on_disk_sendfile(Thread *thread) { return handle_write(thread, 0, send_file); }
 
 // Handles truncate and ftruncate.
 bool on_disk_truncate(Thread *thread) {
@@ -209,10 +146,10 @@ bool on_disk_truncate(Thread *thread) {
   }
   off_t size = (off_t)argument(thread, 1);
   if (!S_ISREG(entry.status.st_mode) || size < 0) return false;
-  disk_save(file < 0 ? entry.path : link_to(file).text, size, entry.status.st_size);
+  contents_prepare_resize(file < 0 ? entry.path : link_to(file).text, &entry.status, size);
   int result = file < 0 ? truncate(entry.path, size) : ftruncate(file, size);
   call_return(thread, result == 0 ? 0 : -errno);
-  if (result == 0) disk_report_resize(&entry.status, size);
+  if (result == 0) contents_report_resize(&entry.status, size);
   return true;
 }
 
@@ -221,15 +158,16 @@ static long allocate(Thread *thread, int file) {
   off_t offset = (off_t)argument(thread, 2);
   off_t length = (off_t)argument(thread, 3);
   if (offset < 0 || length <= 0 || length > INT64_MAX - offset) return -EINVAL;
-  if ((int)argument(thread, 1) == FALLOC_FL_KEEP_SIZE) return 0;
-  if ((int)argument(thread, 1) != 0) {
-    report_refusal("fallocate with a mode such as FALLOC_FL_PUNCH_HOLE");
-    return -EOPNOTSUPP;
-  }
+  int mode = (int)argument(thread, 1) & ~FALLOC_FL_KEEP_SIZE;
+  bool keeps_size = argument(thread, 1) & FALLOC_FL_KEEP_SIZE;
+  if (mode == FALLOC_FL_COLLAPSE_RANGE || mode == FALLOC_FL_INSERT_RANGE) report_refusal("fallocate that shifts data");
+  if (mode != 0 && mode != FALLOC_FL_ZERO_RANGE && (mode != FALLOC_FL_PUNCH_HOLE || !keeps_size)) return -EOPNOTSUPP;
+  if (mode != 0) contents_punch_hole(file, offset, offset + length);
   struct stat before = status_of(file);
-  if (offset + length <= before.st_size) return 0;
-  if (ftruncate(file, offset + length) != 0) return -errno;
-  disk_report_resize(&before, offset + length);
+  off_t size = keeps_size || offset + length < before.st_size ? before.st_size : offset + length;
+  contents_prepare_resize(link_to(file).text, &before, size);
+  if (ftruncate(file, size) != 0) return -errno;
+  contents_report_resize(&before, size);
   return 0;
 }
 
@@ -237,45 +175,27 @@ bool on_disk_allocate(Thread *thread) { return handle_write(thread, 0, allocate)
 
 bool on_disk_close(Thread *thread) {
   Descriptor descriptor = descriptor_cached(thread->process, (int)argument(thread, 0));
-  if (descriptor.kind == DESCRIPTOR_DISK && is_writable(descriptor.copy))
-    disk_report(REPORT_CLOSE, (Report){.inode = status_of(descriptor.copy).st_ino}, "");
-  return false;
-}
-
-// Handles mmap. The seccomp filter lets other mappings pass, so only shared mappings of files get here.
-bool on_disk_mmap(Thread *thread) {
-  int file = argument(thread, 2) & PROT_WRITE ? disk_descriptor(thread, 4) : -1;
-  Entry entry;
-  Link link = link_to(file);
-  if (file >= 0 && disk_find_path(link.text, true, &entry) && entry.status.st_nlink > 0)
-    disk_report(REPORT_MAP, (Report){.inode = entry.status.st_ino}, entry.path);
+  if (descriptor.kind != DESCRIPTOR_DISK || !is_writable(descriptor.copy)) return false;
+  struct stat status = status_of(descriptor.copy);
+  mappings_collect(status.st_ino, 0, status.st_size);
+  disk_report(REPORT_CLOSE, (Report){.inode = status.st_ino}, "");
   return false;
 }
 
 // Finds the file on the disk that is mapped in the range of an msync. Returns false if there is none.
 static bool find_mapped_file(const Thread *thread, ino_t *inode) {
-  char line[PATH_MAX + 128];
-  snprintf(line, sizeof line, "/proc/%d/maps", thread->tid);
-  FILE *maps = fopen(line, "re");
-  if (maps == NULL) fail("fopen");
   bool found = false;
-  while (fgets(line, sizeof line, maps) != NULL) {
-    char *rest = line;
-    Address start = strtoull(rest, &rest, 16);
-    Address end = strtoull(rest + 1, &rest, 16);
-    char *path = strchr(rest, '/');
-    if (end <= argument(thread, 0) || start >= argument(thread, 0) + argument(thread, 1) || path == NULL) continue;
-    path[strcspn(path, "\n")] = '\0';
+  Address end = argument(thread, 0) + argument(thread, 1);
+  for (Region region = {.end = argument(thread, 0)}; region_find_shared(thread, region.end, end, &region);) {
     Entry entry;
-    if (!disk_find_path(path, true, &entry)) continue;
+    if (region.path[0] != '/' || !disk_find_path(region.path, true, &entry)) continue;
     bool is_only_file = entry.exists && (!found || *inode == entry.status.st_ino);
     // Update the file's timestamps now, because the supervisor cannot see writes to a mapping. Linux also updates them
     // no later than at msync.
-    if (entry.exists && rest[strlen(" r")] == 'w') inode_touch_contents(entry.status.st_ino, clock_wall());
+    if (entry.exists && region.is_writable) inode_touch_contents(entry.status.st_ino, clock_wall());
     *inode = is_only_file ? entry.status.st_ino : ALL_FILES;
     found = true;
   }
-  fclose(maps);
   return found;
 }
 
@@ -290,18 +210,31 @@ static bool find_synced_file(Thread *thread, ino_t *inode) {
   if (file >= 0)
     *inode = status_of(file).st_ino;
   else
-    check_outside(thread, 0, true);
+    outside_check(thread, (int)argument(thread, 0), true);
   return file >= 0;
+}
+
+// Returns the errno with which Linux refuses the current sync call, or 0.
+static long check_sync(Thread *thread) {
+  long number = call_number(thread);
+  if (number == SYS_sync) return 0;
+  // Let the kernel check a variant of the call that writes nothing.
+  if (number == SYS_sync_file_range) return -call_with(thread, 3, argument(thread, 3) & ~SYNC_FILE_RANGE_WRITE);
+  if (number == SYS_msync)
+    return -call_with(thread, 2, argument(thread, 2) & (argument(thread, 2) & MS_ASYNC ? ~0 : ~MS_SYNC));
+  Descriptor descriptor = descriptor_find(thread, (int)argument(thread, 0));
+  if (descriptor.kind == DESCRIPTOR_UNKNOWN || (descriptor.copy >= 0 && (fcntl(descriptor.copy, F_GETFL) & O_PATH)))
+    return EBADF;
+  return number != SYS_syncfs && descriptor.kind > DESCRIPTOR_DISK ? EINVAL : 0;
 }
 
 // Handles fsync, fdatasync, msync, sync, syncfs and sync_file_range.
 bool on_disk_sync(Thread *thread) {
   ino_t inode = ALL_FILES;
-  if (thread->wake != WAKE_NONE)
-    call_return(thread, -thread->disk_error);
-  else if (find_synced_file(thread, &inode))
-    disk_await_sync(thread, inode);
+  long error = thread->wake != WAKE_NONE ? thread->disk_error : check_sync(thread);
+  if (thread->wake == WAKE_NONE && error == 0 && find_synced_file(thread, &inode))
+    await_sync(thread, inode);
   else
-    call_return(thread, 0);
+    call_return(thread, -error);
   return true;
 }

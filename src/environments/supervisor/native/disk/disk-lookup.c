@@ -72,8 +72,26 @@ bool disk_find_descriptor(const Thread *thread, Entry *entry) {
 }
 
 bool disk_find_at(const Thread *thread, uint64_t flags, Entry *entry) {
+  // The kernel reports unknown flags.
+  if ((int)flags & ~(AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW | AT_NO_AUTOMOUNT | AT_STATX_SYNC_TYPE)) return false;
   char first = '\0';
   if (flags & AT_EMPTY_PATH) memory_read(thread, argument(thread, 1), &first, sizeof first);
   if ((flags & AT_EMPTY_PATH) && first == '\0') return disk_find_descriptor(thread, entry);
   return disk_find(thread, 0, 1, !(flags & AT_SYMLINK_NOFOLLOW), entry) && entry->exists;
 }
+
+Link link_to(int file) {
+  Link link;
+  snprintf(link.text, sizeof link.text, "/proc/self/fd/%d", file);
+  return link;
+}
+
+struct stat status_of(int file) {
+  struct stat status;
+  if (fstat(file, &status) != 0) fail("fstat");
+  return status;
+}
+
+bool is_writable(int file) { return (fcntl(file, F_GETFL) & O_ACCMODE) != O_RDONLY; }
+
+bool is_readable(int file) { return !(fcntl(file, F_GETFL) & (O_WRONLY | O_PATH)); }

@@ -27,7 +27,7 @@ bool on_disk_open(Thread *thread) {
   if (!disk_find(thread, path - 1, path, true, &entry) || (entry.exists && !S_ISREG(entry.status.st_mode)))
     return false;
   bool truncates = entry.exists && (flags & O_TRUNC);
-  if (truncates) disk_save(entry.path, 0, entry.status.st_size);
+  if (truncates) contents_prepare_resize(entry.path, &entry.status, 0);
   long result = -1;
   if (flags & O_DIRECT) {
     // Drop O_DIRECT, which some real file systems do not support.
@@ -37,7 +37,7 @@ bool on_disk_open(Thread *thread) {
     result = (long)thread->registers.rax;
   }
   if (result < 0) return true;
-  if (truncates) disk_report_resize(&entry.status, 0);
+  if (truncates) contents_report_resize(&entry.status, 0);
   // Look up the new file through its descriptor, because the path may have been a dangling symbolic link.
   char link[64];
   snprintf(link, sizeof link, "/proc/%d/fd/%ld", thread->tid, result);
@@ -61,7 +61,7 @@ bool on_disk_create(Thread *thread) {
 static Report prepare_removal(const Entry *entry) {
   const struct stat *status = &entry->status;
   nlink_t other_names = S_ISDIR(status->st_mode) ? 0 : status->st_nlink - 1;
-  if (other_names == 0 && S_ISREG(status->st_mode)) disk_save(entry->path, 0, status->st_size);
+  if (other_names == 0 && S_ISREG(status->st_mode)) contents_prepare_resize(entry->path, status, 0);
   if (other_names == 0 && S_ISLNK(status->st_mode)) disk_save_link(entry->path);
   return (Report){status->st_ino, (double)status->st_size, .length = (double)other_names, .value = status->st_mode};
 }
@@ -95,6 +95,7 @@ bool on_disk_rename(Thread *thread) {
     return true;
   }
   if (!from.exists || (to.exists && to.status.st_ino == from.status.st_ino)) return false;
+  mappings_collect(from.status.st_ino, 0, from.status.st_size);
   Report removal = to.exists ? prepare_removal(&to) : (Report){0};
   if (!call_succeeds(thread)) return true;
   if (to.exists) disk_report(REPORT_REPLACE, removal, to.path);

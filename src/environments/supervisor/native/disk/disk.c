@@ -7,8 +7,6 @@
 
 #include <fcntl.h>
 #include <ftw.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -28,20 +26,14 @@ static Time quick_write_time;
 static Buffer saved;
 static bool is_saved_incomplete;
 
-// Handles an event whose text is "ERRNO" or "ERRNO QUICK_WRITES QUICK_WRITE_NANOSECONDS". The event's number identifies
-// the thread whose request it answers, or is 0 if it answers no request.
-void disk_receive(const Event *event) {
-  char text[64];
-  snprintf(text, sizeof text, "%.*s", (int)event->length, event->bytes);
-  char *rest = text;
-  int error = (int)strtol(rest, &rest, 10);
-  if (*rest != '\0') {
-    quick_writes = strtol(rest, &rest, 10);
-    quick_write_time = strtol(rest, &rest, 10);
-  }
-  disk_enable();
+void disk_grant_writes(long count, Time latency) {
+  quick_writes = count;
+  quick_write_time = latency;
+}
+
+void disk_finish_wait(pid_t id, int error) {
   for (size_t i = 0; i < thread_count; i++) {
-    if (threads[i]->id != (pid_t)event->number || threads[i]->state != WAITS_FOR_DISK) continue;
+    if (threads[i]->id != id || threads[i]->state != WAITS_FOR_DISK) continue;
     threads[i]->disk_error = error;
     thread_wake(threads[i], WAKE_READY);
   }
@@ -73,11 +65,15 @@ void disk_save(const char *path, off_t start, off_t end) {
   if (file >= 0) close(file);
 }
 
+void disk_save_bytes(off_t offset, const char *bytes, off_t length) {
+  memcpy(add_extent(offset, length), bytes, length);
+}
+
 void disk_save_link(const char *path) {
   char target[PATH_MAX];
   ssize_t length = readlink(path, target, sizeof target);
   if (length < 0) fail("readlink");
-  memcpy(add_extent(0, length), target, length);
+  disk_save_bytes(0, target, length);
 }
 
 void disk_report(ReportKind kind, Report report, const char *path) {

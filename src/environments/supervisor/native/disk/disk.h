@@ -27,6 +27,7 @@ typedef enum {
   REPORT_FLUSH,
   REPORT_OUTSIDE,
   REPORT_INODE, // Consists of an Inode instead of a Report.
+  REPORT_STORE,
 } ReportKind;
 
 // The header of an EVENT_DISK from the supervisor. It is followed by a path, and then by the extents that disk_save has
@@ -52,8 +53,22 @@ typedef struct {
   struct stat status;
 } Entry;
 
+// Passed as an offset to mean the current file position.
+#define AT_POSITION ((off_t)-1)
+// Passed as an inode to mean all files.
+#define ALL_FILES ((ino_t)0)
+
 // disk-lookup.c
 
+typedef struct {
+  char text[32];
+} Link;
+
+// These four functions take a descriptor of the supervisor.
+Link link_to(int file);
+struct stat status_of(int file);
+bool is_writable(int file);
+bool is_readable(int file);
 // Looks up a path that the current system call takes. `path` is the index of the path argument. `directory` is the
 // index of the directory descriptor that the path is relative to, or -1 if there is none. Returns false if the path is
 // not on the disk.
@@ -71,6 +86,7 @@ bool disk_find_at(const Thread *thread, uint64_t flags, Entry *entry);
 
 // Saves a range of a file that the next reported change will overwrite or remove, so that the change can be undone.
 void disk_save(const char *path, off_t start, off_t end);
+void disk_save_bytes(off_t offset, const char *bytes, off_t length);
 void disk_save_link(const char *path);
 void disk_discard_saved(void);
 void disk_report(ReportKind kind, Report report, const char *path);
@@ -78,11 +94,12 @@ void disk_report(ReportKind kind, Report report, const char *path);
 // the outcome in `disk_error`.
 void disk_await_write(Thread *thread);
 void disk_await_sync(Thread *thread, ino_t inode);
+void disk_finish_wait(pid_t id, int error);
+// Lets a number of writes proceed without a request to harness.
+void disk_grant_writes(long count, Time latency);
 // Records that the program has used more space. Ends the session if the disk is too small.
 void disk_count_usage(off_t bytes);
 _Noreturn void disk_report_overflow(void);
-// Handles an EVENT_DISK. The first such event starts the tracking of files, and must precede EVENT_START.
-void disk_receive(const Event *event);
 
 // disk-inodes.c
 
@@ -116,10 +133,45 @@ Inode root_inode(const Entry *entry);
 // Sets a file's modification time to the virtual time.
 void root_touch(const char *path);
 
+// disk-outside.c
+
+void outside_check(const Thread *thread, int number, bool is_sync);
+bool outside_write_to_root(Thread *thread, int number);
+
+// disk-mappings.c
+
+// Reports what the program has stored in a range of a file, or of ALL_FILES, through shared mappings. Call it before
+// the range is synced or changed, and before disk_save.
+void mappings_collect(ino_t inode, off_t start, off_t end);
+// Called at the start of each step. Collects the stores to all files at intervals, so that their age is known.
+void mappings_collect_if_due(void);
+// Records that the supervisor has changed a range of a file.
+void mappings_update(ino_t inode, off_t start, off_t end);
+DiskHandler on_disk_mmap;
+
+// disk-contents.c
+
+// The flags of pwritev2 and of asynchronous writes.
+enum { KNOWN_OPTIONS = RWF_HIPRI | RWF_DSYNC | RWF_SYNC | RWF_NOWAIT | RWF_APPEND };
+
+// Returns the number of written bytes, or a negative errno.
+long contents_write(int file, const Buffer *data, off_t offset, int options);
+bool contents_needs_sync(int file, int options);
+// These two functions are called before and after a change of size.
+void contents_prepare_resize(const char *path, const struct stat *before, off_t size);
+void contents_report_resize(const struct stat *before, off_t size);
+void contents_punch_hole(int file, off_t start, off_t end);
+
 // disk-data.c
 
-void disk_report_resize(const struct stat *before, off_t size);
-DiskHandler on_disk_write, on_disk_copy, on_disk_truncate, on_disk_allocate, on_disk_close, on_disk_mmap, on_disk_sync;
+DiskHandler on_disk_read, on_disk_write, on_disk_copy, on_disk_sendfile, on_disk_truncate, on_disk_allocate,
+    on_disk_close, on_disk_sync;
+
+// disk-aio.c
+
+// Continues the asynchronous request with this number, if there is one, once harness has answered it.
+void aio_continue(uint32_t number, int error);
+DiskHandler on_io_setup, on_io_submit, on_io_getevents, on_io_destroy;
 
 // disk-names.c
 
@@ -131,6 +183,8 @@ DiskHandler on_disk_stat, on_disk_statfs, on_disk_getdents;
 
 // disk-calls.c
 
+// Handles an EVENT_DISK. The first such event starts the tracking of files, and must precede EVENT_START.
+void disk_receive(const Event *event);
 bool disk_tracks_call(unsigned number);
 // Handles the current call like a Handler. Returns false if the call does not concern a tracked file.
 bool disk_handle(Thread *thread);

@@ -2,13 +2,16 @@
 #include "process.h"
 
 #include <errno.h>
+#include <sys/syscall.h>
 #include <sys/time.h>
 #include <time.h>
 
 bool time_read(Thread *thread, Address address, Time unit, Time *time) {
   int64_t parts[2];
   int error = memory_read(thread, address, parts, sizeof parts) ? 0 : EFAULT;
-  if (error == 0 && (parts[0] < 0 || parts[1] < 0 || parts[1] >= SECOND)) error = EINVAL;
+  // Only select accepts more than a second of microseconds.
+  Time limit = call_number(thread) == SYS_select ? INT32_MAX : SECOND / unit;
+  if (error == 0 && (parts[0] < 0 || parts[1] < 0 || parts[1] >= limit)) error = EINVAL;
   if (error != 0) {
     call_return(thread, -error);
     return false;
@@ -28,14 +31,23 @@ static bool may_read_clock(Thread *thread) {
   return thread->wake != WAKE_NONE || !thread_throttle(thread, WAITS_FOR_TIME);
 }
 
+// The kernel reports an invalid clock.
+static bool is_clock(clockid_t clock) { return clock <= CLOCK_BOOTTIME_ALARM || clock == CLOCK_TAI; }
+
+bool clock_has_timers(clockid_t clock) {
+  return is_clock(clock) && clock != CLOCK_MONOTONIC_RAW && clock != CLOCK_REALTIME_COARSE &&
+         clock != CLOCK_MONOTONIC_COARSE;
+}
+
 void on_clock_gettime(Thread *thread) {
-  if (!may_read_clock(thread)) return;
+  if (!is_clock((clockid_t)argument(thread, 0)) || !may_read_clock(thread)) return;
   clock_allow_reads();
   Time time = clock_read((clockid_t)argument(thread, 0));
   call_return(thread, time_write(thread, argument(thread, 1), 1, time) ? 0 : -EFAULT);
 }
 
 void on_clock_getres(Thread *thread) {
+  if (!is_clock((clockid_t)argument(thread, 0))) return;
   call_return(thread, time_write(thread, argument(thread, 1), 1, 1) ? 0 : -EFAULT);
 }
 
@@ -69,6 +81,7 @@ void on_nanosleep(Thread *thread) {
 }
 
 void on_clock_nanosleep(Thread *thread) {
+  if (!clock_has_timers((clockid_t)argument(thread, 0))) return;
   bool absolute = argument(thread, 1) & TIMER_ABSTIME;
   sleep_thread(thread, (clockid_t)argument(thread, 0), absolute, argument(thread, 2), argument(thread, 3));
 }

@@ -5,17 +5,18 @@
 
 static void before_close(Thread *thread, unsigned first, unsigned last) {
   if (first <= STDERR_FILENO && last >= STDOUT_FILENO) filter_stop_at_output(thread);
-  for (size_t number = first; number <= last && number < thread->process->descriptor_count; number++) {
-    timers_close_descriptor(thread->process, (int)number);
+  timers_close_descriptors(thread->process, first, last);
+  for (size_t number = first; number <= last && number < thread->process->descriptor_count; number++)
     descriptor_forget(thread->process, (int)number);
-  }
 }
 
 void on_close(Thread *thread) { before_close(thread, argument(thread, 0), argument(thread, 0)); }
 
 void on_dup2(Thread *thread) {
   unsigned target = argument(thread, 1);
-  if ((unsigned)argument(thread, 0) != target) before_close(thread, target, target);
+  int source = (int)argument(thread, 0);
+  if ((unsigned)source != target && descriptor_find(thread, source).kind != DESCRIPTOR_UNKNOWN)
+    before_close(thread, target, target);
 }
 
 void on_close_range(Thread *thread) {

@@ -19,7 +19,9 @@ static int check_watches(Thread *thread) {
     if (descriptor.copy >= 0 || watch->fd < 0)
       watch->revents = results[i].revents;
     else
-      watch->revents = (short)(descriptor.kind == DESCRIPTOR_UNKNOWN ? POLLNVAL : watch->events & (POLLIN | POLLOUT));
+      watch->revents =
+          (short)(descriptor.kind == DESCRIPTOR_UNKNOWN ? POLLNVAL
+                                                        : watch->events & (POLLIN | POLLOUT | POLLRDNORM | POLLWRNORM));
     ready += watch->revents != 0;
   }
   return ready;
@@ -71,6 +73,7 @@ void on_poll(Thread *thread) {
     if (!start_timeout(thread, 2, is_ppoll ? 1 : 0)) return;
     if (is_ppoll) signals_read_wait_mask(thread, argument(thread, 3));
   }
+  if (is_ppoll) write_remaining_time(thread, 2, 1);
   int ready = check_watches(thread);
   if (ready == 0 && keep_waiting(thread)) return;
   call_return_bytes(thread, ready, argument(thread, 0), thread->watches, bytes);
@@ -86,7 +89,7 @@ static size_t set_bytes(const Thread *thread) { return ((unsigned)argument(threa
 
 static void read_sets(Thread *thread) {
   int limit = (int)argument(thread, 0);
-  if (limit < 0 || limit > MAX_WATCHES) unsupported("it polls more than %d descriptors at once", MAX_WATCHES);
+  if (limit > MAX_WATCHES) unsupported("it polls more than %d descriptors at once", MAX_WATCHES);
   polling_resize_watches(thread, 0);
   for (int kind = 0; kind < 3; kind++) {
     DescriptorSet set;
@@ -98,6 +101,23 @@ static void read_sets(Thread *thread) {
       thread->watches[thread->watch_count - 1] = (struct pollfd){number, requested_events[kind], 0};
     }
   }
+}
+
+// Whether a descriptor has an event that select reports. Stops watching those with only another event, such as a
+// hangup, which would end every wait at once.
+static bool check_sets(Thread *thread) {
+  bool is_ready = false;
+  check_watches(thread);
+  for (size_t i = 0; i < thread->watch_count; i++) {
+    struct pollfd *watch = &thread->watches[i];
+    int kind = 0;
+    while (requested_events[kind] != watch->events) kind++;
+    if (watch->revents & (reported_events[kind] | POLLNVAL))
+      is_ready = true;
+    else if (watch->revents != 0)
+      watch->fd = -1;
+  }
+  return is_ready;
 }
 
 // Writes the ready descriptors to the sets, and returns the result of the call.
@@ -125,6 +145,7 @@ void on_select(Thread *thread) {
   bool is_pselect = call_number(thread) == SYS_pselect6;
   Time unit = is_pselect ? 1 : MICROSECOND;
   if (thread->wake == WAKE_NONE) {
+    if ((int)argument(thread, 0) < 0) return;
     read_sets(thread);
     if (!start_timeout(thread, 4, unit)) return;
     Address mask = 0;
@@ -132,13 +153,15 @@ void on_select(Thread *thread) {
     signals_read_wait_mask(thread, mask);
   }
   write_remaining_time(thread, 4, unit);
-  if (check_watches(thread) == 0 && keep_waiting(thread)) return;
+  if (!check_sets(thread) && keep_waiting(thread)) return;
   call_return(thread, write_sets(thread));
 }
 
 // Handles epoll_wait, epoll_pwait and epoll_pwait2. The kernel executes the call once it has events.
 void on_epoll_wait(Thread *thread) {
   if (thread->wake == WAKE_NONE) {
+    // The kernel reports invalid arguments.
+    if (!descriptor_find(thread, (int)argument(thread, 0)).is_epoll || (int)argument(thread, 2) <= 0) return;
     long number = call_number(thread);
     polling_resize_watches(thread, 1);
     thread->watches[0] = (struct pollfd){(int)argument(thread, 0), POLLIN, 0};

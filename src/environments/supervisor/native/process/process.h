@@ -22,6 +22,8 @@ bool cpu_emulate(Thread *thread);
 // Reads a timespec (unit 1) or a timeval (unit MICROSECOND). If it is invalid, fails the call and returns false.
 bool time_read(Thread *thread, Address address, Time unit, Time *time);
 bool time_write(const Thread *thread, Address address, Time unit, Time time);
+// Whether Linux has sleeps and timers on this clock. If not, the kernel reports the error.
+bool clock_has_timers(clockid_t clock);
 Handler on_sched_yield, on_clock_gettime, on_clock_getres, on_gettimeofday, on_time, on_nanosleep, on_clock_nanosleep;
 
 // id-calls.c
@@ -71,16 +73,15 @@ Handler on_signalfd;
 
 // Fires the timers that are due, and returns the monotonic time of the next one.
 Time timers_fire(void);
-void timers_close_descriptor(const Process *process, int descriptor);
+// Must be called before a range of descriptors is closed.
+void timers_close_descriptors(const Process *process, unsigned first, unsigned last);
 void timers_remove(const Process *process, bool keep_alarm);
 Handler on_alarm, on_setitimer, on_getitimer, on_timer_create, on_timer_settime, on_timer_gettime, on_timer_delete,
-    on_timerfd_create, on_timerfd_settime, on_timerfd_gettime;
+    on_timer_getoverrun, on_timerfd_create, on_timerfd_settime, on_timerfd_gettime;
 
 // futex.c
 
-// Wakes the threads whose futexes have changed.
-void futex_wake_threads(void);
-Handler on_futex;
+Handler on_futex, on_exit_thread;
 
 // locks.c
 

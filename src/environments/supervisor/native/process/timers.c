@@ -1,23 +1,32 @@
 // Timers on virtual time: alarm and setitimer, POSIX timers, and timerfd. Timers of CPU time never fire.
 //
-// A timerfd is an eventfd to which the supervisor adds the expirations. Both are read and polled in the same way.
+// A timerfd is a real one that is never armed, and to which the supervisor adds the expirations. Its real interval
+// holds the timer's id, by which duplicates are recognized.
 #include "process.h"
 
+#include <dirent.h>
 #include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
-#include <sys/eventfd.h>
-#include <sys/syscall.h>
+#include <sys/ioctl.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
 #include <time.h>
 #include <unistd.h>
+
+// From linux/timerfd.h, which conflicts with the C library's headers.
+#define SET_TICKS _IOW('T', 0, uint64_t)
 
 typedef enum { TIMER_ALARM, TIMER_POSIX, TIMER_DESCRIPTOR } TimerKind;
 
 typedef struct {
   Process *process;
   TimerKind kind;
-  int id; // The id of a POSIX timer, or the number of a descriptor.
+  int id;
+  int descriptor; // One of the descriptors of a timerfd, in `process`.
+  int copy;       // The supervisor's own duplicate of it.
   clockid_t clock;
   Deadline deadline;
   Time interval;
@@ -31,6 +40,7 @@ enum { MAX_TIMERS = 4096 };
 static Timer timers[MAX_TIMERS];
 static size_t timer_count;
 static int next_posix_id;
+static int last_timerfd_id;
 
 static Timer *add_timer(Process *process, TimerKind kind, int id, clockid_t clock) {
   if (timer_count == MAX_TIMERS) unsupported("it has more than %d kernel timers at once", MAX_TIMERS);
@@ -46,21 +56,70 @@ static Timer *find_timer(const Process *process, TimerKind kind, int id) {
 
 static void remove_timer(Timer *timer) { *timer = timers[--timer_count]; }
 
-void timers_close_descriptor(const Process *process, int descriptor) {
-  Timer *timer = find_timer(process, TIMER_DESCRIPTOR, descriptor);
-  if (timer != NULL) remove_timer(timer);
+// Finds a descriptor of a timerfd in a process, outside a range. Returns -1 if there is none.
+static int find_duplicate(const Timer *timer, pid_t pid, unsigned first, unsigned last) {
+  char name[NAME_MAX + 16];
+  char expected[64];
+  snprintf(name, sizeof name, "/proc/%d/fd", pid);
+  snprintf(expected, sizeof expected, "it_interval: (%d, 0)", timer->id);
+  DIR *descriptors = opendir(name);
+  if (descriptors == NULL) return -1;
+  int found = -1;
+  for (const struct dirent *entry; found < 0 && (entry = readdir(descriptors)) != NULL;) {
+    unsigned number = strtoul(entry->d_name, NULL, 10);
+    if (number >= first && number <= last) continue;
+    char text[512];
+    snprintf(name, sizeof name, "fdinfo/%s", entry->d_name);
+    read_proc_file(pid, name, text, sizeof text);
+    if (strstr(text, expected) != NULL) found = (int)number;
+  }
+  closedir(descriptors);
+  return found;
+}
+
+// Removes a timerfd, unless it has a descriptor other than these of its process.
+static void release_timerfd(Timer *timer, unsigned first, unsigned last) {
+  for (size_t i = 0; i < thread_count; i++) {
+    Process *process = threads[i]->process;
+    if (threads[i]->tid != process->pid || process->gone) continue;
+    timer->descriptor = find_duplicate(timer, process->pid, process == timer->process ? first : UINT_MAX, last);
+    if (timer->descriptor < 0) continue;
+    timer->process = process;
+    return;
+  }
+  close(timer->copy);
+  remove_timer(timer);
+}
+
+void timers_close_descriptors(const Process *process, unsigned first, unsigned last) {
+  for (size_t i = timer_count; i-- > 0;)
+    if (timers[i].kind == TIMER_DESCRIPTOR && timers[i].process == process && (unsigned)timers[i].descriptor >= first &&
+        (unsigned)timers[i].descriptor <= last)
+      release_timerfd(&timers[i], first, last);
 }
 
 void timers_remove(const Process *process, bool keep_alarm) {
-  for (size_t i = timer_count; i-- > 0;)
-    if (timers[i].process == process && !(keep_alarm && timers[i].kind == TIMER_ALARM)) remove_timer(&timers[i]);
+  for (size_t i = timer_count; i-- > 0;) {
+    if (timers[i].process != process || (keep_alarm && timers[i].kind == TIMER_ALARM)) continue;
+    if (timers[i].kind == TIMER_DESCRIPTOR)
+      release_timerfd(&timers[i], UINT_MAX, UINT_MAX);
+    else
+      remove_timer(&timers[i]);
+  }
+}
+
+static void add_expirations(int copy, uint64_t count) {
+  uint64_t unread = 0;
+  if (polling_is_ready(copy, POLLIN) && read(copy, &unread, sizeof unread) > 0) count += unread;
+  if (ioctl(copy, SET_TICKS, &count) != 0)
+    unsupported("it uses a timerfd, which needs a kernel with CONFIG_CHECKPOINT_RESTORE");
 }
 
 static void fire(Timer *timer) {
   Time overdue = clock_now() - deadline_monotonic(timer->deadline);
   Time expirations = timer->interval == 0 ? 1 : 1 + overdue / timer->interval;
   timer->deadline.at = timer->interval == 0 ? NEVER : timer->deadline.at + expirations * timer->interval;
-  if (timer->kind == TIMER_DESCRIPTOR) eventfd_write(descriptor_cached(timer->process, timer->id).copy, expirations);
+  if (timer->kind == TIMER_DESCRIPTOR) add_expirations(timer->copy, expirations);
   if (timer->signal == 0) return;
   siginfo_t info = {.si_signo = timer->signal, .si_code = SI_TIMER};
   info.si_timerid = timer->id;
@@ -96,6 +155,11 @@ static void get_timer(Thread *thread, const Timer *timer, Time unit) {
   call_return(thread, write_setting(thread, timer, argument(thread, 1), unit) ? 0 : -EFAULT);
 }
 
+// Discards the expirations of a timerfd.
+static void reset_timerfd(const Timer *timer) {
+  timerfd_settime(timer->copy, 0, &(struct itimerspec){.it_interval.tv_sec = timer->id}, NULL);
+}
+
 // Arms a timer from the argument at `index`, and writes its previous setting to the next argument.
 static void set_timer(Thread *thread, Timer *timer, bool absolute, int index, Time unit) {
   Address setting = argument(thread, index);
@@ -105,11 +169,10 @@ static void set_timer(Thread *thread, Timer *timer, bool absolute, int index, Ti
                         time_read(thread, setting + sizeof(struct timespec), unit, &first)))
     return;
   bool written = write_setting(thread, timer, argument(thread, index + 1), unit);
-  bool counts_cpu_time =
-      timer->clock < 0 || timer->clock == CLOCK_PROCESS_CPUTIME_ID || timer->clock == CLOCK_THREAD_CPUTIME_ID;
-  timer->interval = interval;
+  if (timer->kind == TIMER_DESCRIPTOR) reset_timerfd(timer);
+  timer->interval = first == 0 && timer->kind != TIMER_DESCRIPTOR ? 0 : interval;
   timer->deadline = absolute ? deadline_at(timer->clock, first) : deadline_after(first);
-  if (first == 0 || counts_cpu_time) timer->deadline = NO_DEADLINE;
+  if (first == 0 || clock_counts_cpu_time(timer->clock)) timer->deadline = NO_DEADLINE;
   call_return(thread, written ? 0 : -EFAULT);
 }
 
@@ -130,10 +193,12 @@ void on_alarm(Thread *thread) {
 }
 
 void on_setitimer(Thread *thread) {
+  if ((unsigned)argument(thread, 0) > ITIMER_PROF) return;
   set_timer(thread, find_alarm(thread->process, (int)argument(thread, 0)), false, 1, MICROSECOND);
 }
 
 void on_getitimer(Thread *thread) {
+  if ((unsigned)argument(thread, 0) > ITIMER_PROF) return;
   get_timer(thread, find_alarm(thread->process, (int)argument(thread, 0)), MICROSECOND);
 }
 
@@ -146,6 +211,9 @@ void on_timer_create(Thread *thread) {
     pid_t thread_id;
   } event = {{.sival_int = id}, SIGALRM, SIGEV_SIGNAL, 0}; // The start of struct sigevent.
   if (argument(thread, 1) != 0) memory_read(thread, argument(thread, 1), &event, sizeof event);
+  // The kernel reports invalid arguments.
+  if (!clock_has_timers((clockid_t)argument(thread, 0)) || (unsigned)event.notify > SIGEV_THREAD_ID) return;
+  if (event.notify != SIGEV_NONE && (event.signal <= 0 || event.signal >= NSIG)) return;
   Timer *timer = add_timer(thread->process, TIMER_POSIX, id, (clockid_t)argument(thread, 0));
   timer->signal = event.notify == SIGEV_NONE ? 0 : event.signal;
   timer->value = event.value;
@@ -170,6 +238,10 @@ void on_timer_gettime(Thread *thread) {
   if (timer != NULL) get_timer(thread, timer, 1);
 }
 
+void on_timer_getoverrun(Thread *thread) {
+  if (find_posix_timer(thread) != NULL) call_return(thread, 0);
+}
+
 void on_timer_delete(Thread *thread) {
   Timer *timer = find_posix_timer(thread);
   if (timer == NULL) return;
@@ -178,25 +250,34 @@ void on_timer_delete(Thread *thread) {
 }
 
 void on_timerfd_create(Thread *thread) {
-  // timerfd_create and eventfd2 use the same flag values.
-  long descriptor = call_inject(thread, SYS_eventfd2, (const uint64_t[6]){0, argument(thread, 1)});
-  if (descriptor_find(thread, (int)descriptor).copy >= 0)
-    add_timer(thread->process, TIMER_DESCRIPTOR, (int)descriptor, (clockid_t)argument(thread, 0));
+  clockid_t clock = (clockid_t)argument(thread, 0);
+  int descriptor = (int)call_with(thread, 0, clock);
+  if (descriptor >= 0) {
+    Timer *timer = add_timer(thread->process, TIMER_DESCRIPTOR, ++last_timerfd_id, clock);
+    timer->descriptor = descriptor;
+    timer->copy = fcntl(descriptor_find(thread, descriptor).copy, F_DUPFD_CLOEXEC, 0);
+    reset_timerfd(timer);
+  }
   call_return(thread, descriptor);
 }
 
-static Timer *find_descriptor_timer(const Thread *thread) {
-  Timer *timer = find_timer(thread->process, TIMER_DESCRIPTOR, (int)argument(thread, 0));
-  if (timer == NULL) unsupported("it uses a timerfd that was duplicated or inherited");
-  return timer;
+// Returns null if the call's first argument is not a timerfd, which the kernel then reports.
+static Timer *find_timerfd(Thread *thread) {
+  struct itimerspec setting;
+  if (timerfd_gettime(descriptor_find(thread, (int)argument(thread, 0)).copy, &setting) != 0) return NULL;
+  for (size_t i = 0; i < timer_count; i++)
+    if (timers[i].kind == TIMER_DESCRIPTOR && timers[i].id == setting.it_interval.tv_sec) return &timers[i];
+  unsupported("it passed the last descriptor of a timerfd over a socket");
 }
 
 void on_timerfd_settime(Thread *thread) {
-  Timer *timer = find_descriptor_timer(thread);
-  int copy = descriptor_cached(thread->process, timer->id).copy;
-  eventfd_t discarded = 0;
-  if (polling_is_ready(copy, POLLIN)) eventfd_read(copy, &discarded);
-  set_timer(thread, timer, argument(thread, 1) & TFD_TIMER_ABSTIME, 2, 1);
+  Timer *timer = find_timerfd(thread);
+  int flags = (int)argument(thread, 1);
+  if (timer != NULL && !(flags & ~(TFD_TIMER_ABSTIME | TFD_TIMER_CANCEL_ON_SET)))
+    set_timer(thread, timer, flags & TFD_TIMER_ABSTIME, 2, 1);
 }
 
-void on_timerfd_gettime(Thread *thread) { get_timer(thread, find_descriptor_timer(thread), 1); }
+void on_timerfd_gettime(Thread *thread) {
+  const Timer *timer = find_timerfd(thread);
+  if (timer != NULL) get_timer(thread, timer, 1);
+}

@@ -20,6 +20,10 @@ static void read_random(Thread *thread) {
 void on_read(Thread *thread) {
   Descriptor descriptor = descriptor_find(thread, (int)argument(thread, 0));
   if (descriptor.signals != 0 && signalfd_read(thread, descriptor.signals)) return;
+  // The kernel reports these errors without waiting.
+  if (descriptor.is_write_only || descriptor.is_epoll) return;
+  if (descriptor.kind == DESCRIPTOR_EVENT && call_number(thread) == SYS_read && argument(thread, 2) < sizeof(uint64_t))
+    return;
   if (descriptor.kind == DESCRIPTOR_RANDOM)
     read_random(thread);
   else if (argument(thread, 2) != 0 && !socket_refuse_read(thread, descriptor))

@@ -187,7 +187,6 @@ Time scheduler_run(void) {
       thread_count_turn(thread->id == last_id);
       last_id = thread->id;
       run_turn(thread);
-      futex_wake_threads();
       check_waits = thread->yields;
       threads_sweep();
     } else if (!check_waits) {

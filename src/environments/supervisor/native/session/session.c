@@ -66,6 +66,8 @@ static void handle(const Event *event) {
     free(settings);
     break;
   }
+  case EVENT_SIGNAL:
+    session_end(EVENT_SIGNAL, SIGKILL, "");
   case EVENT_DISK:
     disk_receive(event);
     break;
@@ -92,6 +94,7 @@ static void handle(const Event *event) {
 static void stop_program(void) {
   threads_kill_all();
   temporary_save();
+  mappings_collect(ALL_FILES, 0, INT64_MAX);
   streams_finish();
   sockets_drain();
 }
@@ -104,6 +107,7 @@ void session_run(void) {
   while (channel_receive(&monotonic, &wall)) {
     placement_settle();
     clock_set(monotonic, wall);
+    mappings_collect_if_due();
     for (Event event; channel_next_event(&event);) handle(&event);
     Time next = scheduler_run();
     placement_release();

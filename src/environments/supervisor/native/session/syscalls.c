@@ -58,7 +58,7 @@ static const Call calls[LAST_KNOWN_CALL + 1] = {
     HANDLE(timer_create, on_timer_create),
     HANDLE(timer_settime, on_timer_settime),
     HANDLE(timer_gettime, on_timer_gettime),
-    IGNORE(timer_getoverrun),
+    HANDLE(timer_getoverrun, on_timer_getoverrun),
     HANDLE(timer_delete, on_timer_delete),
     HANDLE(timerfd_create, on_timerfd_create),
     HANDLE(timerfd_settime, on_timerfd_settime),
@@ -126,6 +126,8 @@ static const Call calls[LAST_KNOWN_CALL + 1] = {
     MISSING(vmsplice, ENOSYS),
     REFUSE(io_setup, ENOSYS),
     REFUSE(io_uring_setup, ENOSYS),
+    REFUSE(io_uring_enter, ENOSYS),
+    REFUSE(io_uring_register, ENOSYS),
 
     // Sockets. Socket pairs work, and runtimes may create and bind a socket to probe for IPv6.
     HANDLE(recvfrom, on_receive),

@@ -5,6 +5,7 @@
 #include "tracing.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -83,6 +84,11 @@ int descriptor_attach_socket(Thread *thread, int number, Socket *socket) {
   return copy;
 }
 
+static bool is_epoll(const char *link) {
+  char target[32] = {0};
+  return readlink(link, target, sizeof target - 1) > 0 && strcmp(target, "anon_inode:[eventpoll]") == 0;
+}
+
 static Descriptor look_up(Thread *thread, int number) {
   char path[64];
   struct stat status;
@@ -96,7 +102,7 @@ static Descriptor look_up(Thread *thread, int number) {
                         .copy = descriptor_copy(thread, number),
                         .socket = S_ISSOCK(status.st_mode) ? socket_with_inode(status.st_ino) : NULL};
   if ((status.st_mode & S_IFMT) == 0)
-    return (Descriptor){.kind = DESCRIPTOR_EVENT, .copy = descriptor_copy(thread, number)};
+    return (Descriptor){.kind = DESCRIPTOR_EVENT, .copy = descriptor_copy(thread, number), .is_epoll = is_epoll(path)};
   if ((S_ISREG(status.st_mode) || S_ISDIR(status.st_mode)) && disk_contains(path))
     return (Descriptor){.kind = DESCRIPTOR_DISK, .copy = descriptor_copy(thread, number)};
   if (S_ISDIR(status.st_mode) && root_is_enabled())
@@ -115,6 +121,7 @@ Descriptor descriptor_find(Thread *thread, int number) {
   if (known.kind != DESCRIPTOR_UNKNOWN || number < 0) return known;
   Descriptor found = look_up(thread, number);
   if (found.kind == DESCRIPTOR_UNKNOWN) return found;
+  found.is_write_only = found.kind == DESCRIPTOR_PIPE && (fcntl(found.copy, F_GETFL) & O_WRONLY);
   if ((size_t)number >= process->descriptor_count) {
     process->descriptors = resize(process->descriptors, (number + 1) * sizeof(Descriptor));
     while (process->descriptor_count <= (size_t)number) process->descriptors[process->descriptor_count++] = UNKNOWN;

@@ -7,7 +7,6 @@
 #include <fcntl.h>
 #include <linux/audit.h>
 #include <linux/filter.h>
-#include <linux/futex.h>
 #include <linux/seccomp.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -34,23 +33,15 @@ static const struct sock_filter special_cases[] = {
     LOAD(nr),
     RETURN_IF(BPF_JGT, LAST_KNOWN_CALL, SECCOMP_RET_ERRNO | ENOSYS),
 
+    // The most frequent call comes first.
+    RETURN_IF(BPF_JEQ, SYS_futex, SECCOMP_RET_TRACE),
+
     // Writes to standard output and standard error. See watchdog.c and filter_stop_at_output.
     JUMP(BPF_JEQ, SYS_write, 1, 0),
     JUMP(BPF_JEQ, SYS_writev, 0, 6),
     LOAD(args[0]),
     RETURN_IF(BPF_JEQ, STDOUT_FILENO, SECCOMP_RET_ALLOW),
     RETURN_IF(BPF_JEQ, STDERR_FILENO, SECCOMP_RET_ALLOW),
-    RETURN(SECCOMP_RET_TRACE),
-
-    // Futex operations that only wake. See futex.c.
-    JUMP(BPF_JEQ, SYS_futex, 0, 13),
-    LOAD(args[1]),
-    BPF_STMT(BPF_ALU | BPF_AND | BPF_K, (uint32_t)FUTEX_CMD_MASK),
-    RETURN_IF(BPF_JEQ, FUTEX_WAKE, SECCOMP_RET_ALLOW),
-    RETURN_IF(BPF_JEQ, FUTEX_WAKE_BITSET, SECCOMP_RET_ALLOW),
-    RETURN_IF(BPF_JEQ, FUTEX_WAKE_OP, SECCOMP_RET_ALLOW),
-    RETURN_IF(BPF_JEQ, FUTEX_REQUEUE, SECCOMP_RET_ALLOW),
-    RETURN_IF(BPF_JEQ, FUTEX_CMP_REQUEUE, SECCOMP_RET_ALLOW),
     RETURN(SECCOMP_RET_TRACE),
 
     // The commands of fcntl, except for those that locks.c handles.

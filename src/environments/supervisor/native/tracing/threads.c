@@ -210,7 +210,7 @@ void threads_kill_all(void) {
 
 // Postpones the exit of a main thread while other threads of its process are alive, because the kernel would not report
 // that exit.
-void on_exit_thread(Thread *thread) {
+void thread_prepare_exit(Thread *thread) {
   if (thread->tid != thread->process->pid || count_threads(thread->process) == 1) return;
   const pid_t zero = 0;
   if (thread->clear_tid != 0) memory_write(thread, thread->clear_tid, &zero, sizeof zero);

@@ -8,8 +8,6 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
-enum { PAGE_BYTES = 4096 };
-
 uint64_t argument(const Thread *thread, int index) {
   const struct user_regs_struct *r = &thread->registers;
   const uint64_t arguments[] = {r->rdi, r->rsi, r->rdx, r->r10, r->r8, r->r9};

@@ -22,6 +22,21 @@ void read_proc_file(pid_t tid, const char *name, char *text, size_t size);
 // Returns the letter for the state of a thread in /proc/TID/stat, or 0.
 int read_proc_state(pid_t tid);
 
+// regions.c
+
+typedef struct {
+  Address start;
+  Address end;
+  bool is_writable;
+  uint64_t offset; // In the file.
+  dev_t device;
+  ino_t inode;
+  char path[PATH_MAX];
+} Region;
+
+// Finds the first shared region that overlaps a range of addresses.
+bool region_find_shared(const Thread *thread, Address start, Address end, Region *region);
+
 // waits.c
 
 enum { MAX_THREADS = 4096 };
@@ -78,7 +93,7 @@ void process_kill(Process *process);
 // Frees the threads and processes that are gone.
 void threads_sweep(void);
 void threads_kill_all(void);
-Handler on_exit_thread;
+void thread_prepare_exit(Thread *thread);
 
 // calls.c
 
@@ -130,6 +145,8 @@ typedef struct {
 // Reads the buffers of the current call into `vector`. Returns false if the arguments are invalid, in which case the
 // kernel reports the error.
 bool vector_read(const Thread *thread, Vector *vector);
+// Like vector_read, for the array of `count` iovecs at an address.
+bool vector_load(const Thread *thread, Address address, size_t count, Vector *vector);
 // Copies `length` bytes from the program, starting at `offset` within the vector.
 bool vector_gather(const Thread *thread, const Vector *vector, size_t offset, char *bytes, size_t length);
 

@@ -4,28 +4,33 @@
 #include <sys/socket.h>
 #include <sys/syscall.h>
 
-bool vector_read(const Thread *thread, Vector *vector) {
-  if (call_number(thread) == SYS_readv || call_number(thread) == SYS_writev || call_number(thread) == SYS_pwritev) {
-    vector->count = argument(thread, 2);
-    if (vector->count > IOV_MAX) return false;
-    if (!memory_read(thread, argument(thread, 1), vector->parts, vector->count * sizeof(struct iovec))) return false;
-  } else if (call_number(thread) == SYS_sendmsg) {
-    struct msghdr message;
-    if (!memory_read(thread, argument(thread, 1), &message, sizeof message) || message.msg_iovlen > IOV_MAX)
-      return false;
-    vector->count = message.msg_iovlen;
-    if (!memory_read(thread, (Address)message.msg_iov, vector->parts, vector->count * sizeof(struct iovec)))
-      return false;
-  } else {
-    vector->count = 1;
-    vector->parts[0] = (struct iovec){(void *)argument(thread, 1), argument(thread, 2)};
-  }
+static bool measure(Vector *vector) {
   vector->bytes = 0;
   for (size_t i = 0; i < vector->count; i++) {
     if (vector->parts[i].iov_len > INT_MAX) return false;
     vector->bytes += vector->parts[i].iov_len;
   }
   return true;
+}
+
+bool vector_load(const Thread *thread, Address address, size_t count, Vector *vector) {
+  vector->count = count;
+  return count <= IOV_MAX && memory_read(thread, address, vector->parts, count * sizeof(struct iovec)) &&
+         measure(vector);
+}
+
+bool vector_read(const Thread *thread, Vector *vector) {
+  long number = call_number(thread);
+  if (number == SYS_readv || number == SYS_writev || number == SYS_pwritev || number == SYS_pwritev2)
+    return vector_load(thread, argument(thread, 1), argument(thread, 2), vector);
+  if (number == SYS_sendmsg) {
+    struct msghdr message;
+    return memory_read(thread, argument(thread, 1), &message, sizeof message) &&
+           vector_load(thread, (Address)message.msg_iov, message.msg_iovlen, vector);
+  }
+  vector->count = 1;
+  vector->parts[0] = (struct iovec){(void *)argument(thread, 1), argument(thread, 2)};
+  return measure(vector);
 }
 
 bool vector_gather(const Thread *thread, const Vector *vector, size_t offset, char *bytes, size_t length) {

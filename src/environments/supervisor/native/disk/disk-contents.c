@@ -1,0 +1,77 @@
+// Changes the contents and sizes of files on the disk, and reports the changes. It never syncs a real file.
+#include "disk.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <time.h>
+#include <unistd.h>
+
+// Returns the inode number to report for a file. An unlinked file is reported as inode 0, because it does not survive a
+// power loss.
+static ino_t reported_inode(const struct stat *status) { return status->st_nlink == 0 ? 0 : status->st_ino; }
+
+// FNV-1a.
+static uint32_t digest(const char *bytes, size_t length) {
+  uint32_t hash = 0x811c9dc5;
+  for (size_t i = 0; i < length; i++) hash = (hash ^ (unsigned char)bytes[i]) * 0x01000193;
+  return hash;
+}
+
+static void check_shared(int file) {
+  char path[PATH_MAX] = {0};
+  if (readlink(link_to(file).text, path, sizeof path - 1) > 0) root_check_change(path);
+}
+
+long contents_write(int file, const Buffer *data, off_t offset, int options) {
+  if (data->length == 0) return 0;
+  int flags = fcntl(file, F_GETFL);
+  // Drop O_DIRECT. It bypasses the page cache but not the device's cache, so it does not guarantee durability.
+  if (flags & O_DIRECT) fcntl(file, F_SETFL, flags & ~O_DIRECT);
+  struct stat before = status_of(file);
+  if (before.st_blocks * S_BLKSIZE > DISK_BYTES) disk_report_overflow();
+  bool appends = (flags & O_APPEND) || (options & RWF_APPEND);
+  off_t start = appends ? before.st_size : offset == AT_POSITION ? lseek(file, 0, SEEK_CUR) : offset;
+  off_t end = start + (off_t)data->length;
+  mappings_collect(before.st_ino, start, end);
+  if (start < before.st_size) disk_save(link_to(file).text, start, end);
+  ssize_t count = pwritev2(file, &(struct iovec){data->bytes, data->length}, 1, offset, options & RWF_APPEND);
+  if (count < 0 && errno != ENOSPC && errno != EDQUOT) return -errno;
+  if ((size_t)count != data->length) unsupported("the real disk that holds its files is full");
+  const Report report = {reported_inode(&before), (double)before.st_size, (double)start, (double)count,
+                         .value = digest(data->bytes, count)};
+  disk_report(REPORT_WRITE, report, "");
+  mappings_update(before.st_ino, start, end);
+  if (root_is_enabled()) check_shared(file);
+  inode_touch_contents(before.st_ino, clock_read(CLOCK_REALTIME));
+  disk_count_usage(count);
+  return count;
+}
+
+void contents_prepare_resize(const char *path, const struct stat *before, off_t size) {
+  mappings_collect(before->st_ino, 0, before->st_size);
+  disk_save(path, size, before->st_size);
+}
+
+void contents_report_resize(const struct stat *before, off_t size) {
+  const Report report = {reported_inode(before), (double)before->st_size, .offset = (double)size};
+  if (size != before->st_size) disk_report(REPORT_RESIZE, report, "");
+  mappings_update(before->st_ino, size, before->st_size);
+  inode_touch_contents(before->st_ino, size != before->st_size ? clock_read(CLOCK_REALTIME) : clock_wall());
+}
+
+// ext4 journals a new hole like a truncation, so it is reported as a change to the same size.
+void contents_punch_hole(int file, off_t start, off_t end) {
+  struct stat before = status_of(file);
+  if (end > before.st_size) end = before.st_size;
+  if (start >= end) return;
+  mappings_collect(before.st_ino, 0, before.st_size);
+  disk_save(link_to(file).text, start, end);
+  if (fallocate(file, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, start, end - start) != 0) fail("fallocate");
+  disk_report(REPORT_RESIZE,
+              (Report){reported_inode(&before), (double)before.st_size, .offset = (double)before.st_size}, "");
+  mappings_update(before.st_ino, start, end);
+}
+
+bool contents_needs_sync(int file, int options) {
+  return (options & (RWF_DSYNC | RWF_SYNC)) || (fcntl(file, F_GETFL) & O_DSYNC);
+}
