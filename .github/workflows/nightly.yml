@@ -212,6 +212,7 @@ jobs:
         with:
           node-version: 20
       - run: npm ci
+      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: npm run test:random
 
   extended:

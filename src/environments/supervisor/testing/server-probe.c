@@ -21,6 +21,13 @@
 // Prints the seconds since the start of the wall clock.
 static void report(const char *name, long value) { printf("%s %ld at %ld\n", name, value, time(NULL) - 1735689600); }
 
+static void cpu_time(void) {
+  sleep(2);
+  report("after sleeping", clock() / 10000);
+  while (clock() < 10000) continue;
+  report("after spinning", clock() / 10000);
+}
+
 static void signals(void) {
   sigset_t set;
   sigemptyset(&set);
@@ -120,6 +127,7 @@ static void refusals(void) {
 
 int main(int count, char **arguments) {
   setvbuf(stdout, NULL, _IONBF, 0);
+  SCENARIO(cpu_time);
   SCENARIO(signals);
   SCENARIO(locks);
   SCENARIO(shared_memory);

@@ -10,6 +10,7 @@ const probeSource = fileURLToPath(new URL('./server-probe.c', import.meta.url));
 
 /** The output of each scenario, with times in seconds. */
 const scenarios = {
+  cpu_time: ['after sleeping 0 at 2', 'after spinning 1 at 2'],
   signals: ['ready 1 at 1', 'bytes 128 at 1', 'signal 23 at 1', 'ready 0 at 2', 'status 7 at 3'],
   locks: ['owner 1 at 1', 'flock 0 at 2', 'fcntl 0 at 3'],
   shared_memory: ['segment 0 at 0', 'semaphore 0 at 1'],
