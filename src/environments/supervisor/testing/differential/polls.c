@@ -116,6 +116,8 @@ static void block(void) {
   if (count_blocked_calls() > 0) return interrupt_calls(below(2));
   int choice = below(3), set = below(3);
   watch = (struct pollfd){awaited = choice == 0 ? EPOLL : draw_descriptor(), draw_events(), 0};
+  // Linux reports POLLRDNORM for an epoll instance, but wakes only those who wait for POLLIN.
+  if (watch.events & POLLRDNORM) watch.events |= POLLIN;
   for (int i = 0; i < 3; i++) sets[i] = (i == set) << awaited;
   printf("descriptor %d, events %#x, set %d: ", awaited, watch.events, set);
   if (choice == 0) start_call("epoll_wait", SYS_epoll_wait, (long[6]){EPOLL, (long)events, 1, -1});
