@@ -44,7 +44,7 @@ export interface Environment {
 export interface Refusal {
   /** The caller: the name of a node, or `clients`. */
   readonly node: string;
-  /** Completes "The simulation refused ...", as in `a UDP send`. */
+  /** Completes "The simulation refused ...", as in `splice`. */
   readonly call: string;
   readonly at: number;
 }

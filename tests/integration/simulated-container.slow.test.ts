@@ -147,15 +147,6 @@ it('files outside the disk have virtual times, inode numbers and listings', () =
   expect(run([script]).lines).toEqual(lines);
 });
 
-it('a refused sendfile is reported unless the program falls back to read', async () => {
-  const input = `#include <sys/sendfile.h>
-#include <unistd.h>
-int main(int count, char **arguments) { char byte; sendfile(1, 0, 0, 1); return count > 1 && read(0, &byte, 1) < 0; }`;
-  await execa('cc', ['-x', 'c', '-', '-o', join(root, 'bin/copy')], { input });
-  expect(run(['copy fallback </old/file']).lines).toEqual([]);
-  expect(run(['copy </old/file']).lines).toEqual(['sendfile']);
-});
-
 it('/proc/1/fd leads to the output, also through a link and after a redirection', () => {
   symlinkSync('/proc/1/fd/2', join(root, 'error.log'));
   const script = 'exec >/dev/null 2>&1; test -w /proc/1/fd/1; echo out >/proc/1/fd/1; echo error >>/error.log';

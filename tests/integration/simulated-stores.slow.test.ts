@@ -23,15 +23,15 @@ it('a violation is repeated for its diagram, although the client turned out to h
   expect([report.outcome.kind, 'messageTrace' in report]).toEqual(['violated', true]);
 });
 
-it('a violation after a refused UDP send is inconclusive', async () => {
+it('a violation after a refused UDP broadcast is inconclusive', async () => {
   using project = await projectWith('Python');
   replaceText(project, 'store.py', ...ignoreWrites);
   const send = `import contextlib, socket
-with contextlib.suppress(OSError): socket.socket(type=socket.SOCK_DGRAM).sendto(b"", ("127.0.0.1", 7000))`;
+with contextlib.suppress(OSError): socket.socket(type=socket.SOCK_DGRAM).sendto(b"", ("10.255.255.255", 7000))`;
   replaceText(project, 'store.py', '\nrecover()', `\n${send}`);
   expect((await simulate(project, shortRun)).report.outcome).toMatchObject({
     exitCode: 2,
-    headline: 'Inconclusive: Mystore failed after the simulation had refused a UDP send.',
+    headline: 'Inconclusive: Mystore failed after the simulation had refused a UDP broadcast or multicast.',
   });
 });
 

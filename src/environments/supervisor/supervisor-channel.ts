@@ -30,6 +30,10 @@ export const eventKinds = {
   root: 22,
   mount: 23,
   user: 24,
+  options: 25,
+  window: 26,
+  datagram: 27,
+  unreachable: 28,
 } as const;
 
 /** The kinds of mounts in an image, numbered as `MountKind` in `native/isolation/isolation.h`. */

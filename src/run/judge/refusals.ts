@@ -22,7 +22,7 @@ export const isRefusalReason = (reason: string): boolean => reason.startsWith(re
 export interface AfterRefusals {
   readonly models: readonly ModelReport[];
   readonly findings: readonly FindingReport[];
-  /** The refused calls, such as `a UDP send`. Set only if a failure was excused. */
+  /** The refused calls, such as `splice`. Set only if a failure was excused. */
   readonly refusedCalls?: readonly string[];
   /** Whole sentences on the refusals and the excused failures. */
   readonly notes: readonly string[];

@@ -14,7 +14,8 @@ import type { Supervisor } from '../../supervisor/supervised-process.ts';
 import { type RequestEvent, eventKinds, standardStreams } from '../../supervisor/supervisor-channel.ts';
 import type { Timeline } from '../runtime/timeline.ts';
 import type { ServerDisk } from './server-disk.ts';
-import type { Sockets, StreamHost, Streams } from './streams.ts';
+import type { StreamHost } from './host-links.ts';
+import type { Sockets, Streams } from './streams.ts';
 
 export interface ServerNodeOptions {
   readonly supervisor: Supervisor;

@@ -16,7 +16,8 @@ import { supervise } from '../../supervisor/supervised-process.ts';
 import { eventKinds } from '../../supervisor/supervisor-channel.ts';
 import { ServerDisk, findDiskGaps } from './server-disk.ts';
 import { ServerNode } from './server-node.ts';
-import { type StreamHost, Streams } from './streams.ts';
+import type { StreamHost } from './host-links.ts';
+import { Streams } from './streams.ts';
 import type { MessageObserver } from '../runtime/message-observer.ts';
 import type { SimulatedNetwork } from '../runtime/network.ts';
 import type { NodeState, SimulatedNode } from '../runtime/node.ts';
@@ -358,7 +359,7 @@ export class Servers {
     const network = {
       kind: eventKinds.network,
       number: preemption,
-      data: `${host.address} ${container?.hostname ?? self}`,
+      data: this.#streams.settings(host, container?.hostname),
     };
     const onRefusal = (call: string): void => this.#options.onRefusal(self, call);
     server.log = new ProgramLog(server.log);

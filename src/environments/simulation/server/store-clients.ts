@@ -15,7 +15,8 @@ import { ProgramLog } from '../program/program-log.ts';
 import type { ProgramEnd } from '../../program-process.ts';
 import { type Supervisor, supervise } from '../../supervisor/supervised-process.ts';
 import { type RequestEvent, eventKinds, standardStreams } from '../../supervisor/supervisor-channel.ts';
-import type { Sockets, StreamHost, Streams } from './streams.ts';
+import type { StreamHost } from './host-links.ts';
+import type { Sockets, Streams } from './streams.ts';
 import type { MessageObserver } from '../runtime/message-observer.ts';
 import type { Timeline } from '../runtime/timeline.ts';
 import type { ClientConnection, ClientReceiver } from '../../environment.ts';
@@ -96,7 +97,7 @@ export class StoreClients {
       hasFreeClock: true,
       onRefusal,
     };
-    const network = { kind: eventKinds.network, number: 0, data: `${host.address} ${host.name}` };
+    const network = { kind: eventKinds.network, number: 0, data: streams.settings(host) };
     this.#supervisor = supervise(launch, { random: seed, pid: 0 }, [network]);
   }
 

@@ -6,7 +6,8 @@ import { eventKinds } from '../../supervisor/supervisor-channel.ts';
 import type { MessageObserver } from '../runtime/message-observer.ts';
 import { SimulatedNetwork, reliableProfile } from '../runtime/network.ts';
 import { Timeline } from '../runtime/timeline.ts';
-import { type StreamHost, Streams } from './streams.ts';
+import type { StreamHost } from './host-links.ts';
+import { Streams } from './streams.ts';
 
 const [n1, n2] = ['n1', 'n2'] as [NodeId, NodeId];
 const caller: StreamHost = { name: n1, address: '10.0.0.1', isNode: true };
@@ -36,7 +37,7 @@ function setUp(profile = reliableProfile, messages?: MessageObserver) {
   const [a, b] = [boot(caller), boot(server)];
   b.emit('listen', 3, '10.0.0.2 80');
   const connect = () => {
-    a.emit('connect', 5, '10.0.0.2 80 40000');
+    a.emit('connect', 5, '10.0.0.2 80 10.0.0.1 40000');
     wait(seconds(1000));
     return [...a.take(), ...b.take()];
   };
@@ -51,10 +52,11 @@ describe('Streams', () => {
 
   it('connects to a listener, and closes each direction separately', () => {
     const { connect, wait, a, b } = setUp();
-    expect(connect()).toEqual(['connected 5 0', 'accept 4 3 10.0.0.2 10.0.0.1 40000']);
+    expect(connect()).toEqual(['connected 5 0', 'accept 4 3 10.0.0.2 80 10.0.0.1 40000']);
     a.emit('data', 5, 'ping');
     a.emit('shutdown', 5);
     wait();
+    b.emit('window', 4, '4');
     b.emit('data', 4, 'pong');
     b.emit('close', 4);
     wait();
@@ -70,7 +72,7 @@ describe('Streams', () => {
     ['an address outside the cluster', '10.0.0.9 80', 101],
   ])('fails to connect to %s', (_, target, errno) => {
     const { wait, a, b } = setUp();
-    a.emit('connect', 5, `${target} 40000`);
+    a.emit('connect', 5, `${target} 10.0.0.1 40000`);
     wait();
     expect([a.take(), b.take()]).toEqual([[`connected 5 ${errno}`], []]);
   });
@@ -79,12 +81,12 @@ describe('Streams', () => {
     const { connect, boot, wait, a, b } = setUp();
     connect();
     b.kill();
-    a.emit('connect', 7, '10.0.0.2 80 40001');
+    a.emit('connect', 7, '10.0.0.2 80 10.0.0.1 40001');
     wait();
     const restarted = boot(server);
     a.emit('data', 5, 'late');
     wait();
-    expect([a.take(), restarted.take()]).toEqual([['shutdown 5', 'connected 7 111', 'reset 5'], []]);
+    expect([a.take(), restarted.take()]).toEqual([['shutdown 5', 'connected 7 111', 'reset 5 104'], []]);
   });
 
   it('holds data during a partition, and delivers it afterward', () => {
@@ -119,7 +121,7 @@ describe('Streams', () => {
   it('does not complete a connection that was abandoned during a partition', () => {
     const { network, wait, a, b } = setUp();
     network.cut(n1, n2);
-    a.emit('connect', 5, '10.0.0.2 80 40000');
+    a.emit('connect', 5, '10.0.0.2 80 10.0.0.1 40000');
     wait();
     a.emit('close', 5);
     network.restore(n1, n2);
@@ -143,6 +145,6 @@ describe('Streams', () => {
     a.emit('data', 5, 'lost');
     streams.resetBetween(caller, server);
     wait();
-    expect([a.take(), b.take()]).toEqual([['reset 5'], ['reset 4']]);
+    expect([a.take(), b.take()]).toEqual([['reset 5 104'], ['reset 4 104']]);
   });
 });

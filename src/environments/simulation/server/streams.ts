@@ -1,33 +1,11 @@
-/**
- * TCP between supervised hosts: listeners, connections and their segments. Each direction of a connection delivers its
- * segments once and in order. A segment that the network drops is retransmitted, and holds up the later ones.
- */
-import { createHash } from 'node:crypto';
+/** The sockets of supervised hosts. Finds the listener of each TCP connection, and the host of each UDP datagram. */
 import { constants } from 'node:os';
-import type { NodeId } from '../../../core/ids.ts';
-import { type Duration, microseconds, milliseconds } from '../../../core/time.ts';
-import { encodeFrame } from '../../../protocol/wire.ts';
 import { type RequestEvent, type ResponseEvent, eventKinds } from '../../supervisor/supervisor-channel.ts';
-import type { MessageObserver, Transit } from '../runtime/message-observer.ts';
-import type { SimulatedNetwork } from '../runtime/network.ts';
-import type { Timeline } from '../runtime/timeline.ts';
+import { type StreamHost, HostLinks, type HostLinksOptions } from './host-links.ts';
+import { type Connection, TcpEnd } from './tcp-end.ts';
 
-export interface StreamHost {
-  readonly name: string;
-  readonly address: string;
-  /**
-   * Whether the host is a node. False for the host that runs the clients, whose links have a constant delay and no
-   * faults.
-   */
-  readonly isNode: boolean;
-}
-
-export interface StreamsOptions {
+export interface StreamsOptions extends HostLinksOptions {
   readonly hosts: readonly StreamHost[];
-  readonly timeline: Timeline;
-  readonly network: SimulatedNetwork;
-  /** Observes the segments between nodes. */
-  readonly messages: MessageObserver | undefined;
   /** Called when data has been sent, and when it has been delivered. */
   readonly onData: (stage: 'sent' | 'delivered', from: StreamHost, to: StreamHost) => void;
 }
@@ -40,275 +18,162 @@ export interface Sockets {
   close(): void;
 }
 
+interface Listener {
+  readonly address: string;
+  readonly port: number;
+  readonly isV6Only: boolean;
+}
+
 interface Incarnation {
   readonly send: (event: RequestEvent) => void;
-  readonly listeners: Map<number, { readonly address: string; readonly port: number }>;
-  readonly ends: Map<number, End>;
+  readonly listeners: Map<number, Listener>;
+  readonly ends: Map<number, TcpEnd>;
   lastId: number;
 }
 
-interface Connection {
-  readonly number: number;
-  /** The address and the port that were dialed. */
-  readonly address: string;
-  readonly port: number;
-  readonly sourcePort: number;
-}
-
-type SegmentType = 'connect' | 'accept' | 'refuse' | 'data' | 'close' | 'reset';
-
-interface Segment {
-  readonly type: SegmentType;
-  readonly sequence: number;
-  readonly bytes: Buffer;
-  readonly transit: Transit | undefined;
-}
-
-/** One end of a connection, together with the state of the data that it sends. */
-class End {
-  readonly host: StreamHost;
-  readonly connection: Connection;
-  readonly peer: End;
-  /** Null until the connection is accepted, and after the socket is closed or reset. */
-  socket: { readonly incarnation: Incarnation; readonly id: number } | null = null;
-  hasFinished = false;
-  sent = 0;
-  delivered = 0;
-  /** The segments that arrived out of order, and wait for an earlier segment. */
-  readonly early: Map<number, Segment> = new Map();
-  /** The segments that wait for the retransmission timer. */
-  lost: Segment[] = [];
-  /** Whether the most recently lost segment was dropped by a partition. */
-  isCut = false;
-  retransmissionTimeout: number = minRetransmissionTimeout;
-  undeliveredBytes = 0;
-
-  constructor(host: StreamHost, connection: Connection, peer: End | StreamHost) {
-    this.host = host;
-    this.connection = connection;
-    this.peer = peer instanceof End ? peer : new End(peer, connection, this);
-  }
-}
-
-/**
- * The initial retransmission timeout is 200 ms, as in Linux. The backoff is capped lower than Linux's two minutes,
- * which would make runs needlessly long.
- */
-const minRetransmissionTimeout = milliseconds(200);
-const maxRetransmissionTimeout = milliseconds(800);
-const loopbackDelay = microseconds(10);
-const clientDelay = microseconds(100);
-/** The simulation never blocks a sender. Instead, it resets the connection when this much data is undelivered. */
-const maxUndeliveredBytes = 64 * 2 ** 20;
-/** Observers and the trace receive at most this many bytes of a segment, as text. */
-const maxTextBytes = 200;
-
-const noBytes = Buffer.alloc(0);
-const { ECONNREFUSED, ENETUNREACH } = constants.errno;
+const { ECONNRESET, ENETUNREACH } = constants.errno;
 
 export class Streams {
   readonly #options: StreamsOptions;
+  readonly #links: HostLinks;
   readonly #running = new Map<StreamHost, Incarnation>();
+  /** The ends of each host since its last power loss. Closed ones are included, because they may still retransmit. */
+  readonly #ends: ReadonlyMap<StreamHost, TcpEnd[]>;
   #connections = 0;
 
   constructor(options: StreamsOptions) {
     this.#options = options;
+    this.#links = new HostLinks(options);
+    this.#ends = new Map(options.hosts.map((host) => [host, []]));
   }
 
   /** Starts an incarnation of the host. `send` queues an event for its supervisor. */
   attach(host: StreamHost, send: Incarnation['send']): Sockets {
     const incarnation: Incarnation = { send, listeners: new Map(), ends: new Map(), lastId: 2 };
     this.#running.set(host, incarnation);
+    this.#links.poweredOff.delete(host);
     return {
       handle: (event) => this.#handle(host, incarnation, event),
       close: () => {
         if (this.#running.get(host) === incarnation) this.#running.delete(host);
-        for (const end of incarnation.ends.values()) this.#close(end);
+        for (const end of incarnation.ends.values()) end.close();
       },
     };
   }
 
+  /** Returns the text of the `network` event: the address and name of the host, then those of the other nodes. */
+  settings(host: StreamHost, hostname: string = host.name): string {
+    const others = this.#options.hosts.filter((one) => one.isNode && one !== host);
+    return [`${host.address} ${hostname}`, ...others.map(({ address, name }) => `${address} ${name}`)].join('\n');
+  }
+
   /** Returns the addresses on which the host listens, as `address:port`. */
   listeners(host: StreamHost): readonly string[] {
-    return Array.from(this.#running.get(host)?.listeners.values() ?? [], ({ address, port }) => `${address}:${port}`);
+    return Array.from(this.#running.get(host)?.listeners.values() ?? [], ({ address, port }) =>
+      address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`,
+    );
   }
 
   /** Resets the connections between two hosts at both ends, as a firewall can. Data in flight is lost. */
   resetBetween(one: StreamHost, other: StreamHost): void {
     const ends = [one, other].flatMap((host) => [...(this.#running.get(host)?.ends.values() ?? [])]);
-    for (const end of ends) {
-      const isEstablished = end.delivered > 0 && end.peer.delivered > 0;
-      if (isEstablished && end.peer.host === (end.host === one ? other : one))
-        this.#notify(end, eventKinds.reset, '', true);
-    }
+    for (const end of ends)
+      if (end.isEstablished && end.peer.host === (end.host === one ? other : one)) end.abort(ECONNRESET);
+  }
+
+  /**
+   * Silences a host until its next incarnation, which leaves the connections of its peers half-open. Must be called
+   * before its sockets are closed.
+   */
+  powerOff(host: StreamHost): void {
+    this.#links.poweredOff.add(host);
+    for (const end of this.#ends.get(host)?.splice(0) ?? []) end.forget();
   }
 
   #handle(host: StreamHost, incarnation: Incarnation, { kind, number: id, bytes }: ResponseEvent): void {
-    if (kind === eventKinds.listen || kind === eventKinds.connect) {
-      const [address = '', port, sourcePort] = bytes.toString().split(' ');
-      if (kind === eventKinds.listen) return void incarnation.listeners.set(id, { address, port: Number(port) });
-      const connection = { number: ++this.#connections, address, port: Number(port), sourcePort: Number(sourcePort) };
-      return this.#connect(host, { incarnation, id }, connection);
-    }
     const end = incarnation.ends.get(id);
-    if (end === undefined) {
-      if (kind === eventKinds.close) incarnation.listeners.delete(id);
-    } else if (kind === eventKinds.data) this.#sendData(end, Buffer.from(bytes));
-    else if (kind === eventKinds.shutdown) this.#finish(end);
-    else if (kind === eventKinds.close) this.#close(end);
+    if (end !== undefined) end.handle(kind, bytes);
+    else if (kind === eventKinds.connect) this.#connect(host, incarnation, id, bytes.toString());
+    else if (kind === eventKinds.close) incarnation.listeners.delete(id);
+    else if (kind === eventKinds.listen) {
+      const [address = '', port, v6Only] = bytes.toString().split(' ');
+      incarnation.listeners.set(id, { address, port: Number(port), isV6Only: v6Only === '1' });
+    } else if (kind === eventKinds.datagram || kind === eventKinds.unreachable)
+      this.#sendDatagram(host, { kind, number: id, data: Buffer.from(bytes) });
   }
 
-  #connect(host: StreamHost, socket: NonNullable<End['socket']>, connection: Connection): void {
-    const { address } = connection;
-    const target = isLocal(address) ? host : this.#options.hosts.find((one) => one.address === address);
+  #route(from: StreamHost, address: string): StreamHost | undefined {
+    if (address === '::1' || address.startsWith('127.')) return from;
+    return this.#options.hosts.find((one) => one.address === address);
+  }
+
+  #connect(host: StreamHost, incarnation: Incarnation, id: number, endpoints: string): void {
+    const [address = '', port] = endpoints.split(' ');
+    const target = this.#route(host, address);
     if (target === undefined)
-      return socket.incarnation.send({ kind: eventKinds.connected, number: socket.id, data: `${ENETUNREACH}` });
-    const end = new End(host, connection, target);
-    end.socket = socket;
-    socket.incarnation.ends.set(socket.id, end);
-    this.#send(end, 'connect');
-  }
-
-  #sendData(end: End, bytes: Buffer): void {
-    if (end.undeliveredBytes + bytes.length > maxUndeliveredBytes) {
-      this.#notify(end, eventKinds.reset, '', true);
-      return this.#reset(end);
-    }
-    this.#send(end, 'data', bytes);
-    this.#options.onData('sent', end.host, end.peer.host);
-  }
-
-  #finish(end: End): void {
-    if (!end.hasFinished) this.#send(end, 'close');
-    end.hasFinished = true;
-  }
-
-  #close(end: End): void {
-    release(end);
-    this.#finish(end);
-  }
-
-  #reset(end: End): void {
-    end.hasFinished = true;
-    this.#send(end, 'reset');
-  }
-
-  #send(end: End, type: SegmentType, bytes: Buffer = noBytes): void {
-    const { timeline, messages } = this.#options;
-    const [from, to, { number: connection, port }] = [end.host, end.peer.host, end.connection];
-    const text = bytes.toString('latin1', 0, maxTextBytes);
-    const rest = bytes.length > maxTextBytes ? createHash('sha1').update(bytes).digest('hex') : '';
-    timeline.trace(from.name, type, `${connection} ${to.name}:${port} ${text}${rest}`);
-    const body = { type, port, connection, ...(type === 'data' ? { bytes: bytes.length, text } : {}) };
-    const transit = crossesNetwork(end)
-      ? messages?.sent(from.name, to.name, encodeFrame(from.name, to.name, body))
-      : undefined;
-    const segment = { type, sequence: end.sent++, bytes, transit };
-    end.undeliveredBytes += bytes.length;
-    if (end.lost.length === 0) this.#transmit(end, segment);
-    else this.#lose(end, segment);
-  }
-
-  #transmit(end: End, segment: Segment): void {
-    const { timeline, network } = this.#options;
-    const [from, to] = [end.host, end.peer.host];
-    const arrive = (): void => this.#arrive(end, segment);
-    if (!crossesNetwork(end)) return void timeline.after(from === to ? loopbackDelay : clientDelay, arrive);
-    const transit: Transit = {
-      delayed: () => segment.transit?.delayed(),
-      dropped: (reason) => {
-        end.isCut = reason === 'cut';
-        this.#lose(end, segment);
+      return incarnation.send({ kind: eventKinds.connected, number: id, data: `${ENETUNREACH}` });
+    const connection: Connection = {
+      number: ++this.#connections,
+      port: Number(port),
+      timeline: this.#options.timeline,
+      links: this.#links,
+      onData: this.#options.onData,
+      isRunning: (one) => this.#running.has(one),
+      accept: (end) => {
+        const server = this.#running.get(target);
+        const listener = server && chooseListener(server, address, connection);
+        if (server === undefined || listener === undefined) return;
+        this.#open(end, server, (server.lastId += 2));
+        end.socket?.notify(eventKinds.accept, `${listener} ${endpoints}`);
       },
-      handled: arrive,
     };
-    network.sendSegment(from.name as NodeId, to.name as NodeId, segment.type, transit);
+    const end = new TcpEnd(host, connection, target);
+    this.#open(end, incarnation, id);
+    end.connect();
   }
 
-  #lose(end: End, segment: Segment): void {
-    segment.transit?.delayed();
-    if (end.isCut) segment.transit?.stalled?.();
-    if (end.lost.push(segment) > 1) return;
-    const timeout = end.retransmissionTimeout;
-    end.retransmissionTimeout = Math.min(maxRetransmissionTimeout, 2 * timeout);
-    this.#options.timeline.after(timeout as Duration, () => this.#retransmit(end));
+  #open(end: TcpEnd, { send, ends }: Incarnation, id: number): void {
+    end.socket = { notify: (kind, data) => send({ kind, number: id, data }), release: () => void ends.delete(id) };
+    ends.set(id, end);
+    this.#ends.get(end.host)?.push(end);
   }
 
-  #retransmit(end: End): void {
-    const { lost } = end;
-    end.lost = [];
-    // Do not retransmit if the program has abandoned the connection attempt.
-    if (end.socket === null && lost.some(({ type }) => type === 'connect') && end.delivered === 0) {
-      for (const { transit } of lost) transit?.dropped(end.isCut ? 'cut' : 'lost');
-      return;
-    }
-    for (const segment of lost)
-      if (end.lost.length === 0) this.#transmit(end, segment);
-      else end.lost.push(segment);
-  }
-
-  #arrive(from: End, segment: Segment): void {
-    if (segment.sequence < from.delivered) return;
-    from.early.set(segment.sequence, segment);
-    if (segment.sequence > from.delivered) return segment.transit?.delayed();
-    from.retransmissionTimeout = minRetransmissionTimeout;
-    for (let next: Segment | undefined = segment; next !== undefined; next = from.early.get(from.delivered)) {
-      from.early.delete(from.delivered++);
-      from.undeliveredBytes -= next.bytes.length;
-      if (this.#running.has(from.peer.host)) next.transit?.handled();
-      else next.transit?.dropped('down');
-      this.#deliver(from.peer, next);
-    }
-  }
-
-  #deliver(end: End, { type, bytes }: Segment): void {
-    switch (type) {
-      case 'connect':
-        return this.#accept(end);
-      case 'accept':
-        return this.#notify(end, eventKinds.connected, '0');
-      case 'refuse':
-        return this.#notify(end, eventKinds.connected, `${ECONNREFUSED}`, true);
-      case 'close':
-        return this.#notify(end, eventKinds.shutdown, '');
-      case 'reset':
-        return this.#notify(end, eventKinds.reset, '', true);
-      case 'data':
-        if (end.socket === null) return this.#reset(end);
-        this.#notify(end, eventKinds.data, bytes);
-        this.#options.onData('delivered', end.peer.host, end.host);
-    }
-  }
-
-  #accept(end: End): void {
-    const { address: dialed, port, sourcePort } = end.connection;
-    const address = dialed === anyAddress ? '127.0.0.1' : dialed;
-    const incarnation = this.#running.get(end.host);
-    const [listener] =
-      [...(incarnation?.listeners ?? [])].find(
-        ([, bound]) => bound.port === port && (bound.address === anyAddress || bound.address === address),
-      ) ?? [];
-    if (incarnation === undefined || listener === undefined) return this.#send(end, 'refuse');
-    end.socket = { incarnation, id: (incarnation.lastId += 2) };
-    incarnation.ends.set(end.socket.id, end);
-    const source = isLocal(address) ? '127.0.0.1' : end.peer.host.address;
-    this.#notify(end, eventKinds.accept, `${listener} ${address} ${source} ${sourcePort}`);
-    this.#send(end, 'accept');
-  }
-
-  #notify(end: End, kind: number, data: string | Buffer, isLast = false): void {
-    end.socket?.incarnation.send({ kind, number: end.socket.id, data });
-    if (isLast) release(end);
+  /** Sends a datagram, or the answer that its port is closed. The recipient's supervisor finds the socket. */
+  #sendDatagram(from: StreamHost, event: RequestEvent & { readonly data: Buffer }): void {
+    const headerEnd = event.data.indexOf('\n');
+    const [address = '', port, sourceAddress, sourcePort] = event.data.toString('latin1', 0, headerEnd).split(' ');
+    const to = this.#route(from, address);
+    if (to === undefined) return;
+    const [isData, bytes] = [event.kind === eventKinds.datagram, event.data.subarray(headerEnd + 1)];
+    const packet = {
+      type: isData ? 'data' : 'unreachable',
+      port: Number(isData ? port : sourcePort),
+      connection: 0,
+      bytes,
+    };
+    this.#links.send(from, to, packet, (transit) => {
+      const recipient = this.#running.get(to);
+      if (recipient === undefined) {
+        transit?.dropped('down');
+        const data = Buffer.from(`${sourceAddress} ${sourcePort} ${address} ${port}\n`);
+        if (isData) this.#sendDatagram(to, { ...event, kind: eventKinds.unreachable, data });
+        return;
+      }
+      transit?.handled();
+      recipient.send(event);
+      if (isData) this.#options.onData('delivered', from, to);
+    });
+    if (isData) this.#options.onData('sent', from, to);
   }
 }
 
-const anyAddress = '0.0.0.0';
-
-const isLocal = (address: string): boolean => address === anyAddress || address.startsWith('127.');
-
-const crossesNetwork = ({ host, peer }: End): boolean => host !== peer.host && host.isNode && peer.host.isNode;
-
-function release(end: End): void {
-  end.socket?.incarnation.ends.delete(end.socket.id);
-  end.socket = null;
+/** Returns the id of the listener that matches most closely. Listeners with SO_REUSEPORT share the connections. */
+function chooseListener({ listeners }: Incarnation, address: string, { port, number }: Connection): number | undefined {
+  const isV6 = address.includes(':');
+  const candidates = [...listeners].filter(([, one]) => one.port === port && (isV6 || !one.isV6Only));
+  for (const bound of isV6 ? [address, '::'] : [address, '0.0.0.0', '::']) {
+    const group = candidates.filter(([, one]) => one.address === bound);
+    if (group.length > 0) return group[number % group.length]?.[0];
+  }
+  return undefined;
 }

@@ -85,7 +85,6 @@ static void addresses(void) {
          option(client, IPPROTO_TCP, TCP_NODELAY));
   close(listener);
   show("listens again", start_listener() >= 0);
-  show("IPv6", socket(AF_INET6, SOCK_STREAM, 0));
 }
 
 static void nonblocking(void) {
@@ -146,9 +145,9 @@ static void inherit(void) {
 static void identity(void) {
   gethostname(bytes, LARGE);
   printf("%s@%s %d:%d\n", getpwuid(getuid())->pw_name, bytes, getuid(), getgid());
-  const char *names[] = {bytes, "localhost", "name.invalid"};
+  const char *names[] = {bytes, "n8", "localhost", "name.invalid"};
   long start = milliseconds();
-  for (int i = 0; i < 3; i++) {
+  for (int i = 0; i < 4; i++) {
     struct addrinfo *found;
     if (getaddrinfo(names[i], "80", &(struct addrinfo){.ai_family = AF_INET}, &found) == 0)
       show_address(names[i], found->ai_addr);

@@ -22,20 +22,24 @@ function loopback(): (sent: ResponseEvent) => RequestEvent[] {
   const listeners = new Map<string | undefined, number>();
   const peers = new Map<number, number>();
   return ({ kind, number, bytes }) => {
-    const [address, port, localPort] = bytes.toString().split(' ');
+    const [address, port] = bytes.toString().split(' ');
     if (kind === eventKinds.listen) listeners.set(port, number);
     if (kind === eventKinds.connect) {
       if (!listeners.has(port)) return [event(eventKinds.connected, number, `${constants.errno.ECONNREFUSED}`)];
       peers.set(number, number + 1).set(number + 1, number);
       return [
-        event(eventKinds.accept, number + 1, `${listeners.get(port)} ${address} ${address} ${localPort}`),
+        event(eventKinds.accept, number + 1, `${listeners.get(port)} ${bytes.toString()}`),
         event(eventKinds.connected, number, '0'),
       ];
     }
     const peer = peers.get(number);
-    if (peer === undefined) return [];
+    if (peer === undefined || kind === eventKinds.options || kind === eventKinds.window) return [];
     if (kind !== eventKinds.data) return [event(eventKinds.shutdown, peer)];
-    return [address === 'reset' ? event(eventKinds.reset, number) : event(kind, peer, Buffer.from(bytes))];
+    return [
+      address === 'reset'
+        ? event(eventKinds.reset, number, `${constants.errno.ECONNRESET}`)
+        : event(kind, peer, Buffer.from(bytes)),
+    ];
   };
 }
 
@@ -73,12 +77,11 @@ const scenarios = {
     'foreign: Cannot assign requested address',
     'refused: Connection refused',
     'retried: 0',
-    'local: 10.0.0.7:32768',
+    'local: 10.0.0.7:32769',
     'peer: 10.0.0.7:80',
-    'accepted: 10.0.0.7:32768',
+    'accepted: 10.0.0.7:32769',
     'options: 2 6 1',
     'listens again: 1',
-    'IPv6: Address family not supported by protocol',
   ],
   nonblocking: [...connecting, 'writable: Success', ...connecting, 'error: Connection refused'],
   transfer: [
@@ -94,12 +97,13 @@ const scenarios = {
   identity: [
     'node@n7 1000:1000',
     'n7: 10.0.0.7:80',
+    'n8: 10.0.0.8:80',
     'localhost: 127.0.0.1:80',
     'seconds: 0',
     'lo: 127.0.0.1:0',
     'lo:0: 10.0.0.7:0',
     'netlink port is fixed: 1',
-    'UDP: Network is unreachable',
+    'UDP: 1',
   ],
 };
 
@@ -108,7 +112,7 @@ export function describeNetwork({ probe, launcher }: Runner): void {
   const newDirectory = (): string => mkdtempSync(`${path()}-`);
   const run = (scenario: string, directory = newDirectory(), preemption = 0): Result => {
     const numbers = { random: 1, pid: 0, cpuLimitMs: 60_000, memoryLimitMib: 2048 };
-    const settings = [event(eventKinds.network, preemption, '10.0.0.7 n7')];
+    const settings = [event(eventKinds.network, preemption, '10.0.0.7 n7\n10.0.0.8 n8')];
     return runToEnd(new Supervisor(launcher(), { path: path(), args: [scenario], directory }, numbers, settings));
   };
 

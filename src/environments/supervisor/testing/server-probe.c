@@ -10,7 +10,6 @@
 #include <sys/epoll.h>
 #include <sys/file.h>
 #include <sys/inotify.h>
-#include <sys/sendfile.h>
 #include <sys/shm.h>
 #include <sys/signalfd.h>
 #include <sys/uio.h>
@@ -112,15 +111,10 @@ static void probes(void) {
 }
 
 static void refusals(void) {
-  const struct sockaddr_in address = {AF_INET, htons(7000), {htonl(INADDR_LOOPBACK)}};
+  const struct sockaddr_in address = {AF_INET, htons(7000), {htonl(INADDR_BROADCAST)}};
   for (int i = 0; i < 2; i++) sendto(socket(AF_INET, SOCK_DGRAM, 0), "a", 1, 0, (void *)&address, sizeof address);
-  sendfile(STDOUT_FILENO, open("/bin/sh", O_RDONLY), NULL, 1);
+  splice(open("/bin/sh", O_RDONLY), NULL, STDOUT_FILENO, NULL, 1, 0);
   pwritev2(creat("file", 0600), &(struct iovec){"a", 1}, 1, 0, RWF_DSYNC);
-  for (int i = 0; i < 2; i++) {
-    int listener = socket(AF_INET, SOCK_STREAM, 0);
-    setsockopt(listener, SOL_SOCKET, SO_REUSEPORT, &(int){1}, sizeof(int));
-    bind(listener, (void *)&address, sizeof address);
-  }
 }
 
 #define SCENARIO(name) if (strcmp(arguments[count - 1], #name) == 0) name()

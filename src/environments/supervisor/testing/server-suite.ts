@@ -52,7 +52,7 @@ export function describeServers(runner: Runner): void {
       };
       expect([refusals(probe(), 'probes'), refusals(probe(), 'refusals')]).toEqual([
         [],
-        ['a UDP send', 'sendfile', 'pwritev2 with flags', 'a second bind with SO_REUSEPORT'],
+        ['a UDP broadcast or multicast', 'splice', 'pwritev2 with flags'],
       ]);
     });
 

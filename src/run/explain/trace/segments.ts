@@ -50,7 +50,7 @@ function findKey(data: string, keys: readonly string[]): { readonly key: string;
 
 /** Describes a segment as `31 bytes, port 6379, connection 4: *1 $4 PING`. */
 export function formatSegment({ port, connection, bytes, isBinary, text }: Segment): string {
-  const route = `port ${port}, connection ${connection}`;
+  const route = connection === 0 ? `UDP port ${port}` : `port ${port}, connection ${connection}`;
   if (bytes === 0) return route;
   const content = text === '' ? '' : `${isBinary ? ', with' : ':'} ${text}`;
   return `${pluralize(bytes, isBinary ? 'binary byte' : 'byte')}, ${route}${content}`;

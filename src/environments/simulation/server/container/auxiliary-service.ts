@@ -8,7 +8,8 @@ import { type RequestEvent, eventKinds, standardStreams } from '../../../supervi
 import { ProgramLog } from '../../program/program-log.ts';
 import type { Timeline } from '../../runtime/timeline.ts';
 import { ServerDisk } from '../server-disk.ts';
-import type { Sockets, StreamHost, Streams } from '../streams.ts';
+import type { StreamHost } from '../host-links.ts';
+import type { Sockets, Streams } from '../streams.ts';
 import type { Container, ContainerSettings } from './container.ts';
 
 export interface AuxiliaryOptions {
@@ -48,7 +49,7 @@ export class AuxiliaryService {
   start(settings: ContainerSettings): void {
     const { host, container, streams, random, onRefusal } = this.#options;
     const { launch, events } = container.launch(settings);
-    const network = { kind: eventKinds.network, number: 0, data: `${host.address} ${container.hostname}` };
+    const network = { kind: eventKinds.network, number: 0, data: streams.settings(host, container.hostname) };
     const seeds = { random: random.below(2 ** 32), pid: 0 };
     this.#running = {
       supervisor: supervise({ ...launch, onRefusal }, seeds, [network, ...events, ...this.#disk.attach()]),

@@ -12,7 +12,7 @@ import type { ProgramLaunch } from '../../../program-process.ts';
 import { type RequestEvent, eventKinds } from '../../../supervisor/supervisor-channel.ts';
 import type { UnpackedImage } from '../../../unpacked-images/unpacked-image.ts';
 import type { ScratchFolder } from '../scratch-folder.ts';
-import type { StreamHost } from '../streams.ts';
+import type { StreamHost } from '../host-links.ts';
 import { ContainerRoot } from './container-root.ts';
 import { type StoreImages, imageFolder } from './store-images.ts';
 

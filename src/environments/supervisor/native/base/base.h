@@ -42,17 +42,18 @@ typedef enum {
   EVENT_UNSUPPORTED, // The bytes are the reason.
 
   // The remaining kinds are for servers and their clients. Sockets are numbered like streams. Numbers that the
-  // supervisor chooses are odd and start at 3, and numbers that harness chooses are even and start at 4. Addresses are
-  // IPv4, in dotted notation.
+  // supervisor chooses are odd and start at 5, and numbers that harness chooses are even and start at 4. Addresses are
+  // in dotted notation, except for :: and ::1.
   EVENT_NETWORK,   // To the supervisor, before EVENT_START: "ADDRESS HOST_NAME". Gives the program a network.
+                   // Further lines of that form name the other hosts.
                    // Unless the number is 0, a thread is preempted at one in that many system calls.
-  EVENT_LISTEN,    // From the supervisor: "ADDRESS PORT". The address is 0.0.0.0 if the socket accepts any.
-  EVENT_CONNECT,   // From the supervisor: "ADDRESS PORT LOCAL_PORT". EVENT_CONNECTED answers it.
+  EVENT_LISTEN,    // From the supervisor: "ADDRESS PORT IPV6_V6ONLY". The address may be a wildcard.
+  EVENT_CONNECT,   // From the supervisor: "ADDRESS PORT LOCAL_ADDRESS LOCAL_PORT". EVENT_CONNECTED answers it.
   EVENT_CONNECTED, // To the supervisor: "ERRNO", which is 0 on success.
-  EVENT_ACCEPT,    // To the supervisor, for a new socket: "LISTENER LOCAL_ADDRESS PEER_ADDRESS PEER_PORT".
+  EVENT_ACCEPT,    // To the supervisor, for a new socket: "LISTENER ADDRESS PORT PEER_ADDRESS PEER_PORT".
   EVENT_SHUTDOWN,  // In both directions: the sender will send no more data.
   EVENT_CLOSE,     // From the supervisor: the program has closed the socket. Later events for it are ignored.
-  EVENT_RESET,     // To the supervisor: the peer has reset the connection. No further event follows for it.
+  EVENT_RESET,     // In both directions: "ERRNO". The connection is aborted. No further event follows for it.
   EVENT_EXECUTED,  // From the supervisor: the path of an executable that a process has started.
   EVENT_DISK,      // In both directions: a change to the files in the working directory.
   EVENT_INODES,    // To the supervisor: the inodes of earlier incarnations. The number is the highest one in use.
@@ -63,7 +64,17 @@ typedef enum {
                // The number is 1 for a read-only root.
   EVENT_MOUNT, // The target of a mount, without symbolic links. The number is a MountKind.
   EVENT_USER,  // "UID GID"
+
+  // More kinds for sockets.
+  EVENT_OPTIONS,  // From the supervisor: "SO_SNDBUF SO_RCVBUF TCP_USER_TIMEOUT TCP_KEEPIDLE TCP_KEEPINTVL TCP_KEEPCNT".
+                  // TCP_KEEPIDLE is 0 without keepalive.
+  EVENT_WINDOW,   // "BYTES" that the program has read, or, to the supervisor, that have left the send buffer.
+  EVENT_DATAGRAM, // In both directions: "TO_ADDRESS TO_PORT FROM_ADDRESS FROM_PORT\n", followed by the payload.
+  EVENT_UNREACHABLE, // The answer to a datagram for a closed port, in the same form.
 } EventKind;
+
+// The number of the events of all UDP sockets.
+enum { DATAGRAM_STREAM = 3 };
 
 typedef struct {
   EventKind kind;

@@ -47,7 +47,8 @@ typedef struct Socket Socket;
 typedef struct {
   DescriptorKind kind;
   int copy;         // The supervisor's duplicate of a descriptor that it polls, writes or lists, otherwise -1.
-  Socket *socket;   // Null unless it is an emulated IPv4 socket.
+  Socket *socket;   // Null unless it is an emulated TCP or UDP socket.
+  int socket_type;  // The type that the kernel reports, or 0 if it is no socket.
   uint64_t signals; // The signals that a signalfd delivers, otherwise 0.
   bool is_epoll;
   bool is_write_only; // Only set for a pipe.
@@ -125,9 +126,7 @@ struct Thread {
   bool is_throttled;                 // Whether it waits only because it made too many such calls.
   int cpu;                           // The CPU to which it is bound, or -1.
   pid_t clone_result;                // The virtual id that an unfinished clone must return, or 0.
-  bool has_refused_sendfile;         // See on_image_sendfile.
-  int sendfile_source;
-  Address clear_tid; // See set_tid_address(2).
+  Address clear_tid;                 // See set_tid_address(2).
 
   // The current wait.
   Deadline deadline;
@@ -137,7 +136,8 @@ struct Thread {
   Futex futex;
   struct pollfd *watches; // With the program's descriptor numbers.
   size_t watch_count;
-  size_t written; // The progress of a blocking write.
+  size_t written;  // The progress of a blocking write.
+  size_t messages; // The progress of sendmmsg or recvmmsg.
   bool waited_for_disk;
   int disk_error;
 };

@@ -65,9 +65,6 @@ static bool drop_capabilities(void) {
 static bool enter_namespaces(void) {
   if (!network_is_enabled()) return unshare(CLONE_NEWNS) == 0 || enter_user_namespace();
   if (!enter_user_namespace() || unshare(CLONE_NEWUTS | CLONE_NEWIPC | CLONE_NEWNET) != 0) return false;
-  // Disable IPv6. This fails where /proc/sys is read-only, in which case the program still finds ::1 among its
-  // addresses.
-  write_file("/proc/sys/net/ipv6/conf/lo/disable_ipv6", "1");
   return network_configure();
 }
 

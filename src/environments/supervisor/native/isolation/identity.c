@@ -14,9 +14,11 @@
 static bool is_enabled;
 static char address_text[INET_ADDRSTRLEN];
 static char host_name[HOST_NAME_MAX + 1];
+static char *hosts;
 
 void network_enable(const char *settings) {
   if (sscanf(settings, "%15s %64s", address_text, host_name) != 2) unsupported("its network settings are invalid");
+  if (asprintf(&hosts, "127.0.0.1 localhost\n%s\n", settings) < 0) fail("asprintf");
   is_enabled = true;
 }
 
@@ -44,9 +46,8 @@ const char *network_fixed_file(const char *path) {
   if (strcmp(path, "/etc/host.conf") == 0 || strcmp(path, "/etc/gai.conf") == 0) return "";
   if (strcmp(path, "/etc/passwd") == 0) return "node:x:1000:1000::/dev/shm/node:/bin/sh\n";
   if (strcmp(path, "/etc/group") == 0) return "node:x:1000:\n";
-  if (strcmp(path, "/etc/hosts") == 0)
-    snprintf(text, sizeof text, "127.0.0.1 localhost\n%s %s\n", address_text, host_name);
-  else if (strcmp(path, "/etc/hostname") == 0 || strcmp(path, "/proc/sys/kernel/hostname") == 0)
+  if (strcmp(path, "/etc/hosts") == 0) return hosts;
+  if (strcmp(path, "/etc/hostname") == 0 || strcmp(path, "/proc/sys/kernel/hostname") == 0)
     snprintf(text, sizeof text, "%s\n", host_name);
   else
     return NULL;

@@ -57,14 +57,13 @@ bool local_may_reach(const Thread *thread, Address address, socklen_t length) {
   return false;
 }
 
-void local_peer_credentials(Thread *thread, int copy) {
-  struct ucred peer;
-  if (getsockopt(copy, SOL_SOCKET, SO_PEERCRED, &peer, &(socklen_t){sizeof peer}) != 0) return;
+bool local_peer_credentials(int copy, struct ucred *peer) {
+  if (getsockopt(copy, SOL_SOCKET, SO_PEERCRED, peer, &(socklen_t){sizeof *peer}) != 0) return false;
   for (size_t i = 0; i < thread_count && root_is_enabled(); i++) {
-    if (threads[i]->tid != peer.pid) continue;
-    peer.uid = threads[i]->process->credentials.user.effective;
-    peer.gid = threads[i]->process->credentials.group.effective;
+    if (threads[i]->tid != peer->pid) continue;
+    peer->uid = threads[i]->process->credentials.user.effective;
+    peer->gid = threads[i]->process->credentials.group.effective;
   }
-  peer.pid = id_to_virtual(peer.pid);
-  socket_return_value(thread, 0, 3, &peer, sizeof peer);
+  peer->pid = id_to_virtual(peer->pid);
+  return true;
 }

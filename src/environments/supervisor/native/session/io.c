@@ -16,6 +16,16 @@ static void read_random(Thread *thread) {
   call_return(thread, filled ? (long)vector.bytes : -EFAULT);
 }
 
+// Lets the kernel read from a pipe or one of its own sockets, once that cannot block.
+static void await_input(Thread *thread, Descriptor descriptor, int flags) {
+  if (descriptor.copy < 0 || polling_is_ready(descriptor.copy, POLLIN)) return;
+  // Some reads fail at once, such as that of a listener.
+  if (descriptor.socket_type != 0 && recv(descriptor.copy, NULL, 0, flags | MSG_PEEK | MSG_DONTWAIT) < 0 &&
+      errno != EAGAIN)
+    return;
+  io_wait(thread, descriptor, POLLIN, flags, 0);
+}
+
 // Handles read and readv.
 void on_read(Thread *thread) {
   Descriptor descriptor = descriptor_find(thread, (int)argument(thread, 0));
@@ -26,37 +36,42 @@ void on_read(Thread *thread) {
     return;
   if (descriptor.kind == DESCRIPTOR_RANDOM)
     read_random(thread);
-  else if (argument(thread, 2) != 0 && !socket_refuse_read(thread, descriptor))
-    io_await(thread, descriptor, POLLIN, 0);
+  else if (descriptor.socket != NULL)
+    socket_transfer(thread, descriptor, POLLIN, 0);
+  else if (argument(thread, 2) != 0)
+    await_input(thread, descriptor, 0);
 }
 
-// The kernel would block in recvfrom with MSG_WAITALL, so the supervisor receives the data in parts.
+// The kernel would block in recvfrom with MSG_WAITALL, so the thread receives the data in parts.
 static void receive_all(Thread *thread, Descriptor descriptor) {
-  static char chunk[65536];
-  ssize_t count = 1;
-  while (count > 0 && thread->written < argument(thread, 2)) {
-    size_t missing = argument(thread, 2) - thread->written;
-    count = recv(descriptor.copy, chunk, missing < sizeof chunk ? missing : sizeof chunk, MSG_DONTWAIT);
-    if (count > 0 && memory_write(thread, argument(thread, 1) + thread->written, chunk, count))
-      thread->written += count;
-  }
-  bool is_interrupted = thread->wake == WAKE_SIGNAL || thread->wake == WAKE_TIMEOUT;
-  if (count < 0 && errno == EAGAIN && (thread->written == 0 || !is_interrupted))
-    io_await(thread, descriptor, POLLIN, 0);
+  long count = 0;
+  do {
+    const uint64_t rest[6] = {argument(thread, 0),
+                              argument(thread, 1) + thread->written,
+                              argument(thread, 2) - thread->written,
+                              argument(thread, 3) | MSG_DONTWAIT,
+                              argument(thread, 4),
+                              argument(thread, 5)};
+    count = call_inject(thread, SYS_recvfrom, rest);
+    if (count > 0) thread->written += count;
+  } while (count > 0 && thread->written < argument(thread, 2));
+  if (count == -EAGAIN)
+    io_wait(thread, descriptor, POLLIN, argument(thread, 3), thread->written);
   else
-    call_return(thread, (long)thread->written);
+    call_return(thread, thread->written > 0 ? (long)thread->written : count);
 }
 
 // Handles recvfrom and recvmsg.
 void on_receive(Thread *thread) {
-  uint64_t flags = argument(thread, call_number(thread) == SYS_recvfrom ? 3 : 2);
+  int flags = (int)argument(thread, call_number(thread) == SYS_recvfrom ? 3 : 2);
   Descriptor descriptor = descriptor_find(thread, (int)argument(thread, 0));
-  if (thread->written == 0 && socket_refuse_read(thread, descriptor)) return;
-  if (descriptor.socket != NULL && call_number(thread) == SYS_recvfrom &&
-      (flags & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL && io_is_blocking(descriptor.copy, flags))
+  if (descriptor.socket != NULL)
+    socket_transfer(thread, descriptor, POLLIN, flags);
+  else if (descriptor.socket_type == SOCK_STREAM && call_number(thread) == SYS_recvfrom &&
+           (flags & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL && io_is_blocking(descriptor.copy, flags))
     receive_all(thread, descriptor);
-  else
-    io_await(thread, descriptor, POLLIN, flags);
+  else if (descriptor.socket_type != 0)
+    await_input(thread, descriptor, flags);
 }
 
 // Writes until the pipe is full. Returns 0 if everything has been written, otherwise an errno.
@@ -78,26 +93,40 @@ static int write_without_blocking(Thread *thread, const Vector *vector, int copy
   return error;
 }
 
-// Performs a blocking write to a pipe. The supervisor writes the data in parts, because it may exceed the capacity of
-// the pipe.
-static void write_pipe(Thread *thread, int copy, uint64_t flags) {
+// Starts a blocking write to one of the kernel's sockets. The thread makes this call itself, which keeps the message
+// whole, with its address and ancillary data. Returns true if a part of a stream remains to be written.
+static bool start_message(Thread *thread, Descriptor descriptor, size_t length) {
+  long result = io_attempt(thread, descriptor.copy);
+  if (result == -EAGAIN)
+    io_await(thread, descriptor, POLLOUT, 0);
+  else if (result < 0 || (size_t)result == length)
+    call_return(thread, result);
+  else
+    thread->written = result;
+  return thread->written > 0;
+}
+
+// Writes to a pipe or a socket. The supervisor performs a blocking write in parts, because it may exceed the capacity.
+static void write_pipe(Thread *thread, Descriptor descriptor, int flags) {
+  if (descriptor.socket != NULL) {
+    socket_transfer(thread, descriptor, POLLOUT, flags);
+    return;
+  }
   Vector vector;
-  if (!io_is_blocking(copy, flags) || !vector_read(thread, &vector)) return;
-  int error = write_without_blocking(thread, &vector, copy);
-  if (error == EAGAIN && thread->wake != WAKE_SIGNAL)
-    polling_wait_for(thread, (int)argument(thread, 0), POLLOUT);
+  if (!io_is_blocking(descriptor.copy, flags) || !vector_read(thread, &vector)) return;
+  if (descriptor.socket_type != 0 && thread->written == 0 && !start_message(thread, descriptor, vector.bytes)) return;
+  int error = write_without_blocking(thread, &vector, descriptor.copy);
+  if (error == EAGAIN)
+    io_wait(thread, descriptor, POLLOUT, flags, thread->written);
   else if (thread->written > 0)
     call_return(thread, (long)thread->written);
-  else if (error == EAGAIN)
-    call_interrupt(thread);
   // On any other error, the kernel executes the call, which fails in the same way and raises SIGPIPE if appropriate.
 }
 
 // Handles write and writev.
 void on_write(Thread *thread) {
   Descriptor descriptor = descriptor_find(thread, (int)argument(thread, 0));
-  if (descriptor.kind == DESCRIPTOR_PIPE && !socket_refuse_write(thread, descriptor, 0))
-    write_pipe(thread, descriptor.copy, 0);
+  if (descriptor.kind == DESCRIPTOR_PIPE) write_pipe(thread, descriptor, 0);
 }
 
 static void refuse_internet_address(const Thread *thread, Address address) {
@@ -106,32 +135,21 @@ static void refuse_internet_address(const Thread *thread, Address address) {
   if (family == AF_INET || family == AF_INET6) unsupported("it uses a network socket");
 }
 
-// Checks the destination address of the current call. If the destination is not allowed, fails the call and returns
-// false.
-static bool check_destination(Thread *thread, Address address, socklen_t length) {
+static void send_to(Thread *thread, Address address, socklen_t length, int flags) {
+  Descriptor descriptor = descriptor_find(thread, (int)argument(thread, 0));
   if (!network_is_enabled()) refuse_internet_address(thread, address);
-  if (!network_is_enabled() || local_may_reach(thread, address, length)) return true;
-  call_return(thread, -ENOENT);
-  return false;
+  if (network_is_enabled() && !local_may_reach(thread, address, length))
+    call_return(thread, -ENOENT);
+  else if (descriptor.socket_type != 0)
+    write_pipe(thread, descriptor, flags);
 }
 
-void on_sendto(Thread *thread) {
-  if (!check_destination(thread, argument(thread, 4), argument(thread, 5))) return;
-  Descriptor descriptor = descriptor_find(thread, (int)argument(thread, 0));
-  if (socket_refuse_write(thread, descriptor, argument(thread, 3))) return;
-  if (descriptor.kind == DESCRIPTOR_PIPE && argument(thread, 4) == 0)
-    write_pipe(thread, descriptor.copy, argument(thread, 3));
-}
+void on_sendto(Thread *thread) { send_to(thread, argument(thread, 4), argument(thread, 5), (int)argument(thread, 3)); }
 
 void on_sendmsg(Thread *thread) {
   struct msghdr message = {0};
   memory_read(thread, argument(thread, 1), &message, sizeof message);
-  if (!check_destination(thread, (Address)message.msg_name, message.msg_namelen)) return;
-  Descriptor descriptor = descriptor_find(thread, (int)argument(thread, 0));
-  if (descriptor.socket == NULL)
-    io_await(thread, descriptor, POLLOUT, argument(thread, 2));
-  else if (!socket_refuse_write(thread, descriptor, argument(thread, 2)))
-    write_pipe(thread, descriptor.copy, argument(thread, 2));
+  send_to(thread, (Address)message.msg_name, message.msg_namelen, (int)argument(thread, 2));
 }
 
 // Refuses every connection, because local services such as nscd run on real time. The C library works without them if

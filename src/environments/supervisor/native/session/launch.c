@@ -91,7 +91,6 @@ static _Noreturn void report_exit(int status) {
 }
 
 static void on_death(Thread *thread, int status) {
-  syscalls_check_fallback(thread);
   Process *process = thread->process;
   if (!process->gone) return;
   if (process->pid == main_pid) report_exit(status);

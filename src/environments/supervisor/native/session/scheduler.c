@@ -155,7 +155,7 @@ static bool poll_streams_and_threads(void) {
 static Time wake_threads(void) {
   Time earliest = timers_fire();
   streams_feed();
-  sockets_feed();
+  sockets_flush();
   while (poll_streams_and_threads()) continue;
   for (size_t i = 0; i < thread_count; i++) {
     if (threads[i]->state == RUNNABLE) continue;

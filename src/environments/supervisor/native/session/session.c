@@ -39,13 +39,18 @@ static void handle(const Event *event) {
     if (event->number < STREAM_COUNT)
       streams_add_input(event->bytes, event->length);
     else
-      sockets_handle(event);
+      tcp_handle(event);
     break;
   case EVENT_CONNECTED:
   case EVENT_ACCEPT:
   case EVENT_SHUTDOWN:
   case EVENT_RESET:
-    sockets_handle(event);
+  case EVENT_WINDOW:
+    tcp_handle(event);
+    break;
+  case EVENT_DATAGRAM:
+  case EVENT_UNREACHABLE:
+    udp_handle(event);
     break;
   case EVENT_NETWORK: {
     char *settings = copy_text(event);

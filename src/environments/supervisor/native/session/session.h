@@ -14,8 +14,6 @@ Handler on_read, on_receive, on_write, on_sendto, on_sendmsg, on_connect;
 // Returns what the seccomp filter does with a call.
 uint32_t syscalls_filter_action(unsigned number);
 void syscalls_handle(Thread *thread);
-// Reports a refused sendfile, unless the current call reads its source instead. Also called when a thread dies.
-void syscalls_check_fallback(Thread *thread);
 
 // scheduler.c
 

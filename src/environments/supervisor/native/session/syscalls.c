@@ -25,7 +25,7 @@ typedef struct {
   int error;
 } Call;
 
-static Handler on_unsupported, on_missing, on_pwritev2, on_image_sendfile;
+static Handler on_unsupported, on_missing, on_pwritev2;
 
 #define HANDLE(name, handler) [SYS_##name] = {#name, handler, 0}
 #define UNSUPPORTED(name) [SYS_##name] = {#name, on_unsupported, 0}
@@ -120,7 +120,7 @@ static const Call calls[LAST_KNOWN_CALL + 1] = {
     HANDLE(epoll_pwait2, on_epoll_wait),
     REFUSE(preadv2, ENOSYS),
     HANDLE(pwritev2, on_pwritev2),
-    MISSING(sendfile, EINVAL),
+    HANDLE(sendfile, on_sendfile),
     MISSING(splice, EINVAL),
     MISSING(tee, EINVAL),
     MISSING(vmsplice, ENOSYS),
@@ -176,8 +176,9 @@ static const Call server_calls[LAST_KNOWN_CALL + 1] = {
     HANDLE(getsockopt, on_getsockopt),
     HANDLE(setsockopt, on_setsockopt),
     HANDLE(shutdown, on_shutdown),
-    HANDLE(sendmmsg, on_sendmmsg),
-    MISSING(recvmmsg, ENOSYS),
+    HANDLE(sendmmsg, on_multiple_messages),
+    HANDLE(recvmmsg, on_multiple_messages),
+    HANDLE(ioctl, on_queue_length),
 
     // Signals and file locks.
     HANDLE(signalfd, on_signalfd),
@@ -213,9 +214,6 @@ static const Call image_calls[LAST_KNOWN_CALL + 1] = {
     IGNORE(capset),
     HANDLE(prctl, on_prctl),
 
-    // Descriptors.
-    HANDLE(sendfile, on_image_sendfile),
-
     // Paths.
     HANDLE(access, on_image_lookup),
     HANDLE(faccessat, on_image_lookup),
@@ -246,25 +244,9 @@ static void on_pwritev2(Thread *thread) {
   call_return(thread, -ENOSYS);
 }
 
-// Fails like on_missing, but postpones the report. BusyBox tries sendfile in cp and cat, and then falls back to read.
-// An entry point that uses them would otherwise make every failure inconclusive.
-static void on_image_sendfile(Thread *thread) {
-  thread->has_refused_sendfile = true;
-  thread->sendfile_source = (int)argument(thread, 1);
-  call_return(thread, -EINVAL);
-}
-
-void syscalls_check_fallback(Thread *thread) {
-  if (!thread->has_refused_sendfile) return;
-  thread->has_refused_sendfile = false;
-  if (call_number(thread) != SYS_read || (int)argument(thread, 0) != thread->sendfile_source)
-    report_refusal("sendfile");
-}
-
 void syscalls_handle(Thread *thread) {
   unsigned long number = call_number(thread);
   if (thread->registers.cs != CODE_SEGMENT_64 || number >= COUNT(calls)) unsupported("it is not a program for x86-64");
-  syscalls_check_fallback(thread);
   if (disk_handle(thread)) return;
   const Call *call = find_call(number);
   if (call->handler != NULL)

@@ -122,6 +122,8 @@ Descriptor descriptor_find(Thread *thread, int number) {
   Descriptor found = look_up(thread, number);
   if (found.kind == DESCRIPTOR_UNKNOWN) return found;
   found.is_write_only = found.kind == DESCRIPTOR_PIPE && (fcntl(found.copy, F_GETFL) & O_WRONLY);
+  if (found.kind == DESCRIPTOR_PIPE)
+    getsockopt(found.copy, SOL_SOCKET, SO_TYPE, &found.socket_type, &(socklen_t){sizeof(int)});
   if ((size_t)number >= process->descriptor_count) {
     process->descriptors = resize(process->descriptors, (number + 1) * sizeof(Descriptor));
     while (process->descriptor_count <= (size_t)number) process->descriptors[process->descriptor_count++] = UNKNOWN;

@@ -9,6 +9,7 @@
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
@@ -50,6 +51,14 @@ static const struct sock_filter special_cases[] = {
     JUMP(BPF_JEQ, F_GETLK, 3, 0),
     JUMP(BPF_JEQ, F_SETLKW, 2, 0),
     JUMP(BPF_JEQ, F_OFD_SETLKW, 1, 0),
+    RETURN(SECCOMP_RET_ALLOW),
+    LOAD(nr),
+
+    // The requests of ioctl, except for those that socket-status.c handles.
+    JUMP(BPF_JEQ, SYS_ioctl, 0, 5),
+    LOAD(args[1]),
+    JUMP(BPF_JEQ, FIONREAD, 2, 0),
+    JUMP(BPF_JEQ, TIOCOUTQ, 1, 0),
     RETURN(SECCOMP_RET_ALLOW),
     LOAD(nr),
 

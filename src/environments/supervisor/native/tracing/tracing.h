@@ -149,6 +149,8 @@ bool vector_read(const Thread *thread, Vector *vector);
 bool vector_load(const Thread *thread, Address address, size_t count, Vector *vector);
 // Copies `length` bytes from the program, starting at `offset` within the vector.
 bool vector_gather(const Thread *thread, const Vector *vector, size_t offset, char *bytes, size_t length);
+// Like vector_gather, but copies to the program.
+bool vector_scatter(const Thread *thread, const Vector *vector, size_t offset, const char *bytes, size_t length);
 
 // descriptors.c
 

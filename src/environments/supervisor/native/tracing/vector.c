@@ -33,7 +33,9 @@ bool vector_read(const Thread *thread, Vector *vector) {
   return measure(vector);
 }
 
-bool vector_gather(const Thread *thread, const Vector *vector, size_t offset, char *bytes, size_t length) {
+// Finds the parts of a vector that hold `length` bytes from `offset` on, and returns their number.
+static size_t slice(const Vector *vector, size_t offset, size_t length, struct iovec parts[IOV_MAX]) {
+  size_t used = 0;
   for (size_t i = 0; i < vector->count && length > 0; i++) {
     const struct iovec *part = &vector->parts[i];
     if (offset >= part->iov_len) {
@@ -41,10 +43,21 @@ bool vector_gather(const Thread *thread, const Vector *vector, size_t offset, ch
       continue;
     }
     size_t count = part->iov_len - offset < length ? part->iov_len - offset : length;
-    if (!memory_read(thread, (Address)part->iov_base + offset, bytes, count)) return false;
+    parts[used++] = (struct iovec){(void *)((Address)part->iov_base + offset), count};
     offset = 0;
-    bytes += count;
     length -= count;
   }
-  return true;
+  return used;
+}
+
+bool vector_gather(const Thread *thread, const Vector *vector, size_t offset, char *bytes, size_t length) {
+  struct iovec parts[IOV_MAX];
+  size_t count = slice(vector, offset, length, parts);
+  return process_vm_readv(thread->tid, &(struct iovec){bytes, length}, 1, parts, count, 0) == (ssize_t)length;
+}
+
+bool vector_scatter(const Thread *thread, const Vector *vector, size_t offset, const char *bytes, size_t length) {
+  struct iovec parts[IOV_MAX];
+  size_t count = slice(vector, offset, length, parts);
+  return process_vm_writev(thread->tid, &(struct iovec){(void *)bytes, length}, 1, parts, count, 0) == (ssize_t)length;
 }
