@@ -15,6 +15,8 @@ enum { EPOLL = 3, END = 12 };
 
 // The descriptor of the blocked call, whose flags and number stay as they are.
 static int awaited;
+// A sequence has either edge-triggered events or blocking writes, because a blocked write causes an extra event.
+static bool has_edges;
 
 static int draw_descriptor(void) { return EPOLL + PICK(1, 1, 1, 2, 2, 2, 3, 3, 4, 5, 0); }
 
@@ -51,7 +53,7 @@ static void transfer(void) {
   int file = draw_descriptor();
   bool reads = below(6) == 0 ? below(2) : file == EPOLL + 1 || (file != EPOLL + 2 && below(2));
   long length = PICK(0, 1, 8, 8, 8, 4096, 65536, 131072);
-  if (count_blocked_calls() == 0 && below(3) == 0) {
+  if (count_blocked_calls() == 0 && (reads || !has_edges) && below(3) == 0) {
     fcntl(awaited = file, F_SETFL, 0);
     printf("descriptor %d, length %ld: ", file, length);
     start_call(reads ? "read" : "write", reads ? SYS_read : SYS_write,
@@ -95,7 +97,7 @@ static void call_select(void) {
 
 static void control_epoll(void) {
   int file = draw_descriptor(), operation = PICK(EPOLL_CTL_ADD, EPOLL_CTL_ADD, EPOLL_CTL_MOD, EPOLL_CTL_DEL);
-  struct epoll_event event = {draw_events() | PICK(0, EPOLLET, EPOLLONESHOT), {.fd = file}};
+  struct epoll_event event = {draw_events() | PICK(0, has_edges ? EPOLLET : 0, EPOLLONESHOT), {.fd = file}};
   show(epoll_ctl(EPOLL, operation, file, &event), "epoll_ctl(%d, %d, %#x)", operation, file, event.events);
 }
 
@@ -129,6 +131,7 @@ void run_polls(void) {
   static void (*const steps[])(void) = {change_descriptors, transfer,      transfer,      transfer,   call_poll,
                                         call_select,        control_epoll, control_epoll, call_epoll, block};
   int pair[2];
+  has_edges = below(2);
   show(epoll_create1(0), "epoll_create1");
   show(pipe(pair), "pipe");
   show(eventfd(below(2), PICK(0, EFD_SEMAPHORE)), "eventfd");
