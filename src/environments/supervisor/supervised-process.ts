@@ -82,6 +82,16 @@ export interface SupervisorStep {
   readonly end: ProgramEnd | null;
 }
 
+/** The facts that may explain why a server has died or is silent. The latest call or path comes last. */
+export interface ProcessDiagnosis {
+  readonly declinedCalls: readonly string[];
+  /** Paths in /proc and /sys that the simulation does not provide. */
+  readonly hiddenPaths: readonly string[];
+  readonly missingPaths: readonly string[];
+  /** `wait` is a phrase such as `in futex without a timeout`. */
+  readonly threads: readonly { readonly name: string; readonly wait: string }[];
+}
+
 /** One supervisor with its program. */
 export class Supervisor {
   readonly #onRefusal: ProgramLaunch['onRefusal'];
@@ -89,6 +99,7 @@ export class Supervisor {
   /** The events that start the program. Null once the first step has sent them. */
   #startEvents: readonly RequestEvent[] | null;
   #end: ProgramEnd | null = null;
+  #lastDiagnosis = decodeDiagnosis([]);
 
   constructor(from: Launcher, launch: ProgramLaunch, numbers: Seeds & Limits, settings: readonly RequestEvent[] = []) {
     const { random, pid, cpuLimitMs, memoryLimitMib } = numbers;
@@ -125,11 +136,19 @@ export class Supervisor {
     const last = events.at(-1);
     if (last !== undefined && last.kind >= eventKinds.exit && last.kind <= eventKinds.unsupported) {
       this.#end = decodeEnd(last);
+      this.#lastDiagnosis = decodeDiagnosis(events);
+      events = events.filter(({ kind }) => kind !== eventKinds.diagnosis);
       // Copy the bytes, because closing the channel may overwrite them.
       events = events.slice(0, -1).map(({ kind, number, bytes }) => ({ kind, number, bytes: Buffer.from(bytes) }));
     }
     if (this.#end !== null) this.stop();
     return { events, next: response === null || response.next < 0 ? null : instant(response.next), end: this.#end };
+  }
+
+  /** Describes the server as it is now, or as it was when it ended. Does not affect it. */
+  diagnose(): ProcessDiagnosis {
+    const response = this.#channel?.exchange({ monotonic: -1, wall: 0, events: [] });
+    return response == null ? this.#lastDiagnosis : decodeDiagnosis(response.events);
   }
 
   /** Like `stop`, but returns the events that the end of the program causes. */
@@ -178,6 +197,13 @@ export class SupervisedProcess implements ProgramProcess {
 const event = (kind: number, data: string): RequestEvent => ({ kind, number: 0, data });
 
 const isRefusal = ({ kind }: ResponseEvent): boolean => kind === eventKinds.refused;
+
+function decodeDiagnosis(events: readonly ResponseEvent[]): ProcessDiagnosis {
+  const list = (index: number): readonly string[] =>
+    events.flatMap(({ kind, number, bytes }) => (kind === eventKinds.diagnosis && number === index ? bytes.toString() : []));
+  const threads = list(3).map((text) => text.split('\n')).map(([wait = '', name = '']) => ({ name, wait }));
+  return { declinedCalls: list(0), hiddenPaths: list(1), missingPaths: list(2), threads };
+}
 
 function decodeEnd({ kind, number, bytes }: ResponseEvent): ProgramEnd {
   switch (kind) {

@@ -34,6 +34,7 @@ export const eventKinds = {
   window: 26,
   datagram: 27,
   unreachable: 28,
+  diagnosis: 29,
 } as const;
 
 /** The kinds of mounts in an image, numbered as `MountKind` in `native/isolation/isolation.h`. */

@@ -71,6 +71,10 @@ typedef enum {
   EVENT_WINDOW,   // "BYTES" that the program has read, or, to the supervisor, that have left the send buffer.
   EVENT_DATAGRAM, // In both directions: "TO_ADDRESS TO_PORT FROM_ADDRESS FROM_PORT\n", followed by the payload.
   EVENT_UNREACHABLE, // The answer to a datagram for a closed port, in the same form.
+
+  // From the supervisor, when a server ends or a request has a negative time: an item of the list with the event's
+  // number. That is a RecentKind, or RECENT_KINDS for the threads, whose items are a wait and a name on two lines.
+  EVENT_DIAGNOSIS,
 } EventKind;
 
 // The number of the events of all UDP sockets.
@@ -102,6 +106,21 @@ bool channel_next_event(Event *event);
 void *channel_add_event(EventKind kind, uint32_t number, size_t length);
 void channel_respond(Time next);
 bool channel_is_closed(void);
+
+// recent.c
+
+typedef enum {
+  RECENT_DECLINED, // Calls that the supervisor has refused or declined.
+  RECENT_HIDDEN,   // Paths in /proc and /sys that it does not provide.
+  RECENT_MISSING,  // Other paths that did not exist.
+  RECENT_KINDS,
+} RecentKind;
+
+void recent_add(RecentKind kind, const char *text);
+// Forgets the missing paths with the same file name, because a search for the file has succeeded.
+void recent_forget_file(const char *path);
+// Returns null after the last item.
+const char *recent_item(RecentKind kind, size_t index);
 
 // ending.c
 

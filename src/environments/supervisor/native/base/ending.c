@@ -32,6 +32,7 @@ void report_refusal(const char *call) {
   static const char *last;
   if (call != last) memcpy(channel_add_event(EVENT_REFUSED, 0, strlen(call)), call, strlen(call));
   last = call;
+  recent_add(RECENT_DECLINED, call);
 }
 
 void fail(const char *call) { unsupported("%s failed in its supervisor (%s)", call, strerror(errno)); }

@@ -78,6 +78,7 @@ typedef struct {
   pid_t pid;
   pid_t id;        // The virtual id, which the program sees.
   pid_t parent_id; // The virtual id of the process that created it.
+  Time started_at;
   Address vdso;
   CpuSample cpu_sample;
   Credentials credentials;
@@ -121,6 +122,7 @@ struct Thread {
   Wake wake;
   struct user_regs_struct registers; // At the start of the current system call.
   bool yields;                       // Whether its turn ends after the current system call.
+  int error;                         // The errno with which the supervisor has completed the current system call, or 0.
   bool call_postponed;               // Whether its turn has ended before the current system call was handled.
   int idle_calls;                    // Calls that found nothing to do since the thread last waited.
   bool is_throttled;                 // Whether it waits only because it made too many such calls.

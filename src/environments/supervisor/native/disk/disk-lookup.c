@@ -37,7 +37,7 @@ bool disk_find(const Thread *thread, int directory, int path, bool follow, Entry
   char name[PATH_MAX];
   char full[PATH_MAX + 64];
   if (!memory_read_string(thread, argument(thread, path), name, sizeof name) || name[0] == '\0') return false;
-  root_check_pid1(name);
+  proc_make_absolute(thread, directory < 0 ? AT_FDCWD : (int)argument(thread, directory), name);
   // These paths would resolve differently in the supervisor than in the program.
   if (strncmp(name, "/proc/", strlen("/proc/")) == 0 || strncmp(name, "/dev/fd/", strlen("/dev/fd/")) == 0)
     return false;

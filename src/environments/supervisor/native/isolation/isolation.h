@@ -31,8 +31,8 @@ bool root_contains(const char *path);
 bool root_is_on_disk(const char *path);
 // Reports a refusal if another service should see a change to this file.
 void root_check_change(const char *path);
-// Returns whether a path exists in an image's /proc/1. Reports a missing one as a refused call.
-bool root_check_pid1(const char *path);
+// Whether /proc/1/fd/1 and /proc/1/fd/2 lead to the output of the program.
+bool root_has_pid1(void);
 
 // temporary.c
 

@@ -173,9 +173,4 @@ void root_enter(void) {
   if (is_read_only && !make_read_only("/")) fail("mount");
 }
 
-bool root_check_pid1(const char *path) {
-  if (!root_is_enabled() || !contains("/proc/1", path)) return false;
-  bool exists = has_pid1 && access(path, F_OK) == 0;
-  if (!exists) report_refusal("access to /proc/1");
-  return exists;
-}
+bool root_has_pid1(void) { return has_pid1; }

@@ -97,7 +97,60 @@ Handler on_close, on_dup2, on_close_range;
 
 // machine.c
 
-Handler on_image_lookup, on_open, on_mkdir, on_sched_getaffinity, on_getcpu, on_getrusage, on_times, on_sysinfo;
+// Returns the content that the program sees in place of the machine's file, or null if the file is not replaced.
+const char *machine_fixed_file(const char *path);
+// Whether a file that is not replaced appears not to exist.
+bool machine_hides(const char *path);
+Handler on_sched_getaffinity, on_getcpu, on_getrusage, on_times, on_sysinfo;
+
+// proc-files.c
+
+// The owner of a folder in /proc, with the id under which it was looked up.
+typedef struct {
+  const Thread *thread;
+  pid_t id;
+} ProcTask;
+
+// An entry of /proc/PID. Without `content` and `print`, the program gets the kernel's entry.
+typedef struct {
+  const char *name;
+  const char *content;
+  void (*print)(int file, const ProcTask *task);
+} ProcFile;
+
+// The last element has no name.
+extern const ProcFile proc_files[];
+
+// proc-tree.c
+
+enum { LOOKUP_BYTES = 512 };
+
+typedef enum {
+  PROC_OTHER, // The path does not concern a process.
+  PROC_MISSING,
+  PROC_GENERATED,
+  PROC_REAL,
+  PROC_PROCESSES, // /proc
+  PROC_PROCESS,   // /proc/PID
+  PROC_THREADS,   // /proc/PID/task
+  PROC_THREAD,    // /proc/PID/task/TID
+} ProcKind;
+
+typedef struct {
+  ProcTask task;
+  const ProcFile *file;
+  char real_path[LOOKUP_BYTES + 32];
+} ProcEntry;
+
+ProcKind proc_resolve(const Thread *thread, const char *path, ProcEntry *entry);
+// Makes `real_path` lead to a folder with the entries that the program should see. Only for programs with a network.
+void proc_prepare_listing(ProcKind kind, ProcEntry *entry);
+// Completes a relative path if `directory` is a descriptor of such a folder.
+void proc_make_absolute(const Thread *thread, int directory, char path[LOOKUP_BYTES]);
+
+// paths.c
+
+Handler on_open, on_mkdir, on_execve, on_lookup, on_readlink;
 
 // exec.c
 

@@ -2,7 +2,6 @@
 #include "session.h"
 
 #include <sys/ptrace.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -37,13 +36,6 @@ static void preempt(Thread *thread) {
   thread->is_throttled = true;
 }
 
-// Reports whether the current call is a path lookup. Such calls are never preempted: their number depends on PATH, so
-// they must not consume random numbers.
-static bool is_path_lookup(const Thread *thread) {
-  long number = call_number(thread);
-  return number == SYS_stat || number == SYS_lstat || number == SYS_newfstatat || number == SYS_statx;
-}
-
 static void start_call(Thread *thread) {
   registers_load(thread);
   thread->deadline = NO_DEADLINE;
@@ -55,7 +47,7 @@ static void start_call(Thread *thread) {
   thread->call_postponed = clock_lead() >= MAX_LEAD;
   if (thread->call_postponed)
     thread->yields = true;
-  else if (preemption_period != 0 && !is_path_lookup(thread) && random_choice(preemption_period) == 0)
+  else if (preemption_period != 0 && !syscalls_is_probe(thread) && random_choice(preemption_period) == 0)
     preempt(thread);
   else
     handle_call(thread);

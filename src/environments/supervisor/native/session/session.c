@@ -97,6 +97,7 @@ static void handle(const Event *event) {
 }
 
 static void stop_program(void) {
+  if (disk_is_enabled()) diagnosis_send();
   threads_kill_all();
   temporary_save();
   mappings_collect(ALL_FILES, 0, INT64_MAX);
@@ -110,6 +111,11 @@ void session_run(void) {
   Time monotonic = 0;
   Time wall = 0;
   while (channel_receive(&monotonic, &wall)) {
+    if (monotonic < 0) {
+      diagnosis_send();
+      channel_respond(NEVER);
+      continue;
+    }
     placement_settle();
     clock_set(monotonic, wall);
     mappings_collect_if_due();

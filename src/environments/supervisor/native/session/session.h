@@ -13,7 +13,16 @@ Handler on_read, on_receive, on_write, on_sendto, on_sendmsg, on_connect;
 
 // Returns what the seccomp filter does with a call.
 uint32_t syscalls_filter_action(unsigned number);
+// The result is valid until the next call.
+const char *syscalls_name(unsigned long number);
+// Whether the current call only looks up a path or probes for a feature. Such calls are never preempted: their number
+// depends on PATH and on the C library, so they must not consume random numbers.
+bool syscalls_is_probe(const Thread *thread);
 void syscalls_handle(Thread *thread);
+
+// diagnosis.c
+
+void diagnosis_send(void);
 
 // scheduler.c
 

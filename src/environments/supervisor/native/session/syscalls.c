@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <linux/seccomp.h>
+#include <stdio.h>
 #include <sys/syscall.h>
 
 // The numbers of system calls that older C libraries do not define.
@@ -21,7 +22,7 @@
 
 typedef struct {
   const char *name;
-  Handler *handler; // Null if the filter returns `error` without a stop.
+  Handler *handler; // Null if the call only returns `error`.
   int error;
 } Call;
 
@@ -213,16 +214,29 @@ static const Call image_calls[LAST_KNOWN_CALL + 1] = {
     HANDLE(capget, on_capget),
     IGNORE(capset),
     HANDLE(prctl, on_prctl),
+};
 
-    // Paths.
-    HANDLE(access, on_image_lookup),
-    HANDLE(faccessat, on_image_lookup),
-    HANDLE(faccessat2, on_image_lookup),
-    HANDLE(readlink, on_image_lookup),
-    HANDLE(readlinkat, on_image_lookup),
+// These entries apply to a server, but not to its clients, which look up many paths as they load.
+static const Call lookup_calls[LAST_KNOWN_CALL + 1] = {
+    // Files.
+    HANDLE(stat, on_lookup),
+    HANDLE(lstat, on_lookup),
+    HANDLE(newfstatat, on_lookup),
+    HANDLE(statx, on_lookup),
+    HANDLE(access, on_lookup),
+    HANDLE(faccessat, on_lookup),
+    HANDLE(faccessat2, on_lookup),
+
+    // Links and programs.
+    HANDLE(readlink, on_readlink),
+    HANDLE(readlinkat, on_readlink),
+    HANDLE(execve, on_execve),
 };
 
 static const Call *find_call(unsigned long number) {
+  static const Call unknown = {.error = ENOSYS};
+  if (number > LAST_KNOWN_CALL) return &unknown;
+  if (disk_is_enabled() && lookup_calls[number].name != NULL) return &lookup_calls[number];
   if (root_is_enabled() && image_calls[number].name != NULL) return &image_calls[number];
   return network_is_enabled() && server_calls[number].name != NULL ? &server_calls[number] : &calls[number];
 }
@@ -244,20 +258,51 @@ static void on_pwritev2(Thread *thread) {
   call_return(thread, -ENOSYS);
 }
 
-void syscalls_handle(Thread *thread) {
+const char *syscalls_name(unsigned long number) {
+  static char text[40];
+  snprintf(text, sizeof text, "system call %ld", (long)number);
+  return find_call(number)->name != NULL ? find_call(number)->name : text;
+}
+
+bool syscalls_is_probe(const Thread *thread) {
   unsigned long number = call_number(thread);
-  if (thread->registers.cs != CODE_SEGMENT_64 || number >= COUNT(calls)) unsupported("it is not a program for x86-64");
-  if (disk_handle(thread)) return;
+  if (number > LAST_KNOWN_CALL || lookup_calls[number].name != NULL) return true;
+  return find_call(number)->handler == NULL && !disk_tracks_call(number);
+}
+
+// Remembers a call that has failed with one of the errors that stand for a missing feature.
+static void remember_if_declined(unsigned long number, int error) {
+#define NAME(error) [error] = #error
+  static const char *const names[] = {NAME(EPERM),       NAME(ENOSYS),       NAME(EOPNOTSUPP),
+                                      NAME(ENOPROTOOPT), NAME(EAFNOSUPPORT), NAME(EPROTONOSUPPORT)};
+  if ((size_t)error >= COUNT(names) || names[error] == NULL) return;
+  char text[80];
+  snprintf(text, sizeof text, "%s (%s)", syscalls_name(number), names[error]);
+  recent_add(RECENT_DECLINED, text);
+}
+
+static void dispatch(Thread *thread, unsigned long number) {
+  if (number <= LAST_KNOWN_CALL && disk_handle(thread)) return;
   const Call *call = find_call(number);
   if (call->handler != NULL)
     call->handler(thread);
-  else if (call->name != NULL)
+  else if (call->name != NULL || call->error != 0)
     call_return(thread, -call->error);
+}
+
+void syscalls_handle(Thread *thread) {
+  unsigned long number = call_number(thread);
+  if (thread->registers.cs != CODE_SEGMENT_64) unsupported("it is not a program for x86-64");
+  thread->error = 0;
+  dispatch(thread, number);
+  remember_if_declined(number, thread->error);
 }
 
 uint32_t syscalls_filter_action(unsigned number) {
   if (disk_tracks_call(number)) return SECCOMP_RET_TRACE;
   const Call *call = find_call(number);
   if (call->name == NULL) return SECCOMP_RET_ALLOW;
+  // A server stops at declined calls, so that they can be named. Every thread of glibc probes for rseq.
+  if (disk_is_enabled() && call->error != 0 && number != SYS_rseq) return SECCOMP_RET_TRACE;
   return call->handler != NULL ? SECCOMP_RET_TRACE : SECCOMP_RET_ERRNO | call->error;
 }

@@ -8,6 +8,7 @@ enum { SYSCALL_INSTRUCTION_BYTES = 2 };
 
 void call_return(Thread *thread, long result) {
   struct user_regs_struct registers = thread->registers;
+  thread->error = result < 0 ? (int)-result : 0;
   registers.orig_rax = -1;
   registers.rax = result;
   registers_store(thread, &registers);

@@ -32,7 +32,7 @@ static const struct sock_filter special_cases[] = {
     LOAD(arch),
     RETURN_UNLESS(BPF_JEQ, AUDIT_ARCH_X86_64, SECCOMP_RET_TRACE),
     LOAD(nr),
-    RETURN_IF(BPF_JGT, LAST_KNOWN_CALL, SECCOMP_RET_ERRNO | ENOSYS),
+    RETURN_IF(BPF_JGT, LAST_KNOWN_CALL, SECCOMP_RET_TRACE),
 
     // The most frequent call comes first.
     RETURN_IF(BPF_JEQ, SYS_futex, SECCOMP_RET_TRACE),

@@ -1,4 +1,4 @@
-// The regions of a process's memory that are shared with files or with other processes.
+// The regions of a process's memory.
 #include "tracing.h"
 
 #include <stdio.h>
@@ -6,7 +6,7 @@
 #include <string.h>
 #include <sys/sysmacros.h>
 
-bool region_find_shared(const Thread *thread, Address start, Address end, Region *region) {
+static bool find(const Thread *thread, Address start, Address end, bool only_shared, Region *region) {
   char line[PATH_MAX + 128];
   snprintf(line, sizeof line, "/proc/%d/maps", thread->tid);
   FILE *maps = fopen(line, "re");
@@ -18,7 +18,7 @@ bool region_find_shared(const Thread *thread, Address start, Address end, Region
     region->start = strtoull(rest, &rest, 16);
     region->end = strtoull(rest + 1, &rest, 16);
     if (region->start >= end) break;
-    found = region->end > start && rest[strlen(" rwx")] == 's';
+    found = region->end > start && (!only_shared || rest[strlen(" rwx")] == 's');
     if (!found) continue;
     region->is_writable = rest[strlen(" r")] == 'w';
     region->offset = strtoull(rest + strlen(" rwxs"), &rest, 16);
@@ -30,4 +30,12 @@ bool region_find_shared(const Thread *thread, Address start, Address end, Region
   }
   fclose(maps);
   return found;
+}
+
+bool region_find_shared(const Thread *thread, Address start, Address end, Region *region) {
+  return find(thread, start, end, true, region);
+}
+
+bool region_find(const Thread *thread, Address address, Region *region) {
+  return find(thread, address, address + 1, false, region);
 }

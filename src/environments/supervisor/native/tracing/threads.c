@@ -23,7 +23,7 @@ static pid_t early_child;
 static Process *add_process(pid_t pid, pid_t parent_id) {
   if (process_count == MAX_PROCESSES) unsupported("it runs more than %d processes at once", MAX_PROCESSES);
   Process *process = resize(NULL, sizeof *process);
-  *process = (Process){.pid = pid, .id = id_assign(pid, true), .parent_id = parent_id};
+  *process = (Process){.pid = pid, .id = id_assign(pid, true), .parent_id = parent_id, .started_at = clock_now()};
   processes[process_count++] = process;
   return process;
 }
@@ -48,7 +48,7 @@ static Thread *find_thread(pid_t tid) {
   return NULL;
 }
 
-static size_t count_threads(const Process *process) {
+size_t process_count_threads(const Process *process) {
   size_t count = 0;
   for (size_t i = 0; i < thread_count; i++) count += threads[i]->process == process && threads[i]->state != GONE;
   return count;
@@ -95,7 +95,7 @@ static void await_process_death(const Thread *thread) {
 
 static void finish_thread_exit(const Thread *thread) {
   Thread *leader = find_thread(thread->process->pid);
-  if (leader != NULL && leader->state == WAITS_FOR_SIBLINGS && count_threads(thread->process) == 1)
+  if (leader != NULL && leader->state == WAITS_FOR_SIBLINGS && process_count_threads(thread->process) == 1)
     thread_wake(leader, WAKE_READY);
 }
 
@@ -211,7 +211,7 @@ void threads_kill_all(void) {
 // Postpones the exit of a main thread while other threads of its process are alive, because the kernel would not report
 // that exit.
 void thread_prepare_exit(Thread *thread) {
-  if (thread->tid != thread->process->pid || count_threads(thread->process) == 1) return;
+  if (thread->tid != thread->process->pid || process_count_threads(thread->process) == 1) return;
   const pid_t zero = 0;
   if (thread->clear_tid != 0) memory_write(thread, thread->clear_tid, &zero, sizeof zero);
   thread_wait(thread, WAITS_FOR_SIBLINGS);

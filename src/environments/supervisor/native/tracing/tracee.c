@@ -62,3 +62,10 @@ int read_proc_state(pid_t tid) {
   const char *name_end = strrchr(stat, ')');
   return name_end == NULL ? 0 : name_end[2];
 }
+
+const char *thread_name(const Thread *thread) {
+  static char name[32];
+  read_proc_file(thread->tid, "comm", name, sizeof name);
+  name[strcspn(name, "\n")] = '\0';
+  return name;
+}

@@ -21,6 +21,8 @@ bool memory_read_string(const Thread *thread, Address address, char *text, size_
 void read_proc_file(pid_t tid, const char *name, char *text, size_t size);
 // Returns the letter for the state of a thread in /proc/TID/stat, or 0.
 int read_proc_state(pid_t tid);
+// The result is valid until the next call.
+const char *thread_name(const Thread *thread);
 
 // regions.c
 
@@ -36,6 +38,12 @@ typedef struct {
 
 // Finds the first shared region that overlaps a range of addresses.
 bool region_find_shared(const Thread *thread, Address start, Address end, Region *region);
+bool region_find(const Thread *thread, Address address, Region *region);
+
+// symbols.c
+
+// Returns a phrase such as "spin_lock of libdb.so", which is valid until the next call.
+const char *symbols_describe(const Thread *thread, Address address);
 
 // waits.c
 
@@ -89,6 +97,7 @@ int thread_await(Thread *thread);
 // Registers the thread or process that `parent` has just created.
 void thread_cloned(Thread *parent);
 void process_release_vfork_parent(Process *process);
+size_t process_count_threads(const Process *process);
 void process_kill(Process *process);
 // Frees the threads and processes that are gone.
 void threads_sweep(void);

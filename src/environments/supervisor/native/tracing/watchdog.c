@@ -3,9 +3,12 @@
 // busy.
 #include "tracing.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ptrace.h>
 #include <sys/syscall.h>
+#include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -81,11 +84,13 @@ void watchdog_check_usage(const Thread *thread) {
 // Whether the thread is in an interruptible sleep. Waiting for a disk or for a CPU does not count.
 static bool is_blocked(const Thread *thread) { return read_proc_state(thread->tid) == 'S'; }
 
-static const char *read_name(const Thread *thread) {
-  static char name[32];
-  read_proc_file(thread->tid, "comm", name, sizeof name);
-  name[strcspn(name, "\n")] = '\0';
-  return name;
+// Stops the running thread for good, and names the code that it was executing.
+static const char *locate(const Thread *thread) {
+  struct user_regs_struct registers = {0};
+  syscall(SYS_tkill, thread->tid, SIGSTOP);
+  while (waitpid(thread->tid, NULL, __WALL) < 0 && errno == EINTR) continue;
+  ptrace(PTRACE_GETREGS, thread->tid, 0, &registers);
+  return symbols_describe(thread, registers.rip);
 }
 
 // Handles a thread that is blocked in the kernel. That happens if the pipe of standard output or standard error is
@@ -106,8 +111,8 @@ static void handle_blocked(const Thread *thread) {
   }
   blocked_time += ticks_interval();
   if (blocked_time >= MAX_BLOCKED_TIME)
-    unsupported("its thread \"%s\" blocks in system call %ld, which the supervisor does not emulate", read_name(thread),
-                number);
+    unsupported("its thread \"%s\" blocks in system call %ld, which the supervisor does not emulate",
+                thread_name(thread), number);
 }
 
 void watchdog_check(const Thread *thread) {
@@ -115,8 +120,8 @@ void watchdog_check(const Thread *thread) {
   Time cpu_time = read_cpu_time(thread->process->pid);
   if (cpu_deadline == NEVER) cpu_deadline = cpu_time + cpu_limit;
   if (cpu_time > cpu_deadline)
-    unsupported("its thread \"%s\" used %.3g s of CPU time without waiting or reading a clock", read_name(thread),
-                (double)cpu_limit / SECOND);
+    unsupported("its thread \"%s\" used %.3g s of CPU time without waiting or reading a clock, last in %s",
+                thread_name(thread), (double)cpu_limit / SECOND, locate(thread));
   check_memory(thread);
   ticks_slow_down();
   if (is_blocked(thread))
