@@ -153,8 +153,9 @@ it('/proc/1/fd leads to the output, also through a link and after a redirection'
   expect(run([script]).lines).toEqual(['out', 'error']);
 });
 
-it.each(['cat', 'test -e', 'test -r'])('%s on another file in /proc/1 is a refused call', (command) => {
-  expect(run([`! ${command} /proc/1/cmdline 2>/dev/null`]).lines).toEqual(['access to /proc/1']);
+it('/proc shows the main process, also as PID 1, without a refused call', () => {
+  const script = 'test -r /proc/1/environ; cat /proc/1/cgroup /proc/1/comm; ls /proc/$$/task';
+  expect(run([script]).lines).toEqual(['0::/', 'sh', '4200000']);
 });
 
 it('a read-only root or volume rejects writes', () => {

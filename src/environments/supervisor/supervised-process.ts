@@ -200,8 +200,12 @@ const isRefusal = ({ kind }: ResponseEvent): boolean => kind === eventKinds.refu
 
 function decodeDiagnosis(events: readonly ResponseEvent[]): ProcessDiagnosis {
   const list = (index: number): readonly string[] =>
-    events.flatMap(({ kind, number, bytes }) => (kind === eventKinds.diagnosis && number === index ? bytes.toString() : []));
-  const threads = list(3).map((text) => text.split('\n')).map(([wait = '', name = '']) => ({ name, wait }));
+    events.flatMap(({ kind, number, bytes }) =>
+      kind === eventKinds.diagnosis && number === index ? bytes.toString() : [],
+    );
+  const threads = list(3)
+    .map((text) => text.split('\n'))
+    .map(([wait = '', name = '']) => ({ name, wait }));
   return { declinedCalls: list(0), hiddenPaths: list(1), missingPaths: list(2), threads };
 }
 

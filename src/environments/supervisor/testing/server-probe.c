@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 #include <fcntl.h>
 #include <netdb.h>
+#include <pthread.h>
 #include <semaphore.h>
 #include <signal.h>
 #include <stdio.h>
@@ -117,6 +118,34 @@ static void refusals(void) {
   pwritev2(creat("file", 0600), &(struct iovec){"a", 1}, 1, 0, RWF_DSYNC);
 }
 
+static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
+static volatile int is_released, phase;
+
+static void *release(void *unused) {
+  for (int i = 0; i < 3; i++) {
+    printf("phase %d\n", phase);
+    usleep(150);
+  }
+  pthread_mutex_lock(&mutex);
+  is_released = 1;
+  pthread_mutex_unlock(&mutex);
+  return unused;
+}
+
+// The loop holds a lock most of the time, which the other thread needs to end it.
+static void spinning(void) {
+  pthread_t thread;
+  pthread_create(&thread, NULL, release, NULL);
+  for (volatile long i = 0; i < 150000000; i++) continue;
+  printf("released after computing %d\n", is_released);
+  while (!is_released) {
+    pthread_mutex_lock(&mutex);
+    for (phase = 0; phase < 10; phase++) continue;
+    pthread_mutex_unlock(&mutex);
+  }
+  printf("released after spinning %d\n", is_released);
+}
+
 #define SCENARIO(name) if (strcmp(arguments[count - 1], #name) == 0) name()
 
 int main(int count, char **arguments) {
@@ -127,6 +156,7 @@ int main(int count, char **arguments) {
   SCENARIO(shared_memory);
   SCENARIO(notifications);
   SCENARIO(zombies);
+  SCENARIO(spinning);
   SCENARIO(probes);
   SCENARIO(refusals);
 }

@@ -56,9 +56,30 @@ export function describeServers(runner: Runner): void {
       ]);
     });
 
-    it('is stopped if it lists the processes', () => {
-      const reason = 'it lists the processes in /proc, as ps does, which the supervisor does not emulate';
-      expect(run(['/bin/ls', '/proc']).end).toEqual({ kind: 'unsupported', reason });
+    it('sees only its own processes in /proc, under their virtual ids', () => {
+      const script = `sleep 9 & sleep 1; echo /proc/[0-9]* /proc/$!/task/*; cut -d' ' -f1-5,14,22,24 /proc/$!/task/$!/stat
+        cat /proc/$!/statm /proc/1/cgroup; grep PPid /proc/$!/status; xargs -0 </proc/$!/cmdline; readlink /proc/$!/fd/1
+        test /proc/$!/exe -ef /bin/sleep && test ! -e /proc/${process.pid} && stat -c %Y /proc/$!
+        find /proc/$!/task -maxdepth 2 -name statm -type f; exec readlink /proc/self`;
+      expect(run(['/bin/sh', '-c', script], { hasDisk: true }).stdout.split('\n')).toEqual([
+        '/proc/4200000 /proc/4200001 /proc/4200001/task/4200001',
+        '4200001 (sleep) S 4200000 4200000 0 100000 16384',
+        '16384 16384 0 0 0 0 0',
+        '0::/',
+        'PPid:\t4200000',
+        'sleep 9',
+        'pipe:[1]',
+        '1735689600',
+        '/proc/4200001/task/4200001/statm',
+        '4200000',
+        '',
+      ]);
+    });
+
+    it('is preempted in a busy-wait loop at a repeatable point, but not in a computation', () => {
+      const [first, again] = [1, 2].map(() => run([probe(), 'spinning'], { hasDisk: true, cpuLimitMs: 5000 }).stdout);
+      expect(first).toMatch(/^released after computing 0\n(?:phase \d+\n){3}released after spinning 1\n$/);
+      expect(again).toBe(first);
     });
 
     it('is stopped if it never waits for the processes that it forks', () => {

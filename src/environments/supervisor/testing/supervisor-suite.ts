@@ -9,7 +9,7 @@ import { instant } from '../../../core/time.ts';
 import type { ProgramEnd } from '../../program-process.ts';
 import { SupervisedProcess } from '../supervised-process.ts';
 import { buildSupervisor } from '../supervisor-build.ts';
-import { Launcher, eventKinds } from '../supervisor-channel.ts';
+import { Launcher, type RequestEvent, eventKinds } from '../supervisor-channel.ts';
 
 const probeSource = fileURLToPath(new URL('./probe.c', import.meta.url));
 
@@ -21,6 +21,8 @@ interface Settings {
   readonly memoryLimitMib?: number;
   readonly directory?: string;
   readonly isServer?: boolean;
+  /** Whether the server has a disk, as clients do not. It must not write to it. */
+  readonly hasDisk?: boolean;
   readonly onRefusal?: (call: string) => void;
 }
 
@@ -54,7 +56,9 @@ export function useSupervisor(flags: readonly string[]): Runner {
   const start: Runner['start'] = ([path = '', ...args], settings = {}) => {
     const directory = settings.directory ?? mkdtempSync(join(folder, 'node-'));
     const defaults = { random: 1, pid: 0, cpuLimitMs: 60_000, memoryLimitMib: 2048 };
-    const events = settings.isServer === true ? [{ kind: eventKinds.network, number: 0, data: '10.0.0.1 n1' }] : [];
+    const events: RequestEvent[] =
+      settings.isServer === true ? [{ kind: eventKinds.network, number: 0, data: '10.0.0.1 n1' }] : [];
+    if (settings.hasDisk === true) events.push({ kind: eventKinds.disk, number: 0, data: '0' });
     const { onRefusal = () => {} } = settings;
     return new SupervisedProcess(launcher, { path, args, directory, onRefusal }, { ...defaults, ...settings }, events);
   };
@@ -156,7 +160,10 @@ export function describeProcesses({ probe, run }: Runner): void {
     });
 
     it.each([
-      ['compute', 'its thread "probe" used 0.1 s of CPU time without waiting or reading a clock'],
+      [
+        'compute',
+        'its thread "probe" used 0.1 s of CPU time without waiting or reading a clock, last in compute of probe',
+      ],
       ['never_wait', 'it never waits: it has used 0.2 s of CPU time without a pause, as an endless loop would'],
       ['network', 'it uses a network socket'],
       ['server', 'it uses the system call listen, which the supervisor does not emulate'],

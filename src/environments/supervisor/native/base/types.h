@@ -101,6 +101,7 @@ typedef enum {
   WAITS_FOR_VFORK,
   WAITS_FOR_SIBLINGS, // A main thread that has called exit while other threads live.
   PREEMPTED,          // Its turn has ended at a system call, which is handled after a short delay.
+  SPINS,              // It was stopped in a busy-wait loop, and continues after a delay. See spin.c.
   GONE,
 } ThreadState;
 
@@ -129,6 +130,12 @@ struct Thread {
   int cpu;                           // The CPU to which it is bound, or -1.
   pid_t clone_result;                // The virtual id that an unfinished clone must return, or 0.
   Address clear_tid;                 // See set_tid_address(2).
+
+  // Busy-wait loops. See spin.c.
+  bool may_be_interrupted; // Whether the watchdog may send it SIGSTOP.
+  bool is_interrupted;     // Whether that signal is pending or being handled.
+  uint32_t spins;          // How often it was stopped in a loop.
+  int spins_in_a_row;      // How often since its last system call.
 
   // The current wait.
   Deadline deadline;

@@ -24,10 +24,13 @@ void diagnosis_send(void) {
     const Thread *thread = threads[i];
     if (thread->state == GONE) continue;
     bool is_busy = thread->state == RUNNABLE || thread->is_throttled;
-    char text[160];
-    snprintf(text, sizeof text, "%s %s%s%s\n%s", is_busy ? "busy with" : "in", syscalls_name(call_number(thread)),
-             describe_object(thread), !is_busy && thread->deadline.at == NEVER ? " without a timeout" : "",
-             thread_name(thread));
+    char text[400];
+    if (thread->spins_in_a_row > 0)
+      snprintf(text, sizeof text, "spinning in a loop without system calls\n%s", thread_name(thread));
+    else
+      snprintf(text, sizeof text, "%s %s%s%s\n%s", is_busy ? "busy with" : "in", syscalls_name(call_number(thread)),
+               describe_object(thread), !is_busy && thread->deadline.at == NEVER ? " without a timeout" : "",
+               thread_name(thread));
     send_item(RECENT_KINDS, text);
   }
 }

@@ -9,6 +9,8 @@ enum {
   // If threads keep making system calls without waiting, the clock advances by a millisecond for every this many stops.
   STOPS_PER_MILLISECOND = 10000,
   MAX_STOPS_WITHOUT_WAITING = 500000,
+  // The delay of a thread in a busy-wait loop doubles each time. After this many delays, the watchdog reports it.
+  MAX_SPINS_IN_A_ROW = 17,
 };
 
 // The program's clock may run this far ahead of harness before the step ends.
@@ -16,6 +18,7 @@ enum {
 // The maximum delay of a preempted thread. The delay is needed because runtimes such as Go's switch to other work only
 // after some time has passed.
 #define MAX_PREEMPTION_DELAY (200 * MICROSECOND)
+#define MIN_SPIN_DELAY (100 * MICROSECOND)
 
 static long stops_without_waiting;
 static uint32_t preemption_period;
@@ -42,6 +45,7 @@ static void start_call(Thread *thread) {
   thread->has_wait_mask = false;
   thread->awaited_signals = 0;
   thread->written = 0;
+  thread->spins_in_a_row = 0;
   // If the turn has lasted too long, end it now and handle the call in the thread's next turn, because other threads
   // could change the call's outcome.
   thread->call_postponed = clock_lead() >= MAX_LEAD;
@@ -86,6 +90,35 @@ static void count_stop(void) {
   clock_advance_to(clock_now() + MILLISECOND);
 }
 
+static void delay_spinning(Thread *thread) {
+  thread->state = SPINS;
+  thread->spins++;
+  thread->deadline = deadline_after(MIN_SPIN_DELAY << thread->spins_in_a_row++);
+  watchdog_reset();
+}
+
+// Lets the thread run until it stops, dies or is delayed in a busy-wait loop. Returns the wait status of the stop. The
+// watchdog's interruptions come at real times, so they must leave no other trace.
+static int resume(Thread *thread, int signal) {
+  for (;; signal = 0) {
+    ptrace(PTRACE_CONT, thread->tid, 0, signal);
+    thread->may_be_interrupted = disk_is_enabled() && thread_count > 1 && thread->spins_in_a_row < MAX_SPINS_IN_A_ROW;
+    int status = thread_await(thread);
+    thread->may_be_interrupted = false;
+    if (!thread->is_interrupted || thread->state == GONE) return status;
+    if (status >> 16 == PTRACE_EVENT_SECCOMP) {
+      // Take the signal first, so that it cannot interrupt the call.
+      registers_load(thread);
+      call_rewind(thread);
+      continue;
+    }
+    if (status >> 8 != SIGSTOP) return status;
+    if (spin_stop(thread, &status)) delay_spinning(thread);
+    thread->is_interrupted = false;
+    if (status != 0 || thread->state != RUNNABLE) return status;
+  }
+}
+
 static void run_turn(Thread *thread) {
   placement_follow(thread);
   if (thread->call_postponed) {
@@ -101,9 +134,8 @@ static void run_turn(Thread *thread) {
       finish_clone(thread);
       continue;
     }
-    ptrace(PTRACE_CONT, thread->tid, 0, signal);
-    int status = thread_await(thread);
-    if (thread->state == GONE) return;
+    int status = resume(thread, signal);
+    if (thread->state != RUNNABLE) return;
     signal = handle_stop(thread, status);
     count_stop();
     watchdog_check_usage(thread);
@@ -153,7 +185,7 @@ static Time wake_threads(void) {
     if (threads[i]->state == RUNNABLE) continue;
     Time deadline = deadline_monotonic(threads[i]->deadline);
     if (deadline <= clock_now())
-      thread_wake(threads[i], WAKE_TIMEOUT);
+      thread_wake(threads[i], threads[i]->state == SPINS ? WAKE_NONE : WAKE_TIMEOUT);
     else if (deadline < earliest)
       earliest = deadline;
   }

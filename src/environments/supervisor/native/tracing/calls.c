@@ -14,6 +14,11 @@ void call_return(Thread *thread, long result) {
   registers_store(thread, &registers);
 }
 
+void call_rewind(Thread *thread) {
+  thread->registers.rip -= SYSCALL_INSTRUCTION_BYTES;
+  call_return(thread, call_number(thread));
+}
+
 void call_return_bytes(Thread *thread, long result, Address address, const void *bytes, size_t length) {
   call_return(thread, memory_write(thread, address, bytes, length) ? result : -EFAULT);
 }

@@ -74,13 +74,13 @@ static void record_death(Thread *thread, int status) {
 }
 
 // Waits for the next status change of any thread. If the thread has died, records its death.
-static pid_t await_any(const Thread *running, int *status) {
+static pid_t await_any(Thread *running, int *status) {
   pid_t tid = 0;
   while ((tid = waitpid(-1, status, __WALL)) < 0) {
     if (errno != EINTR) fail("waitpid");
     watchdog_check(running);
   }
-  watchdog_reset();
+  if (!running->is_interrupted || !WIFSTOPPED(*status)) watchdog_reset();
   if (!WIFSTOPPED(*status)) {
     Thread *thread = find_thread(tid);
     if (thread != NULL) record_death(thread, *status);
@@ -88,7 +88,7 @@ static pid_t await_any(const Thread *running, int *status) {
   return tid;
 }
 
-static void await_process_death(const Thread *thread) {
+static void await_process_death(Thread *thread) {
   int status = 0;
   while (!thread->process->gone) await_any(thread, &status);
 }
@@ -121,6 +121,12 @@ int thread_await(Thread *thread) {
     }
     if (!WIFSTOPPED(status)) continue;
     if (tid != thread->tid && status >> 16 == PTRACE_EVENT_EXEC) replace_main_thread(thread);
+    if (tid == thread->tid && status >> 8 == SIGSTOP && thread->is_interrupted && !thread->may_be_interrupted) {
+      // Discard an interruption that another stop has overtaken.
+      thread->is_interrupted = false;
+      ptrace(PTRACE_CONT, tid, 0, 0);
+      continue;
+    }
     if (tid == thread->tid) return status;
     early_child = tid;
   }

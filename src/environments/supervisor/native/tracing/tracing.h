@@ -85,7 +85,10 @@ void watchdog_check_usage(const Thread *thread);
 // Records that the running thread has stopped.
 void watchdog_reset(void);
 // Handles a tick that occurs while a thread runs. Ends the session if the thread does not stop, or if harness is gone.
-void watchdog_check(const Thread *thread);
+// Interrupts a thread that may be in a busy-wait loop.
+void watchdog_check(Thread *thread);
+// The number of single steps that may be spent on the interrupted thread.
+size_t watchdog_step_budget(void);
 
 // threads.c
 
@@ -104,8 +107,16 @@ void threads_sweep(void);
 void threads_kill_all(void);
 void thread_prepare_exit(Thread *thread);
 
+// spin.c
+
+// Examines a thread that the watchdog has interrupted. Returns true if it is in a busy-wait loop, and is now stopped at
+// a deterministic point. `status` is set to the wait status of another stop that must be handled, or to 0.
+bool spin_stop(Thread *thread, int *status);
+
 // calls.c
 
+// Skips the current system call, so that the thread makes it again when it continues.
+void call_rewind(Thread *thread);
 // Skips the current system call and makes it return `result`.
 void call_return(Thread *thread, long result);
 // Ends the current system call because a signal is pending. The call restarts if the handler has SA_RESTART.

@@ -19,12 +19,18 @@
 // A program that makes system calls but never waits, like a starting JVM, may use this multiple of a thread's CPU
 // limit.
 #define BUSY_FACTOR 2
+// A thread is first examined for a busy-wait loop after this much CPU time without a stop, and again whenever that time
+// has doubled. One single step is allowed per STEP_ALLOWANCE of it.
+#define MIN_SPIN_TIME (10 * MILLISECOND)
+#define STEP_ALLOWANCE (100 * MICROSECOND)
 
 static Time cpu_limit;
 static long memory_limit_mib;
 // The running thread exceeds its limit when the CPU time of its process reaches this value. NEVER until the first tick.
 static Time cpu_deadline = NEVER;
 static Time blocked_time;
+// The CPU time that the running thread had used without a stop when it was last interrupted.
+static Time examined_time;
 
 // The CPU time that the program and the supervisor have used since the program was last idle, sampled at the ticks.
 static Time busy_time;
@@ -40,6 +46,7 @@ void watchdog_start(Time max_cpu_time, long max_memory_mib) {
 
 void watchdog_reset(void) {
   cpu_deadline = NEVER;
+  examined_time = 0;
   blocked_time = 0;
 }
 
@@ -115,7 +122,16 @@ static void handle_blocked(const Thread *thread) {
                 thread_name(thread), number);
 }
 
-void watchdog_check(const Thread *thread) {
+size_t watchdog_step_budget(void) { return examined_time / STEP_ALLOWANCE; }
+
+static void interrupt_if_due(Thread *thread, Time used) {
+  if (!thread->may_be_interrupted || thread->is_interrupted || used < MIN_SPIN_TIME || used < 2 * examined_time) return;
+  examined_time = used;
+  thread->is_interrupted = true;
+  syscall(SYS_tkill, thread->tid, SIGSTOP);
+}
+
+void watchdog_check(Thread *thread) {
   if (channel_is_closed()) unsupported("harness has exited");
   Time cpu_time = read_cpu_time(thread->process->pid);
   if (cpu_deadline == NEVER) cpu_deadline = cpu_time + cpu_limit;
@@ -124,8 +140,10 @@ void watchdog_check(const Thread *thread) {
                 thread_name(thread), (double)cpu_limit / SECOND, locate(thread));
   check_memory(thread);
   ticks_slow_down();
-  if (is_blocked(thread))
+  if (is_blocked(thread)) {
     handle_blocked(thread);
-  else
+  } else {
     blocked_time = 0;
+    interrupt_if_due(thread, cpu_time + cpu_limit - cpu_deadline);
+  }
 }

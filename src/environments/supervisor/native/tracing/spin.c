@@ -1,0 +1,102 @@
+// Preempts a thread that waits for another thread in a loop without system calls.
+//
+// The watchdog interrupts a busy thread at a moment that depends on real time. The thread is then single-stepped. If
+// its registers and the top of its stack recur, it is in a cycle, and the number of completed rounds makes no
+// difference. Stopping it at a chosen point of the cycle is therefore deterministic. Any other thread continues
+// undisturbed.
+#include "tracing.h"
+
+#include <sys/ptrace.h>
+#include <sys/wait.h>
+
+enum {
+  MAX_PERIOD = 1 << 15,
+  // A cycle must last this long, so that a counter in memory has a chance to show in the flags.
+  MIN_CONFIRMING_STEPS = 256,
+  RED_ZONE_BYTES = 128,
+  // The trap flag and the resume flag.
+  DEBUG_FLAGS = 1 << 8 | 1 << 16,
+};
+
+typedef struct {
+  Address instruction;
+  uint64_t digest;
+} State;
+
+static State cycle[MAX_PERIOD];
+
+static State read_state(const Thread *thread) {
+  struct {
+    struct user_regs_struct registers;
+    struct user_fpregs_struct vectors;
+    char stack[1024];
+  } all = {0};
+  ptrace(PTRACE_GETREGS, thread->tid, 0, &all.registers);
+  ptrace(PTRACE_GETFPREGS, thread->tid, 0, &all.vectors);
+  memory_read(thread, all.registers.rsp - RED_ZONE_BYTES, all.stack, sizeof all.stack);
+  all.registers.eflags &= ~(uint64_t)DEBUG_FLAGS;
+  // FNV-1a.
+  uint64_t digest = 0xcbf29ce484222325;
+  for (size_t i = 0; i < sizeof all; i++) digest = (digest ^ ((unsigned char *)&all)[i]) * 0x100000001b3;
+  return (State){all.registers.rip, digest};
+}
+
+// Executes one instruction. Returns false if the thread cannot be stepped. If it has stopped for another reason,
+// `status` is set to its wait status.
+static bool step(Thread *thread, State *state, int *status) {
+  // syscall and pushf would copy the trap flag, and int3 would be mistaken for a step.
+  unsigned char code[2];
+  if (!memory_read(thread, state->instruction, code, sizeof code)) return false;
+  if ((code[0] == 0x0f && code[1] == 0x05) || code[0] == 0x9c || code[0] == 0xcc) return false;
+  ptrace(PTRACE_SINGLESTEP, thread->tid, 0, 0);
+  int stop = thread_await(thread);
+  if (thread->state == GONE || stop >> 8 != SIGTRAP) {
+    *status = stop;
+    return false;
+  }
+  *state = read_state(thread);
+  return true;
+}
+
+// Compares two rotations of the cycle. The digests only break ties, because the stack may contain stale bytes.
+static bool precedes(size_t one, size_t other, size_t period) {
+  for (size_t i = 0; i < period; i++) {
+    Address left = cycle[(one + i) % period].instruction;
+    Address right = cycle[(other + i) % period].instruction;
+    if (left != right) return left < right;
+  }
+  return cycle[one].digest < cycle[other].digest;
+}
+
+static bool stop_in_cycle(Thread *thread, size_t max_period, int *status) {
+  State state = read_state(thread);
+  size_t period = 0;
+  do {
+    if (period == max_period || period == MAX_PERIOD) return false;
+    cycle[period++] = state;
+    if (!step(thread, &state, status)) return false;
+  } while (state.digest != cycle[0].digest);
+  size_t origin = 0;
+  for (size_t i = 1; i < period; i++)
+    if (precedes(i, origin, period)) origin = i;
+  // Spread successive stops over the cycle by the golden ratio, because the thread may hold a lock in a part of it.
+  size_t offset = (uint32_t)(thread->spins * 0x9e3779b9) * period >> 32;
+  size_t steps = MIN_CONFIRMING_STEPS / period * period + (origin + offset) % period;
+  for (size_t i = 1; i <= steps; i++)
+    if (!step(thread, &state, status) || state.digest != cycle[i % period].digest) return false;
+  return true;
+}
+
+bool spin_stop(Thread *thread, int *status) {
+  *status = 0;
+  registers_load(thread);
+  // The thread was in a system call, which the kernel may be about to restart.
+  if (call_number(thread) >= 0) return false;
+  // The kernel would remove the program's handler of SIGTRAP if a step found that signal blocked.
+  uint64_t mask = 0;
+  ptrace(PTRACE_GETSIGMASK, thread->tid, sizeof mask, &mask);
+  ptrace(PTRACE_SETSIGMASK, thread->tid, sizeof mask, &(uint64_t){mask & ~(1ULL << (SIGTRAP - 1))});
+  bool is_in_cycle = stop_in_cycle(thread, watchdog_step_budget(), status);
+  ptrace(PTRACE_SETSIGMASK, thread->tid, sizeof mask, &mask);
+  return is_in_cycle;
+}
