@@ -284,10 +284,10 @@ function coverageLines(run: RunReport, paint: Paint): readonly string[] {
   return [`${unmet.length} of ${pluralize(coverage.length, 'requirement')} not met`, ...lines];
 }
 
-const maxOutputLines = 14;
+const maxOutputLines = 20;
 
 /** Returns the output that the first finding quotes: the offending line of a program, or the end of a node's log. */
-function outputLines({ findings: [first] }: RunReport): readonly string[] {
+export function outputLines({ findings: [first] }: RunReport): readonly string[] {
   if (first?.kind !== 'protocol' && first?.kind !== 'exit') return [];
   const quoted = first.text
     .split('\n')

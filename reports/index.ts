@@ -9,7 +9,7 @@ import { htmlReport } from './html/report.ts';
 import { jsonReport } from './json.ts';
 import { plotsReport } from './plots/report.ts';
 
-export { summaryText } from './console.ts';
+export { outputLines, summaryText } from './console.ts';
 export { resultsText } from './json.ts';
 export { readFindings } from './html/file/findings.ts';
 export { filePage } from './html/file/page.ts';

@@ -68,7 +68,7 @@ function loadCatalogue(source: Source | undefined): Catalogue | Promise<Catalogu
 async function runSeed({ request, record, needsHash = true }: SeedJob): Promise<SeedRun> {
   const steps: Step[] = [];
   const environment = record
-    ? simulation({ observe: (at, who, kind, input) => void steps.push({ at, who, kind, input }) })
+    ? simulation({ observe: (at, who, kind, input, detail) => void steps.push({ at, who, kind, input, detail }) })
     : simulation();
   const catalogue = await loadCatalogue(request.source);
   const plan = (): Test => expand(request, { ...environment, reason }, catalogue);

@@ -44,5 +44,5 @@ export const messageOf = (thrown: unknown): string => (thrown instanceof Error ?
 /** Returns the message without its final period, for use inside another sentence. */
 export const clauseOf = (thrown: unknown): string => messageOf(thrown).replace(/\.$/, '');
 
-/** A node program exited or violated the protocol before it had completed its setup. */
+/** A node program or a simulated server failed before it had completed its setup. */
 export class StartupError extends UsageError {}

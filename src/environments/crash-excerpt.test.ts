@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
-import { lastError } from './node-log.ts';
+import { findCrash } from './crash-excerpt.ts';
+
+const lastError = (log: string): string | null => findCrash(log, 15).cause;
 
 const incarnation = '    0.512345 n1 incarnation 1 of mystore, started at 2026-12-22T02:00:00.000Z';
 
@@ -47,4 +49,25 @@ it.each([
 
 it('finds nothing in a log that contains only lines of the harness', () => {
   expect(lastError(`${incarnation}\n`)).toBeNull();
+});
+
+it.each([
+  ['panic: boom', 'main.(*Error).run()'],
+  ["db: io.c:7: submit: Assertion `rv == 0' failed.", 'SIGABRT: abort'],
+  ['Segmentation fault', '#10 0x69262f in +0'],
+  ['Exception in thread "main" java.io.IOException: boom', '\tat Store.main(Store.java:5)'],
+  ["thread 'main' panicked at 'boom', src/main.rs:2:5", '   1: core::panicking::panic'],
+  ['TypeError: boom', '    at commit (store.mjs:19:9)'],
+  ['Fatal Python error: Aborted', '  File "store.py", line 3 in run'],
+  ['Kernel pid terminated (application_controller) (boom)', 'Crash dump is being written'],
+])('quotes the start of a long report, without colors: %s', (start, frame) => {
+  const log = `00:00:01 error: no peer\n\u001B[31m${start}\u001B[0m\r\n${`${frame}\n`.repeat(2000)}`;
+  expect(findCrash(log, 2)).toEqual({ cause: start, lines: [start, frame], isEnd: false });
+});
+
+it.each([
+  ['a report that the program has survived', '00:00:01 serving\n'.repeat(30)],
+  ['the crash of an earlier incarnation', `${incarnation}\n`],
+])('ignores %s', (_what, later) => {
+  expect(findCrash(`panic: old\nError: old\n${later}bye`, 1)).toEqual({ cause: 'bye', lines: ['bye'], isEnd: true });
 });

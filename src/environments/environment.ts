@@ -192,6 +192,8 @@ export interface Cluster extends AsyncDisposable {
   pendingRestarts?(): readonly PendingRestart[];
   /** Returns the problems of the environment that do not end the run, in whole sentences. */
   warnings?(): readonly string[];
+  /** Describes a node that is running but does not respond, with what it waits for. Null if there is none. */
+  describeSilentNode?(): string | null;
   /** Returns the reasons why the run must not count as a pass, in whole sentences. A violation still counts. */
   coverageGaps?(): readonly string[];
   /** Whether the run has fallen far behind the real clock, because the machine is overloaded. */

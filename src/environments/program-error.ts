@@ -1,5 +1,6 @@
 /** The ways in which a node program can fail, and their messages. */
 import type { NodeId } from '../core/ids.ts';
+import { findCrash } from './crash-excerpt.ts';
 import { type ProgramEnd, maxOutputBytes } from './program-process.ts';
 
 /**
@@ -36,11 +37,7 @@ export function quoteLine(line: string): string {
  * is no such output.
  */
 export function quoteErrors(stderr: string): string {
-  const lines = stderr.split('\n').filter((line) => line.trim() !== '');
-  const trace = lines.findLastIndex((line) => /^(?:panic: |fatal error: |Exception in thread )/.test(line));
-  // For a Go or Java crash, quote the start of the report instead of the end: the cause comes first, followed by a
-  // stack trace that may be long.
-  const shown = trace < 0 ? lines.slice(-quotedErrorLines) : lines.slice(trace, trace + quotedErrorLines);
+  const { lines: shown } = findCrash(stderr, quotedErrorLines);
   return shown.length === 0
     ? ''
     : `\nIts standard error ends with:${shown.map((line) => `\n  ${quoteLine(line)}`).join('')}`;

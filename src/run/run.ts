@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { type HistoryEvent, formatEdnLines } from 'knossos-ts';
 import { capabilitiesOf } from '../protocol/system-capabilities.ts';
 import type { Choices } from '../core/choices.ts';
-import { Interruption, messageOf } from '../core/errors.ts';
+import { Interruption, StartupError, UnsupportedError, messageOf } from '../core/errors.ts';
 import { MachineError, inResultsFolder } from '../core/machine-error.ts';
 import type { Deployment, Environment } from '../environments/environment.ts';
 import { setAssertionsEnabled } from '../protocol/assertion.ts';
@@ -19,7 +19,7 @@ import type { CheckLimits } from './judge/model-reports.ts';
 import { type Recording, analyze } from './judge/run-analysis.ts';
 import { optionsWithByzantine } from './plan/byzantine.ts';
 import { boundedClocks } from './plan/clocks.ts';
-import { describeUnrepeatable, repeatCommand } from './plan/command.ts';
+import { describeUnrepeatable, realTimeCommand, repeatCommand } from './plan/command.ts';
 import { type Test, assumesNoFalseSuspicion, hasShortFaults, runName, simulationSeed } from './plan/plan.ts';
 import { hashBinaries } from './results/binaries.ts';
 import { Journal, fileSink } from './results/journal.ts';
@@ -126,7 +126,12 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
       folder?.write('test.json', formatPlan(settings.test));
       saveScript();
     };
-    const { test, inputs, warnings, saveError, ...recorded } = await record(settings, folder, log, onVersion);
+    const { test, inputs, warnings, saveError, silentNode, ...recorded } = await record(
+      settings,
+      folder,
+      log,
+      onVersion,
+    );
     const name = runName(test.plan);
     if (test !== settings.test) folder?.write('test.json', formatPlan(test));
     if (resultsFolder !== null && folder !== null && name !== dirname(folder.name))
@@ -152,7 +157,12 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
     return {
       ...finished,
       inputs,
-      warnings: [...warnings, ...finished.warnings, ...undeleted],
+      warnings: [
+        ...warnings,
+        ...finished.warnings,
+        ...undeleted,
+        ...(finished.report.outcome.exitCode === 2 ? silentNode : []),
+      ],
       saveError: saveError ?? finished.saveError,
     };
   } catch (error) {
@@ -160,8 +170,20 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
     log.write(
       error instanceof Error && !(error instanceof Interruption) ? (error.stack ?? error.message) : messageOf(error),
     );
-    throw error;
+    throw withNextSteps(error, settings, folder);
   }
+}
+
+/** Adds to the failed start of a simulated store how to try it on real time, and where its logs are. */
+function withNextSteps(error: unknown, settings: RunSettings, folder: RunFolder | null): unknown {
+  const { test, program, environment } = settings;
+  if (test.system.kind !== 'service' || environment.name !== 'sim') return error;
+  if (!(error instanceof StartupError || error instanceof UnsupportedError)) return error;
+  if (folder !== null && listLogFiles(folder.path, test.plan.nodes).length === 0) return error;
+  error.message += `\nThe store was not tried outside the simulation. To see whether it fails there too: ${realTimeCommand(test, program, 'none')}`;
+  error.message +=
+    folder === null ? `\nTo keep the logs: ${commandOf(settings)}` : `\nThe logs and files are in ${folder.path}`;
+  return error;
 }
 
 const isCleanPass = ({ outcome, warnings = [] }: RunReport): boolean => outcome.exitCode === 0 && warnings.length === 0;
@@ -298,6 +320,8 @@ async function record(
   readonly inputs: FinishedRun['inputs'];
   readonly warnings: readonly string[];
   readonly saveError: string | null;
+  /** The description of a node that does not respond, if any. */
+  readonly silentNode: readonly string[];
 }> {
   const { plan } = planned;
   const startTime = performance.now();
@@ -346,6 +370,7 @@ async function record(
       inputs: cluster.inputs?.() ?? null,
       warnings,
       saveError: journal.failure,
+      silentNode: [cluster.describeSilentNode?.() ?? []].flat(),
     };
   } finally {
     // A failed cleanup is only a warning, because the run has already been recorded.

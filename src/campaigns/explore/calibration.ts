@@ -58,7 +58,7 @@ export const calibrationRequest = (
  * a UsageError if the system does not start, and with an UnsupportedError if the simulation cannot run it.
  */
 export async function calibrate(
-  { test, completed }: Required<Pick<RunSettings, 'test' | 'completed'>>,
+  { test, completed, ...saving }: Required<Pick<RunSettings, 'test' | 'completed'>> & Partial<RunSettings>,
   environment: Environment,
   signal: AbortSignal,
 ): Promise<Calibration> {
@@ -72,13 +72,14 @@ export async function calibrate(
     deployed.push({ cluster, elections: new ElectionTimer(cluster, test, () => done.abort()) });
     return cluster;
   };
-  await run({
+  const { folder } = await run({
     test,
     completed,
     environment: { ...environment, deploy },
     resultsFolder: null,
     version: '',
     program: '',
+    ...saving,
     limits: { ...defaultCheckLimits, workers: 0, onlyClaims: true },
     signal: AbortSignal.any([signal, done.signal]),
     onProgress: ({ phase }) => (phase === 'setup' || phase === 'main' ? deployed[0]?.elections.poll() : undefined),
@@ -86,7 +87,8 @@ export async function calibrate(
   const cluster = deployed[0]?.cluster;
   const findings = (cluster?.findings() ?? []).slice(0, 1).map(({ text }) => text);
   const [failure] = cluster?.failures?.() ?? [];
-  if (failure !== undefined) throw new UnsupportedError(failure);
+  if (failure !== undefined)
+    throw new UnsupportedError(folder === null ? failure : `${failure}\nThe logs and files are in ${folder.path}`);
   const elections = deployed[0]?.elections.durations ?? [];
   // The first election often starts without waiting for a timeout, so use its duration only if there was no other
   // election. Never use it for a store, whose first election is part of its startup.

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { SeedResult } from '../seed-result.ts';
-import { type Step, firstDifference, runTwice } from './determinism.ts';
+import { type Step, describeFirstDifference, firstDifference, runTwice } from './determinism.ts';
 import { fakeSeedResult } from '../testing/seed-results.ts';
 
 const step = (at: number, input: string, who = 'n1'): Step => ({ at, who, kind: 'peer', input });
@@ -96,4 +96,13 @@ describe('firstDifference', () => {
     expect(firstDifference(common, common.slice(0, 1))).toBe(1);
     expect(firstDifference([], common)).toBe(0);
   });
+});
+
+it.each(['input', 'detail'])('quotes the first differing bytes of a long %s', (field) => {
+  const [one = [], other = []] = ['\0a', '\u00FFb'].map((end) => [{ ...step(0, end), [field]: '-'.repeat(999) + end }]);
+  expect(describeFirstDifference(one, other)?.split('\n').slice(3)).toEqual([
+    `Their bytes first differ after "${'-'.repeat(40)}":`,
+    '  first run:  \\x00a',
+    '  second run: \\xffb',
+  ]);
 });

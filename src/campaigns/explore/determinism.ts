@@ -14,6 +14,8 @@ export interface Step {
   readonly who: string;
   readonly kind: string;
   readonly input: string;
+  /** The bytes of a packet or a write. They explain a difference, but are not compared. */
+  readonly detail?: string | undefined;
 }
 
 export type RecordSeed = (seed: number) => Promise<readonly Step[]>;
@@ -109,6 +111,7 @@ export function describeFirstDifference(one: readonly Step[], other: readonly St
     `  first run:  ${formatStep(one[index])}`,
     `  second run: ${formatStep(other[index])}`,
     ...(index === 0 ? [] : [`  previous:   ${formatStep(one[index - 1])}`]),
+    ...describeBytes(one[index], other[index]),
   ].join('\n');
 }
 
@@ -127,11 +130,31 @@ export function firstDifference(one: readonly Step[], other: readonly Step[]): n
   return null;
 }
 
-const maxInputLength = 300;
+const maxInputLength = 120;
+const contextLength = 40;
+
+/** Quotes the first differing bytes of two steps, unless `formatStep` shows the whole steps. */
+function describeBytes(one: Step | undefined, other: Step | undefined): readonly string[] {
+  if (one === undefined || one.who !== other?.who || one.kind !== other.kind) return [];
+  const hasDetails = one.detail !== other.detail;
+  const [left = '', right = ''] = hasDetails ? [one.detail, other.detail] : [one.input, other.input];
+  if (left === right || (!hasDetails && Math.max(left.length, right.length) <= maxInputLength)) return [];
+  let offset = 0;
+  while (left[offset] === right[offset]) offset++;
+  const after = (text: string): string => escapeBytes(text.slice(offset, offset + contextLength)) || '(ended)';
+  return [
+    `Their bytes first differ after "${escapeBytes(left.slice(Math.max(0, offset - contextLength), offset))}":`,
+    `  first run:  ${after(left)}`,
+    `  second run: ${after(right)}`,
+  ];
+}
+
+const escapeBytes = (text: string): string =>
+  text.replaceAll(/[^ -~]/g, (byte) => `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`);
 
 function formatStep(step: Step | undefined): string {
   if (step === undefined) return '(ended)';
   const { at, who, kind, input } = step;
   const shown = input.length > maxInputLength ? `${input.slice(0, maxInputLength)}...` : input;
-  return `${(at / 1e6).toFixed(6)} ms, ${who}, ${kind}${shown === '' ? '' : `: ${shown}`}`;
+  return `${(at / 1e6).toFixed(6)} ms, ${who}, ${kind}${shown === '' ? '' : `: ${escapeBytes(shown)}`}`;
 }

@@ -9,7 +9,11 @@ import { type Step, describeFirstDifference } from '../../campaigns/explore/dete
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
-import { run } from '../../run/run.ts';
+import { discardRun } from '../../run/results/old-runs.ts';
+import { run, writeReports } from '../../run/run.ts';
+import { outputLines } from '../../../reports/index.ts';
+import type { Environment } from '../../environments/environment.ts';
+import { reportersOfBatches } from '../reporters.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { requireSupervisor } from '../../environments/supervisor/supervised-process.ts';
 import { totalCpuSeconds } from '../../environments/supervisor/supervised-cpu.ts';
@@ -41,6 +45,10 @@ interface RunFacts {
   readonly faults: readonly string[];
   /** The headline of the run's verdict. The verdict does not affect the diagnosis. */
   readonly verdict: string;
+  /** Why the run did not pass: its unmet requirements, or its findings with the output that they quote. */
+  readonly reasons: readonly string[];
+  /** The folders of the runs. Those of a store are kept unless it passes and repeats. */
+  readonly folders: readonly string[];
   readonly virtualSeconds: number;
   /** The CPU time of harness, the servers, the clients and their supervisors. */
   readonly cpuSeconds: number;
@@ -51,6 +59,8 @@ interface RunFacts {
 interface Trial {
   readonly facts: RunFacts;
   readonly steps: readonly Step[];
+  readonly hasPassed: boolean;
+  readonly discard: () => void;
   /** Why the simulation ended the run early, or null. */
   readonly failure: string | null;
 }
@@ -63,7 +73,9 @@ export async function doctorSystemCommand(given: FlagValues, { print, note }: Te
   const { system, workload, nodeCount: requested, set } = readRequest(flags, Object.keys(catalogue.systems));
   const nodeCount = requested ?? catalogue.systems[system]?.nodeCount ?? 3;
   const seed = readNumber(given, 'seed') ?? 1;
-  const request = { system, workload, nodeCount, set, seed, source, nemesis: 'all', timeLimit: 10, rate: 25 };
+  // A fault lasts for two failovers.
+  const timeLimit = Math.max(10, 5 * inSeconds(catalogue.systems[system]?.failoverWithin ?? seconds(0)));
+  const request = { system, workload, nodeCount, set, seed, source, nemesis: 'all', timeLimit, rate: 25 };
   const diagnosis = await interruptible(
     { note },
     (signal) => diagnose(request, catalogue, note, signal),
@@ -93,13 +105,23 @@ async function diagnose(
     const first = await runTrial(plan, signal);
     if (first.failure !== null) return conclude('unsupported', first.failure, first.facts);
     if (first.facts.okOperations === 0) return conclude('untested', 'No operation succeeded.', first.facts);
-    const difference = describeFirstDifference(first.steps, (await runTrial(plan, signal)).steps);
-    return conclude(difference === null ? 'repeats' : 'differs', difference, first.facts);
+    const second = await runTrial(plan, signal);
+    const difference = describeFirstDifference(first.steps, second.steps);
+    if (difference !== null)
+      return conclude('differs', difference, {
+        ...first.facts,
+        folders: [...first.facts.folders, ...second.facts.folders],
+      });
+    second.discard();
+    if (first.hasPassed) first.discard();
+    return conclude('repeats', null, first.hasPassed ? { ...first.facts, folders: [] } : first.facts);
   } catch (error) {
     if (error instanceof UnsupportedError) return conclude('unsupported', error.message, null);
     throw error;
   }
 }
+
+const maxReasons = 4;
 
 const predicates = {
   repeats: 'repeats in simulation: two runs with the same seed were identical',
@@ -110,23 +132,40 @@ const predicates = {
 
 async function runTrial(plan: () => Test, signal: AbortSignal): Promise<Trial> {
   const steps: Step[] = [];
-  const environment = simulation({ observe: (at, who, kind, input) => void steps.push({ at, who, kind, input }) });
-  const settings = { ...savingSettings({ store: defaultResultsFolder }), resultsFolder: null };
+  const observed = [
+    simulation({ observe: (at, who, kind, input, detail) => void steps.push({ at, who, kind, input, detail }) }),
+  ];
+  // Observe only the first deployment. A failed run is repeated for its message diagram.
+  const plain = simulation();
+  const environment: Environment = { ...plain, deploy: (...args) => (observed.pop() ?? plain).deploy(...args) };
+  const resultsFolder = capabilitiesOf(plan().system).isSupervised ? defaultResultsFolder : null;
+  const settings = { ...savingSettings({ store: defaultResultsFolder }), resultsFolder, keepData: 'always' } as const;
   const cpuBefore = await totalCpuSeconds();
-  const { report, warnings } = await run({ ...settings, test: plan(), completed: plan, environment, signal });
+  const finished = await run({ ...settings, test: plan(), completed: plan, environment, signal });
   if (signal.aborted) throw new Interruption('Interrupted before there was a result.');
+  const { report, warnings, folder } = finished;
+  const [hasPassed, failure] = [report.outcome.exitCode === 0, findEnvironmentFailure(report)];
+  const reasons = report.outcome.reasons.slice(
+    0,
+    report.outcome.exitCode === 1 ? Math.min(1, report.findings.length) : maxReasons,
+  );
   const facts: RunFacts = {
     version: report.versions.store ?? null,
     nodes: report.plan.nodes.length,
     okOperations: report.counts.ok,
     faults: [...new Set(report.faults.filter(({ proof }) => proof.held).map(({ nemesis }) => nemesis))].toSorted(),
     verdict: report.outcome.headline,
+    reasons: hasPassed || failure !== null ? [] : [...reasons, ...outputLines(report)],
+    folders: folder === null ? [] : [folder.path],
     virtualSeconds: inSeconds(nanoseconds(steps.at(-1)?.at ?? 0)),
     cpuSeconds: (await totalCpuSeconds()) - cpuBefore,
     warnings,
     command: report.command,
   };
-  return { facts, steps, failure: findEnvironmentFailure(report) };
+  const files = reportersOfBatches.filter(({ name }) => name !== 'console');
+  if (folder !== null && !hasPassed) await writeReports(finished, files, { print: () => {}, colour: false });
+  const discard = (): void => void (folder && discardRun(defaultResultsFolder, folder));
+  return { facts, steps, hasPassed, discard, failure };
 }
 
 const findEnvironmentFailure = ({ coverage }: RunReport): string | null =>
@@ -134,7 +173,13 @@ const findEnvironmentFailure = ({ coverage }: RunReport): string | null =>
 
 function formatDiagnosis({ exitCode, headline, reason, run: facts }: Diagnosis): string {
   const reasons = reason === null ? [] : reason.split('\n').map((line) => `  ${line}`);
-  const rows = facts === null ? [] : ['', ...listFacts(facts).map(([label, text]) => `  ${label.padEnd(12)}${text}`)];
+  const rows =
+    facts === null
+      ? []
+      : [
+          '',
+          ...listFacts(facts).map(([label, text]) => `  ${label.padEnd(12)}${text.replaceAll('\n', '\n'.padEnd(15))}`),
+        ];
   return [`${exitCode === 0 ? '✓' : '?'} ${headline}`, ...reasons, ...rows].join('\n');
 }
 
@@ -145,8 +190,9 @@ function listFacts(facts: RunFacts): readonly (readonly [label: string, text: st
     ['run', `${pluralize(facts.nodes, 'node')}, ${pluralize(facts.okOperations, 'successful operation')}`],
     ['faults', facts.faults.length === 0 ? 'none confirmed' : facts.faults.join(', ')],
     ['cost', `${cpu} of CPU time for ${virtual} of virtual time, including startup`],
-    ['verdict', facts.verdict],
+    ['verdict', [facts.verdict, ...facts.reasons].join('\n')],
     ...facts.warnings.map((warning) => ['warning', warning] as const),
+    ...facts.folders.map((folder) => ['saved', folder] as const),
     ['repeat', facts.command],
   ];
 }

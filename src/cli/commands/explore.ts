@@ -1,5 +1,6 @@
 /** `harness explore`: runs many simulated seeds in parallel, each with randomly drawn options. */
 import { availableParallelism } from 'node:os';
+import { outputLines } from '../../../reports/index.ts';
 import { stores } from '../../../systems/stores/index.ts';
 import { pluralize } from '../../core/format.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
@@ -100,6 +101,7 @@ export async function exploreCommand(given: FlagValues, terminal: Terminal): Pro
     budget,
     jobs,
     determinismSeeds: twice,
+    isStore: kind === 'service',
     isSupervised: kind !== 'protocol',
     // Use the flags as typed, so that printed commands keep the path if `--system` names a file.
     workFlags: selectWorkFlags({ ...given, ...withoutAliases(given), env: undefined }),
@@ -188,6 +190,7 @@ interface ExploreOptions {
   readonly determinismSeeds: number;
   /** Whether the system is a node program or a store. Its first seed and every failure are then run twice. */
   readonly isSupervised: boolean;
+  readonly isStore: boolean;
   readonly draw: (seed: number) => PlanRequest;
   /** The flags that determine which runs are executed. */
   readonly workFlags: FlagValues;
@@ -216,8 +219,7 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
             isCutShort(totals) ? `The search was interrupted before the end of --for ${budget.text}.` : null,
           ),
     determinism: checkDeterminism(command, options),
-    selectSeedsToSave: ({ failures }) => failures.slice(0, maxSavedRuns),
-    onResult: followSeeds(command, seeds),
+    ...selectSeeds(options, followSeeds(command, seeds), signal),
     repeat: (seed) => singleSeedCommand(workFlags, seed),
     onVerdict: (verdict, elapsed) => {
       // JSON output and CI logs are held back until the failure has been shrunk, so print the headline now.
@@ -232,7 +234,7 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
   const result = await runCampaign(command, campaign, pool, signal);
   const { report, totals, seconds } = result;
   const isOutOfTime = budget?.isUsed() === true && !isCutShort(totals);
-  const shrunk = shrinks ? await shrinkFirst(command, draw, result.saved, pool, signal) : null;
+  const shrunk = willShrink(report) ? await shrinkFirst(command, draw, result.saved, pool, signal) : null;
   const shrunkRun = locateShrunkRun(command.store, shrunk?.summary);
   if (json && willShrink(report)) terminal.print(formatJson(report, seconds, fullCommand, shrunkRun));
   const saved = savedFailures(result.saved, shrunkRun);
@@ -264,6 +266,25 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
   const run = shrunk?.run ?? result.saved[0]?.run ?? null;
   const repeat = formatRepeat(command, options, report);
   return { ...runResult(recordedOutcome(report.outcome, record), run, command.store), repeatCommand: repeat };
+}
+
+/** Saves the first failures. Without any, saves one undecided or inconclusive seed of a store, for its logs. */
+function selectSeeds(
+  { isStore }: ExploreOptions,
+  onResult: (result: SeedResult) => void,
+  signal: AbortSignal,
+): Pick<Campaign<Exploration>, 'selectSeedsToSave' | 'onResult'> {
+  const first: { [Kind in SeedResult['kind']]?: SeedResult } = {};
+  return {
+    selectSeedsToSave: ({ failures }) =>
+      failures.length > 0 || !isStore || signal.aborted
+        ? failures.slice(0, maxSavedRuns)
+        : [first.unknown ?? first.inconclusive ?? []].flat(),
+    onResult: (result) => {
+      first[result.kind] ??= result;
+      onResult(result);
+    },
+  };
 }
 
 /** Returns the command that repeats the first failing seed, or else the whole exploration. */
@@ -328,7 +349,20 @@ const savedFailures = (saved: readonly SavedRun[], shrunk?: SavedShrunkRun): Rea
       if (unfinished !== undefined) return [[result.seed, { path: unfinished.path, cause: null, isUnfinished: true }]];
       if (run?.folder == null) return [];
       const cause = savedRunRow(run)?.sentence ?? null;
-      return [[result.seed, { path: run.folder.path, cause, shrunk: index === 0 ? shrunk : undefined }]];
+      const details = isFailing(result)
+        ? outputLines(run.report)
+        : [...run.report.outcome.reasons.slice(0, 2), ...run.warnings];
+      return [
+        [
+          result.seed,
+          {
+            path: run.folder.path,
+            cause,
+            details: index === 0 ? details : [],
+            shrunk: index === 0 ? shrunk : undefined,
+          },
+        ],
+      ];
     }),
   );
 

@@ -1,5 +1,5 @@
 /** Measures the timeout of a node program or a store. A search derives the timing of its faults from this timeout. */
-import { UnsupportedError } from '../../core/errors.ts';
+import { StartupError, UnsupportedError } from '../../core/errors.ts';
 import { type Calibration, calibrate, calibrationRequest } from '../../campaigns/explore/calibration.ts';
 import { userSettings } from '../../campaigns/explore/draw-options.ts';
 import { realTimeCommand } from '../../run/plan/command.ts';
@@ -7,7 +7,7 @@ import { programName } from '../program.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import { GracePeriod } from './grace-period.ts';
-import { type RunCommand, planTest } from './run-test.ts';
+import { type RunCommand, planTest, savingSettings } from './run-test.ts';
 
 const evidenceTexts: { readonly [Kind in Calibration['evidence']]: string } = {
   elections: 'the typical time to elect a leader in a calibration run',
@@ -47,7 +47,10 @@ export async function calibrateTimeout(
   const completed = (): Test => (isStore ? planTest({ ...command, request: probe }, probe.seed) : test);
   using grace = new GracePeriod(signal, test.system);
   const calibration = await calibrate({ test, completed }, grace.cuttingOff, signal).catch((error: unknown) => {
-    if (isStore || !(error instanceof UnsupportedError)) throw error;
+    // Repeat a failed run of a store to save its logs.
+    if (isStore && (error instanceof StartupError || error instanceof UnsupportedError))
+      return calibrate({ ...savingSettings(command), test, completed }, grace.cuttingOff, signal);
+    if (!(error instanceof UnsupportedError)) throw error;
     const realTime = realTimeCommand(planTest(command, request.seed), programName());
     throw new UnsupportedError(`${error.message}\n  ${realTime}`, { cause: error });
   });

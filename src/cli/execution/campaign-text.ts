@@ -47,6 +47,8 @@ export interface SavedFailure {
   readonly path: string;
   /** The description of its first incident, or null. */
   readonly cause: string | null;
+  /** The output that its finding quotes, or the reasons why it has no verdict. */
+  readonly details?: readonly string[];
   readonly shrunk?: SavedShrunkRun | undefined;
   /** Set if the folder has the plan of the run, but no report. */
   readonly isUnfinished?: true;
@@ -100,6 +102,9 @@ export function formatDetails(details: ExplorationDetails): string {
       ...(index === 0 ? [] : ['', `${statusMark({ exitCode: 1 })} Seed ${failure.seed}: ${failure.headline}`]),
       ...formatFailure(failure, details, index === 0 && summary !== ''),
     ]),
+    ...(failures.length > 0 ? [] : [...details.saved]).map(([seed, { path, details: lines = [] }]) =>
+      field(`seed ${seed}`, [...lines, `The logs and files are in ${path}`].join('\n')),
+    ),
     ...(hidden > 0 ? ['', `${pluralize(hidden, 'more seed')} failed. Add --json to list all failures.`] : []),
     '',
     ...(verbose
@@ -116,10 +121,12 @@ function formatFailure(
 ): readonly string[] {
   const { verbose, runCommand, shortCommand, fullCommand } = details;
   const saved = details.saved.get(seed);
+  const output = hasSummary || !saved?.details?.length ? [] : [field('output', saved.details.join('\n'))];
   if (saved?.shrunk !== undefined)
     return [
       ...formatShrunkRun(saved.shrunk, runCommand),
       field('original', `${saved.path}/index.html`),
+      ...output,
       ...(verbose ? [field('repeat', fullCommand(seed))] : []),
     ];
   // `reasons` lists only findings, so take the explanation of a violation from the saved run.
@@ -127,6 +134,7 @@ function formatFailure(
   const causes = [...new Set([...violation, ...reasons])].slice(0, verbose ? maxReasons : 2);
   return [
     ...(causes.length === 0 ? [] : [field('incident', causes.join('\n'))]),
+    ...output,
     ...(saved === undefined ? [] : formatLinks(saved.path, runCommand, saved.isUnfinished)),
     ...(verbose && !hasSummary ? [field('repeat', fullCommand(seed))] : []),
     ...(!verbose && saved === undefined ? [field('repeat', shortCommand(seed))] : []),

@@ -8,7 +8,9 @@ import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { formatLogLine } from '../../core/log-lines.ts';
 import type { Instant } from '../../core/time.ts';
+import { findCrash, maxCrashLength } from '../crash-excerpt.ts';
 import { findLastCrash } from '../crash-format.ts';
+import { quoteLine } from '../program-error.ts';
 
 const tailLines = 15;
 const tailBytes = 16 * 1024;
@@ -22,7 +24,7 @@ const logPath = (folder: string): string => join(folder, 'node.log');
  */
 export function withLog(sentence: string, folder: string, isExplained = false): string {
   try {
-    return withOutput(sentence, readTail(folder), isExplained);
+    return withOutput(sentence, readTail(folder, maxCrashLength), isExplained);
   } catch (error) {
     return `${sentence}. It has no log: ${messageOf(error)}`;
   }
@@ -31,25 +33,24 @@ export function withLog(sentence: string, folder: string, isExplained = false): 
 /** Like `withLog`, but takes the end of the log as text instead of reading it from a folder. */
 export function withOutput(sentence: string, log: string, isExplained = false): string {
   if (log.trim() === '') return `${sentence}. It printed nothing.`;
-  const why = isExplained ? null : lastError(log);
-  const lines = log.trimEnd().split('\n').slice(-tailLines);
+  const { cause, lines, isEnd } = findCrash(log, tailLines);
   return [
-    why === null ? `${sentence}.` : `${sentence}: ${why}`,
-    'Its log ends with',
-    ...lines.map((line) => `    ${line}`),
+    isExplained || cause === null ? `${sentence}.` : `${sentence}: ${quoteLine(cause)}`,
+    isEnd ? 'Its log ends with' : 'Its crash report starts with',
+    ...lines.map((line) => `    ${quoteLine(line)}`),
   ].join('\n');
 }
 
 /** Returns the cause of the node's crash as one line, or null if the log does not contain it. */
 export function readCrash(folder: string): string | null {
   try {
-    return findLastCrash(readTail(folder));
+    return findLastCrash(readTail(folder, tailBytes));
   } catch {
     return null;
   }
 }
 
-const readTail = (folder: string): string => readEnd(folder, (size) => size - tailBytes).toString('utf8');
+const readTail = (folder: string, bytes: number): string => readEnd(folder, (size) => size - bytes).toString('utf8');
 
 /** Reads the end of the log. `start` receives the size of the file, and returns the offset to read from. */
 function readEnd(folder: string, start: (size: number) => number): Buffer {
@@ -95,31 +96,4 @@ export function appendToLog(folder: string, text: string | Buffer): void {
     // Ignore the error: the folder may have been deleted or the disk may be full, and a failure to log should not fail
     // the run.
   }
-}
-
-const errorPattern = /(?:error|exception)\b|\b(?:panic(?:ked)?|fatal|abort(?:ed|ing)?|terminate)\b/i;
-
-const isError = (line: string): boolean => errorPattern.test(line);
-
-/**
- * Matches the log lines to skip: lines written by the harness, which start with a time and a node name, blank lines,
- * and the lines that Node.js prints after an uncaught error.
- */
-const noise = /^ *-?\d+\.\d{6} \S+ |^\s*$|^Node\.js v\d|^Emitted 'error' event/;
-
-/**
- * Finds the line in a program's log that explains why it exited, such as `Error: boom`.
- *
- * Falls back to the program's last line, or null if it
- * printed nothing. Unindented lines take precedence, because stack frames and source excerpts are indented.
- */
-export function lastError(log: string): string | null {
-  const lines = log.split(/[\r\n]+/).filter((line) => !noise.test(line));
-  const flush = lines.findLastIndex((line) => /^\S/.test(line) && isError(line));
-  const at = flush >= 0 ? flush : lines.findLastIndex(isError);
-  const line = lines.at(at)?.trim();
-  if (line === undefined) return null;
-  // Rust prints the location of a panic on one line and its message on the next.
-  const next = at < 0 || !line.endsWith(':') ? undefined : lines[at + 1]?.trim();
-  return next === undefined ? line : `${line} ${next}`;
 }

@@ -38,6 +38,16 @@ export function locateNodes(
   return { nodes: located, addresses: { ...aliases, ...addresses } };
 }
 
+/** The nodes were ready, but the store's setup or the first status request to `node` has failed. */
+export class SetupError extends UsageError {
+  readonly node: NodeId;
+
+  constructor(node: NodeId, message: string, options?: ErrorOptions) {
+    super(message, options);
+    this.node = node;
+  }
+}
+
 export interface ServiceStart {
   readonly system: ServiceSystem;
   readonly nodes: readonly NodeId[];
@@ -73,7 +83,7 @@ async function setUp({ system, control, hasFailed }: ServiceStart, node: NodeId 
   try {
     await control.setUp(node, Math.max(minSetUpTimeoutMs, inMilliseconds(startTimeoutOf(system))));
   } catch (error) {
-    throw new UsageError(`The store's setup function failed: ${clauseOf(error)}.`, { cause: error });
+    throw new SetupError(node, `The store's setup function failed: ${clauseOf(error)}.`, { cause: error });
   }
 }
 
@@ -86,7 +96,7 @@ async function awaitStatus(start: ServiceStart, node: NodeId, signal: AbortSigna
     const why = await control.inspect(node).then(() => null, clauseOf);
     if (why === null) return;
     if (world.now() >= deadline)
-      throw new UsageError(`${node} reported no status within ${inSeconds(within)} s of the setup: ${why}.`);
+      throw new SetupError(node, `${node} reported no status within ${inSeconds(within)} s of the setup: ${why}.`);
     await new Promise<void>((resume) => void world.after(statusInterval, resume));
   }
 }
@@ -124,6 +134,7 @@ export function explainStartFailure(
   error: unknown,
   address: Address,
   { name, packages, project }: ServiceSystem,
+  isSimulated = false,
 ): unknown {
   if (!(error instanceof HarnessError)) return error;
   const missing = /code 127: Error(: .* was not found)/.exec(error.message)?.[1] ?? '';
@@ -136,11 +147,17 @@ export function explainStartFailure(
   const node = /^\S+/.exec(error.message)?.[0] ?? '';
   const service = project?.services.find((one) => one.node === node);
   const title = service === undefined ? node : `${node} (${service.name})`;
-  const explained = withLikelyCause(title, error.message, { isCompose: project !== undefined, address: place });
+  const explained = withLikelyCause(title, error.message, {
+    isCompose: project !== undefined,
+    address: place,
+    isSimulated,
+  });
   if (explained !== null) return new UsageError(explained, { cause: error });
   const message = title + error.message.slice(node.length);
   // Omit the advice if the store is built in, or if the node has exited. In those cases the log shows the cause.
-  if (packages !== undefined || !message.includes('did not respond')) return new UsageError(message, { cause: error });
+  // A simulated server may also be silent because of the simulation.
+  if (isSimulated || packages !== undefined || !message.includes('did not respond'))
+    return new UsageError(message, { cause: error });
   return new UsageError(
     `${message}\nharness expects this node to accept clients at ${place}. Check ${project === undefined ? 'command' : 'services'}, ports and client in the store's definition. A read of a missing key must return null.`,
     { cause: error },

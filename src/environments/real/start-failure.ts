@@ -5,6 +5,8 @@ interface Context {
   readonly isCompose: boolean;
   /** The `host:port` at which the node should accept clients. */
   readonly address?: string;
+  /** Whether the simulation may be the reason why the server does not listen. */
+  readonly isSimulated?: boolean;
 }
 
 /** `cause` gets the matching line. Its result completes "n1 did not start, probably because ...". */
@@ -74,14 +76,16 @@ const rules: readonly Rule[] = [
     cause: () => 'it rejects one of its arguments or settings',
   },
   {
-    pattern: /: it exited with code 0\b/,
+    pattern: /^\S+ (?:did not start: it )?exited with code 0\b(?!.*(?:error|fail|terminat))/i,
     cause: (_, { isCompose }) =>
       `its command ends at once. A server must stay in the foreground${isCompose ? '. If this service is not a node, list the nodes in services' : ''}`,
   },
   {
     pattern: /did not respond within .*ECONNREFUSED/,
-    cause: (_, { address, isCompose }) =>
-      `nothing accepts connections at ${address}. Check ports.client, and that the server listens on ${isCompose ? '0.0.0.0' : 'that address'}`,
+    cause: (_, { address, isCompose, isSimulated }) =>
+      isSimulated === true
+        ? `nothing accepts connections at ${address}`
+        : `nothing accepts connections at ${address}. Check ports.client, and that the server listens on ${isCompose ? '0.0.0.0' : 'that address'}`,
   },
 ];
 

@@ -211,6 +211,10 @@ export class SimulatedCluster implements Cluster {
     return this.#falseSuspicions;
   }
 
+  describeSilentNode(): string | null {
+    return this.#servers?.describeSilentNode() ?? null;
+  }
+
   warnings(): readonly string[] {
     const ignored = this.#findings.length + this.#failures.length > 0 ? [] : (this.#programs?.warnings() ?? []);
     return [

@@ -118,10 +118,15 @@ export function describeUnrepeatable(test: Test, program: string): string | null
 }
 
 /** Returns the command that tests the system on real time, with the workload and the nemeses of a simulated test. */
-export function realTimeCommand({ plan }: Test, program: string): string {
-  const nemesis = plan.nemeses.join(',');
+export function realTimeCommand(test: Test, program: string, nemesis: string = test.plan.nemeses.join(',')): string {
+  const { plan, system } = test;
+  const settings =
+    system.kind === 'service' ? listSettings(test, 'system', plan.systemOptions, [withFallbacks(system.options)]) : [];
+  const environment = system.kind === 'service' && system.project !== undefined ? 'docker' : 'local';
   const args = ['--workload', quote(plan.workload), '--nemesis', quote(nemesis), '--node-count', plan.nodes.length];
-  return [program, 'test', ...systemArgs(plan), ...args, '--env local'].join(' ');
+  return [program, 'test', ...systemArgs(plan), ...args, ...settings.map(formatSetFlag), '--env', environment].join(
+    ' ',
+  );
 }
 
 /** Returns the command that replays the run with this name. */

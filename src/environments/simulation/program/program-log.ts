@@ -2,6 +2,7 @@
  * Splits the diagnostic output of a program into log lines, up to a size limit. Also keeps the tail of the output for
  * error messages.
  */
+import { maxCrashLength } from '../../crash-excerpt.ts';
 
 export const maxLogLength: number = 16 * 2 ** 20;
 /** Each incarnation may log at least this much, even if earlier incarnations have used up the node's limit. */
@@ -10,7 +11,6 @@ const minLogLength = 2 ** 16;
 const maxLineLength = 2 ** 16;
 /** The approximate length of the prefix of each log line, which holds the time and the node's name. */
 const prefixLength = 20;
-const tailLength = 16_384;
 
 export class ProgramLog {
   #tail = '';
@@ -24,7 +24,7 @@ export class ProgramLog {
 
   /** The end of the output. */
   get tail(): string {
-    return this.#tail;
+    return this.#tail.slice(-maxCrashLength);
   }
 
   /** Whether the output has exceeded the limit. */
@@ -34,7 +34,8 @@ export class ProgramLog {
 
   /** Appends `text`. Each completed line is passed to `onLine` and, unless it is empty, to `log`. */
   add(text: string, log: ((line: string) => void) | undefined, onLine?: (line: string) => void): void {
-    this.#tail = (this.#tail + text.slice(-tailLength)).slice(-tailLength);
+    this.#tail += text;
+    if (this.#tail.length > 2 * maxCrashLength) this.#tail = this.tail;
     if (log === undefined || this.isFull) return;
     const all = this.#partial + text;
     let start = 0;

@@ -22,7 +22,16 @@ interface Placed extends Entry {
 const pieceLength = 1 << 16;
 
 /** Called before each step. */
-export type StepObserver = (at: Instant, who: string, kind: string, input: string) => void;
+export type StepObserver = (
+  at: Instant,
+  who: string,
+  kind: string,
+  input: string,
+  /** The bytes of a packet or a write, of which `input` has only a digest. */
+  detail?: string,
+) => void;
+
+export const maxDetailBytes: number = 2 ** 14;
 
 export class Timeline {
   readonly #observe: StepObserver | null;
@@ -86,9 +95,9 @@ export class Timeline {
   }
 
   /** Records a step before it is taken: the machine that takes it, the kind of input, and the input. */
-  trace(who: string, kind: string, input: Encoded): void {
+  trace(who: string, kind: string, input: Encoded, detail?: () => string): void {
     this.#events++;
-    this.#observe?.(this.#now as Instant, who, kind, input.toString());
+    this.#observe?.(this.#now as Instant, who, kind, input.toString(), detail?.());
     if (!this.#isHashed) return;
     this.#piece += `${this.#now} ${who} ${kind} ${input.toString()}\n`;
     if (this.#piece.length >= pieceLength) this.#feed();

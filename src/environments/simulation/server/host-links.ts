@@ -5,7 +5,7 @@ import { microseconds } from '../../../core/time.ts';
 import { encodeFrame } from '../../../protocol/wire.ts';
 import type { MessageObserver, Transit } from '../runtime/message-observer.ts';
 import type { SimulatedNetwork } from '../runtime/network.ts';
-import type { Timeline } from '../runtime/timeline.ts';
+import { type Timeline, maxDetailBytes } from '../runtime/timeline.ts';
 
 export interface StreamHost {
   readonly name: string;
@@ -48,7 +48,9 @@ export class HostLinks {
     const { timeline, messages } = this.#options;
     const text = bytes.toString('latin1', 0, maxTextBytes);
     const rest = bytes.length > maxTextBytes ? createHash('sha1').update(bytes).digest('hex') : '';
-    timeline.trace(from.name, type, `${connection} ${to.name}:${port} ${text}${rest}`);
+    timeline.trace(from.name, type, `${connection} ${to.name}:${port} ${text}${rest}`, () =>
+      bytes.toString('latin1', 0, maxDetailBytes),
+    );
     if (messages === undefined || !crossesNetwork(from, to)) return undefined;
     const body = { type, port, connection, ...(type === 'data' ? { bytes: bytes.length, text } : {}) };
     return messages.sent(from.name, to.name, encodeFrame(from.name, to.name, body));

@@ -251,11 +251,15 @@ class Rollback {
   }
 }
 
-const realPath = (folder: string, path: string): Buffer =>
+export const realPath = (folder: string, path: string): Buffer =>
   Buffer.concat([Buffer.from(`${folder}/`), Buffer.from(path, 'latin1')]);
 
 /** Maps the inode of each file other than a directory to one of its paths. The entries are in path order. */
-function listFiles(folder: string, directory = '.', found = new Map<bigint, string>()): ReadonlyMap<bigint, string> {
+export function listFiles(
+  folder: string,
+  directory = '.',
+  found: Map<bigint, string> = new Map(),
+): ReadonlyMap<bigint, string> {
   for (const name of readdirSync(realPath(folder, directory), 'latin1').toSorted()) {
     const path = `${directory}/${name}`;
     const status = lstatSync(realPath(folder, path), { bigint: true });

@@ -18,6 +18,7 @@ import {
 } from './disk-events.ts';
 import { type NodePowerLoss, losePower, unlockDirectories } from './power-loss.ts';
 import { UnsyncedChanges } from './unsynced-changes.ts';
+import { WrittenBytes } from './written-bytes.ts';
 
 export interface ServerDiskOptions {
   readonly node: string;
@@ -72,6 +73,7 @@ export class ServerDisk {
     outsidePath: null,
     workload: { wasWritten: false, outsidePath: null },
   };
+  readonly #written: WrittenBytes;
   readonly #options: ServerDiskOptions;
   readonly #changes = new UnsyncedChanges();
   readonly #maxQuickWrites: number;
@@ -93,6 +95,7 @@ export class ServerDisk {
 
   constructor(options: ServerDiskOptions) {
     this.#options = options;
+    this.#written = new WrittenBytes(options.folder);
     this.#maxQuickWrites = options.random.pick(quickRuns);
     this.#quickWriteTime = this.#draw(quickWriteTime);
   }
@@ -130,7 +133,7 @@ export class ServerDisk {
       this.#maxInodeNumber = Math.max(this.#maxInodeNumber, event.number);
       return this.#changes.updateStatus(event);
     }
-    if (event.kind !== 'close') timeline.trace(node, 'file', describeFileEvent(event));
+    if (event.kind !== 'close') timeline.trace(node, 'file', describeFileEvent(event), () => this.#written.read(event));
     if (event.kind === 'write' || event.kind === 'map') this.use.wasWritten = true;
     if ((event.kind === 'write' && this.#isServing) || event.kind === 'map') this.use.workload.wasWritten = true;
     if (event.kind === 'map') this.#hasMappings = true;

@@ -13,6 +13,7 @@ import type { ProgramEnd } from '../../program-process.ts';
 import type { Supervisor } from '../../supervisor/supervised-process.ts';
 import { type RequestEvent, eventKinds, standardStreams } from '../../supervisor/supervisor-channel.ts';
 import type { Timeline } from '../runtime/timeline.ts';
+import { describeDiagnosis } from './server-diagnosis.ts';
 import type { ServerDisk } from './server-disk.ts';
 import type { StreamHost } from './host-links.ts';
 import type { Sockets, Streams } from './streams.ts';
@@ -30,7 +31,7 @@ export interface ServerNodeOptions {
   readonly inspect: () => Inspection;
   readonly onExecuted: (path: string) => void;
   /** Returns the error with which the node crashes. `output` is the end of the server's output. */
-  readonly explainEnd: (end: ProgramEnd, output: string) => Error;
+  readonly explainEnd: (end: ProgramEnd, output: string, diagnosis: readonly string[]) => Error;
 }
 
 export class ServerNode implements Machine<ProtocolTypes> {
@@ -80,7 +81,11 @@ export class ServerNode implements Machine<ProtocolTypes> {
       else if (event.number > standardStreams.stderr) this.#sockets.handle(event);
       else this.#readOutput(this.#decoder.write(event.bytes), effects);
     }
-    if (end !== null) throw explainEnd(end, log.tail);
+    if (end !== null) {
+      // The threads that outlive an exit belong to child processes, and do not explain it.
+      const diagnosis = { ...supervisor.diagnose(), ...(end.kind === 'exit' ? { threads: [] } : {}) };
+      throw explainEnd(end, log.tail, describeDiagnosis(diagnosis));
+    }
     if (next === this.#wakeAt && next !== null && next > now.monotonic) return;
     this.#wakeAt = next;
     if (next === null) effects.clearTimer(wakeTimer);
@@ -94,6 +99,11 @@ export class ServerNode implements Machine<ProtocolTypes> {
   /** Always returns null, because only a client can read a server's state. */
   peek(): null {
     return null;
+  }
+
+  /** Returns lines on what the server waits for, and on its last failed calls. */
+  diagnose(): readonly string[] {
+    return describeDiagnosis(this.#options.supervisor.diagnose());
   }
 
   /** Kills the server's processes. */

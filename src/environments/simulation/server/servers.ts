@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { chosenStream } from '../../../core/choices.ts';
-import { HarnessError, messageOf } from '../../../core/errors.ts';
+import { HarnessError, StartupError, messageOf } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Inspection } from '../../../core/inspection.ts';
 import { type Json, sameJson } from '../../../core/json.ts';
@@ -27,7 +27,13 @@ import { type Done, type Result, failure, success } from '../../faults.ts';
 import { Control } from '../../real/control.ts';
 import { withOutput } from '../../real/node-log.ts';
 import { RestartHook } from '../../real/restart-hook.ts';
-import { explainStartFailure, queryVersion, startService, startTimeoutOf } from '../../real/service-start.ts';
+import {
+  SetupError,
+  explainStartFailure,
+  queryVersion,
+  startService,
+  startTimeoutOf,
+} from '../../real/service-start.ts';
 import type { NodeStep, StepWatcher } from '../node-step.ts';
 import { type Container, type ServerLaunch, createContainers, toContainerSettings } from './container/container.ts';
 import { isUnchangedCopy } from './container/container-root.ts';
@@ -175,7 +181,8 @@ export class Servers {
     const first = system.startFirst ?? [];
     await startService({ system, nodes, first, world: this.world, control: this.#control, startNode }, signal).catch(
       (error: unknown) => {
-        throw this.#project?.explainFailedStart(error) ?? error;
+        const explained = this.#explainFailedSetup(error);
+        throw this.#project?.explainFailedStart(explained) ?? explained;
       },
     );
     const version = await queryVersion(system, this.#control, nodes, signal);
@@ -235,6 +242,17 @@ export class Servers {
     // Warnings of the same kind differ only in their example, so keep only the first node's.
     const all = [...this.#servers.values()].toReversed().flatMap(({ disk }) => [...disk.warnings()]);
     return [...new Map(all).values(), ...(this.#project?.warnings() ?? [])];
+  }
+
+  /** Describes the first node that is running, but does not listen for clients or has failed its last status poll. */
+  describeSilentNode(): string | null {
+    for (const [node, { machine, host }] of this.#servers) {
+      const port = `:${portsOf(this.#options.system, node).clients}`;
+      const responds = this.status(node).ok && this.#streams.listeners(host).some((one) => one.endsWith(port));
+      if (machine !== null && !responds)
+        return this.#describeSilence(node, `${node} did not respond at the end of the run`);
+    }
+    return null;
   }
 
   pendingRestarts(): readonly PendingRestart[] {
@@ -320,18 +338,26 @@ export class Servers {
     }
     if (why === null && isAlive()) return;
     const silence = `${node} did not start: it did not respond within ${inSeconds(within)} s (${why})`;
-    const listeners = this.#streams.listeners(server.host).join(', ');
-    const listening = listeners === '' ? 'It listens on no port.' : `It listens on ${listeners}.`;
-    const error = new HarnessError(
-      server.exit === null
-        ? `${withOutput(silence, server.log.tail)}\n${listening}`
-        : `${server.exit}${server.hasExitedCleanly ? '\nA server must stay in the foreground.' : ''}`,
-    );
-    throw explainStartFailure(
-      error,
-      { kind: 'tcp', host: server.host.address, port: portsOf(system, node).clients },
-      system,
-    );
+    // A server that does not even listen may hang because of the simulation, so do not guess at another cause.
+    if (server.exit === null && this.#streams.listeners(server.host).length === 0)
+      throw new StartupError(this.#describeSilence(node, silence));
+    const error = new HarnessError(server.exit ?? this.#describeSilence(node, silence));
+    const address = { kind: 'tcp', host: server.host.address, port: portsOf(system, node).clients } as const;
+    throw new StartupError(messageOf(explainStartFailure(error, address, system, true)), { cause: error });
+  }
+
+  #describeSilence(node: NodeId, sentence: string): string {
+    const { host, log, machine } = this.#server(node);
+    const listeners = this.#streams.listeners(host).join(', ') || 'no port';
+    return [withOutput(sentence, log.tail), `It listens on ${listeners}.`, ...(machine?.diagnose() ?? [])].join('\n');
+  }
+
+  /** Adds the exit of a node to a failed setup, or else the state of the node that was called. */
+  #explainFailedSetup(error: unknown): unknown {
+    if (!(error instanceof SetupError)) return error;
+    const exit = [...this.#servers.values()].find((server) => server.exit !== null && !server.isRestarted)?.exit;
+    const details = exit ?? this.#describeSilence(error.node, `${error.node} is still running`);
+    return new StartupError(`${error.message}\n${details}`, { cause: error });
   }
 
   #prepareLaunch(node: NodeId, life: number): ServerLaunch {
@@ -373,8 +399,9 @@ export class Servers {
       wake: () => this.#options.node(self).fire(wakeTimer),
       inspect: () => server.role,
       onExecuted: (path) => void this.#executed.add(path),
-      explainEnd: (end, output) => {
+      explainEnd: (end, output, diagnosis) => {
         const error = explainServerEnd(self, end, output, container !== undefined);
+        error.message = [error.message, ...diagnosis].join('\n');
         server.exit = error.message;
         server.hasExitedCleanly = end.kind === 'exit' && end.code === 0;
         return error;

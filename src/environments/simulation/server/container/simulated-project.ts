@@ -100,7 +100,8 @@ export class SimulatedProject {
   /** Adds the skipped health checks to the error, as a possible cause. */
   explainFailedStart(error: unknown): unknown {
     if (this.#unchecked.size === 0 || !(error instanceof UsageError) || error instanceof UnsupportedError) return error;
-    return new UsageError([error.message, ...this.#describeUnchecked()].join('\n'), { cause: error });
+    error.message = [error.message, ...this.#describeUnchecked()].join('\n');
+    return error;
   }
 
   mountedFolders(): readonly Executable[] {

@@ -1,0 +1,74 @@
+/** Finds the lines of a program's output that explain why it has ended. */
+import { stripVTControlCharacters } from 'node:util';
+
+/** How much output is searched. Go follows the cause of a crash with the stacks of all goroutines. */
+export const maxCrashLength: number = 2 ** 20;
+
+export interface CrashExcerpt {
+  /** One line, such as `panic: boom`. Falls back to the program's last line, or null if it printed nothing. */
+  readonly cause: string | null;
+  /** The start of the crash report, or else the end of the output, without color codes. */
+  readonly lines: readonly string[];
+  /** Whether `lines` reach the end of the output. */
+  readonly isEnd: boolean;
+}
+
+/** The first lines of reports after which a process ends. */
+const fatalStarts = [
+  /^(?:panic: |fatal error: |SIG[A-Z]+: )/, // Go
+  /Assertion .*failed|^terminate called|^Segmentation fault|ERROR: \w+Sanitizer|^\*\*\* .* \*\*\*: terminated/, // C, C++
+  /^# A fatal error has been detected|^Error occurred during initialization of/, // Java
+  /^Fatal Python error: |^FATAL ERROR: /, // Python, Node.js
+  /^Kernel pid terminated|^init terminating in do_boot|^Runtime terminating during boot/, // Erlang
+];
+
+/** The first lines of uncaught errors in Java, Rust, and Node.js or Python. A process may survive them. */
+const errorStarts = [/^Exception in thread "/, /^thread '.*panicked at/, /^[\w.]*Error(?: \[\w+\])?: /];
+
+/** A report is unrelated to the exit if the program has logged more than this many lines after it. */
+const maxLaterLines = { fatal: 20, error: 5 };
+
+const timeOfDay = /\d\d:\d\d:\d\d/;
+const errorPattern = /(?:error|exception)\b|\b(?:panic(?:ked)?|fatal|abort(?:ed|ing)?|terminate)\b/i;
+
+/** The lines that harness writes, which start with a time and a node, and those that Node.js adds to an error. */
+const noise = /^ *-?\d+\.\d{6} \S+ |^Node\.js v\d|^Emitted 'error' event/;
+const incarnationStart = /^ *-?\d+\.\d{6} \S+ incarnation \d/;
+
+export function findCrash(output: string, maxLines: number): CrashExcerpt {
+  const all = stripVTControlCharacters(output)
+    .split(/[\r\n]+/)
+    .filter((line) => line.trim() !== '');
+  const lines = all.slice(all.findLastIndex((line) => incarnationStart.test(line)) + 1);
+  const [fatal] = findStarts(lines, fatalStarts, (line) => timeOfDay.test(line), maxLaterLines.fatal);
+  const start = fatal ?? findStarts(lines, errorStarts, (line) => /^\S/.test(line), maxLaterLines.error).at(-1);
+  const isEnd = start === undefined || start >= lines.length - maxLines;
+  const shown = isEnd ? all.slice(-maxLines) : lines.slice(start, start + maxLines);
+  const recent = lines.slice(start ?? -4 * maxLines).filter((line) => !noise.test(line));
+  return { cause: fatal === undefined ? findLastError(recent) : readMessage(lines, fatal), lines: shown, isEnd };
+}
+
+/** Returns the indexes of the matching lines that at most `max` ordinary log lines follow. */
+function findStarts(
+  lines: readonly string[],
+  patterns: readonly RegExp[],
+  isOrdinary: (line: string) => boolean,
+  max: number,
+): readonly number[] {
+  const first = lines.flatMap((line, index) => (isOrdinary(line) ? [index] : [])).at(-max - 1) ?? 0;
+  return lines.flatMap((line, index) => (index >= first && patterns.some((one) => one.test(line)) ? [index] : []));
+}
+
+/** Unindented lines take precedence, because stack frames and source excerpts are indented. */
+function findLastError(lines: readonly string[]): string | null {
+  const unindented = lines.findLastIndex((line) => /^\S/.test(line) && errorPattern.test(line));
+  const index = unindented >= 0 ? unindented : lines.findLastIndex((line) => errorPattern.test(line));
+  return readMessage(lines, index >= 0 ? index : lines.length - 1);
+}
+
+/** Rust and the JVM continue a message on a later line. */
+function readMessage(lines: readonly string[], index: number): string | null {
+  const line = lines[index]?.trim() ?? null;
+  const next = line?.endsWith(':') === true ? lines.slice(index + 1).find((one) => /\w/.test(one)) : undefined;
+  return next === undefined ? line : `${line} ${next.trim()}`;
+}

@@ -1,0 +1,62 @@
+/** The explanations of simulated servers that die, hang or do not repeat. */
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { beforeEach, expect, it } from 'vitest';
+import { findServerLimitation } from '../../src/environments/simulation/server/server-support.ts';
+import { doctor, projectWith, replaceText } from './simulated-stores.ts';
+import type { TempProject } from './temp-project.ts';
+
+const limitation = findServerLimitation();
+beforeEach(({ skip }) => skip(limitation !== null, limitation ?? ''));
+
+async function projectThatRuns(code: string): Promise<TempProject> {
+  const project = await projectWith('Python');
+  replaceText(project, 'store.py', '\nrecover()', `\n${code}\nrecover()`);
+  return project;
+}
+
+const flags = ['--system', 'mystore', '--node-count', '1', '--env', 'sim', '--seed', '1'];
+const hasLog = (project: TempProject, folder = ''): boolean =>
+  existsSync(resolve(project.path('.'), folder, 'nodes/n1/node.log'));
+const findFolder = (text: string): string | undefined => /The logs and files are in (.*)/.exec(text)?.[1];
+
+it.each(['doctor', 'test', 'explore'])('%s explains a crash at startup, and keeps the logs', async (command) => {
+  using project = await projectThatRuns(`import ctypes
+libc = ctypes.CDLL(None)
+libc.syscall(425, 0, 0); libc.syscall(449); libc.open(b"/proc/vmstat", 0); libc.open(b"/etc/kv.conf", 0)
+print("\\x1b[31mpanic: boom\\x1b[0m" + "\\nframe" * 9000, flush=True); os.abort()`);
+  const { err } = await project.inProcess(command, ...flags);
+  expect(err).toContain('n1 was ended by SIGABRT: panic: boom\nIts crash report starts with\n    panic: boom\n');
+  expect(err).toMatch(
+    /declined: io_uring_setup \(ENOSYS\), system call 449 \(ENOSYS\)\n.*\/proc\/vmstat\n.*\/etc\/kv.conf\n/,
+  );
+  expect(err).toMatch(/not tried outside the simulation.* test .* --env local\n/);
+  expect(hasLog(project, findFolder(err))).toBe(true);
+});
+
+it('a server that hangs at startup is shown with its wait, and the definition is not blamed', async () => {
+  using project = await projectThatRuns('os.read(os.pipe()[0], 1)');
+  const { err } = await project.inProcess('test', ...flags);
+  expect(err).toContain('on no port.\nIts threads: 1 in read on a pipe or Unix socket without a timeout (python3)\n');
+  expect(err).not.toContain('Check');
+});
+
+const hangsAfterRestart = 'if os.path.exists("/tmp/kv-started"): os.read(0, 1)\nopen("/tmp/kv-started", "w")';
+
+it.each([['doctor'], ['explore', '--nemesis', 'kill', '--seeds', '1']])(
+  '%s names the unmet requirement and the wait of a server that hangs after a restart',
+  async (...command) => {
+    using project = await projectThatRuns(hangsAfterRestart);
+    const { out } = await project.inProcess(...command, ...flags);
+    expect(out).toMatch(/did not recover in time[^]*Its threads: 1 in read on standard input/);
+    expect(hasLog(project, findFolder(out) ?? /saved +(.*)/.exec(out)?.[1])).toBe(true);
+  },
+);
+
+it('doctor quotes the bytes of a write that differs, and keeps both runs', async () => {
+  // The kernel numbers the inodes of pipes across the whole machine.
+  using project = await projectThatRuns(`with open("id", "w") as f: f.write("-" * 999 + "id=%d" % os.fstat(1).st_ino)`);
+  const { reason, run } = await doctor(project);
+  expect(reason).toMatch(/first differ after "-+id=\d*":\n {2}first run: {2}\d+\n {2}second run: \d+$/);
+  expect(run?.folders.map((folder) => hasLog(project, folder))).toEqual([true, true]);
+});
