@@ -4,12 +4,16 @@ import { findServerLimitation } from '../../src/environments/simulation/server/s
 import { projectWith, replaceText } from './simulated-stores.ts';
 
 it.runIf(findServerLimitation() === null).each([
-  ['spins', 'while True: pass', 'its thread "python3" used 5 s of CPU time without waiting or reading a clock'],
+  [
+    'spins',
+    'while True: pass',
+    'its thread "python3" used 5 s of CPU time without waiting or reading a clock, last in ',
+  ],
   // The loop is bounded, so that a defect in the limit cannot harm the machine.
   [
     'keeps forking',
     'for _ in range(300): os.fork() or (time.sleep(9), os._exit(0))',
-    'it runs more than 128 processes at once',
+    'it runs more than 128 processes at once.',
   ],
 ])('a server that %s during the workload is stopped', async (_name, loop, reason) => {
   using project = await projectWith('Python');
@@ -18,6 +22,6 @@ it.runIf(findServerLimitation() === null).each([
 
   const { code, out, err } = await project.harness(...'test --env sim --node-count 1 --rate 25 --seed 1'.split(' '));
 
-  expect(out + err).toContain(`The simulation cannot run the program on n1, because ${reason}.`);
+  expect(out + err).toContain(`The simulation cannot run the program on n1, because ${reason}`);
   expect(code).toBe(2);
 });

@@ -134,6 +134,7 @@ struct Thread {
   // Busy-wait loops. See spin.c.
   bool may_be_interrupted; // Whether the watchdog may send it SIGSTOP.
   bool is_interrupted;     // Whether that signal is pending or being handled.
+  size_t spin_period;      // The number of instructions in its last loop.
   uint32_t spins;          // How often it was stopped in a loop.
   int spins_in_a_row;      // How often since its last system call.
 

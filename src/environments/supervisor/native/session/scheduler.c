@@ -9,8 +9,10 @@ enum {
   // If threads keep making system calls without waiting, the clock advances by a millisecond for every this many stops.
   STOPS_PER_MILLISECOND = 10000,
   MAX_STOPS_WITHOUT_WAITING = 500000,
-  // The delay of a thread in a busy-wait loop doubles each time. After this many delays, the watchdog reports it.
-  MAX_SPINS_IN_A_ROW = 17,
+  // The delay of a thread in a busy-wait loop doubles up to this many times.
+  MAX_SPIN_DOUBLINGS = 11,
+  // After this many delays, which take 4.5 s, the watchdog reports the thread.
+  MAX_SPINS_IN_A_ROW = 32,
 };
 
 // The program's clock may run this far ahead of harness before the step ends.
@@ -93,7 +95,8 @@ static void count_stop(void) {
 static void delay_spinning(Thread *thread) {
   thread->state = SPINS;
   thread->spins++;
-  thread->deadline = deadline_after(MIN_SPIN_DELAY << thread->spins_in_a_row++);
+  int count = thread->spins_in_a_row++;
+  thread->deadline = deadline_after(MIN_SPIN_DELAY << (count < MAX_SPIN_DOUBLINGS ? count : MAX_SPIN_DOUBLINGS));
   watchdog_reset();
 }
 

@@ -76,6 +76,7 @@ static bool stop_in_cycle(Thread *thread, size_t max_period, int *status) {
     cycle[period++] = state;
     if (!step(thread, &state, status)) return false;
   } while (state.digest != cycle[0].digest);
+  thread->spin_period = period;
   size_t origin = 0;
   for (size_t i = 1; i < period; i++)
     if (precedes(i, origin, period)) origin = i;
@@ -96,7 +97,7 @@ bool spin_stop(Thread *thread, int *status) {
   uint64_t mask = 0;
   ptrace(PTRACE_GETSIGMASK, thread->tid, sizeof mask, &mask);
   ptrace(PTRACE_SETSIGMASK, thread->tid, sizeof mask, &(uint64_t){mask & ~(1ULL << (SIGTRAP - 1))});
-  bool is_in_cycle = stop_in_cycle(thread, watchdog_step_budget(), status);
+  bool is_in_cycle = stop_in_cycle(thread, thread->spin_period + watchdog_step_budget(), status);
   ptrace(PTRACE_SETSIGMASK, thread->tid, sizeof mask, &mask);
   return is_in_cycle;
 }
