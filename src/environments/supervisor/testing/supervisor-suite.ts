@@ -116,7 +116,7 @@ export function describeTime({ probe, start, run }: Runner): void {
     it('determine the pid, and the machine looks the same in every run', () => {
       const [first = '', again, other] = [0, 0, 9999].map((pid) => run([probe(), 'machine'], { pid }).stdout);
       expect(first).toMatch(/^4200000\n1 CPU\n/);
-      expect([again, other]).toEqual([first, first.replace('4200000', '4209999')]);
+      expect([again, other]).toEqual([first, first.replaceAll('4200000', '4209999')]);
     });
   });
 }
