@@ -43,7 +43,7 @@ export function findCrash(output: string, maxLines: number): CrashExcerpt {
   const [fatal] = findStarts(lines, fatalStarts, (line) => timeOfDay.test(line), maxLaterLines.fatal);
   const start = fatal ?? findStarts(lines, errorStarts, (line) => /^\S/.test(line), maxLaterLines.error).at(-1);
   const isEnd = start === undefined || start >= lines.length - maxLines;
-  const shown = isEnd ? all.slice(-maxLines) : lines.slice(start, start + maxLines);
+  const shown = isEnd && fatal === undefined ? all.slice(-maxLines) : lines.slice(start).slice(0, maxLines);
   const recent = lines.slice(start ?? -4 * maxLines).filter((line) => !noise.test(line));
   return { cause: fatal === undefined ? findLastError(recent) : readMessage(lines, fatal), lines: shown, isEnd };
 }

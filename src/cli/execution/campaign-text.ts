@@ -102,8 +102,8 @@ export function formatDetails(details: ExplorationDetails): string {
       ...(index === 0 ? [] : ['', `${statusMark({ exitCode: 1 })} Seed ${failure.seed}: ${failure.headline}`]),
       ...formatFailure(failure, details, index === 0 && summary !== ''),
     ]),
-    ...(failures.length > 0 ? [] : [...details.saved]).map(([seed, { path, details: lines = [] }]) =>
-      field(`seed ${seed}`, [...lines, `The logs and files are in ${path}`].join('\n')),
+    ...(failures.length > 0 ? [] : [...details.saved]).flatMap(([seed, { path, details: lines }]) =>
+      lines === undefined ? [] : field(`seed ${seed}`, [...lines, `The logs and files are in ${path}`].join('\n')),
     ),
     ...(hidden > 0 ? ['', `${pluralize(hidden, 'more seed')} failed. Add --json to list all failures.`] : []),
     '',

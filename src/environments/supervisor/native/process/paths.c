@@ -142,7 +142,8 @@ void on_lookup(Thread *thread) {
   if (kind == PROC_MISSING)
     hide(thread, path);
   else if (kind != PROC_OTHER && redirect(thread, entry.real_path) == 0 && kind != PROC_REAL)
-    fix_status(thread, (ino_t)entry.task.id << 16 | kind << 8 | (kind == PROC_GENERATED ? entry.file - proc_files : 0));
+    fix_status(thread,
+               (ino_t)entry.task.id << 16 | kind << 8 | (kind == PROC_GENERATED ? entry.file - proc_files() : 0));
 }
 
 // Numbers the inodes in link targets such as "socket:[123]" in the order in which the program sees them.

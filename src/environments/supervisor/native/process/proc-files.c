@@ -59,7 +59,7 @@ static void print_status(int file, const ProcTask *task) {
                 "voluntary_ctxt_switches:\t0\nnonvoluntary_ctxt_switches:\t0\n");
 }
 
-const ProcFile proc_files[] = {
+static const ProcFile files[] = {
     {.name = "cgroup", .content = "0::/\n"},
     {.name = "cmdline"},
     {.name = "comm"},
@@ -81,3 +81,5 @@ const ProcFile proc_files[] = {
     {.name = "status", .print = print_status},
     {0},
 };
+
+const ProcFile *proc_files(void) { return files; }

@@ -50,7 +50,7 @@ static ProcKind resolve_in_task(const char *path, bool is_thread, ProcEntry *ent
   bool is_log = root_has_pid1() && entry->task.id == 1 && (strcmp(path, "fd/1") == 0 || strcmp(path, "fd/2") == 0);
   snprintf(entry->real_path, sizeof entry->real_path, "/proc/%d/%s", is_log ? 1 : entry->task.thread->tid, path);
   if (*path == '\0') return is_thread ? PROC_THREAD : PROC_PROCESS;
-  for (entry->file = proc_files; entry->file->name != NULL; entry->file++) {
+  for (entry->file = proc_files(); entry->file->name != NULL; entry->file++) {
     if (!take(&path, entry->file->name)) continue;
     return *path == '\0' && (entry->file->content != NULL || entry->file->print != NULL) ? PROC_GENERATED : PROC_REAL;
   }
@@ -80,7 +80,7 @@ static bool has_listings;
 
 static void add_entries(int folder, ProcKind kind, const Process *process) {
   if (kind == PROC_PROCESS || kind == PROC_THREAD) {
-    for (const ProcFile *file = proc_files; file->name != NULL; file++) mknodat(folder, file->name, S_IFREG, 0);
+    for (const ProcFile *file = proc_files(); file->name != NULL; file++) mknodat(folder, file->name, S_IFREG, 0);
     if (kind == PROC_PROCESS) mkdirat(folder, "task", S_IRWXU);
     return;
   }

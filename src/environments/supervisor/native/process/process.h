@@ -118,8 +118,8 @@ typedef struct {
   void (*print)(int file, const ProcTask *task);
 } ProcFile;
 
-// The last element has no name.
-extern const ProcFile proc_files[];
+// Returns an array whose last element has no name.
+const ProcFile *proc_files(void);
 
 // proc-tree.c
 
