@@ -120,6 +120,7 @@ static void refusals(void) {
 
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 static volatile int is_released, phase;
+static volatile long acquisitions;
 
 static void *release(void *unused) {
   for (int i = 0; i < 3; i++) {
@@ -140,6 +141,7 @@ static void spinning(void) {
   printf("released after computing %d\n", is_released);
   while (!is_released) {
     pthread_mutex_lock(&mutex);
+    __sync_fetch_and_add(&acquisitions, 1);
     for (phase = 0; phase < 10; phase++) continue;
     pthread_mutex_unlock(&mutex);
   }

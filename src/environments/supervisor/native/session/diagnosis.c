@@ -25,8 +25,8 @@ void diagnosis_send(void) {
     if (thread->state == GONE) continue;
     bool is_busy = thread->state == RUNNABLE || thread->is_throttled;
     char text[400];
-    if (thread->spins_in_a_row > 0)
-      snprintf(text, sizeof text, "spinning in a loop without system calls\n%s", thread_name(thread));
+    if (call_number(thread) < 0)
+      snprintf(text, sizeof text, "busy without system calls\n%s", thread_name(thread));
     else
       snprintf(text, sizeof text, "%s %s%s%s\n%s", is_busy ? "busy with" : "in", syscalls_name(call_number(thread)),
                describe_object(thread), !is_busy && thread->deadline.at == NEVER ? " without a timeout" : "",

@@ -4,6 +4,9 @@
 // its registers and the top of its stack recur, it is in a cycle, and the number of completed rounds makes no
 // difference. Stopping it at a chosen point of the cycle is therefore deterministic. Any other thread continues
 // undisturbed.
+//
+// A counter that the loop increments in memory without loading it, such as a lock's statistics, goes unnoticed. Its
+// value depends on real time, so a program that later uses it does not repeat.
 #include "tracing.h"
 
 #include <sys/ptrace.h>
@@ -11,11 +14,9 @@
 
 enum {
   MAX_PERIOD = 1 << 15,
-  // A cycle must last this long, so that a counter in memory has a chance to show in the flags.
-  MIN_CONFIRMING_STEPS = 256,
   RED_ZONE_BYTES = 128,
-  // The trap flag and the resume flag.
-  DEBUG_FLAGS = 1 << 8 | 1 << 16,
+  // The trap and resume flags, and the parity and adjust flags, which change with every increment of a counter.
+  IGNORED_FLAGS = 1 << 8 | 1 << 16 | 1 << 2 | 1 << 4,
 };
 
 typedef struct {
@@ -34,7 +35,7 @@ static State read_state(const Thread *thread) {
   ptrace(PTRACE_GETREGS, thread->tid, 0, &all.registers);
   ptrace(PTRACE_GETFPREGS, thread->tid, 0, &all.vectors);
   memory_read(thread, all.registers.rsp - RED_ZONE_BYTES, all.stack, sizeof all.stack);
-  all.registers.eflags &= ~(uint64_t)DEBUG_FLAGS;
+  all.registers.eflags &= ~(uint64_t)IGNORED_FLAGS;
   // FNV-1a.
   uint64_t digest = 0xcbf29ce484222325;
   for (size_t i = 0; i < sizeof all; i++) digest = (digest ^ ((unsigned char *)&all)[i]) * 0x100000001b3;
@@ -82,7 +83,7 @@ static bool stop_in_cycle(Thread *thread, size_t max_period, int *status) {
     if (precedes(i, origin, period)) origin = i;
   // Spread successive stops over the cycle by the golden ratio, because the thread may hold a lock in a part of it.
   size_t offset = (uint32_t)(thread->spins * 0x9e3779b9) * period >> 32;
-  size_t steps = MIN_CONFIRMING_STEPS / period * period + (origin + offset) % period;
+  size_t steps = period + (origin + offset) % period;
   for (size_t i = 1; i <= steps; i++)
     if (!step(thread, &state, status) || state.digest != cycle[i % period].digest) return false;
   return true;

@@ -6,7 +6,6 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/ptrace.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <time.h>
@@ -92,12 +91,11 @@ void watchdog_check_usage(const Thread *thread) {
 static bool is_blocked(const Thread *thread) { return read_proc_state(thread->tid) == 'S'; }
 
 // Stops the running thread for good, and names the code that it was executing.
-static const char *locate(const Thread *thread) {
-  struct user_regs_struct registers = {0};
+static const char *locate(Thread *thread) {
   syscall(SYS_tkill, thread->tid, SIGSTOP);
   while (waitpid(thread->tid, NULL, __WALL) < 0 && errno == EINTR) continue;
-  ptrace(PTRACE_GETREGS, thread->tid, 0, &registers);
-  return symbols_describe(thread, registers.rip);
+  registers_load(thread);
+  return symbols_describe(thread, thread->registers.rip);
 }
 
 // Handles a thread that is blocked in the kernel. That happens if the pipe of standard output or standard error is
