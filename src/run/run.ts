@@ -153,16 +153,12 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
       repeating(settings, recorded.events),
     );
     const undeleted = applyKeepData(settings, folder, isCleanPass(finished.report), log);
+    const silence = finished.report.outcome.exitCode === 2 ? silentNode : [];
     log.write(finished.report.outcome.headline);
     return {
       ...finished,
       inputs,
-      warnings: [
-        ...warnings,
-        ...finished.warnings,
-        ...undeleted,
-        ...(finished.report.outcome.exitCode === 2 ? silentNode : []),
-      ],
+      warnings: [...warnings, ...finished.warnings, ...undeleted, ...silence],
       saveError: saveError ?? finished.saveError,
     };
   } catch (error) {
@@ -307,12 +303,7 @@ function toDeployment(planned: Test, folder: RunFolder | null, choices: Choices 
   };
 }
 
-async function record(
-  { test: planned, completed, environment, resultsFolder, recorder, signal, onProgress, onProgramLine }: RunSettings,
-  folder: RunFolder | null,
-  log: RunLog,
-  onVersion: (found: Partial<RunReport['versions']>) => void,
-): Promise<{
+interface Recorded {
   readonly test: Test;
   readonly events: readonly HistoryEvent[];
   readonly setup: number;
@@ -322,7 +313,14 @@ async function record(
   readonly saveError: string | null;
   /** The description of a node that does not respond, if any. */
   readonly silentNode: readonly string[];
-}> {
+}
+
+async function record(
+  { test: planned, completed, environment, resultsFolder, recorder, signal, onProgress, onProgramLine }: RunSettings,
+  folder: RunFolder | null,
+  log: RunLog,
+  onVersion: (found: Partial<RunReport['versions']>) => void,
+): Promise<Recorded> {
   const { plan } = planned;
   const startTime = performance.now();
   const warnings: string[] = [];

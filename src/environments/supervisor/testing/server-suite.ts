@@ -76,6 +76,11 @@ export function describeServers(runner: Runner): void {
       ]);
     });
 
+    it('reads the same memory map in every run', () => {
+      const [first, again] = [1, 2].map(() => run(['/bin/grep', '-o', ' ..:.*vdso .*', '/proc/self/maps']).stdout);
+      expect([first, again]).toEqual([expect.stringMatching(/^ f0:00 \d+ \/memfd:vdso \(deleted\)\n$/), first]);
+    });
+
     it('is preempted in a busy-wait loop at a repeatable point, but not in a computation', () => {
       const [first, again] = [1, 2].map(() => run([probe(), 'spinning'], { hasDisk: true, cpuLimitMs: 5000 }).stdout);
       expect(first).toMatch(/^released after computing 0\n(?:phase \d+\n){3}released after spinning 1\n$/);

@@ -59,6 +59,23 @@ static void print_status(int file, const ProcTask *task) {
                 "voluntary_ctxt_switches:\t0\nnonvoluntary_ctxt_switches:\t0\n");
 }
 
+// Copies the kernel's file, but derives the inode numbers from the paths. The real ones differ from run to run.
+static void print_maps(int file, const ProcTask *task) {
+  char line[PATH_MAX + 128];
+  snprintf(line, sizeof line, "/proc/%d/maps", task->thread->tid);
+  FILE *maps = fopen(line, "re");
+  if (maps == NULL) return;
+  int device = 0;
+  int path = 0;
+  while (fgets(line, sizeof line, maps) != NULL && sscanf(line, "%*s %*s %*s %n%*s %*s%n", &device, &path) == 0) {
+    const char *name = line + path + strspn(line + path, " ");
+    uint32_t inode = 0;
+    for (const char *letter = name; *name == '/' && *letter != '\0'; letter++) inode = 31 * inode + *letter;
+    dprintf(file, "%.*s%s %u %s", device, line, inode == 0 ? "00:00" : "f0:00", inode, name);
+  }
+  fclose(maps);
+}
+
 static const ProcFile files[] = {
     {.name = "cgroup", .content = "0::/\n"},
     {.name = "cmdline"},
@@ -71,7 +88,7 @@ static const ProcFile files[] = {
     {.name = "io",
      .content = "rchar: 0\nwchar: 0\nsyscr: 0\nsyscw: 0\nread_bytes: 0\nwrite_bytes: 0\ncancelled_write_bytes: 0\n"},
     {.name = "limits"},
-    {.name = "maps"},
+    {.name = "maps", .print = print_maps},
     {.name = "mountinfo", .content = "1 1 240:0 / / rw,relatime - ext4 /dev/vda rw\n"},
     {.name = "mounts", .content = "/dev/vda / ext4 rw,relatime 0 0\n"},
     {.name = "oom_score_adj", .content = "0\n"},
