@@ -15,7 +15,7 @@ import { ServerDisk } from './server-disk.ts';
 import { Streams } from './streams.ts';
 
 const sources = 'src/environments/supervisor/testing/differential';
-const kinds = ['files', 'polls', 'timers', 'futexes'];
+const kinds = ['files', 'polls', 'timers', 'futexes', 'sockets'];
 const sequencesPerKind = sampleSize(100, 500, 20_000);
 const sequencesPerProcess = 100;
 const firstSeed = Number(process.env['FIRST_SEED'] ?? 1);

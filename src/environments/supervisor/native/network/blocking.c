@@ -23,6 +23,9 @@ static Deadline find_deadline(Descriptor descriptor, short events) {
 void io_wait(Thread *thread, Descriptor descriptor, short events, uint64_t flags, size_t progress) {
   bool is_blocking = io_is_blocking(descriptor.copy, flags);
   if (is_blocking && (thread->wake == WAKE_NONE || thread->wake == WAKE_READY)) {
+    // Such a thread would be woken again and again, without the stops that the watchdog counts.
+    if (thread->wake == WAKE_READY && polling_is_ready(descriptor.copy, events))
+      unsupported("it blocks in system call %ld on a descriptor that is ready", call_number(thread));
     if (thread->wake == WAKE_NONE) thread->deadline = find_deadline(descriptor, events);
     polling_wait_for(thread, (int)argument(thread, 0), events);
   } else if (progress > 0) {

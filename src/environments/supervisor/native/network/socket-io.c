@@ -7,17 +7,25 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+// Transfers a message on one of the kernel's sockets.
+static long transfer_locally(Thread *thread, int copy, short direction, const Message *message) {
+  if (direction == POLLOUT && !local_may_reach(thread, (Address)message->header.msg_name, message->header.msg_namelen))
+    return -ENOENT;
+  long number = direction == POLLIN ? SYS_recvmsg : SYS_sendmsg;
+  uint64_t arguments[6] = {argument(thread, 0), message->header_address, message->flags | MSG_DONTWAIT};
+  long result = call_inject(thread, number, arguments);
+  if (result != -EAGAIN || !polling_is_ready(copy, direction)) return result;
+  // Waiting for readiness would not help. For example, a datagram socket reports its shutdown only to a blocking read.
+  arguments[2] = message->flags;
+  return call_inject(thread, number, arguments);
+}
+
 // Transfers one message without waiting. Returns its length or a negative errno.
 static long transfer(Thread *thread, Descriptor descriptor, short direction, Address header, int flags) {
   Message message;
   int error = message_read(thread, header, flags, &message);
   if (error != 0) return -error;
-  if (descriptor.socket == NULL) {
-    if (direction == POLLOUT && !local_may_reach(thread, (Address)message.header.msg_name, message.header.msg_namelen))
-      return -ENOENT;
-    return call_inject(thread, direction == POLLIN ? SYS_recvmsg : SYS_sendmsg,
-                       (const uint64_t[6]){argument(thread, 0), header, flags | MSG_DONTWAIT});
-  }
+  if (descriptor.socket == NULL) return transfer_locally(thread, descriptor.copy, direction, &message);
   long number = call_number(thread);
   if (message.vector.bytes == 0 && (number == SYS_read || number == SYS_readv || number == SYS_writev)) return 0;
   if (direction == POLLIN && (flags & MSG_ERRQUEUE)) return -EAGAIN;

@@ -84,6 +84,8 @@ static int normalize(SocketOption *option) {
   case KEY(SOL_SOCKET, SO_REUSEPORT):
   case KEY(SOL_SOCKET, SO_KEEPALIVE):
   case KEY(IPPROTO_TCP, TCP_NODELAY):
+  case KEY(IPPROTO_IP, IP_PKTINFO):
+  case KEY(IPPROTO_IPV6, IPV6_RECVPKTINFO):
   case KEY(IPPROTO_IPV6, IPV6_V6ONLY):
     *number = *number != 0;
     return 0;

@@ -97,7 +97,7 @@ int socket_route(const Socket *socket, Ip *destination, Ip *source) {
     if (ip_is_v4(local)) return EAFNOSUPPORT;
     return ip_is_loopback(*destination) ? 0 : ENETUNREACH;
   }
-  if (is_v6_only(socket)) return ENETUNREACH;
+  if (is_v6_only(socket) || ip_equals(local, in6addr_loopback)) return ENETUNREACH;
   bool has_address = ip_is_v4(local) && ip_is_own(local);
   if (ip_is_any(*destination)) *destination = has_address ? local : loopback;
   *source = has_address ? local : ip_is_loopback(*destination) ? loopback : ip_from_v4(network_address());

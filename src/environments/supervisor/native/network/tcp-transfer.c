@@ -85,6 +85,10 @@ long tcp_receive(Thread *thread, Descriptor descriptor, Message *message) {
   if (message->flags & MSG_OOB) return -EINVAL;
   bool has_data = socket_unread(descriptor.socket) > 0 || thread->written > 0;
   long result = has_data ? receive_input(thread, descriptor, message) : receive_nothing(descriptor);
+  // As in Linux, a read of no bytes waits, but succeeds when it times out.
+  if (result == -EAGAIN && message->vector.bytes == 0 && thread->wake == WAKE_TIMEOUT &&
+      io_is_blocking(descriptor.copy, message->flags))
+    result = 0;
   if (result >= 0 || thread->written > 0) message_finish(thread, message, (struct iovec){0}, 0, (struct iovec){0});
   return result;
 }

@@ -26,6 +26,12 @@ static void await_input(Thread *thread, Descriptor descriptor, int flags) {
   io_wait(thread, descriptor, POLLIN, flags, 0);
 }
 
+static bool wants_bytes(const Thread *thread) {
+  Vector vector;
+  return argument(thread, 2) != 0 &&
+         (call_number(thread) == SYS_read || !vector_read(thread, &vector) || vector.bytes > 0);
+}
+
 // Handles read and readv.
 void on_read(Thread *thread) {
   Descriptor descriptor = descriptor_find(thread, (int)argument(thread, 0));
@@ -38,7 +44,7 @@ void on_read(Thread *thread) {
     read_random(thread);
   else if (descriptor.socket != NULL)
     socket_transfer(thread, descriptor, POLLIN, 0);
-  else if (argument(thread, 2) != 0)
+  else if (wants_bytes(thread))
     await_input(thread, descriptor, 0);
 }
 

@@ -39,5 +39,6 @@ void run_files(void);
 void run_polls(void);
 void run_timers(void);
 void run_futexes(void);
+void run_sockets(void);
 
 #endif
