@@ -54,8 +54,9 @@ export class NodeFaults implements FaultHandler<NodeFault> {
   inject(id: FaultId, fault: NodeFault, done: Done<string>): void {
     const { nodes } = fault;
     if (fault.kind === 'kill') {
-      for (const node of nodes) this.kill(id, node);
       const { servers } = this.#parts;
+      if (fault.power === true) for (const node of nodes) servers?.powerOff(node);
+      for (const node of nodes) this.kill(id, node);
       if (fault.power !== true || servers === undefined) return this.#confirmSilent(nodes, 'killed', done);
       const lost = describePowerLosses(nodes.map((node) => servers.disk(node).losePower(false)));
       return this.#confirmSilent(nodes, 'lost power', (silent) => done(combineResults([silent, success(lost)])));

@@ -192,6 +192,9 @@ function findParts(request: PlanRequest, catalogue: Catalogue): Pick<Test, 'syst
 /** Maelstrom injects none of these faults by default, so a node program need not tolerate them. */
 const notExpectedByPrograms: ReadonlySet<FaultKind | FaultVariant> = new Set(['kill', 'clock', 'packets:duplicate']);
 
+/** The faults that affect only a store that uses UDP. */
+const hiddenByTcp: ReadonlySet<FaultKind | FaultVariant> = new Set(['packets:duplicate']);
+
 const nemesesInSchedule = (schedule: PlannedSchedule | undefined): string | undefined =>
   schedule && [...new Set(schedule.faults.map(({ nemesis }) => nemesis))].join(',');
 
@@ -223,7 +226,12 @@ const select = (
       hidesLeader: system.leadership === 'unreported',
       zones: system.zones?.(nodes),
       hasClockBound: system.clockBound !== undefined || strictestAssumptions(own).maxClockError !== undefined,
-      onlyByName: system.kind === 'program' ? notExpectedByPrograms : undefined,
+      onlyByName:
+        system.kind === 'program'
+          ? notExpectedByPrograms
+          : system.kind === 'service' && environment.name === 'sim'
+            ? hiddenByTcp
+            : undefined,
     },
     assumes: strictestAssumptions(claims),
   });
@@ -272,14 +280,12 @@ function faultSupport(system: System, environment: EnvironmentChoice): NemesisCo
 }
 
 const noOneWayPartitions =
-  'Stores do not support one-way partitions, because their connections carry data in both directions. Choose another partition.';
+  'On real nodes, stores do not support one-way partitions. Choose another partition, or use --env sim.';
 
 function simulatedStoreFaultSupport({ name, faults, limitations }: EnvironmentChoice): NemesisContext['environment'] {
   const all = new Map<FaultKind | FaultVariant, string>([
     ...(limitations ?? []),
-    ['partition:one-way', noOneWayPartitions],
     ['membership', 'The membership of a store can be changed only on real nodes. Use --env local or --env docker.'],
-    ['packets:duplicate', 'TCP discards duplicates before a store sees them. Choose another variant of packets.'],
   ]);
   return { name, faults: new Set([...faults].filter((kind) => !all.has(kind))), limitations: all };
 }

@@ -87,6 +87,7 @@ export class ServerDiskFaults implements FaultHandler<DiskFault> {
       cancel();
       // Defer the kill, because a write is reported in the middle of the server's step.
       timeline.after(nanoseconds(0), () => {
+        this.#servers.powerOff(node);
         this.#nodes.kill(id, node);
         done(success(`the power of ${node} was cut ${when}; ${describePowerLosses([disk.losePower(true)])}`));
       });

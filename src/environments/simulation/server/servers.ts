@@ -209,6 +209,11 @@ export class Servers {
     this.#poller.follow(node, state === 'running' && server.machine !== null);
   }
 
+  /** Must be called before the kill of a power loss, so that the node's connections are left half-open. */
+  powerOff(node: NodeId): void {
+    this.#streams.powerOff(this.#server(node).host);
+  }
+
   resetConnections(one: NodeId, other: NodeId): void {
     this.#streams.resetBetween(this.#server(one).host, this.#server(other).host);
   }
