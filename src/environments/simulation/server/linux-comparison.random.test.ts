@@ -6,13 +6,13 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { sampleSize } from '../../../../knossos-ts/src/testing/sample-size.ts';
 import { seeded } from '../../../core/random.ts';
-import { nanoseconds, seconds } from '../../../core/time.ts';
-import { supervise } from '../../supervisor/supervised-process.ts';
-import { type RequestEvent, eventKinds, standardStreams } from '../../supervisor/supervisor-channel.ts';
+import { seconds } from '../../../core/time.ts';
+import type { RequestEvent } from '../../supervisor/supervisor-channel.ts';
 import { SimulatedNetwork, reliableProfile } from '../runtime/network.ts';
 import { Timeline } from '../runtime/timeline.ts';
 import { ServerDisk } from './server-disk.ts';
 import { Streams } from './streams.ts';
+import { SupervisedHost } from './testing/supervised-host.ts';
 
 const sources = 'src/environments/supervisor/testing/differential';
 const kinds = ['files', 'polls', 'timers', 'futexes', 'sockets'];
@@ -39,45 +39,19 @@ function runNatively(args: readonly string[]): string {
 function runSimulated(args: readonly string[], seed: number): string {
   const [timeline, random, folder] = [new Timeline(), seeded(seed), mkdtempSync(join(root, 'simulated-'))];
   const host = { name: 'n1', address: '10.0.0.1', isNode: true };
-  const inbox: RequestEvent[] = [];
-  let output = '';
-  let cancel: (() => void) | undefined;
-  const wake = (delay: number): void => {
-    cancel?.();
-    cancel = timeline.after(nanoseconds(delay), step);
-  };
-  const send = (event: RequestEvent): void => {
-    inbox.push(event);
-    wake(0);
-  };
+  const send = (event: RequestEvent): void => program.send(event);
   const network = new SimulatedNetwork(timeline, random, reliableProfile, () => {});
-  const sockets = new Streams({ hosts: [host], timeline, network, messages: undefined, onData: () => {} }).attach(
-    host,
-    send,
-  );
+  const streams = new Streams({ hosts: [host], timeline, network, messages: undefined, onData: () => {} });
   const disk = new ServerDisk({ node: host.name, folder, timeline, random, send, onActivity: () => {} });
   const refusals: string[] = [];
   const onRefusal = (call: string): void => void refusals.push(`refused: ${call}\n`);
-  const supervisor = supervise(
+  const program = new SupervisedHost(
     { path: join(root, 'fuzzer'), args: ['supervised', ...args], directory: folder, onRefusal },
-    { random: seed, pid: 0 },
-    [{ kind: eventKinds.network, number: 0, data: `${host.address} ${host.name}` }, ...disk.attach()],
+    { host, timeline, streams, seed, disk },
   );
-  function step(): void {
-    const now = timeline.now();
-    const { events, next, end } = supervisor.step({ monotonic: now, wall: now }, inbox.splice(0));
-    if (next !== null) wake(next - now);
-    for (const event of events) {
-      if (event.kind === eventKinds.disk) disk.handle(event);
-      else if (event.number > standardStreams.stderr) sockets.handle(event);
-      else if (event.kind === eventKinds.data) output += event.bytes.toString();
-    }
-    if (end !== null && (end.kind !== 'exit' || end.code !== 0)) output += `${JSON.stringify(end)}\n`;
-  }
-  wake(0);
   while (timeline.advance(seconds(10_000)));
-  supervisor.stop();
-  return output + refusals.join('');
+  program.stop();
+  return program.output + refusals.join('');
 }
 
 const splitSequences = (output: string): readonly string[] => output.split(/^(?=seed )/m);
