@@ -83,7 +83,7 @@ export interface ShortFaultContext {
   readonly pace: Duration;
   /** The selected variants that the environment and the system support. */
   readonly variants: readonly NemesisVariant[];
-  /** Whether the system is a store. A store's connections cannot be cut in only one direction. Default: false. */
+  /** Whether the system is a store. Short faults cut a store's links in both directions. Default: false. */
   readonly isStore?: boolean | undefined;
 }
 

@@ -58,7 +58,7 @@ export function messagesSection(run: RunReport, history: readonly HistoryEvent[]
 }
 
 const storeNote =
-  " Arrows between nodes are TCP segments. Arrows of clients are calls of the store's client and their results. Roles are polled, so they appear after they change.";
+  " Arrows between nodes are TCP segments or UDP datagrams. Arrows of clients are calls of the store's client and their results. Roles are polled, so they appear after they change.";
 
 function describeTrace({ window, messages, leftOut, isStore }: MessageTrace): string {
   const omitted = leftOut === 0 ? '' : ` The report omits ${pluralize(leftOut, 'other message')} of this period.`;

@@ -61,7 +61,7 @@ void on_multiple_messages(Thread *thread) {
   bool waits_once = direction == POLLIN && ((argument(thread, 3) & MSG_WAITFORONE) || argument(thread, 4) != 0);
   if (thread->wake == WAKE_NONE) thread->messages = 0;
   long result = 0;
-  if (direction == POLLIN && descriptor.socket != NULL && thread->wake == WAKE_NONE && !(flags & MSG_ERRQUEUE))
+  if (direction == POLLIN && thread->wake == WAKE_NONE && !(flags & MSG_ERRQUEUE))
     result = -socket_take_error(descriptor);
   while (result >= 0 && thread->messages < MIN((unsigned)argument(thread, 2), IOV_MAX)) {
     Address header = argument(thread, 1) + thread->messages * sizeof(struct mmsghdr);

@@ -44,11 +44,13 @@ void socket_consume(Socket *socket, size_t length) {
 
 int socket_take_error(Descriptor descriptor) {
   Socket *socket = descriptor.socket;
-  int error = socket->error;
-  if (error == 0) return 0;
+  if (socket != NULL && socket->error == 0) return 0;
+  // For an emulated socket, this only clears POLLERR.
+  int error = 0;
+  getsockopt(descriptor.copy, SOL_SOCKET, SO_ERROR, &error, &(socklen_t){sizeof error});
+  if (socket == NULL) return error;
+  error = socket->error;
   socket->error = 0;
-  // Also clear the kernel's own error, which keeps POLLERR set until it is read.
-  getsockopt(descriptor.copy, SOL_SOCKET, SO_ERROR, &(int){0}, &(socklen_t){sizeof(int)});
   pair_take_input(&socket->pair, descriptor.copy, socket_unread(socket) > 0);
   return error;
 }
@@ -64,11 +66,17 @@ static bool both_have(const Socket *one, const Socket *other, int option) {
   return socket_number(one, SOL_SOCKET, option) && socket_number(other, SOL_SOCKET, option);
 }
 
+static bool overlaps(const Socket *socket, const Socket *other) {
+  // A dual-stack UDP socket keeps its IPv4 port when it connects to an IPv6 address.
+  if (socket->type == SOCK_DGRAM && socket->family == AF_INET && ip_is_any(socket->local.ip)) return !is_v6_only(other);
+  return socket_covers(socket, other->local.ip) || socket_covers(other, socket->local.ip);
+}
+
 static bool has_conflict(const Socket *socket, bool may_share) {
   for (size_t i = 0; i < socket_count; i++) {
     const Socket *other = sockets[i];
     if (other == socket || other->type != socket->type || other->local.port != socket->local.port) continue;
-    if (!socket_covers(socket, other->local.ip) && !socket_covers(other, socket->local.ip)) continue;
+    if (!overlaps(socket, other)) continue;
     bool shares = both_have(socket, other, SO_REUSEPORT) ||
                   (both_have(socket, other, SO_REUSEADDR) && other->state != SOCKET_LISTENING);
     if (!shares || !may_share) return true;
