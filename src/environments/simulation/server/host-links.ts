@@ -35,7 +35,7 @@ const clientDelay = microseconds(100);
 const maxTextBytes = 200;
 
 export class HostLinks {
-  /** The hosts that have no power, and so answer no packets. */
+  /** The hosts that have no power. */
   readonly poweredOff: Set<StreamHost> = new Set();
   readonly #options: HostLinksOptions;
 
@@ -59,7 +59,7 @@ export class HostLinks {
   /** Sends a packet once, and reports the fate of each copy to `transit`. */
   transmit(from: StreamHost, to: StreamHost, type: string, transit: Transit): void {
     const { timeline, network } = this.#options;
-    const handled = (): void => (this.poweredOff.has(to) ? transit.dropped('down') : transit.handled());
+    const handled = (): void => (this.isSilent(from, to) ? transit.dropped('down') : transit.handled());
     if (crossesNetwork(from, to))
       network.sendSegment(from.name as NodeId, to.name as NodeId, type, { ...transit, handled });
     else timeline.after(from === to ? loopbackDelay : clientDelay, handled);
@@ -73,6 +73,11 @@ export class HostLinks {
       dropped: (reason) => transit?.dropped(reason),
       handled: () => arrive(transit),
     });
+  }
+
+  /** Whether a power loss keeps `to` from answering. To the clients, a power loss looks like a kill. */
+  isSilent(from: StreamHost, to: StreamHost): boolean {
+    return from.isNode && this.poweredOff.has(to);
   }
 
   isCut(from: StreamHost, to: StreamHost): boolean {

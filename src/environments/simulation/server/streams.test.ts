@@ -12,12 +12,13 @@ import { Streams } from './streams.ts';
 const [n1, n2] = ['n1', 'n2'] as [NodeId, NodeId];
 const caller: StreamHost = { name: n1, address: '10.0.0.1', isNode: true };
 const server: StreamHost = { name: n2, address: '10.0.0.2', isNode: true };
+const clients: StreamHost = { name: 'clients', address: '10.0.0.254', isNode: false };
 const kindNames = Object.keys(eventKinds);
 
 function setUp(profile = reliableProfile, messages?: MessageObserver) {
   const timeline = new Timeline();
   const network = new SimulatedNetwork(timeline, seeded(1), profile, () => {});
-  const streams = new Streams({ hosts: [caller, server], timeline, network, messages, onData: () => {} });
+  const streams = new Streams({ hosts: [caller, server, clients], timeline, network, messages, onData: () => {} });
   const boot = (host: StreamHost) => {
     const received: string[] = [];
     const sockets = streams.attach(host, ({ kind, number, data }) => {
@@ -87,6 +88,19 @@ describe('Streams', () => {
     a.emit('data', 5, 'late');
     wait();
     expect([a.take(), restarted.take()]).toEqual([['shutdown 5', 'connected 7 111', 'reset 5 104'], []]);
+  });
+
+  it('shows a power loss to the clients as a kill, and to nodes as silence', () => {
+    const { connect, streams, boot, wait, a, b } = setUp();
+    const client = boot(clients);
+    client.emit('connect', 5, '10.0.0.2 80 10.0.0.254 40000');
+    connect();
+    streams.powerOff(server);
+    b.kill();
+    client.emit('connect', 7, '10.0.0.2 80 10.0.0.254 40001');
+    a.emit('connect', 7, '10.0.0.2 80 10.0.0.1 40001');
+    wait();
+    expect([client.take(), a.take()]).toEqual([['connected 5 0', 'shutdown 5', 'connected 7 111'], []]);
   });
 
   it('holds data during a partition, and delivers it afterward', () => {

@@ -82,12 +82,12 @@ export class Streams {
   }
 
   /**
-   * Silences a host until its next incarnation, which leaves the connections of its peers half-open. Must be called
-   * before its sockets are closed.
+   * Silences a host until its next incarnation, which leaves the connections of other nodes half-open. Must be called
+   * before its sockets are closed. Clients are spared, because a library that waits forever would hide the node.
    */
   powerOff(host: StreamHost): void {
     this.#links.poweredOff.add(host);
-    for (const end of this.#ends.get(host)?.splice(0) ?? []) end.forget();
+    for (const end of this.#ends.get(host)?.splice(0) ?? []) if (end.peer.host.isNode) end.forget();
   }
 
   #handle(host: StreamHost, incarnation: Incarnation, { kind, number: id, bytes }: ResponseEvent): void {

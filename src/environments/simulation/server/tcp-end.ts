@@ -193,7 +193,7 @@ export class TcpEnd {
     if (silence < keepalive.idle) return this.#keepAliveAfter(keepalive.idle - silence, 0);
     if (userTimeout > 0 ? unanswered > 0 && silence >= userTimeout : unanswered >= keepalive.probes)
       return this.abort(ETIMEDOUT);
-    if (links.poweredOff.has(peer.host) || links.isCut(host, peer.host) || links.isCut(peer.host, host))
+    if (links.isSilent(host, peer.host) || links.isCut(host, peer.host) || links.isCut(peer.host, host))
       return this.#keepAliveAfter(keepalive.interval, unanswered + 1);
     if (peer.#state === 'gone') return this.abort(ECONNRESET);
     this.#heardAt = timeline.now();
@@ -245,7 +245,7 @@ export class TcpEnd {
     for (const segment of new Set(this.#lost.splice(0))) {
       if (this.#lost.length > 0) this.#lost.push(segment);
       else if (links.isCut(this.peer.host, this.host)) this.#lose(segment, 'cut');
-      else if (links.poweredOff.has(this.peer.host)) this.#lose(segment, 'down');
+      else if (links.isSilent(this.host, this.peer.host)) this.#lose(segment, 'down');
       else this.#transmit(segment);
     }
   }
